@@ -2,9 +2,17 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runCommand } from "../command.ts";
+import { processOutput } from "../process-output.ts";
+import { generateProject } from "./generate-project.ts";
 
-/** Compiles the package into `dist/`: the code, and the declarations that a user's compiler can reach. */
+/**
+ * Generates what version control does not have, and compiles the package into `dist/`: the code, and the declarations
+ * that a user's compiler can reach.
+ */
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+const quiet = { ...processOutput, print: () => {} };
+if ((await runCommand("build", () => generateProject(false, quiet), processOutput)) !== 0) process.exit(1);
 rmSync("dist", { recursive: true, force: true });
 compile("-p", "tsconfig.build.json");
 chmodSync("dist/cli/main.js", 0o755);

@@ -1,11 +1,10 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { CommandError, type ExitCode, runCommand } from "../command.ts";
-import { generateFiles } from "../generate.ts";
 import { processOutput } from "../process-output.ts";
-import { projectTasks } from "./tasks.ts";
+import { generateProject } from "./generate-project.ts";
 
-const usage = `Generates everything that comes from the schemas of this repository.
+const usage = `Generates everything that comes from the schemas of this repository, and the module with the admin page.
 
 Usage:
   npm run codegen               write what differs
@@ -20,10 +19,8 @@ async function run(args: readonly string[]): Promise<ExitCode> {
     processOutput.print(usage);
     return 0;
   }
-  let exitCode: ExitCode = 0;
-  for (const task of projectTasks) {
-    if ((await generateFiles({ ...task, check }, processOutput)) !== 0) exitCode = 1;
-  }
+  const exitCode = await generateProject(check, processOutput);
+  if (exitCode !== 0 && check) processOutput.printError("npm run codegen brings these files up to date");
   return exitCode;
 }
 

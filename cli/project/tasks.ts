@@ -2,6 +2,14 @@ import type { GenerateTask } from "../generate.ts";
 
 type Output = GenerateTask["emit"][number];
 
+const wireImport = "../../runtime/wire/small.ts";
+
+/** The codecs of web pages are small instead of fast. Pages reach no server of version 1. */
+const forPages: Readonly<Record<string, Pick<GenerateTask, "wireImport" | "typesFrom" | "withoutVersions">>> = {
+  "generated/web-protocol": { wireImport, typesFrom: "../protocol/messages.ts", withoutVersions: [1] },
+  "generated/web-client-session": { wireImport, typesFrom: "../client-session/messages.ts" },
+};
+
 /**
  * Every schema of the repository, with its outputs. Only formats that other programs read have more than a codec:
  * hawser's own protocol, and the example that a Python client talks to. Paths are relative to the root of the
@@ -13,18 +21,35 @@ const schemas: readonly (readonly [schema: string, out: string, emit: readonly O
     "generated/protocol",
     ["typescript", "kaitai", "dissector", "vectors", "arbitraries", "manual"],
   ],
+  ["schema/messages.yaml", "generated/web-protocol", ["typescript"]],
   ["schema/log.yaml", "generated/log", ["typescript"]],
+  ["schema/write-ahead.yaml", "generated/write-ahead", ["typescript"]],
+  ["schema/member-snapshots.yaml", "generated/member-snapshots", ["typescript"]],
   ["schema/client-session.yaml", "generated/client-session", ["typescript"]],
+  ["schema/client-session.yaml", "generated/web-client-session", ["typescript"]],
   ["schema/message-head.yaml", "generated/message-head", ["typescript"]],
   ["schema/zmtp-greeting.yaml", "generated/zmtp-greeting", ["typescript"]],
   ["schema/zmtp-command.yaml", "generated/zmtp-command", ["typescript"]],
   ["schema/zmtp-curve.yaml", "generated/zmtp-curve", ["typescript"]],
   ["schema/zmtp-curve-box.yaml", "generated/zmtp-curve-box", ["typescript"]],
   ["examples/key-value/kv.yaml", "examples/key-value/generated", ["typescript", "kaitai", "vectors"]],
+  ["schema/messages.yaml", "examples/python-client/generated", ["python"]],
+  ["examples/key-value/kv.yaml", "examples/python-client/generated", ["python"]],
+  ["schema/messages.yaml", "examples/go-client/generated", ["go"]],
+  ["schema/zmtp-greeting.yaml", "examples/go-client/generated", ["go"]],
+  ["schema/zmtp-command.yaml", "examples/go-client/generated", ["go"]],
+  ["examples/key-value/kv.yaml", "examples/go-client/generated", ["go"]],
   ["examples/counter/counter.yaml", "examples/counter/generated", ["typescript"]],
   ["examples/work-queue/work.yaml", "examples/work-queue/generated", ["typescript"]],
+  ["examples/board/board.yaml", "examples/board/generated", ["typescript"]],
+  ["schema/protocols/postgresql.yaml", "examples/postgresql/generated", ["typescript"]],
   ["templates/typescript/schema.yaml", "templates/typescript/src/generated", ["typescript"]],
   ["bench/codec/schemas/batch.yaml", "bench/codec/generated/batch", ["typescript"]],
+  ["schema/protocols/coap.yaml", "bench/codec/generated/coap", ["typescript"]],
+  ["schema/protocols/dns.yaml", "bench/codec/generated/dns", ["typescript"]],
+  ["schema/protocols/mqtt.yaml", "bench/codec/generated/mqtt", ["typescript"]],
+  ["schema/protocols/postgresql.yaml", "bench/codec/generated/postgresql", ["typescript"]],
+  ["bench/codec/schemas/text-rows.yaml", "bench/codec/generated/text-rows", ["typescript"]],
   ["verify/nemesis/registers.yaml", "verify/nemesis/generated", ["typescript"]],
   ["verify/soak/tally.yaml", "verify/soak/generated", ["typescript"]],
 ];
@@ -37,4 +62,5 @@ export const projectTasks: readonly Omit<GenerateTask, "check">[] = schemas.map(
   importExtension: ".ts",
   // REFERENCE.md says the same, and is what documents lead to.
   leaveOut: "manual.html",
+  ...forPages[out],
 }));
