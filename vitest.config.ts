@@ -6,23 +6,23 @@ import { defineConfig, type ViteUserConfig } from "vitest/config";
  * project `thorough` has the rest: whatever takes long, or starts programs of others, such as etcd, a browser or compilers.
  */
 const thorough = [
-  "test/{admin,dissector,operations,package,peers,released,telemetry}/**/*.test.ts",
-  "test/codegen/{cli,init-service,many-messages,watch}.test.ts",
+  "test/{admin,browser,dissector,operations,package,peers,released,runtimes,telemetry}/**/*.test.ts",
+  "test/codegen/{arbitraries,browser,cli,commands,explain,fmt,init,init-service,keygen,manual,many-messages,vectors,watch,zmtp-schemas}.test.ts",
   "test/codegen/manual/*.test.ts",
-  "test/doctor/command.test.ts",
+  "test/doctor/{command,session}.test.ts",
   "test/engine/{cluster-conformance,etcd-*,lmdb-*}.test.ts",
   "test/evolution/random-edits.test.ts",
   "test/property/codec-heap.test.ts",
-  "test/service/{client-restart,libzmq-keys,scenarios/*}.test.ts",
+  "test/service/{client-restart,libzmq-keys,scenarios/*,server-cleanup,server-limits,server-standstill,websocket}.test.ts",
   "test/transport/**/*.test.ts",
-  "test/{charts,cluster-example,examples,key-value-command-line,python-client,readme}.test.ts",
+  "test/{charts,cluster-example,examples,go-client,key-value-command-line,postgresql-example,python-client,readme}.test.ts",
   "verify/**/*.test.ts",
 ];
 const all = "{test,verify}/**/*.test.ts";
 
 const config: ViteUserConfig = defineConfig({
-  resolve: { conditions: ["hawser-source"] },
-  ssr: { resolve: { conditions: ["hawser-source"] } },
+  resolve: { conditions: ["hawser-source", "node"] },
+  ssr: { resolve: { conditions: ["hawser-source", "node"] } },
   test: {
     testTimeout: 60_000,
     setupFiles: ["test/support/seeded-properties.ts"],

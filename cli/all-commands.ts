@@ -9,6 +9,7 @@ import { generateCommand } from "./generate.ts";
 import { initCommand } from "./init.ts";
 import { keygenCommand } from "./keygen.ts";
 import { lintCommand } from "./lint.ts";
+import { tryCommand } from "./try.ts";
 import { watchCommand } from "./watch.ts";
 
 /** Every command, in the order of `hawser --help`. */
@@ -22,6 +23,7 @@ export const allCommands: readonly Command[] = [
   lintCommand,
   fmtCommand,
   explainCommand,
+  tryCommand,
   keygenCommand,
   doctorCommand,
 ];

@@ -76,7 +76,7 @@ export function parseOptions<Options extends OptionConfigs>(
   options: Options,
 ): ParsedOptions<Options> {
   try {
-    return parseArgs({ args: [...args], allowPositionals: true, options });
+    return parseArgs({ args: joinKeys(args), allowPositionals: true, options });
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const [complaint = ""] = error.message.split(/\. |\n/);
@@ -88,6 +88,23 @@ export function parseOptions<Options extends OptionConfigs>(
     throw new CommandError(`${message} (see hawser ${command} --help)`, { cause: error });
   }
 }
+
+/**
+ * Writes `--server-key KEY` as `--server-key=KEY` where the key begins with a dash, as one of 85 keys in Z85 does:
+ * `parseArgs` takes it for an option otherwise.
+ */
+function joinKeys(args: readonly string[]): string[] {
+  const joined: string[] = [];
+  for (const arg of args) {
+    const last = joined.at(-1);
+    if (last !== undefined && /^--[\w-]+key$/.test(last) && dashedKey.test(arg)) joined.splice(-1, 1, `${last}=${arg}`);
+    else joined.push(arg);
+  }
+  return joined;
+}
+
+/** Forty characters of Z85, of which the first is a dash. */
+const dashedKey = /^-[\w.\-:+=^!/*?&<>()[\]{}@%$#]{39}$/;
 
 /** Returns the one schema that a command takes, or throws a CommandError. */
 export function onlySchema(command: string, operands: readonly string[]): string {

@@ -1,9 +1,11 @@
 import { createRequire } from "node:module";
 import { buffer } from "node:stream/consumers";
-import type { Explanation } from "../codegen/explain/explain-frame.ts";
 import { bytesOfContent, bytesOfHex, hexFault } from "../codegen/explain/frame-input.ts";
-import type { Family, Protocol } from "../codegen/model/protocol.ts";
+import type { OwnFunctions } from "../codegen/interpret/functions.ts";
+import type { FrameReading } from "../codegen/interpret/read-frame.ts";
+import type { Model } from "../codegen/model/model.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { ownFunctions } from "./own-functions.ts";
 import { loadSchemaFile, readBinaryFile, requirePeers } from "./schema-file.ts";
 
 export const explainCommand: Command = {
@@ -32,49 +34,51 @@ Example:
     const options = { schema: { type: "string" }, family: { type: "string" } } as const;
     const { values, positionals } = parseOptions("explain", args, options);
     const frame = await readFrame(positionals);
-    const document = await loadSchemaFile(values.schema ?? ownSchema(), output);
+    const schema = values.schema ?? ownSchema();
+    const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
-    const { resolveProtocol } = await requirePeers(() => import("../codegen/model/protocol.ts"));
-    const protocol = resolveProtocol(document);
-    return explain(frame, protocol, familiesNamed(protocol, values.family), output);
+    const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
+    const model = lowerSchema(document);
+    const families = familiesNamed(model, values.family);
+    return explain(frame, model, families, await ownFunctions(schema, model.functions), output);
   },
 };
 
 async function explain(
   frame: Uint8Array,
-  protocol: Protocol,
-  families: readonly Family[],
+  model: Model,
+  families: readonly string[],
+  functions: OwnFunctions,
   output: CommandOutput,
 ): Promise<ExitCode> {
-  const { explainFrame } = await requirePeers(() => import("../codegen/explain/explain-frame.ts"));
+  const { readFrame } = await import("../codegen/interpret/read-frame.ts");
   const { problemText, renderExplanation } = await import("../codegen/explain/render-explanation.ts");
-  const all = families.map((family) => explainFrame(frame, protocol, family));
+  const all = families.map((family) => readFrame(frame, model, family, functions));
   const fitting = all.filter(({ problem }) => problem === undefined);
   const shown = fitting.length > 0 ? fitting : all.toSorted((a, b) => progressOf(b) - progressOf(a)).slice(0, 1);
-  const tables = shown.map((explanation) => renderExplanation(explanation, frame, protocol, output.paint));
+  const tables = shown.map((reading) => renderExplanation(reading, frame, model, output.paint));
   output.print(tables.join("\n\n"));
   if (fitting.length > 1) {
-    const names = fitting.map(({ family }) => family.name);
+    const names = fitting.map(({ family }) => family);
     output.print(`\nThe bytes fit ${names.length} families, ${names.join(" and ")}: --family says which one is meant.`);
   }
   for (const { family, problem } of fitting.length > 0 ? [] : all) {
-    const isShown = shown.some((explanation) => explanation.family === family);
-    if (problem !== undefined && !isShown) output.print(`In the family ${family.name}: ${problemText(problem)}`);
+    const isShown = shown.some((reading) => reading.family === family);
+    if (problem !== undefined && !isShown) output.print(`In the family ${family}: ${problemText(problem)}`);
   }
   return fitting.length > 0 ? 0 : 1;
 }
 
-/** Ranks explanations by how far decoding got. A frame whose message was recognized is the likelier reading. */
-function progressOf({ message, problem }: Explanation): number {
+/** Ranks readings by how far decoding got. A frame whose message was recognized is the likelier reading. */
+function progressOf({ message, problem }: FrameReading): number {
   return (problem?.offset ?? 0) + (message === undefined ? 0 : 1);
 }
 
-function familiesNamed(protocol: Protocol, name: string | undefined): readonly Family[] {
-  if (name === undefined) return protocol.families;
-  const found = protocol.families.filter((family) => family.name === name);
-  if (found.length > 0) return found;
-  const known = protocol.families.map((family) => family.name).join(", ");
-  throw new CommandError(`${protocol.name} has no family "${name}", it has ${known}`);
+function familiesNamed(model: Model, name: string | undefined): readonly string[] {
+  const all = model.all.families.map((family) => family.name);
+  if (name === undefined) return all;
+  if (all.includes(name)) return [name];
+  throw new CommandError(`${model.protocol} has no family "${name}", it has ${all.join(", ")}`);
 }
 
 async function readFrame(operands: readonly string[]): Promise<Uint8Array> {

@@ -55,14 +55,25 @@ async function freezeVersion(number: number, schema: string, write: boolean, out
     );
     return 1;
   }
-  const { start, end } = loaded.source.value(`/versions/${number}/status`);
-  const frozen = await loadSchemaText(`${text.slice(0, start)}frozen${text.slice(end)}`, schema, output);
+  const frozen = await loadSchemaText(withFrozenVersion(text, number, loaded), schema, output);
   if (frozen === undefined) return 1;
   const exitCode = await lockVersion(number, frozen, output);
   if (exitCode !== 0) return exitCode;
   await writeTextFile(schema, frozen.text);
   output.print(`version ${number} is frozen in ${schema}`);
   return 0;
+}
+
+/** The text with a frozen version. A schema that leaves its versions out gets the one that it has. */
+function withFrozenVersion(text: string, number: number, { source }: LoadedSchema): string {
+  const pointer = `/versions/${number}/status`;
+  if (source.has(pointer)) {
+    const { start, end } = source.value(pointer);
+    return `${text.slice(0, start)}frozen${text.slice(end)}`;
+  }
+  const { start } = source.key("/frame");
+  const versions = `versions: { ${number}: { status: frozen, packing: byte, doc: "As it is spoken." } }\n\n`;
+  return `${text.slice(0, start)}${versions}${text.slice(start)}`;
 }
 
 async function lockVersion(number: number, schema: LoadedSchema, output: CommandOutput): Promise<ExitCode> {

@@ -1,8 +1,10 @@
-import { basename } from "node:path";
+import { basename, dirname, relative, sep } from "node:path";
 import type { GenerateOptions } from "../codegen/emit/generated-file.ts";
 import { type OutputName, outputNames, outputSummaries } from "../codegen/emit/output-names.ts";
 import { compareOutput, type OutputChange, writeOutput } from "../codegen/output.ts";
+import type { SchemaDocument } from "../codegen/schema/document.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, onlySchema, parseOptions } from "./command.ts";
+import { ownFunctions } from "./own-functions.ts";
 import { loadSchemaFile, requirePeers } from "./schema-file.ts";
 
 const outputList = outputNames.map((name) => `  ${name.padEnd(30)}${outputSummaries[name]}`).join("\n");
@@ -46,24 +48,31 @@ Editors check and complete a schema that begins with
 };
 
 /** One schema to generate files from, and where they go. */
-export interface GenerateTask extends Omit<GenerateOptions, "sourceName"> {
+export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "functions"> {
   /** Path of the schema. */
   readonly schema: string;
   /** Path of the output directory. */
   readonly out: string;
   /** Compares the files instead of writing them. */
   readonly check: boolean;
+  /** Versions for which nothing is generated, as if the schema had retired them. */
+  readonly withoutVersions?: readonly number[] | undefined;
   /** A file that nobody reads there. */
   readonly leaveOut?: string | undefined;
 }
 
 /** Generates the files of a schema, or compares them with the existing files and prints the differences. */
 export async function generateFiles(task: GenerateTask, output: CommandOutput): Promise<ExitCode> {
-  const document = await loadSchemaFile(task.schema, output);
-  if (document === undefined) return 1;
+  const loaded = await loadSchemaFile(task.schema, output);
+  if (loaded === undefined) return 1;
+  const document = retired(loaded, task.withoutVersions ?? []);
   const { generate } = await requirePeers(() => import("../codegen/generate.ts"));
-  const { emit, wireImport, importExtension } = task;
-  const options = { emit, wireImport, importExtension, sourceName: basename(task.schema) };
+  const { emit, wireImport, importExtension, typesFrom } = task;
+  const hasExamples = emit.includes("vectors") || emit.includes("manual");
+  const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
+  const schemaFolder = relative(task.out, dirname(task.schema)).replaceAll(sep, "/");
+  const sourceName = basename(task.schema);
+  const options = { emit, wireImport, importExtension, typesFrom, schemaFolder, sourceName, functions };
   const files = generate(document, options).filter(({ name }) => name !== task.leaveOut);
   if (!task.check) {
     for (const change of await writeOutput(task.out, files)) {
@@ -79,6 +88,14 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
   if (changes.length > 0)
     output.printError(`${task.out} is not what ${task.schema} gives; generate it again without --check`);
   return changes.length === 0 ? 0 : 1;
+}
+
+/** The schema as it would be if it had retired these versions. */
+function retired(document: SchemaDocument, numbers: readonly number[]): SchemaDocument {
+  const versions = Object.entries(document.versions).map(([number, version]) =>
+    numbers.includes(Number(number)) ? [number, { ...version, status: "retired" }] : [number, version],
+  );
+  return { ...document, versions: Object.fromEntries(versions) };
 }
 
 /** Two schemas with one output directory replace each other's files, which should not go unnoticed. */

@@ -2,6 +2,7 @@ import { readdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { reasonOf } from "../codegen/output.ts";
 import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type ClientLanguageName, clientFiles, clientLanguages, clientScripts } from "./init/client-languages.ts";
 import { NewFiles } from "./init/new-files.ts";
 import { pack, packageRoot } from "./init/own-package.ts";
 import { packageNameFor } from "./init/package-name.ts";
@@ -14,26 +15,40 @@ export const initCommand: Command = {
 client and a test. DIR is a new directory or an empty one. Its last part becomes the name of the package.
 
 Usage:
-  hawser init DIR
+  hawser init DIR [--with LANGUAGE[,LANGUAGE]]
+
+  --with  also write a client in go or python, or in both. It has generated codecs and needs no package.
 
 The service contains hawser: this copy is packed into DIR/vendor, so the service can be installed on any machine.
 
 Exit codes: 0 written; 2 DIR is not empty, or cannot be written.
 
 Example:
-  hawser init warehouse && cd warehouse && npm install && npm start`,
+  hawser init warehouse && cd warehouse && npm install && npm start
+  hawser init warehouse --with python,go`,
 
   async run(args, output) {
-    const { positionals } = parseOptions("init", args, {});
+    const { positionals, values } = parseOptions("init", args, { with: { type: "string" } });
     const [directory, ...more] = positionals;
     if (!directory) throw new CommandError("init needs a directory (see hawser init --help)");
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
+    const clients = parseClients(values.with);
     await requireEmpty(directory);
-    const archive = await writeService(directory);
-    output.print(report(directory, archive));
+    const archive = await writeService(directory, clients);
+    output.print(report(directory, archive, clients));
     return 0;
   },
 };
+
+function parseClients(text: string | undefined): readonly ClientLanguageName[] {
+  const names = text === undefined ? [] : text.split(",").map((word) => word.trim());
+  return [...new Set(names)].map((name) => {
+    const found = clientLanguages.find((candidate) => candidate === name);
+    if (found === undefined)
+      throw new CommandError(`init takes a client in ${clientLanguages.join(" or ")}, not in "${name}"`);
+    return found;
+  });
+}
 
 async function requireEmpty(directory: string): Promise<void> {
   let names: readonly string[] = [];
@@ -50,7 +65,7 @@ async function requireEmpty(directory: string): Promise<void> {
 }
 
 /** Writes all files of the service or none. Returns the path of the packed hawser within the service. */
-async function writeService(directory: string): Promise<string> {
+async function writeService(directory: string, clients: readonly ClientLanguageName[]): Promise<string> {
   const root = packageRoot();
   const files = new NewFiles();
   try {
@@ -59,8 +74,10 @@ async function writeService(directory: string): Promise<string> {
     const archive = `vendor/${hawser.name}`;
     await files.file(join(directory, archive), hawser.content);
     const name = packageNameFor(basename(resolve(directory)), await packagesOf(root, "typescript"));
-    const service = await serviceFiles(root, "typescript", { name, hawser: `file:${archive}` });
-    for (const { path, content } of service) await files.file(join(directory, path), content);
+    const scripts = Object.assign({}, ...clients.map(clientScripts));
+    const service = await serviceFiles(root, "typescript", { name, hawser: `file:${archive}`, scripts });
+    const others = await Promise.all(clients.map((client) => clientFiles(root, client)));
+    for (const { path, content } of [...service, ...others.flat()]) await files.file(join(directory, path), content);
     return archive;
   } catch (error) {
     await files.takeBack();
@@ -68,7 +85,7 @@ async function writeService(directory: string): Promise<string> {
   }
 }
 
-function report(directory: string, archive: string): string {
+function report(directory: string, archive: string, clients: readonly ClientLanguageName[]): string {
   const change = resolve(directory) === process.cwd() ? "" : `cd ${forShell(directory)} && `;
   return `${directory} has a server, a client and a test, and this copy of hawser in ${archive}.
 
@@ -76,7 +93,7 @@ Install it and start the server:
   ${change}npm install && npm start
 
 In a second terminal, there:
-  npm run client -- apples 5
+  npm run client -- apples 5${clients.map((client) => `\n  npm run client:${client} -- apples 5`).join("")}
   npm test
 
 README.md says how to make it your own.`;

@@ -1,10 +1,10 @@
 import type { GeneratedFile, GenerateOptions } from "./emit/generated-file.ts";
 import { outputs } from "./emit/outputs.ts";
-import { resolveProtocol } from "./model/protocol.ts";
+import { lowerSchema } from "./model/lower.ts";
 import type { SchemaDocument } from "./schema/document.ts";
 
 /** Generates every file of a schema. The same input always gives the same bytes. */
 export function generate(document: SchemaDocument, options: GenerateOptions): GeneratedFile[] {
-  const protocol = resolveProtocol(document);
-  return options.emit.flatMap((name) => outputs[name](protocol, options, document));
+  const model = lowerSchema(document);
+  return options.emit.flatMap((name) => outputs[name](model, options));
 }

@@ -1,3 +1,4 @@
+import type { Dirent } from "node:fs";
 import { open, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { GeneratedFile } from "./emit/generated-file.ts";
@@ -64,12 +65,12 @@ export function isGeneratedName(name: string): boolean {
 const generatedNames: readonly RegExp[] = [
   /^(?:codec|messages|arbitraries)\.ts$/,
   /^(?:REFERENCE\.md|manual\.html)$/,
-  /^[a-z0-9]+\.lua$/,
+  /^[a-z0-9]+\.(?:lua|model\.json)$/,
   /^kaitai\/\w+\.ksy$/,
   /^vectors\/[\w-]+\.json$/,
+  /^[a-z0-9]+\/(?:(?:__init__|messages|codec|wire)\.py|py\.typed)$/,
+  /^[a-z0-9]+\/(?:messages|codec|wire)\.go$/,
 ];
-/** Folders of an output directory that contain generated files. */
-const generatedFolders = ["", "kaitai/", "vectors/"] as const;
 
 function withPlainLines(text: string): string {
   return text.replace(/^\ufeff/, "").replaceAll("\r\n", "\n");
@@ -138,18 +139,28 @@ async function readBeginning(path: string): Promise<string> {
 
 /** The files of an output directory that have the name of a generated file. */
 async function generatedNamesIn(directory: string): Promise<string[]> {
-  const names = await Promise.all(
-    generatedFolders.map(async (folder) => (await fileNamesIn(join(directory, folder))).map((name) => folder + name)),
+  const entries = await entriesOf(directory);
+  // Packages for Python and Go have the name of their protocol. Folders of others beside them need not be readable.
+  const folders = entries.filter((entry) => entry.isDirectory() && /^[a-z0-9]+$/.test(entry.name));
+  const inner = await Promise.all(
+    folders.map(async ({ name }) =>
+      filesIn(await entriesOf(join(directory, name), "EACCES")).map((file) => `${name}/${file}`),
+    ),
   );
-  return names.flat().filter(isGeneratedName).sort();
+  return [...filesIn(entries), ...inner.flat()].filter(isGeneratedName).sort();
 }
 
-async function fileNamesIn(directory: string): Promise<string[]> {
+function filesIn(entries: readonly Dirent[]): string[] {
+  return entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
+}
+
+/** A directory that does not exist has no entries, and neither has one whose reading fails with the code `ignored`. */
+async function entriesOf(directory: string, ignored?: string): Promise<Dirent[]> {
   try {
-    const entries = await readdir(directory, { withFileTypes: true });
-    return entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
+    return await readdir(directory, { withFileTypes: true });
   } catch (error) {
-    if (codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR") return [];
+    const code = codeOf(error);
+    if (code === "ENOENT" || code === "ENOTDIR" || (code !== undefined && code === ignored)) return [];
     throw new OutputError(`cannot read ${directory}: ${reasonOf(error)}`, { cause: error });
   }
 }

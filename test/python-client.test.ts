@@ -1,49 +1,22 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { startServer, typed } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { afterAll, beforeAll, describe, expect, type TestContext, test } from "vitest";
-import { parse } from "yaml";
+import { afterAll, describe, expect, type TestContext, test } from "vitest";
 import { KeyValueStore, storeCodec } from "../examples/key-value/state-machine.ts";
-import { compileKsy } from "../verify/conformance/kaitai-javascript.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
 
 /** Tests the Python client with real servers. */
 const root = join(import.meta.dirname, "..");
 const example = join(root, "examples/python-client");
+const missing = process.env["CI"] === undefined && spawnSync("python3", ["--version"]).status !== 0;
 const folder = mkdtempSync(join(tmpdir(), "hawser-python-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const readers = [
-  "generated/protocol/kaitai/zraft_v1_server.ksy",
-  "generated/protocol/kaitai/zraft_v2_server.ksy",
-  "examples/key-value/generated/kaitai/kv_v1_query_result.ksy",
-];
-
-test.each(readers)("the reader of %s is what Kaitai Struct makes of it", { timeout: 60_000 }, async (path) => {
-  const files = Object.entries(await compileKsy("python", parse(readFileSync(join(root, path), "utf8"))));
-  const name = basename(path, ".ksy");
-  expect(files.map(([file]) => basename(file))).toEqual([`${name}.py`]);
-  await expect(files[0]?.[1]).toMatchFileSnapshot(join(example, "generated", `${name}.py`));
-});
-
 describe("python3", () => {
-  const python = join(folder, "venv/bin/python");
-  let missing: string | undefined;
-  beforeAll(() => {
-    missing = install();
-    if (missing !== undefined && process.env["CI"] !== undefined) throw new Error(missing);
-  }, 120_000);
-
-  test("writes and reads every golden vector", { timeout: 60_000 }, async ({ skip }) => {
-    const { code, output } = await run(skip, "check_vectors.py");
-    expect(output).toMatch(/^\d{3,} requests written, \d{3,} answers read, 0 wrong$/m);
-    expect(code).toBe(0);
-  });
-
   test("is a client of a server with LMDB, twice", { timeout: 60_000 }, async ({ skip }) => {
     const address = `127.0.0.1:${await freePort()}`;
     const script = new URL("../examples/key-value/server.ts", import.meta.url);
@@ -53,12 +26,12 @@ describe("python3", () => {
       for (const _ of [1, 2]) {
         const { code, output } = await run(skip, "client.py", address);
         expect(output).toMatch(/^session [0-9a-f-]{36}, version 2$/m);
-        const answers = [...output.matchAll(/answer (\{'result': b'', 'commit index': \d+\})$/gm)].map(
-          ([, answer]) => answer,
-        );
+        const answers = [
+          ...output.matchAll(/answer (ClientResponse\(request_id=1, result=b'', commit_index=\d+\))$/gm),
+        ].map(([, answer]) => answer);
         expect(answers).toHaveLength(2);
         expect(new Set(answers).size).toBe(1);
-        expect(output).toContain("greeting is bonjour: request 1 was applied once\nnobody is None\nclosed: shutdown\n");
+        expect(output).toContain("greeting is bonjour: request 1 was applied once\nnobody is None\nclosed: SHUTDOWN\n");
         expect(code).toBe(0);
       }
     } finally {
@@ -86,27 +59,14 @@ describe("python3", () => {
     expect(code).toBe(1);
   });
 
-  /** Creates a Python environment with Kaitai Struct's runtime. Returns what is missing for it. */
-  function install(): string | undefined {
-    const steps = [
-      ["python3", "-m", "venv", join(folder, "venv")],
-      [python, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "kaitaistruct==0.11"],
-    ];
-    for (const [command = "", ...args] of steps) {
-      const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: "utf8" });
-      if (status !== 0) return `${command} ${args.join(" ")} failed: ${error?.message ?? stdout + stderr}`;
-    }
-    return undefined;
-  }
-
   async function run(
     skip: TestContext["skip"],
     script: string,
     ...args: readonly string[]
   ): Promise<{ readonly code: unknown; readonly output: string }> {
-    if (missing !== undefined) skip(missing);
+    if (missing) skip("there is no python3");
     const env = { ...process.env, PYTHONDONTWRITEBYTECODE: "1" };
-    const child = spawn(python, [join(example, script), ...args], { env });
+    const child = spawn("python3", [join(example, script), ...args], { env });
     let output = "";
     for (const stream of [child.stdout, child.stderr]) {
       stream.on("data", (text) => {

@@ -8,6 +8,7 @@ import { CommandError } from "../command.ts";
 
 /** The parts of a package.json that `hawser init` reads. */
 export interface Manifest {
+  readonly scripts?: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;

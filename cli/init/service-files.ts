@@ -17,6 +17,8 @@ export interface ServicePackage {
   readonly name: string;
   /** The source of the hawser dependency. */
   readonly hawser: string;
+  /** Scripts beside those of the template. */
+  readonly scripts: Readonly<Record<string, string>>;
 }
 
 /**
@@ -54,7 +56,7 @@ export async function packagesOf(root: string, language: Language): Promise<read
 }
 
 /** Other packages get the versions that this hawser is built and tested with. */
-function packageText(template: Manifest, own: Manifest, { name, hawser }: ServicePackage): string {
+function packageText(template: Manifest, own: Manifest, { name, hawser, scripts }: ServicePackage): string {
   const versionOf = (dependency: string): string => {
     if (dependency === "hawser") return hawser;
     const version = own.peerDependencies?.[dependency] ?? `^${own.devDependencies?.[dependency]}`;
@@ -67,6 +69,7 @@ function packageText(template: Manifest, own: Manifest, { name, hawser }: Servic
   const filled = {
     ...template,
     name,
+    scripts: { ...template.scripts, ...scripts },
     dependencies: withVersions(dependencies),
     devDependencies: withVersions(devDependencies),
   };

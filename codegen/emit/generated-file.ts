@@ -1,3 +1,4 @@
+import type { OwnFunctions } from "../interpret/functions.ts";
 import type { OutputName } from "./output-names.ts";
 
 /** The options of the generator, besides the schema. */
@@ -6,10 +7,22 @@ export interface GenerateOptions {
   readonly emit: readonly OutputName[];
   /** Module specifier of the wire runtime in the generated codec: `hawser/wire` or a relative path. */
   readonly wireImport: string;
+  /**
+   * A module that has the types of the messages already. The codec is small then instead of fast, which only web pages with hawser's
+   * own client need.
+   */
+  readonly typesFrom?: string | undefined;
   /** Extension in imports between generated files: `.ts` if the compiler rewrites it, else `.js`. */
   readonly importExtension: ".ts" | ".js";
+  /**
+   * The folder of the schema as a path from the output directory, such as `../../schema`. Generated codecs import the schema's own
+   * functions from there.
+   */
+  readonly schemaFolder?: string | undefined;
   /** Name of the schema in the header of generated files. It is a file name, never an absolute path. */
   readonly sourceName: string;
+  /** The schema's own functions. Outputs with examples need them: vectors and the manual. */
+  readonly functions?: OwnFunctions;
 }
 
 export interface GeneratedFile {

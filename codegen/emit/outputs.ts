@@ -1,29 +1,36 @@
-import type { Protocol } from "../model/protocol.ts";
-import type { SchemaDocument } from "../schema/document.ts";
+import type { Model } from "../model/model.ts";
 import { emitArbitraries } from "./arbitraries/emit-arbitraries.ts";
 import { emitDissector } from "./dissector/emit-dissector.ts";
 import type { GeneratedFile, GenerateOptions } from "./generated-file.ts";
+import { emitGo } from "./go/emit-go.ts";
 import { emitKaitai } from "./kaitai/emit-kaitai.ts";
 import { emitManual } from "./manual/emit-manual.ts";
+import { emitModel } from "./model/emit-model.ts";
 import type { OutputName } from "./output-names.ts";
+import { emitPython } from "./python/emit-python.ts";
 import { emitCodec } from "./typescript/emit-codec.ts";
 import { emitMessages } from "./typescript/emit-messages.ts";
+import { emitSmallCodec } from "./typescript/emit-small-codec.ts";
 import { emitVectors } from "./vectors/emit-vectors.ts";
 
-/**
- * Makes the files of one output. The document has the parts that are in no codec: examples, flows and reserved names.
- */
-export type Emit = (protocol: Protocol, options: GenerateOptions, document: SchemaDocument) => readonly GeneratedFile[];
+/** Makes the files of one output. */
+export type Emit = (model: Model, options: GenerateOptions) => readonly GeneratedFile[];
 
 /** The generator of each output. */
 export const outputs: Readonly<Record<OutputName, Emit>> = {
-  typescript: (protocol, options) => [
-    { name: "messages.ts", text: emitMessages(protocol, options) },
-    { name: "codec.ts", text: emitCodec(protocol, options) },
-  ],
-  kaitai: emitKaitai,
-  vectors: emitVectors,
-  dissector: emitDissector,
-  manual: emitManual,
-  arbitraries: emitArbitraries,
+  typescript: (model, options) =>
+    options.typesFrom === undefined
+      ? [
+          { name: "messages.ts", text: emitMessages(model, options) },
+          { name: "codec.ts", text: emitCodec(model, options) },
+        ]
+      : [{ name: "codec.ts", text: emitSmallCodec(model, options.typesFrom, options) }],
+  go: (model, options) => emitGo(model, options),
+  python: (model, options) => emitPython(model, options),
+  kaitai: (model, options) => emitKaitai(model, options),
+  vectors: (model, options) => emitVectors(model, options),
+  dissector: (model, options) => emitDissector(model, options),
+  manual: (model, options) => emitModel(model, options).flatMap(({ text }) => emitManual(text, options)),
+  arbitraries: (model, options) => emitArbitraries(model, options),
+  model: (model, options) => emitModel(model, options),
 };

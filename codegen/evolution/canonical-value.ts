@@ -1,5 +1,5 @@
-import { baseType, isPresent } from "../model/layout.ts";
-import type { Field, Type, Version } from "../model/protocol.ts";
+import { baseOf, fieldsOf, isProperty, sequencesOf } from "../model/measure.ts";
+import type { SequenceStep, Step, VersionModel } from "../model/model.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import type { JsonValue } from "./canonical-json.ts";
 
@@ -8,36 +8,55 @@ import type { JsonValue } from "./canonical-json.ts";
  * hexadecimal. A case without fields looks like an enum's value. So different spellings of a value are equal, and
  * renaming something changes nothing.
  */
-export function canonicalValue(value: SchemaValue, type: Type, version: Version): JsonValue {
-  const base = baseType(type);
+export function canonicalValue(value: SchemaValue, step: Step, version: VersionModel): JsonValue {
+  const base = baseOf(step, version);
   if (value === null) return null;
   switch (base.kind) {
     case "bytes":
-    case "fixedBytes":
-      return hexOf(value);
-    case "list":
-      return isSequence(value) ? value.map((item) => canonicalValue(item, base.element, version)) : null;
-    case "map":
-      return entriesOf(value).map(([key, item]) => [key, canonicalValue(item, base.value, version)]);
-    case "enum":
-      return base.values.find(({ name }) => name === value)?.tag ?? null;
-    case "union": {
-      const unionCase = base.cases.find(({ name }) => name === memberOf(value, "type"));
-      const fields = canonicalFields(value, unionCase?.fields ?? [], version);
-      return fields.length === 0 ? (unionCase?.tag ?? null) : [unionCase?.tag ?? null, ...fields];
+      return base.form === "bytes" ? hexOf(value) : String(value);
+    case "list": {
+      const { item, key } = base;
+      if (key !== undefined) return entriesOf(value).map(([name, one]) => [name, canonicalValue(one, item, version)]);
+      return isSequence(value) ? value.map((one) => canonicalValue(one, item, version)) : null;
     }
-    case "struct":
-      return canonicalFields(value, base.fields, version);
+    case "number":
+      if (base.value === "name") return base.names?.find(({ name }) => name === value)?.number ?? null;
+      return plainValue(value);
+    case "choice": {
+      // Without a tag of its own, an earlier field says which type it has.
+      if (base.by.kind === "part") return plainValue(value);
+      const name = memberOf(value, "type");
+      const chosen = base.cases.find((one) => one.step.kind === "sequence" && one.step.type?.name === name);
+      const sequence = chosen === undefined ? undefined : sequencesOf(chosen.step)[0];
+      const fields = sequence === undefined ? [] : canonicalFields(value, sequence, version);
+      const tag = chosen?.is[0] ?? null;
+      return fields.length === 0 ? tag : [tag, ...fields];
+    }
+    case "sequence":
+      return canonicalFields(value, base, version);
+    case "optional":
+    case "scope":
+    case "lacking":
+      return canonicalValue(value, base.step, version);
     default:
-      return typeof value === "boolean" || typeof value === "number" ? value : String(value);
+      return plainValue(value);
   }
 }
 
 /** The fields of a version by position. null means absent. */
-function canonicalFields(value: SchemaValue, fields: readonly Field[], version: Version): JsonValue[] {
-  return fields
-    .filter((field) => isPresent(field, version))
-    .map((field) => canonicalValue(memberOf(value, field.name) ?? field.default ?? null, field.type, version));
+function canonicalFields(value: SchemaValue, sequence: SequenceStep, version: VersionModel): JsonValue[] {
+  return fieldsOf(sequence)
+    .filter((part) => isProperty(part) && part.step.kind !== "lacking")
+    .map(({ name = "", step, default: otherwise }) =>
+      canonicalValue(memberOf(value, name) ?? otherwise ?? null, step, version),
+    );
+}
+
+function plainValue(value: SchemaValue): JsonValue {
+  if (typeof value === "boolean" || typeof value === "number" || value === null) return value;
+  if (isSequence(value)) return value.map(plainValue);
+  if (typeof value !== "object") return String(value);
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, plainValue(one)]));
 }
 
 function hexOf(value: SchemaValue): string {

@@ -1,12 +1,16 @@
-import { describeType } from "../model/documentation.ts";
-import { baseType } from "../model/layout.ts";
-import type { Field } from "../model/protocol.ts";
+import { baseOf, fieldsOf } from "../model/measure.ts";
+import type { Part, Presence, SequenceStep, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { type Comparison, newVersionHint, removalHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
+import type { ProjectedVersion } from "./projected-version.ts";
 import type { LackProjection } from "./projection.ts";
-import { wireOf, wireOfFields } from "./views.ts";
+import { textOf } from "./type-meaning.ts";
+import { wireOf, wireOfParts } from "./wire-view.ts";
+
+/** A part with a name. */
+type Field = Part & { readonly name: string };
 
 /** The owner of the compared fields, and how its version treats fields that it lacks. */
 export interface FieldOwner {
@@ -20,18 +24,21 @@ export interface FieldOwner {
 export function compareFields(
   comparison: Comparison,
   owner: FieldOwner,
-  before: readonly Field[],
-  after: readonly Field[],
+  sequenceBefore: SequenceStep,
+  sequenceAfter: SequenceStep,
 ): void {
   compareLacks(comparison, owner);
+  const [before, after] = [namedParts(sequenceBefore), namedParts(sequenceAfter)];
   // In the order of the wire, which a new name does not change.
   const pairs = [...pairByName(before, after), ...renamedFields(comparison, owner, before, after)].toSorted(
     ([one], [other]) => before.indexOf(one) - before.indexOf(other),
   );
   const gone = before.filter((field) => pairs.every(([from]) => from !== field));
   const added = after.filter((field) => pairs.every(([, to]) => to !== field));
-  const isSameWire = canonicalJson(wireOfFields(before)) === canonicalJson(wireOfFields(after));
-  if (isSameWire && [...gone, ...added].some(isStruct)) {
+  const wireBefore = canonicalJson(wireOfParts(sequenceBefore.parts, comparison.before));
+  const isSameWire = wireBefore === canonicalJson(wireOfParts(sequenceAfter.parts, comparison.after));
+  const isStructGone = gone.some((field) => isStruct(field, comparison.before));
+  if (isSameWire && (isStructGone || added.some((field) => isStruct(field, comparison.after)))) {
     compareInlined(comparison, owner, before, after);
     reportOrder(comparison, owner, pairs, after);
     return;
@@ -44,6 +51,10 @@ export function compareFields(
 }
 
 type FieldPair = readonly [Field, Field];
+
+function namedParts(sequence: SequenceStep): Field[] {
+  return fieldsOf(sequence).flatMap(({ name, ...part }) => (name === undefined ? [] : [{ ...part, name }]));
+}
 
 function pairByName(before: readonly Field[], after: readonly Field[]): FieldPair[] {
   return before.flatMap((from) => {
@@ -65,20 +76,26 @@ function renamedFields(
   return before.flatMap((from, index) => {
     const to = after[index];
     if (to === undefined || before.some(({ name }) => name === to.name)) return [];
-    if (after.some(({ name }) => name === from.name) || wireKey(from) !== wireKey(to)) return [];
-    if (comparison.isDeclared(fieldPlace(owner, from.name).pointer) || isStruct(from) !== isStruct(to)) return [];
+    if (after.some(({ name }) => name === from.name) || !hasSameWire(comparison, from, to)) return [];
+    if (comparison.isDeclared(fieldPlace(owner, from.name).pointer)) return [];
+    if (isStruct(from, comparison.before) !== isStruct(to, comparison.after)) return [];
     const change = `is the new name of ${from.name}: the bytes stay, programs that use ${from.name} no longer compile`;
     comparison.findings.report("C030", "refused", fieldPlace(owner, to.name), change, renameHint(from.name));
     return [[from, to] as const];
   });
 }
 
-function isStruct({ type }: Field): boolean {
-  return baseType(type).kind === "struct";
+function isStruct({ step }: Field, { version }: ProjectedVersion): boolean {
+  return baseOf(contentOf(step), version).kind === "sequence";
 }
 
-function wireKey({ type, optional }: Field): string {
-  return canonicalJson([optional, wireOf(type)]);
+/** The type of a field, without the question mark. */
+function contentOf(step: Step): Step {
+  return step.kind === "optional" ? step.step : step;
+}
+
+function hasSameWire({ before, after }: Comparison, from: Field, to: Field): boolean {
+  return canonicalJson(wireOfParts([from], before)) === canonicalJson(wireOfParts([to], after));
 }
 
 function fieldPlace({ place }: FieldOwner, name: string): Place {
@@ -96,39 +113,69 @@ function compareInlined(
   const change = `had the fields ${names(before)} and has ${names(after)}, with the same bytes`;
   const hint = "put the fields back, or allow it with --allow-source and release a new major version of the package";
   comparison.findings.report("C033", "refused", owner.place, change, hint);
-  const leaves = innerFields(after);
-  for (const [index, from] of innerFields(before).entries()) {
+  const leaves = innerFields(after, comparison.after);
+  for (const [index, from] of innerFields(before, comparison.before).entries()) {
     const to = leaves[index];
     if (to !== undefined) compareField(comparison, owner, from, to);
   }
 }
 
 /** Replaces each struct by its fields. */
-function innerFields(fields: readonly Field[]): Field[] {
+function innerFields(fields: readonly Field[], from: ProjectedVersion): Field[] {
   return fields.flatMap((field) => {
-    const base = baseType(field.type);
-    return base.kind === "struct" && !field.optional ? innerFields(base.fields) : [field];
+    const base = baseOf(field.step, from.version);
+    return base.kind === "sequence" ? innerFields(namedParts(base), from) : [field];
   });
 }
 
 function compareField(comparison: Comparison, owner: FieldOwner, before: Field, after: Field): void {
   const { findings } = comparison;
   const place = fieldPlace(owner, after.name);
-  if (before.optional !== after.optional) {
-    const presence = ({ optional }: Field) => (optional ? "optional" : "required");
+  if (isOptional(before) !== isOptional(after)) {
+    const presence = (field: Field) => (isOptional(field) ? "optional" : "required");
     const change = `was ${presence(before)} and is ${presence(after)}`;
-    if (comparison.isDraft && before.optional && after.default !== undefined) {
+    if (comparison.isDraft && isOptional(before) && after.default !== undefined) {
       findings.report("C041", "note", place, change);
     } else {
-      const hint = before.optional ? `write ${describeType(after.type)}? again` : "remove the question mark";
+      const hint = isOptional(before) ? `write ${textOf(after.step)}? again` : "remove the question mark";
       findings.report("C040", "refused", place, change, hint);
     }
   }
-  comparison.compareUse(comparison, before, after, place);
+  comparison.compareUse(comparison, contentOf(before.step), contentOf(after.step), place);
+  if (!hasSameWire(comparison, withoutType(before), withoutType(after))) {
+    const change = `was ${fieldText(before)} and is ${fieldText(after)}`;
+    findings.report("C001", "refused", place, change, "put it back; a new version can have a new field");
+  }
   compareLack(comparison, owner, after.name, lackOf(before), lackOf(after));
 }
 
-function lackOf({ name, default: value, ignorable }: Field): LackProjection {
+/** What decides on a field besides its type: whether it is there, and whether a program says its value. */
+function withoutType(field: Field): Field {
+  const anything: Step = { kind: "padding", to: 1 };
+  const { step } = field;
+  const isThere = step.kind === "optional" && !isOptional(field);
+  return { ...field, step: isThere ? { ...step, step: anything } : anything };
+}
+
+/** Whether the field has a flag of its own. */
+function isOptional({ step }: Field): boolean {
+  return step.kind === "optional" && step.by.kind === "prefix";
+}
+
+/** What a field is besides its name and constraints, with what decides on it. */
+function fieldText({ step, role }: Field): string {
+  const value = role?.kind === "constant" ? ` with the value ${canonicalJson(role.value)}` : "";
+  return `${textOf(contentOf(step))}${value}${step.kind === "optional" ? conditionText(step.by) : ""}`;
+}
+
+function conditionText(by: Presence): string {
+  if (by.kind === "prefix") return "?";
+  if (by.kind === "rest") return ", when bytes are left";
+  const values = by.is === undefined ? "" : `${by.isNot === true ? "!=" : "="}${by.is.join()}`;
+  return `, when ${by.part}${values}`;
+}
+
+function lackOf({ name, default: value, isIgnorable: ignorable }: Field): LackProjection {
   return {
     name,
     ...(value === undefined ? {} : { default: value as NonNullable<LackProjection["default"]> }),
@@ -190,7 +237,7 @@ function reportOrder(
 
 /** C041, between two versions: a required field replaces an optional one that is removed. */
 function requiredInstead(
-  { findings, isDraft }: Comparison,
+  { findings, isDraft, before, after }: Comparison,
   owner: FieldOwner,
   gone: readonly Field[],
   added: readonly Field[],
@@ -201,11 +248,11 @@ function requiredInstead(
     const to = added.find(
       (field) =>
         !replaced.has(field) &&
-        !field.optional &&
+        !isOptional(field) &&
         field.default !== undefined &&
-        canonicalJson(wireOf(field.type)) === canonicalJson(wireOf(from.type)),
+        canonicalJson(wireOf(field.step, after)) === canonicalJson(wireOf(contentOf(from.step), before)),
     );
-    if (!from.optional || to === undefined) continue;
+    if (!isOptional(from) || to === undefined) continue;
     replaced.add(from).add(to);
     const change = `is required, in the place of ${from.name}, which is optional in older versions`;
     findings.report("C041", "note", fieldPlace(owner, to.name), change);
@@ -225,7 +272,7 @@ function reportAdded(comparison: Comparison, owner: FieldOwner, field: Field): v
   const place = fieldPlace(owner, field.name);
   const named = { label: `field ${place.label}`, pointer: place.pointer };
   if (comparison.isDraft) {
-    const otherwise = field.optional ? "absent" : canonicalJson(field.default ?? null);
+    const otherwise = isOptional(field) ? "absent" : canonicalJson(field.default ?? null);
     comparison.findings.report("C011", "note", named, `is new, and ${otherwise} in older versions`);
     return;
   }

@@ -1,12 +1,14 @@
-import type { Field } from "../model/protocol.ts";
+import type { SequenceStep } from "../model/model.ts";
 import { type Comparison, newVersionHint, removalHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
+import type { TagProjection } from "./projection.ts";
+import { isSameTag, showTag } from "./taken.ts";
 
 /** A message, a case of a union or a value of an enum. */
 export interface TaggedMember {
   readonly name: string;
-  readonly tag: number | string;
-  readonly fields: readonly Field[];
+  readonly tag: TagProjection;
+  readonly sequence: SequenceStep;
   /** Equal for members whose fields have the same bytes. */
   readonly wire: string;
 }
@@ -34,16 +36,16 @@ export function compareMembers<Member extends TaggedMember>(
   for (const member of before) {
     const same = after.find(({ name }) => name === member.name);
     if (same === undefined) {
-      const successor = [...added].find(({ tag }) => tag === member.tag);
+      const successor = [...added].find(({ tag }) => isSameTag(tag, member.tag));
       if (successor !== undefined) added.delete(successor);
       if (replaceMember(comparison, group, member, successor) && successor !== undefined)
         pairs.push([member, successor]);
       continue;
     }
-    if (same.tag !== member.tag) {
+    if (!isSameTag(same.tag, member.tag)) {
       const { label, pointer } = group.place(member.name);
-      const change = `had tag ${show(member.tag)} and has ${show(same.tag)}`;
-      const hint = `write tag: ${show(member.tag)}`;
+      const change = `had tag ${showTag(member.tag)} and has ${showTag(same.tag)}`;
+      const hint = `write tag: ${typeof member.tag === "object" ? `[${showTag(member.tag)}]` : showTag(member.tag)}`;
       comparison.findings.report("C022", "refused", { label, pointer: `${pointer}/tag` }, change, hint);
     }
     pairs.push([member, same]);
@@ -73,11 +75,11 @@ function replaceMember(
   }
   const at = group.place(successor.name);
   if (successor.wire === gone.wire && !isElsewhere) {
-    const change = `is the new name of ${gone.name} (tag ${show(gone.tag)}): the bytes stay, programs that use ${gone.name} no longer compile`;
+    const change = `is the new name of ${gone.name} (tag ${showTag(gone.tag)}): the bytes stay, programs that use ${gone.name} no longer compile`;
     findings.report("C030", "refused", at, change, renameHint(gone.name));
     return true;
   }
-  const change = `has tag ${show(successor.tag)}, which is that of ${gone.name}`;
+  const change = `has tag ${showTag(successor.tag)}, which is that of ${gone.name}`;
   const hint = `give it another tag, and put ${gone.name} back`;
   findings.report("C021", "refused", { label: at.label, pointer: `${at.pointer}/tag` }, change, hint);
   return false;
@@ -87,14 +89,10 @@ function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedM
   const place = group.place(member.name);
   const named = { label: `${group.noun} ${place.label}`, pointer: place.pointer };
   if (comparison.isDraft) {
-    comparison.findings.report("C010", "note", named, `(tag ${show(member.tag)}) is new`);
+    comparison.findings.report("C010", "note", named, `(tag ${showTag(member.tag)}) is new`);
     return;
   }
-  const change = `(tag ${show(member.tag)}) is new, and peers of a frozen version do not know it`;
+  const change = `(tag ${showTag(member.tag)}) is new, and peers of a frozen version do not know it`;
   const verdict = group.keepsUnknown ? "warning" : "refused";
   comparison.findings.report("C013", verdict, named, change, newVersionHint(comparison));
-}
-
-function show(tag: number | string): string {
-  return typeof tag === "string" ? JSON.stringify(tag) : String(tag);
 }

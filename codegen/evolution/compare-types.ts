@@ -1,88 +1,99 @@
-import { describeType } from "../model/documentation.ts";
-import { baseType, isSigned, prefixSize } from "../model/layout.ts";
-import type { Checks, EnumType, StructType, Type, UnionType } from "../model/protocol.ts";
-import type { Extent } from "../model/type-expression.ts";
+import { typeNamed } from "../model/measure.ts";
+import type { Extent, NamedType, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
-import { type AcceptedBySide, acceptedBySide, describeAccepted, isWithin } from "./accepted-values.ts";
+import { acceptedBySide, describeAccepted, isWithin } from "./accepted-by-side.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
-import { compareMembers } from "./compare-members.ts";
-import { type Comparison, renameHint, type TypeUse } from "./comparison.ts";
+import { compareMembers, type TaggedMember } from "./compare-members.ts";
+import { type Comparison, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
-import { lacksOf } from "./projected-version.ts";
-import { wireOf, wireOfFields } from "./views.ts";
+import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
+import { meaningOf, textOf } from "./type-meaning.ts";
+import { extentText, numberText, wireOf, wireOfParts } from "./wire-view.ts";
 
 /** Compares the types used at one place: their bytes, accepted values and names. */
-export function compareUse(comparison: Comparison, before: TypeUse, after: TypeUse, place: Place): void {
-  compareAliases(comparison, before.type, after.type, place);
-  const from = baseType(before.type);
-  const to = baseType(after.type);
-  if (isNamed(from) && isNamed(to)) {
-    compareNamed(comparison, from, to, place);
+export function compareUse(comparison: Comparison, before: Step, after: Step, place: Place): void {
+  compareAliases(comparison, before, after, place);
+  const from = meaningOf(before, comparison.before);
+  const to = meaningOf(after, comparison.after);
+  if (from.type !== undefined && to.type !== undefined) {
+    compareNamed(comparison, from.type, to.type, place);
     return;
   }
-  const blamed = blame(before, after, place);
-  if (isRetyped(from, to)) {
-    const change = `was ${fullType(blamed.before)} and is ${fullType(blamed.after)}`;
-    const isResigned = "length" in from && "length" in to && from.kind === to.kind && isOtherSign(from, to);
-    comparison.findings.report(isResigned ? "C044" : "C001", "refused", blamed.place, change, putBack(before.type));
+  const blamed = blame(comparison, before, after, place);
+  if (from.type !== to.type || isRetyped(comparison, from.step, to.step)) {
+    const change = `was ${fullText(blamed.before, comparison.before)} and is ${fullText(blamed.after, comparison.after)}`;
+    const rule = isResigned(from.step, to.step) ? "C044" : "C001";
+    comparison.findings.report(rule, "refused", blamed.place, change, putBack(before, comparison.before));
     return;
   }
   compareAccepted(comparison, before, after, blamed.place);
-  const compareInner = (inner: Type, now: Type, part: string) => {
-    const at = { label: `${blamed.place.label} (${part})`, pointer: blamed.place.pointer };
-    compareUse(comparison, { type: inner, checks: undefined }, { type: now, checks: undefined }, at);
+  const compareInner = (inner: Step, now: Step, part: string) => {
+    compareUse(comparison, inner, now, { ...blamed.place, label: `${blamed.place.label} (${part})` });
   };
-  if (from.kind === "list" && to.kind === "list") compareInner(from.element, to.element, "element");
-  if (from.kind === "map" && to.kind === "map") {
-    compareInner(from.key, to.key, "key");
-    compareInner(from.value, to.value, "value");
-  }
-}
-
-type StructuredType = EnumType | UnionType | StructType;
-
-function isNamed(type: Type): type is StructuredType {
-  return type.kind === "enum" || type.kind === "union" || type.kind === "struct";
+  if (from.step.kind === "scope" && to.step.kind === "scope") compareInner(from.step.step, to.step.step, "content");
+  if (from.step.kind !== "list" || to.step.kind !== "list") return;
+  if (from.step.key !== undefined && to.step.key !== undefined) compareInner(from.step.key, to.step.key, "key");
+  compareInner(from.step.item, to.step.item, from.step.key === undefined ? "element" : "value");
 }
 
 /** Whether the bytes differ, apart from those of the inner types. */
-function isRetyped(from: Type, to: Type): boolean {
-  if (from.kind !== to.kind) return true;
-  if (from.kind === "primitive" && to.kind === "primitive") return from.name !== to.name;
-  if (from.kind === "fixedBytes" && to.kind === "fixedBytes") return from.byteCount !== to.byteCount;
-  return "length" in from && "length" in to && from.length !== to.length;
+function isRetyped({ before, after }: Comparison, from: Step, to: Step): boolean {
+  if (from.kind === "list" && to.kind === "list") {
+    const isSameKind = (from.key === undefined) === (to.key === undefined);
+    return !isSameKind || extentText(from.extent, before) !== extentText(to.extent, after);
+  }
+  if (from.kind === "scope" && to.kind === "scope" && from.step.kind !== "held" && to.step.kind !== "held") {
+    return extentText(from.extent, before) !== extentText(to.extent, after);
+  }
+  return canonicalJson(wireOf(from, before)) !== canonicalJson(wireOf(to, after));
 }
 
-function isOtherSign(from: { readonly length: Extent }, to: { readonly length: Extent }): boolean {
-  if (from.length === "rest" || to.length === "rest") return false;
-  return prefixSize(from.length) === prefixSize(to.length) && isSigned(from.length) !== isSigned(to.length);
+/** Whether only the sign of a length or count differs. */
+function isResigned(from: Step, to: Step): boolean {
+  if (!("extent" in from && "extent" in to) || from.kind !== to.kind) return false;
+  const [before, after] = [numberBefore(from.extent), numberBefore(to.extent)];
+  return before?.bits === after?.bits && before?.isSigned !== after?.isSigned;
+}
+
+function numberBefore(extent: Extent) {
+  return extent.kind === "prefix" ? extent.number : undefined;
 }
 
 /** The name of a type, and the type that it stands for. */
-function fullType(type: Type): string {
-  const base = describeType(baseType(type));
-  return describeType(type) === base ? base : `${describeType(type)} (${base})`;
+function fullText(step: Step, from: ProjectedVersion): string {
+  const base = baseText(step, from);
+  return textOf(step) === base ? base : `${textOf(step)} (${base})`;
 }
 
-function putBack(type: Type): string {
-  return `put ${describeType(baseType(type))} back; a new version can have a new field of another type`;
+function baseText(step: Step, from: ProjectedVersion): string {
+  const { type, step: base } = meaningOf(step, from);
+  return type?.name ?? textOf(base);
+}
+
+function putBack(step: Step, from: ProjectedVersion): string {
+  return `put ${baseText(step, from)} back; a new version can have a new field of another type`;
 }
 
 /** Finds where two uses begin to differ, and how both are written there. That can be the place itself or an alias. */
-function blame(before: TypeUse, after: TypeUse, place: Place): { place: Place; before: Type; after: Type } {
-  const { type: from } = before;
-  const { type: to } = after;
-  const isSame = checksKey(before.checks) === checksKey(after.checks);
-  if (!isSame || from.kind !== "alias" || to.kind !== "alias" || from.name !== to.name) {
-    return { place, before: from, after: to };
-  }
-  const alias = (type: typeof from) => ({ type: type.target, checks: type.checks });
-  return blame(alias(from), alias(to), typePlace(from.name));
+function blame(
+  comparison: Comparison,
+  before: Step,
+  after: Step,
+  place: Place,
+): { readonly place: Place; readonly before: Step; readonly after: Step } {
+  const isSame = checksKey(before) === checksKey(after) && before.kind === "named" && after.kind === "named";
+  if (!isSame || before.name !== after.name) return { place, before, after };
+  const [from, to] = [
+    typeNamed(before.name, comparison.before.version),
+    typeNamed(after.name, comparison.after.version),
+  ];
+  if (from.kind !== "alias" || to.kind !== "alias") return { place, before, after };
+  return blame(comparison, from.step, to.step, typePlace(from.name));
 }
 
-function checksKey(checks: Checks | undefined): string {
-  return JSON.stringify(checks ?? null, (_key, value: unknown) => (typeof value === "bigint" ? `${value}` : value));
+function checksKey({ checks }: Step): string {
+  return JSON.stringify(checks ?? [], (_key, value: unknown) => (typeof value === "bigint" ? `${value}` : value));
 }
 
 function typePlace(name: string): Place {
@@ -90,22 +101,29 @@ function typePlace(name: string): Place {
 }
 
 /** C030 if an alias has a new name, C031 if an alias was added or removed. */
-function compareAliases(comparison: Comparison, before: Type, after: Type, place: Place): void {
-  const gone = aliasNames(before).filter((name) => !aliasNames(after).includes(name));
-  const added = aliasNames(after).filter((name) => !aliasNames(before).includes(name));
+function compareAliases(comparison: Comparison, before: Step, after: Step, place: Place): void {
+  const [known, present] = [aliasNames(before, comparison.before), aliasNames(after, comparison.after)];
+  const gone = known.filter((name) => !present.includes(name));
+  const added = present.filter((name) => !known.includes(name));
   if (gone.length === 0 && added.length === 0) return;
-  if (canonicalJson(wireOf(before)) !== canonicalJson(wireOf(after))) return;
+  if (!hasSameWire(comparison, before, after)) return;
   const [from, to] = [gone[0], added[0]];
   if (from !== undefined && to !== undefined && isRenamed(comparison, from, to)) {
     reportRenamedType(comparison, from, to);
     return;
   }
-  const change = `was ${describeType(before)} and is ${describeType(after)}, which has the same bytes`;
+  const change = `was ${textOf(before)} and is ${textOf(after)}, which has the same bytes`;
   comparison.findings.report("C031", "note", place, change);
 }
 
-function aliasNames(type: Type): string[] {
-  return type.kind === "alias" ? [type.name, ...aliasNames(type.target)] : [];
+function hasSameWire({ before, after }: Comparison, from: Step, to: Step): boolean {
+  return canonicalJson(wireOf(from, before)) === canonicalJson(wireOf(to, after));
+}
+
+function aliasNames(step: Step, from: ProjectedVersion): string[] {
+  if (step.kind !== "named") return [];
+  const type = typeNamed(step.name, from.version);
+  return type.kind === "alias" ? [type.name, ...aliasNames(type.step, from)] : [];
 }
 
 /** Whether one type name is gone from the schema and the other one is new. */
@@ -120,13 +138,14 @@ function reportRenamedType({ findings }: Comparison, from: string, to: string): 
 }
 
 /** C002 and C003. */
-function compareAccepted({ findings }: Comparison, before: TypeUse, after: TypeUse, place: Place): void {
-  const from = acceptedBySide(before.type, before.checks);
-  const to = acceptedBySide(after.type, after.checks);
-  const isNarrower = !isWithin(from.decode, to.decode, after.type) || !isWithin(from.encode, to.encode, after.type);
-  const isWider = !isWithin(to.encode, from.encode, after.type);
-  const isLenient = !isWithin(to.decode, from.decode, after.type);
-  const change = `took ${sidesText(from, before.type)} and takes ${sidesText(to, after.type)}`;
+function compareAccepted(comparison: Comparison, before: Step, after: Step, place: Place): void {
+  const { findings } = comparison;
+  const from = acceptedBySide(before, comparison.before);
+  const to = acceptedBySide(after, comparison.after);
+  const isNarrower = !isWithin(from.decode, to.decode, to) || !isWithin(from.encode, to.encode, to);
+  const isWider = !isWithin(to.encode, from.encode, to);
+  const isLenient = !isWithin(to.decode, from.decode, to);
+  const change = `took ${describeAccepted(from)} and takes ${describeAccepted(to)}`;
   if (isNarrower) {
     const hint = "older programs send more; put it back, or allow it with --allow C002 --because TEXT";
     findings.report("C002", "refused", place, change, hint);
@@ -138,12 +157,7 @@ function compareAccepted({ findings }: Comparison, before: TypeUse, after: TypeU
   }
 }
 
-function sidesText({ decode, encode }: AcceptedBySide, type: Type): string {
-  const [decoded, encoded] = [describeAccepted(decode, type), describeAccepted(encode, type)];
-  return decoded === encoded ? decoded : `${decoded} (when encoding ${encoded})`;
-}
-
-function compareNamed(comparison: Comparison, before: StructuredType, after: StructuredType, place: Place): void {
+function compareNamed(comparison: Comparison, before: NamedType, after: NamedType, place: Place): void {
   if (before.name !== after.name && !compareNames(comparison, before, after, place)) return;
   const pair = `${before.name} ${after.name}`;
   if (comparison.comparedTypes.has(pair)) return;
@@ -153,20 +167,26 @@ function compareNamed(comparison: Comparison, before: StructuredType, after: Str
     compareStructs(comparison, before, after, at);
     return;
   }
-  if (before.tag !== after.tag) {
-    const change = `had a tag of ${before.tag} and has one of ${after.tag}`;
-    comparison.findings.report("C001", "refused", at, change, `write ${before.tag}`);
+  const [known, present] = [taggedType(before, comparison.before), taggedType(after, comparison.after)];
+  if (known.tag !== present.tag) {
+    const change = `had a tag of ${known.tag} and has one of ${present.tag}`;
+    comparison.findings.report("C001", "refused", at, change, `write ${known.tag}`);
   }
-  compareUnknown(comparison, before, after, at);
-  compareTagged(comparison, before, after, at);
+  if (known.size !== present.size) {
+    const change = `had ${known.size} between tag and case and has ${present.size}`;
+    comparison.findings.report("C001", "refused", { ...at, pointer: `${at.pointer}/size` }, change, "put it back");
+  }
+  compareUnknown(comparison, known, present, at);
+  compareTagged(comparison, known, present, at);
 }
 
 /** C030 if a type has a new name and the same bytes. Otherwise C001, and no further comparison. */
-function compareNames(comparison: Comparison, before: StructuredType, after: StructuredType, place: Place): boolean {
-  const isSameWire = canonicalJson(wireOf(before)) === canonicalJson(wireOf(after));
+function compareNames(comparison: Comparison, before: NamedType, after: NamedType, place: Place): boolean {
+  const isSameWire = hasSameWire(comparison, before.step, after.step);
   if (!isSameWire) {
     const change = `was ${before.name} (${before.kind}) and is ${after.name} (${after.kind})`;
-    comparison.findings.report("C001", "refused", place, change, putBack(before));
+    const hint = `put ${before.name} back; a new version can have a new field of another type`;
+    comparison.findings.report("C001", "refused", place, change, hint);
   } else if (isRenamed(comparison, before.name, after.name)) {
     reportRenamedType(comparison, before.name, after.name);
   } else {
@@ -176,8 +196,8 @@ function compareNames(comparison: Comparison, before: StructuredType, after: Str
   return isSameWire;
 }
 
-function compareStructs(comparison: Comparison, before: StructuredType, after: StructuredType, at: Place): void {
-  if (before.kind !== "struct" || after.kind !== "struct") {
+function compareStructs(comparison: Comparison, before: NamedType, after: NamedType, at: Place): void {
+  if (before.step.kind !== "sequence" || after.step.kind !== "sequence") {
     const change = `was of the kind ${before.kind} and is of the kind ${after.kind}`;
     comparison.findings.report("C001", "refused", at, change, `write ${before.kind} again`);
     return;
@@ -187,19 +207,43 @@ function compareStructs(comparison: Comparison, before: StructuredType, after: S
     lacksBefore: lacksOf(comparison.before.projection, { name: before.name }),
     lacksAfter: lacksOf(comparison.after.projection, { name: after.name }),
   };
-  compareFields(comparison, owner, before.fields, after.fields);
+  compareFields(comparison, owner, before.step, after.step);
 }
 
-function compareUnknown(
-  { findings }: Comparison,
-  before: EnumType | UnionType,
-  after: EnumType | UnionType,
-  at: Place,
-): void {
-  const kept = before.kind === "enum" && before.keepsUnknown;
-  const keeps = after.kind === "enum" && after.keepsUnknown;
-  if (kept === keeps) return;
-  if (kept) {
+/** An enum or a union. */
+interface TaggedType {
+  readonly name: string;
+  readonly kind: NamedType["kind"];
+  readonly tag: string;
+  readonly size: string;
+  readonly keepsUnknown: boolean;
+  readonly members: readonly TaggedMember[];
+}
+
+function taggedType({ name, kind, step }: NamedType, from: ProjectedVersion): TaggedType {
+  const shared = { name, kind, keepsUnknown: "keepsUnknown" in step && step.keepsUnknown === true };
+  if (step.kind === "number") {
+    const tag = numberText({ ...step, value: "number" }, from);
+    const members = (step.names ?? []).map((value) => ({
+      name: value.name,
+      tag: value.number,
+      sequence: { kind: "sequence", parts: [] } as const,
+      wire: canonicalJson([]),
+    }));
+    return { ...shared, tag, size: "nothing", members };
+  }
+  if (step.kind !== "choice" || step.by.kind !== "prefix") throw new Error(`${name} is neither an enum nor a union`);
+  const members = step.cases.flatMap(({ is: [tag = 0], step: sequence }): TaggedMember[] => {
+    if (sequence.kind !== "sequence") return [];
+    return [{ name: sequence.type?.name ?? "", tag, sequence, wire: canonicalJson(wireOfParts(sequence.parts, from)) }];
+  });
+  const tag = step.by.tag.kind === "number" ? numberText(step.by.tag, from) : textOf(step.by.tag);
+  return { ...shared, tag, size: step.size === undefined ? "nothing" : extentText(step.size, from), members };
+}
+
+function compareUnknown({ findings }: Comparison, before: TaggedType, after: TaggedType, at: Place): void {
+  if (before.keepsUnknown === after.keepsUnknown) return;
+  if (before.keepsUnknown) {
     const hint = "older programs send values that are not listed; write unknown: keep again";
     findings.report("C002", "refused", at, "kept unknown values and refuses them", hint);
   } else {
@@ -209,19 +253,14 @@ function compareUnknown(
 }
 
 /** Compares the values of enums or the cases of unions. An enum may have become a union, or the reverse. */
-function compareTagged(
-  comparison: Comparison,
-  before: EnumType | UnionType,
-  after: EnumType | UnionType,
-  at: Place,
-): void {
+function compareTagged(comparison: Comparison, before: TaggedType, after: TaggedType, at: Place): void {
   const membersPointer = `${at.pointer}/${after.kind === "enum" ? "values" : "cases"}`;
   const group = {
     noun: after.kind === "enum" ? "value" : "case",
-    keepsUnknown: before.kind === "enum" && before.keepsUnknown,
+    keepsUnknown: before.keepsUnknown,
     place: (name: string) => ({ label: `${after.name}.${name}`, pointer: child(membersPointer, name) }),
   } as const;
-  const pairs = compareMembers(comparison, group, membersOf(before), membersOf(after));
+  const pairs = compareMembers(comparison, group, before.members, after.members);
   if (before.kind !== after.kind) {
     const change = `was of the kind ${before.kind} and is of the kind ${after.kind}: the bytes stay, the TypeScript changes`;
     comparison.findings.report("C032", "note", at, change);
@@ -232,11 +271,6 @@ function compareTagged(
       lacksBefore: lacksOf(comparison.before.projection, { type: before.name, name: from.name }),
       lacksAfter: lacksOf(comparison.after.projection, { type: after.name, name: to.name }),
     };
-    compareFields(comparison, owner, from.fields, to.fields);
+    compareFields(comparison, owner, from.sequence, to.sequence);
   }
-}
-
-function membersOf(type: EnumType | UnionType) {
-  const members = type.kind === "enum" ? type.values.map((value) => ({ ...value, fields: [] })) : type.cases;
-  return members.map((member) => ({ ...member, wire: canonicalJson(wireOfFields(member.fields)) }));
 }

@@ -1,13 +1,14 @@
-import type { Family } from "../model/protocol.ts";
+import type { Family, SequenceStep } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareMembers } from "./compare-members.ts";
 import { type Comparison, renameHint } from "./comparison.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
-import { lacksOf } from "./projected-version.ts";
-import type { FlowProjection } from "./projection.ts";
-import { digestsOf, type VersionDigests, wireOfFields } from "./views.ts";
+import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
+import type { FieldProjection, FlowProjection } from "./projection.ts";
+import { digestsOf, messagesOf, type VersionDigests } from "./views.ts";
+import { wireOfParts } from "./wire-view.ts";
 
 /** Reports every difference between two states of a version. Equal digests mean that there is none. */
 export function compareVersions(comparison: Comparison): void {
@@ -20,17 +21,26 @@ export function compareVersions(comparison: Comparison): void {
   reportUnexplained(comparison, before, after);
 }
 
-function compareFrames({ number, before, after, findings }: Comparison): void {
+function compareFrames(comparison: Comparison): void {
+  const { number, before, after, findings } = comparison;
   const { packing: packingBefore, frame: from } = before.projection;
   const { packing, frame: to } = after.projection;
   if (packingBefore !== packing) {
     const place = { label: "packing", pointer: `/versions/${number}/packing` };
     findings.report("C001", "refused", place, `was ${packingBefore} and is ${packing}`, `write ${packingBefore}`);
   }
-  for (const key of ["magic", "version", "tag", "byteOrder"] as const) {
+  const [numberBefore, numberAfter] = [before.projection.wire ?? number, after.projection.wire ?? number];
+  if (numberBefore !== numberAfter) {
+    const place = { label: "the number on the wire", pointer: `/versions/${number}/wire` };
+    const change = `was ${numberBefore} and is ${numberAfter}`;
+    findings.report("C001", "refused", place, change, `write wire: ${numberBefore}`);
+  }
+  compareSurroundings(comparison);
+  for (const key of ["magic", "version", "tag", "byteOrder", "bitOrder"] as const) {
     if (from[key] === to[key]) continue;
     const place = { label: `frame.${key}`, pointer: `/frame/${key}` };
-    const change = `was ${from[key] ?? "absent"} and is ${to[key] ?? "absent"}`;
+    const usual = key === "bitOrder" ? "big" : "absent";
+    const change = `was ${from[key] ?? usual} and is ${to[key] ?? usual}`;
     findings.report("C001", "refused", place, change, "put it back; another frame is another protocol");
   }
   if (from.trailing === to.trailing) return;
@@ -44,24 +54,61 @@ function compareFrames({ number, before, after, findings }: Comparison): void {
   }
 }
 
+/** C001, for the fields before and behind those of the messages. */
+function compareSurroundings({ before, after, findings }: Comparison): void {
+  const [from, to] = [before, after].map(({ projection: { frame } }) => {
+    const heads = Object.entries(frame.heads ?? {}).map(([family, fields]) => [`heads/${family}`, fields] as const);
+    return new Map([["head", frame.head ?? []], ...heads, ["tail", frame.tail ?? []]]);
+  });
+  for (const place of new Set([...(from?.keys() ?? []), ...(to?.keys() ?? [])])) {
+    const [known, present] = [from?.get(place) ?? [], to?.get(place) ?? []];
+    const [longer, shorter] = known.length > present.length ? [known, present] : [present, known];
+    const text = (field: FieldProjection | undefined) => (field === undefined ? "absent" : fieldText(field));
+    // What follows the first difference has only moved.
+    const index = longer.findIndex((field, position) => fieldText(field) !== text(shorter[position]));
+    if (index < 0) continue;
+    const name = (present[index] ?? known[index])?.name ?? "";
+    const at = { label: `frame.${place.replace("/", ".")}.${name}`, pointer: `/frame/${place}/${name}` };
+    const hint = "put it back; another frame is another protocol";
+    findings.report("C001", "refused", at, `was ${text(known[index])} and is ${text(present[index])}`, hint);
+  }
+}
+
+/** What a field of the frame is, without its name. */
+function fieldText({ name: _, type, ...more }: FieldProjection): string {
+  return Object.keys(more).length === 0 ? type : `${type} ${canonicalJson(more)}`;
+}
+
 function compareFamilies(comparison: Comparison): void {
-  const before = comparison.before.protocol.families;
-  const after = comparison.after.protocol.families;
+  const before = comparison.before.version.families;
+  const after = comparison.after.version.families;
   const added = new Set(after.filter(({ name }) => before.every((family) => family.name !== name)));
   for (const family of before) {
     let same = after.find(({ name }) => name === family.name);
     if (same === undefined) {
-      same = [...added].find((candidate) => familyWire(candidate) === familyWire(family));
+      const wire = familyWire(family, comparison.before);
+      same = [...added].find((candidate) => familyWire(candidate, comparison.after) === wire);
       if (same !== undefined) reportRenamedFamily(comparison, family, same);
     }
     if (same !== undefined) added.delete(same);
-    compareFamily(comparison, family, same ?? { ...family, messages: [] });
+    compareFamily(comparison, family, same ?? withoutMessages(family));
   }
-  for (const family of added) compareFamily(comparison, { ...family, messages: [] }, family);
+  for (const family of added) compareFamily(comparison, withoutMessages(family), family);
 }
 
-function familyWire({ messages }: Family): string {
-  return canonicalJson(messages.map(({ tag, fields }) => [tag, wireOfFields(fields)]));
+function withoutMessages(family: Family): Family {
+  return { ...family, frame: { kind: "sequence", parts: [] } };
+}
+
+function familyWire(family: Family, from: ProjectedVersion): string {
+  return canonicalJson(messagesOf(family).map(({ tag, sequence }) => [tag, wireOfParts(sequence.parts, from)]));
+}
+
+/** A message without the parts of head and tail, which are compared once for all messages. */
+function withoutFrame(sequence: SequenceStep, { projection: { frame } }: ProjectedVersion): SequenceStep {
+  const surroundings = [frame.head, frame.tail, ...Object.values(frame.heads ?? {})].flatMap((fields) => fields ?? []);
+  const names = new Set<string | undefined>(surroundings.map(({ name }) => name));
+  return names.size === 0 ? sequence : { ...sequence, parts: sequence.parts.filter(({ name }) => !names.has(name)) };
 }
 
 function reportRenamedFamily({ findings }: Comparison, before: Family, after: Family): void {
@@ -77,9 +124,15 @@ function compareFamily(comparison: Comparison, before: Family, after: Family): v
     keepsUnknown: false,
     place: (name: string) => ({ label: `${after.name}.${name}`, pointer: child(pointer, name) }),
   } as const;
-  const withWire = (family: Family) =>
-    family.messages.map((message) => ({ ...message, wire: canonicalJson(wireOfFields(message.fields)) }));
-  for (const [from, to] of compareMembers(comparison, group, withWire(before), withWire(after))) {
+  const membersOf = (family: Family, from: ProjectedVersion) =>
+    messagesOf(family).map(({ tag, sequence }) => ({
+      name: sequence.type?.name ?? "",
+      tag: tag ?? [],
+      sequence: withoutFrame(sequence, from),
+      wire: canonicalJson(wireOfParts(sequence.parts, from)),
+    }));
+  const [known, present] = [membersOf(before, comparison.before), membersOf(after, comparison.after)];
+  for (const [from, to] of compareMembers(comparison, group, known, present)) {
     const { label, pointer: at } = group.place(to.name);
     const typeBefore = comparison.before.projection.messages[before.name]?.[from.name]?.typeName ?? from.name;
     const typeAfter = comparison.after.projection.messages[after.name]?.[to.name]?.typeName ?? to.name;
@@ -92,7 +145,7 @@ function compareFamily(comparison: Comparison, before: Family, after: Family): v
       lacksBefore: lacksOf(comparison.before.projection, { family: before.name, name: from.name }),
       lacksAfter: lacksOf(comparison.after.projection, { family: after.name, name: to.name }),
     };
-    compareFields(comparison, owner, from.fields, to.fields);
+    compareFields(comparison, owner, from.sequence, to.sequence);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Checks, Type } from "../model/protocol.ts";
+import type { Step } from "../model/model.ts";
 import type { Findings, Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 
@@ -17,13 +17,7 @@ export interface Comparison {
   /** Whether the newer schema has anything at a pointer, in any version. */
   readonly isDeclared: (pointer: string) => boolean;
   /** Compares the types used at one place. It is passed as a value because fields have types, and types have fields. */
-  readonly compareUse: (comparison: Comparison, before: TypeUse, after: TypeUse, place: Place) => void;
-}
-
-/** A place where a type is used, with the constraints beside it. */
-export interface TypeUse {
-  readonly type: Type;
-  readonly checks: Checks | undefined;
+  readonly compareUse: (comparison: Comparison, before: Step, after: Step, place: Place) => void;
 }
 
 /** Suggests how to add something that a frozen version cannot get. */

@@ -1,3 +1,6 @@
+const fields: object = { type: "array", items: { $ref: "#/$defs/field" } };
+const unsigned: object = { type: "string", pattern: "^u[1-9][0-9]?(le|be)?$" };
+
 /** The shape of a lock file, as a JSON Schema. Digests and references to types are checked afterwards. */
 export const lockShape: object = {
   $schema: "https://json-schema.org/draft/2020-12/schema",
@@ -9,7 +12,7 @@ export const lockShape: object = {
   }),
   $defs: {
     digest: { type: "string", pattern: "^sha256:[0-9a-f]{64}$" },
-    tag: { type: ["integer", "string"] },
+    tag: { type: ["integer", "string", "array"], minItems: 2, items: { type: ["integer", "string"] } },
     version: objectOf({
       wire: { $ref: "#/$defs/digest" },
       accept: { $ref: "#/$defs/digest" },
@@ -24,47 +27,66 @@ export const lockShape: object = {
       changes: listOf({ type: "string" }),
     }),
     taken: objectOf({ tags: mapOf({ $ref: "#/$defs/tag" }), reserved: listOf({ $ref: "#/$defs/tag" }) }),
-    projection: objectOf({
-      packing: { enum: ["bit", "byte"] },
-      frame: objectOf(
-        {
-          tag: { enum: ["u8", "u16", "string<u8>"] },
-          byteOrder: { enum: ["big", "little"] },
-          trailing: { enum: ["ignore", "reject"] },
-        },
-        { magic: { type: "string" }, version: { enum: ["u8", "u16"] } },
-      ),
-      messages: mapOf(mapOf({ $ref: "#/$defs/message" })),
-      types: mapOf({ $ref: "#/$defs/type" }),
-      flows: mapOf(
-        objectOf({ ask: { type: "string" }, answer: listOf({ type: "string" }) }, { match: { type: "string" } }),
-      ),
-    }),
+    projection: objectOf(
+      {
+        packing: { enum: ["bit", "byte"] },
+        frame: objectOf(
+          { byteOrder: { enum: ["big", "little"] }, trailing: { enum: ["ignore", "reject"] } },
+          {
+            magic: { type: "string" },
+            version: { enum: ["u8", "u16"] },
+            tag: { enum: ["u8", "u16", "u32", "string<u8>"] },
+            bitOrder: { const: "little" },
+            head: fields,
+            heads: mapOf(fields),
+            tail: fields,
+          },
+        ),
+        messages: mapOf(mapOf({ $ref: "#/$defs/message" })),
+        types: mapOf({ $ref: "#/$defs/type" }),
+        flows: mapOf(
+          objectOf({ ask: { type: "string" }, answer: listOf({ type: "string" }) }, { match: { type: "string" } }),
+        ),
+      },
+      { wire: { type: "integer" } },
+    ),
     message: memberShape({ typeName: { type: "string" } }),
     case: memberShape({}),
     lack: objectOf({ name: { type: "string" } }, { default: {}, ignorable: { const: true } }),
     field: objectOf(
       { name: { type: "string" }, type: { type: "string" } },
-      { ...constraintShapes(), default: {}, ignorable: { const: true } },
+      {
+        ...constraintShapes(),
+        default: {},
+        ignorable: { const: true },
+        value: {},
+        when: { type: "string" },
+        by: { type: "string" },
+        cases: mapOf({ type: "string" }),
+        inline: { const: true },
+        fill: { type: "integer" },
+      },
     ),
     type: {
       oneOf: [
-        objectOf({ type: { type: "string" } }, constraintShapes()),
+        objectOf({ type: { type: "string" } }, { ...constraintShapes(), longer: listOf({ type: "string" }) }),
         objectOf({
-          enum: { enum: ["u8", "u16", "u32"] },
+          enum: unsigned,
           unknown: { enum: ["reject", "keep"] },
           values: mapOf({ type: "integer" }),
         }),
-        objectOf({ union: { enum: ["u8", "u16"] }, cases: mapOf({ $ref: "#/$defs/case" }) }),
-        objectOf({ struct: listOf({ $ref: "#/$defs/field" }) }, { lacks: listOf({ $ref: "#/$defs/lack" }) }),
+        objectOf(
+          { union: unsigned, cases: mapOf({ $ref: "#/$defs/case" }) },
+          { size: { type: "string" }, unknown: { const: "keep" } },
+        ),
+        objectOf({ struct: fields }, { lacks: listOf({ $ref: "#/$defs/lack" }) }),
       ],
     },
   },
 };
 
 function memberShape(more: Readonly<Record<string, object>>): object {
-  const fields = listOf({ $ref: "#/$defs/field" });
-  return objectOf({ tag: { $ref: "#/$defs/tag" }, fields }, { lacks: listOf({ $ref: "#/$defs/lack" }), ...more });
+  return objectOf({ fields }, { tag: { $ref: "#/$defs/tag" }, lacks: listOf({ $ref: "#/$defs/lack" }), ...more });
 }
 
 function constraintShapes(): Readonly<Record<string, object>> {

@@ -6,9 +6,9 @@ import type { Baseline } from "./baseline.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
 import { exampleDigests } from "./examples.ts";
 import { lockShape } from "./lock-shape.ts";
-import { type ProjectedVersion, resolveProjection } from "./projected-version.ts";
-import { projectVersion, type VersionProjection } from "./projection.ts";
-import { joinTaken, type Taken, takenIn } from "./taken.ts";
+import { resolveProjection } from "./projected-version.ts";
+import { projectVersion, type TagProjection, type VersionProjection } from "./projection.ts";
+import { isSameTag, joinTaken, type Taken, takenIn } from "./taken.ts";
 import { digestsOf, type VersionDigests } from "./views.ts";
 
 /**
@@ -57,7 +57,7 @@ export function parseLock(text: string, protocol: string): Lock {
     throw new LockError(`it is that of the protocol ${lock.protocol}, and the schema is ${protocol}; rename neither`);
   }
   for (const [number, locked] of Object.entries(lock.versions)) {
-    const digests = digestsOf(resolve(number, locked.projection));
+    const digests = readDigests(number, locked.projection);
     for (const key of ["wire", "accept", "source"] as const) {
       if (digests[key] === locked[key]) continue;
       throw new LockError(
@@ -132,9 +132,9 @@ function parseShape(text: string): Lock {
   return data as Lock;
 }
 
-function resolve(number: string, projection: VersionProjection): ProjectedVersion {
+function readDigests(number: string, projection: VersionProjection): VersionDigests {
   try {
-    return resolveProjection(projection);
+    return digestsOf(resolveProjection(projection));
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new LockError(`version ${number} makes no sense (${reason}): it was edited; ${wayOut(number)}`, {
@@ -144,8 +144,9 @@ function resolve(number: string, projection: VersionProjection): ProjectedVersio
 }
 
 function checkTakenHas(taken: Taken, number: string, { messages, types }: VersionProjection): void {
-  const check = (groups: Taken["messages"], group: string, name: string, tag: number | string) => {
-    if (groups[group]?.tags[name] === tag) return;
+  const check = (groups: Taken["messages"], group: string, name: string, tag: TagProjection | undefined) => {
+    const known = groups[group]?.tags[name];
+    if (tag === undefined || (known !== undefined && isSameTag(known, tag))) return;
     throw new LockError(`"taken" lacks ${group}.${name} of version ${number}: it was edited; ${wayOut(number)}`);
   };
   for (const [family, members] of Object.entries(messages)) {

@@ -1,7 +1,7 @@
-import { type Protocol, resolveProtocol } from "../model/protocol.ts";
+import { lowerVersion } from "../model/lower.ts";
+import type { VersionModel } from "../model/model.ts";
 import type { FieldDefinition, FieldDefinitions, SchemaDocument, TypeDefinition } from "../schema/document.ts";
 import type {
-  ConstraintsProjection,
   FieldProjection,
   LackProjection,
   MemberProjection,
@@ -9,26 +9,31 @@ import type {
   VersionProjection,
 } from "./projection.ts";
 
-/** A projection with all references resolved: a protocol with only this version. */
+/** A projection and its bytes. */
 export interface ProjectedVersion {
   readonly projection: VersionProjection;
-  readonly protocol: Protocol;
+  readonly version: VersionModel;
 }
 
-/** Resolves a projection. Throws if it refers to a missing type or contains an invalid one. */
+/** Lowers a projection. Throws if it refers to a missing type or contains an invalid one. */
 export function resolveProjection(projection: VersionProjection): ProjectedVersion {
   const { packing, frame } = projection;
+  const { head, heads, tail, ...classic } = frame;
+  const version = { status: "frozen", packing, doc: "" } as const;
   const document: SchemaDocument = {
     protocol: "projection",
     doc: "",
-    versions: { 1: { status: "frozen", packing, doc: "" } },
-    frame,
+    versions: { 1: version },
+    frame: {
+      ...classic,
+      ...(head === undefined ? {} : { head: fieldDefinitions(head) }),
+      ...(heads === undefined ? {} : { heads: mapValues(heads, fieldDefinitions) }),
+      ...(tail === undefined ? {} : { tail: fieldDefinitions(tail) }),
+    },
     types: mapValues(projection.types, typeDefinition),
-    messages: mapValues(projection.messages, (family) =>
-      mapValues(family, ({ tag, fields }) => ({ tag, doc: "", fields: fieldDefinitions(fields) })),
-    ),
+    messages: mapValues(projection.messages, (family) => mapValues(family, memberDefinition)),
   };
-  return { projection, protocol: resolveProtocol(document) };
+  return { projection, version: lowerVersion(document, { ...version, number: 1 }) };
 }
 
 /** How a message, struct or case of a projection treats fields that it lacks. */
@@ -51,37 +56,21 @@ function memberNamed(
   return members !== undefined && Object.hasOwn(members, name) ? members[name] : undefined;
 }
 
+function memberDefinition({ tag, fields }: MemberProjection) {
+  return { ...(tag === undefined ? {} : { tag }), doc: "", fields: fieldDefinitions(fields) };
+}
+
 function typeDefinition(type: TypeProjection): TypeDefinition {
   if ("enum" in type) return { ...type, doc: "", values: mapValues(type.values, (tag) => ({ tag, doc: "" })) };
   if ("struct" in type) return { struct: fieldDefinitions(type.struct), doc: "" };
-  if ("union" in type) {
-    const cases = mapValues(type.cases, ({ tag, fields }) => {
-      return { tag: Number(tag), doc: "", fields: fieldDefinitions(fields) };
-    });
-    return { union: type.union, doc: "", cases };
-  }
-  return { type: type.type, ...constraintsOf(type), doc: "" };
+  if (!("union" in type)) return { ...type, doc: "" };
+  const cases = mapValues(type.cases, (member) => ({ ...memberDefinition(member), tag: Number(member.tag) }));
+  return { ...type, doc: "", cases };
 }
 
 function fieldDefinitions(fields: readonly FieldProjection[]): FieldDefinitions {
-  return Object.fromEntries(
-    fields.map((field): [string, FieldDefinition] => {
-      const { name, type, ignorable } = field;
-      const lack = { ...("default" in field ? { default: field.default } : {}), ...(ignorable ? { ignorable } : {}) };
-      return [name, { type, ...constraintsOf(field), ...lack } as FieldDefinition];
-    }),
-  );
-}
-
-function constraintsOf({ range, length, count, not, pattern, check }: ConstraintsProjection): ConstraintsProjection {
-  return {
-    ...(range === undefined ? {} : { range }),
-    ...(length === undefined ? {} : { length }),
-    ...(count === undefined ? {} : { count }),
-    ...(not === undefined ? {} : { not }),
-    ...(pattern === undefined ? {} : { pattern }),
-    ...(check === undefined ? {} : { check }),
-  };
+  // The values of a projection are plain JSON in the form in which they travel.
+  return Object.fromEntries(fields.map(({ name, ...field }) => [name, field as FieldDefinition]));
 }
 
 function mapValues<From, To>(

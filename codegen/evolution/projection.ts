@@ -1,19 +1,20 @@
-import { describeType } from "../model/documentation.ts";
-import { isPresent } from "../model/layout.ts";
-import type {
-  Checks,
-  Field,
-  Frame,
-  Lifetime,
-  Message,
-  NamedType,
-  Protocol,
-  Range,
-  Type,
-  Version,
-} from "../model/protocol.ts";
-import { resolveProtocol } from "../model/protocol.ts";
-import type { FlowDefinition, SchemaDocument } from "../schema/document.ts";
+import { lowerVersion } from "../model/lower.ts";
+import { lifetimeOf } from "../model/lower-parts.ts";
+import { fieldsOf, sequencesOf, typeNamed } from "../model/measure.ts";
+import type { Part, Range, SequenceStep, VersionModel } from "../model/model.ts";
+import { parseFieldType } from "../model/type-expression.ts";
+import { typeText } from "../model/type-notation.ts";
+import {
+  type Constraints,
+  type FieldDefinition,
+  type FieldDefinitions,
+  type FlowDefinition,
+  fieldDefinition,
+  type SchemaDocument,
+  type TypeDefinition,
+} from "../schema/document.ts";
+import { parseRange } from "../schema/rules/integer-range.ts";
+import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";
 import { canonicalValue } from "./canonical-value.ts";
 
@@ -25,6 +26,8 @@ import { canonicalValue } from "./canonical-value.ts";
  */
 export interface VersionProjection {
   readonly packing: "bit" | "byte";
+  /** The number on the wire, if it is not that of the version. */
+  readonly wire?: number;
   readonly frame: FrameProjection;
   /** Messages by family and name. */
   readonly messages: Readonly<Record<string, Readonly<Record<string, MessageProjection>>>>;
@@ -37,14 +40,23 @@ export interface VersionProjection {
 export interface FrameProjection {
   readonly magic?: string;
   readonly version?: "u8" | "u16";
-  readonly tag: "u8" | "u16" | "string<u8>";
+  readonly tag?: "u8" | "u16" | "u32" | "string<u8>";
   readonly byteOrder: "big" | "little";
   readonly trailing: "ignore" | "reject";
+  readonly bitOrder?: "little";
+  readonly head?: readonly FieldProjection[];
+  /** By family. */
+  readonly heads?: Readonly<Record<string, readonly FieldProjection[]>>;
+  readonly tail?: readonly FieldProjection[];
 }
+
+/** One tag, or all that mean a message. */
+export type TagProjection = number | string | readonly (number | string)[];
 
 /** A message, or the case of a union. */
 export interface MemberProjection {
-  readonly tag: number | string;
+  /** The only message of a family without tags has none. */
+  readonly tag?: TagProjection;
   /** In the order of the wire. */
   readonly fields: readonly FieldProjection[];
   /** Fields that older versions have and this one does not. */
@@ -80,23 +92,33 @@ export interface LackProjection {
 export interface FieldProjection extends LackProjection, ConstraintsProjection {
   /** The type in the notation of schemas, with a `?` if the field is optional. */
   readonly type: string;
+  /** The value of a constant, in the form in which it travels. */
+  readonly value?: JsonValue;
+  readonly when?: string;
+  readonly by?: string;
+  readonly cases?: Readonly<Record<string, string>>;
+  readonly inline?: true;
+  readonly fill?: number;
 }
 
 export type TypeProjection = AliasProjection | EnumProjection | UnionProjection | StructProjection;
 
 export interface AliasProjection extends ConstraintsProjection {
   readonly type: string;
+  readonly longer?: readonly string[];
 }
 
 export interface EnumProjection {
-  readonly enum: "u8" | "u16" | "u32";
+  readonly enum: string;
   readonly unknown: "reject" | "keep";
   /** Tags by name. */
   readonly values: Readonly<Record<string, number>>;
 }
 
 export interface UnionProjection {
-  readonly union: "u8" | "u16";
+  readonly union: string;
+  readonly size?: string;
+  readonly unknown?: "keep";
   readonly cases: Readonly<Record<string, MemberProjection>>;
 }
 
@@ -109,109 +131,261 @@ export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "match">;
 
 /** Projects a version that the schema declares. It can be a retired one. */
 export function projectVersion(document: SchemaDocument, number: number): VersionProjection {
-  const declared = document.versions[String(number)];
-  if (declared === undefined) throw new Error(`the schema has no version ${number}`);
-  const { packing } = declared;
-  const protocol = resolveProtocol(document);
-  const version = { number, packing, doc: "" };
-  return {
-    packing,
-    frame: projectFrame(protocol.frame, document),
-    messages: record(
-      protocol.families.toSorted(byName).flatMap((family) => {
-        const present = family.messages.filter((message) => isPresent(message, version)).toSorted(byTag);
-        const messages = record(present.map((message) => [message.name, projectMessage(message, version)]));
-        return present.length === 0 ? [] : [[family.name, messages] as const];
+  return new Projector(document, number).version();
+}
+
+type Named<Value> = readonly (readonly [string, Value])[];
+
+class Projector {
+  readonly #document: SchemaDocument;
+  readonly #number: number;
+  readonly #version: VersionModel;
+
+  constructor(document: SchemaDocument, number: number) {
+    this.#document = document;
+    this.#number = number;
+    this.#version = versionOf(document, number);
+  }
+
+  version(): VersionProjection {
+    const { versions, messages, types } = this.#document;
+    const { packing = "byte", wire } = versions[String(this.#number)] ?? {};
+    const used = this.#usedTypes();
+    return {
+      packing,
+      ...(wire === undefined || wire === this.#number ? {} : { wire }),
+      frame: this.#frame(),
+      messages: record(
+        Object.entries(messages)
+          .toSorted(byName)
+          .map(([family]) => [family, this.#family(family)] as const)
+          .filter(([, members]) => Object.keys(members).length > 0),
+      ),
+      types: record(
+        Object.entries(types)
+          .filter(([name]) => used.has(name))
+          .toSorted(byName)
+          .map(([name, type]) => [name, this.#type(name, type)]),
+      ),
+      flows: this.#flows(),
+    };
+  }
+
+  #frame(): FrameProjection {
+    const { magic, version, tag, byteOrder, trailing, bitOrder, head, heads, tail } = this.#document.frame;
+    const fields = (definitions: FieldDefinitions, family?: string) =>
+      this.#fields(definitions, 1, this.#partsOfFrames(family));
+    return {
+      ...(magic === undefined ? {} : { magic }),
+      ...(version === undefined ? {} : { version }),
+      ...(tag === undefined ? {} : { tag }),
+      byteOrder: byteOrder ?? "big",
+      trailing: trailing ?? "reject",
+      ...(bitOrder === "little" ? { bitOrder } : {}),
+      ...(head === undefined ? {} : { head: fields(head) }),
+      ...(heads === undefined
+        ? {}
+        : { heads: record(Object.entries(heads).map(([name, one]) => [name, fields(one, name)])) }),
+      ...(tail === undefined ? {} : { tail: fields(tail) }),
+    };
+  }
+
+  /** All parts of the frames of a family, or of all. */
+  #partsOfFrames(family: string | undefined): SequenceStep {
+    const frames = this.#version.families.filter(({ name }) => family === undefined || name === family);
+    const parts = frames.flatMap(({ frame }) => [...fieldsOf(frame), ...sequencesOf(frame).flatMap(fieldsOf)]);
+    return { kind: "sequence", parts };
+  }
+
+  #family(family: string): Readonly<Record<string, MessageProjection>> {
+    const { messages } = this.#document;
+    const frame = this.#version.families.find(({ name }) => name === family)?.frame;
+    const sequences = frame === undefined ? [] : sequencesOf(frame);
+    const present = Object.entries(messages[family] ?? {}).filter(([, message]) => this.#isPresent(message, 1));
+    return record(
+      present.toSorted(byTag).map(([name, message]) => {
+        const sequence = sequences.find(({ type }) => type?.name === name);
+        const typeName = sequence?.type?.typeName ?? name;
+        const member = this.#member(message, message.since ?? 1, sequence);
+        return [name, { ...member, ...(typeName === name ? {} : { typeName }) }];
       }),
-    ),
-    types: record(
-      usedTypes(protocol, version)
-        .toSorted(byName)
-        .map((type) => [type.name, projectType(type, version)]),
-    ),
-    flows: projectFlows(document, protocol, version),
-  };
-}
+    );
+  }
 
-function projectFrame(frame: Frame, document: SchemaDocument): FrameProjection {
-  const { magic } = document.frame;
-  return {
-    ...(magic === undefined ? {} : { magic }),
-    ...(frame.version === undefined ? {} : { version: frame.version }),
-    tag: frame.tag,
-    byteOrder: frame.byteOrder,
-    trailing: frame.trailing,
-  };
-}
+  #member(
+    { tag, fields = {} }: { readonly tag?: TagProjection; readonly fields?: FieldDefinitions },
+    since: number,
+    sequence: SequenceStep | undefined,
+  ): MemberProjection {
+    return {
+      ...(tag === undefined ? {} : { tag }),
+      fields: this.#fields(fields, since, sequence),
+      ...this.#lacks(fields, since, sequence),
+    };
+  }
 
-/** A message, struct or case. */
-interface FieldOwner extends Lifetime {
-  readonly fields: readonly Field[];
-}
+  /** `since`: the first version of what has the fields. */
+  #fields(definitions: FieldDefinitions, since: number, sequence: SequenceStep | undefined): FieldProjection[] {
+    return Object.entries(definitions).flatMap(([name, written]): FieldProjection[] => {
+      const definition = fieldDefinition(written);
+      const { isPresent, lifetime } = lifetimeOf(definition, since, this.#number);
+      if (!isPresent) return [];
+      const part = partNamed(name, sequence);
+      const lack = lifetime.since > since ? this.#lack(definition, part) : {};
+      const type = fieldTypeText(definition.type);
+      return [{ name, type, ...projectChecks(definition), ...lack, ...this.#wireKeys(definition, part) }];
+    });
+  }
 
-function projectMessage(message: Message, version: Version): MessageProjection {
-  const { name, typeName } = message;
-  return { ...projectMember(message, version), ...(typeName === name ? {} : { typeName }) };
-}
+  #wireKeys(
+    { value, when, by, cases, inline, fill }: FieldDefinition,
+    part: Part | undefined,
+  ): Partial<FieldProjection> {
+    const constant =
+      part?.role?.kind === "constant" ? canonicalValue(part.role.value, part.step, this.#version) : value;
+    return {
+      ...(value === undefined ? {} : { value: constant as JsonValue }),
+      ...(when === undefined ? {} : { when: when.replaceAll(" ", "") }),
+      ...(by === undefined ? {} : { by }),
+      ...(cases === undefined
+        ? {}
+        : { cases: record(Object.entries(cases).map(([is, type]) => [is.replaceAll(" ", ""), fieldTypeText(type)])) }),
+      ...(inline === true ? { inline } : {}),
+      ...(fill === undefined || fill === 0 ? {} : { fill }),
+    };
+  }
 
-function projectMember(member: FieldOwner & { readonly tag: number | string }, version: Version): MemberProjection {
-  return { tag: member.tag, fields: projectFields(member, version), ...projectLacks(member, version) };
-}
+  #lacks(
+    definitions: FieldDefinitions,
+    since: number,
+    sequence: SequenceStep | undefined,
+  ): { lacks?: readonly LackProjection[] } {
+    const lacks = Object.entries(definitions).flatMap(([name, written]) => {
+      const definition = fieldDefinition(written);
+      const { removed } = lifetimeOf(definition, since, this.#number).lifetime;
+      if (removed === undefined || removed > this.#number) return [];
+      return [{ name, ...this.#lack(definition, partNamed(name, sequence)) }];
+    });
+    return lacks.length === 0 ? {} : { lacks };
+  }
 
-function projectFields(owner: FieldOwner, version: Version): FieldProjection[] {
-  return owner.fields
-    .filter((field) => isPresent(field, version))
-    .map((field) => ({
-      name: field.name,
-      type: `${describeType(field.type)}${field.optional ? "?" : ""}`,
-      ...projectChecks(field.checks),
-      ...(field.since > owner.since ? projectLack(field, version) : {}),
-    }));
-}
+  #lack({ default: value, ignorable }: FieldDefinition, part: Part | undefined): Omit<LackProjection, "name"> {
+    return {
+      ...(value === undefined || part === undefined
+        ? {}
+        : { default: canonicalValue(value, part.step, this.#version) }),
+      ...(ignorable === true ? { ignorable } : {}),
+    };
+  }
 
-function projectLacks(owner: FieldOwner, version: Version): { lacks?: readonly LackProjection[] } {
-  const removed = owner.fields.filter((field) => field.removed !== undefined && field.removed <= version.number);
-  return removed.length === 0
-    ? {}
-    : { lacks: removed.map((field) => ({ name: field.name, ...projectLack(field, version) })) };
-}
-
-function projectLack(field: Field, version: Version): Omit<LackProjection, "name"> {
-  return {
-    ...(field.default === undefined ? {} : { default: canonicalValue(field.default, field.type, version) }),
-    ...(field.ignorable ? { ignorable: true } : {}),
-  };
-}
-
-function projectType(type: NamedType, version: Version): TypeProjection {
-  switch (type.kind) {
-    case "alias":
-      return { type: describeType(type.target), ...projectChecks(type.checks) };
-    case "enum": {
-      const present = type.values.filter((value) => isPresent(value, version)).toSorted(byTag);
-      const values = record(present.map(({ name, tag }) => [name, tag]));
-      return { enum: type.tag, unknown: type.keepsUnknown ? "keep" : "reject", values };
+  #type(name: string, type: TypeDefinition): TypeProjection {
+    const { step } = typeNamed(name, this.#version);
+    const since = type.since ?? 1;
+    if ("enum" in type) {
+      const present = Object.entries(type.values).filter(([, value]) => this.#isPresent(value, since));
+      const values = record(present.toSorted(byTag).map(([value, { tag }]) => [value, tag]));
+      return { enum: type.enum, unknown: type.unknown ?? "reject", values };
     }
-    case "union": {
-      const present = type.cases.filter((unionCase) => isPresent(unionCase, version)).toSorted(byTag);
-      const cases = record(present.map((unionCase) => [unionCase.name, projectMember(unionCase, version)]));
-      return { union: type.tag, cases };
+    if ("union" in type) {
+      const present = Object.entries(type.cases).filter(([, one]) => this.#isPresent(one, since));
+      const sequences = sequencesOf(step);
+      const cases = present.toSorted(byTag).map(([caseName, one]) => {
+        const sequence = sequences.find((candidate) => candidate.type?.name === caseName);
+        return [caseName, this.#member(one, Math.max(one.since ?? since, since), sequence)] as const;
+      });
+      return {
+        union: type.union,
+        ...(type.size === undefined ? {} : { size: type.size }),
+        ...(type.unknown === "keep" ? { unknown: type.unknown } : {}),
+        cases: record(cases),
+      };
     }
-    case "struct":
-      return { struct: projectFields(type, version), ...projectLacks(type, version) };
+    if ("struct" in type) {
+      const sequence = step.kind === "sequence" ? step : undefined;
+      return { struct: this.#fields(type.struct, since, sequence), ...this.#lacks(type.struct, since, sequence) };
+    }
+    const longer = type.longer === undefined ? {} : { longer: type.longer };
+    return { type: fieldTypeText(type.type), ...projectChecks(type), ...longer };
+  }
+
+  /** Names of the types that the version's messages use. */
+  #usedTypes(): ReadonlySet<string> {
+    const { frame, messages, types } = this.#document;
+    const used = new Set<string>();
+    const useText = (text: string): void => {
+      visitType(parseFieldType(text).type, (part) => {
+        if (part.kind !== "named" || used.has(part.name)) return;
+        used.add(part.name);
+        const type = types[part.name];
+        if (type !== undefined) use(type);
+      });
+    };
+    const useFields = (fields: FieldDefinitions = {}, since = 1): void => {
+      for (const written of Object.values(fields)) {
+        const definition = fieldDefinition(written);
+        if (!this.#isPresent(definition, since)) continue;
+        for (const text of [definition.type, ...Object.values(definition.cases ?? {})]) useText(text);
+      }
+    };
+    const use = (type: TypeDefinition): void => {
+      const since = type.since ?? 1;
+      if ("type" in type) useText(type.type);
+      if ("struct" in type) useFields(type.struct, since);
+      if (!("cases" in type)) return;
+      for (const one of Object.values(type.cases)) {
+        if (this.#isPresent(one, since)) useFields(one.fields, Math.max(one.since ?? since, since));
+      }
+    };
+    for (const fields of [frame.head, frame.tail, ...Object.values(frame.heads ?? {})]) useFields(fields);
+    for (const message of Object.values(messages).flatMap((members) => Object.values(members))) {
+      if (this.#isPresent(message, 1)) useFields(message.fields, message.since);
+    }
+    return used;
+  }
+
+  #flows(): VersionProjection["flows"] {
+    const members = Object.values(this.#document.messages).flatMap((family) => Object.entries(family));
+    const isThere = (name: string) => members.some(([one, message]) => one === name && this.#isPresent(message, 1));
+    const flows = Object.entries(this.#document.flows ?? {}).filter(([, { ask }]) => isThere(ask));
+    return record(
+      flows.toSorted(byName).map(([name, { ask, answer, match }]) => {
+        const answers = answer.filter(isThere).toSorted();
+        return [name, { ask, answer: answers, ...(match === undefined ? {} : { match }) }];
+      }),
+    );
+  }
+
+  #isPresent(definition: Parameters<typeof lifetimeOf>[0], containerSince: number): boolean {
+    return lifetimeOf(definition, containerSince, this.#number).isPresent;
   }
 }
 
-function projectChecks(checks: Checks | undefined): ConstraintsProjection {
-  if (checks === undefined) return {};
-  return {
-    ...(checks.range === undefined ? {} : { range: rangeText(checks.range) }),
-    ...(checks.length === undefined ? {} : { length: rangeText(checks.length) }),
-    ...(checks.count === undefined ? {} : { count: rangeText(checks.count) }),
-    ...(checks.not.length === 0 ? {} : { not: checks.not.map(String).toSorted() }),
-    ...(checks.pattern === undefined ? {} : { pattern: checks.pattern }),
-    ...(checks.encodeOnly ? { check: "encode" } : {}),
+/** The bytes of a version that the schema declares. */
+export function versionOf(document: SchemaDocument, number: number): VersionModel {
+  const declared = document.versions[String(number)];
+  if (declared === undefined) throw new Error(`the schema has no version ${number}`);
+  return lowerVersion(document, { ...declared, number });
+}
+
+function partNamed(name: string, sequence: SequenceStep | undefined): Part | undefined {
+  return sequence === undefined ? undefined : fieldsOf(sequence).find((part) => part.name === name);
+}
+
+/** A type in the notation of schemas, always written alike. */
+function fieldTypeText(text: string): string {
+  const { type, optional } = parseFieldType(text);
+  return `${typeText(type)}${optional ? "?" : ""}`;
+}
+
+function projectChecks({ range, length, count, not = [], pattern, check }: Constraints): ConstraintsProjection {
+  const checks = {
+    ...(range === undefined ? {} : { range: rangeText(parseRange(range)) }),
+    ...(length === undefined ? {} : { length: rangeText(parseRange(length)) }),
+    ...(count === undefined ? {} : { count: rangeText(parseRange(count)) }),
+    ...(not.length === 0 ? {} : { not: not.map(String).toSorted() }),
+    ...(pattern === undefined ? {} : { pattern }),
   };
+  return Object.keys(checks).length === 0 || check !== "encode" ? checks : { ...checks, check };
 }
 
 /** A range in the notation of schemas. */
@@ -219,57 +393,17 @@ export function rangeText({ min, max }: Range): string {
   return `${min ?? ""}..${max ?? ""}`;
 }
 
-/** The named types that a version's messages use. */
-export function usedTypes(protocol: Protocol, version: Version): NamedType[] {
-  const used = new Set<NamedType>();
-  const useFields = (fields: readonly Field[]): void => {
-    for (const field of fields) if (isPresent(field, version)) use(field.type);
-  };
-  const use = (type: Type): void => {
-    if ("name" in type && type.kind !== "primitive") {
-      if (used.has(type)) return;
-      used.add(type);
-    }
-    if (type.kind === "alias") use(type.target);
-    if (type.kind === "list") use(type.element);
-    if (type.kind === "map") {
-      use(type.key);
-      use(type.value);
-    }
-    if (type.kind === "struct") useFields(type.fields);
-    if (type.kind === "union") {
-      for (const unionCase of type.cases) if (isPresent(unionCase, version)) useFields(unionCase.fields);
-    }
-  };
-  for (const { messages } of protocol.families) {
-    for (const message of messages) if (isPresent(message, version)) useFields(message.fields);
-  }
-  return [...used];
+function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {
+  return a < b ? -1 : 1;
 }
 
-function projectFlows(document: SchemaDocument, protocol: Protocol, version: Version): VersionProjection["flows"] {
-  const messages = protocol.families.flatMap((family) => family.messages);
-  const isThere = (name: string) => messages.some((one) => one.name === name && isPresent(one, version));
-  const flows = Object.entries(document.flows ?? {}).filter(([, { ask }]) => isThere(ask));
-  return record(
-    flows
-      .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, { ask, answer, match }]) => {
-        const answers = answer.filter(isThere).toSorted();
-        return [name, { ask, answer: answers, ...(match === undefined ? {} : { match }) }];
-      }),
-  );
-}
+type Tagged = readonly [string, { readonly tag?: TagProjection }];
 
-function byName(a: { readonly name: string }, b: { readonly name: string }): number {
-  return a.name < b.name ? -1 : 1;
-}
-
-function byTag(a: { readonly tag: number | string }, b: { readonly tag: number | string }): number {
-  return a.tag < b.tag ? -1 : 1;
+function byTag([, { tag: a = 0 }]: Tagged, [, { tag: b = 0 }]: Tagged): number {
+  return a < b ? -1 : 1;
 }
 
 /** Makes an object in which names such as `constructor` are ordinary keys. */
-function record<Value>(entries: readonly (readonly [string, Value])[]): Readonly<Record<string, Value>> {
+function record<Value>(entries: Named<Value>): Readonly<Record<string, Value>> {
   return Object.fromEntries(entries);
 }

@@ -1,8 +1,8 @@
-import { isPresent } from "../model/layout.ts";
-import { type Lifetime, resolveProtocol } from "../model/protocol.ts";
-import type { ReservedEntry, SchemaDocument } from "../schema/document.ts";
+import { lifetimeOf } from "../model/lower-parts.ts";
+import type { Lifetime, ReservedEntry, SchemaDocument } from "../schema/document.ts";
 import { child } from "../schema/schema-source.ts";
 import type { Findings } from "./findings.ts";
+import type { TagProjection } from "./projection.ts";
 
 /** Tags and names that were ever used, by family, enum or union. None may be used for anything else. */
 export interface Taken {
@@ -12,7 +12,7 @@ export interface Taken {
 
 export interface TakenGroup {
   /** Tags by name. After a renaming a tag has several names. */
-  readonly tags: Readonly<Record<string, number | string>>;
+  readonly tags: Readonly<Record<string, TagProjection>>;
   /** The same entries as under `reserved` in a schema. */
   readonly reserved: readonly ReservedEntry[];
 }
@@ -23,7 +23,7 @@ export function takenIn(document: SchemaDocument, numbers: readonly number[]): T
     Object.fromEntries(
       groups.flatMap(({ name, members, reserved }) => {
         const present = members.filter((member) =>
-          numbers.some((number) => isPresent(member, { number, packing: "byte", doc: "" })),
+          numbers.some((number) => lifetimeOf(member, member.containerSince, number).isPresent),
         );
         if (present.length === 0 && reserved.length === 0) return [];
         const tags = Object.fromEntries(present.map((member) => [member.name, member.tag]));
@@ -61,25 +61,44 @@ interface TagGroup {
   readonly name: string;
   /** Pointer to the group's members. */
   readonly pointer: string;
-  readonly members: readonly (Lifetime & { readonly name: string; readonly tag: number | string })[];
+  readonly members: readonly TaggedMember[];
   readonly reserved: readonly ReservedEntry[];
 }
 
+interface TaggedMember extends Lifetime {
+  readonly name: string;
+  readonly tag: TagProjection;
+  readonly containerSince: number;
+}
+
 function tagGroupsOf(document: SchemaDocument): Readonly<Record<keyof Taken, readonly TagGroup[]>> {
-  const protocol = resolveProtocol(document);
   const { reserved = {} } = document;
-  const messages = protocol.families.map(({ name, messages: members }) => {
+  const messages = Object.entries(document.messages).map(([name, members]) => {
     const own = Object.hasOwn(reserved, name) ? (reserved[name] ?? []) : [];
-    return { name, pointer: child("/messages", name), members, reserved: own };
+    return { name, pointer: child("/messages", name), members: membersOf(members, 1), reserved: own };
   });
-  const types = protocol.types.flatMap((type): TagGroup[] => {
-    if (type.kind !== "enum" && type.kind !== "union") return [];
-    const definition = document.types[type.name];
-    const own = definition !== undefined && "reserved" in definition ? (definition.reserved ?? []) : [];
-    const [key, members] = type.kind === "enum" ? ["values", type.values] : ["cases", type.cases];
-    return [{ name: type.name, pointer: `${child("/types", type.name)}/${key}`, members, reserved: own }];
+  const types = Object.entries(document.types).flatMap(([name, type]): TagGroup[] => {
+    if (!("enum" in type || "union" in type)) return [];
+    const [key, members] = "enum" in type ? ["values", type.values] : ["cases", type.cases];
+    const pointer = `${child("/types", name)}/${key}`;
+    return [{ name, pointer, members: membersOf(members, type.since ?? 1), reserved: type.reserved ?? [] }];
   });
   return { messages, types };
+}
+
+/** The only message of a family without tags takes none. */
+function membersOf(
+  members: Readonly<Record<string, Lifetime & { readonly tag?: TagProjection }>>,
+  containerSince: number,
+): TaggedMember[] {
+  return Object.entries(members).flatMap(([name, { tag, ...lifetime }]) =>
+    tag === undefined ? [] : [{ ...lifetime, name, tag, containerSince }],
+  );
+}
+
+/** Whether two members have a tag in common. */
+function overlaps(a: TagProjection, b: TagProjection): boolean {
+  return [a].flat().some((one) => [b].flat().includes(one));
 }
 
 function checkGroup(before: TakenGroup, group: TagGroup, findings: Findings, explained: readonly string[]): void {
@@ -88,13 +107,13 @@ function checkGroup(before: TakenGroup, group: TagGroup, findings: Findings, exp
     if (explained.some((known) => known === pointer || known.startsWith(`${pointer}/`))) continue;
     const label = `${group.name}.${name}`;
     const ownTag = Object.hasOwn(before.tags, name) ? before.tags[name] : undefined;
-    if (ownTag === tag) continue;
+    if (ownTag !== undefined && isSameTag(ownTag, tag)) continue;
     if (ownTag !== undefined) {
-      const change = `has tag ${show(tag)}, and something of that name had tag ${show(ownTag)} once`;
+      const change = `has tag ${showTag(tag)}, and something of that name had tag ${showTag(ownTag)} once`;
       findings.report("C021", "refused", { label, pointer }, change, "take another name");
       continue;
     }
-    const owners = Object.entries(before.tags).filter(([, taken]) => taken === tag);
+    const owners = Object.entries(before.tags).filter(([, taken]) => overlaps(taken, tag));
     const isReserved = before.reserved.some((entry) => reserves(entry, name, tag));
     if (owners.length === 0 && !isReserved) continue;
     const owner = owners.length === 0 ? "is reserved" : `was that of ${owners.map(([other]) => other).join(" and ")}`;
@@ -103,7 +122,7 @@ function checkGroup(before: TakenGroup, group: TagGroup, findings: Findings, exp
       "C021",
       "refused",
       place,
-      `has tag ${show(tag)}; this tag or its name ${owner}`,
+      `has tag ${showTag(tag)}; this tag or its name ${owner}`,
       freeHint(before, group),
     );
   }
@@ -111,17 +130,20 @@ function checkGroup(before: TakenGroup, group: TagGroup, findings: Findings, exp
 
 /** Suggests a tag that was never used. */
 function freeHint(before: TakenGroup, { members }: TagGroup): string {
-  const used = [...Object.values(before.tags), ...members.map(({ tag }) => tag)];
+  const used = [...Object.values(before.tags), ...members.map(({ tag }) => tag)].flat();
   if (used.some((tag) => typeof tag === "string")) return "take another text";
   for (let tag = 1; ; tag++) {
     if (!used.includes(tag) && !before.reserved.some((entry) => reserves(entry, "", tag))) return `${tag} is free`;
   }
 }
 
-function reserves(entry: ReservedEntry, name: string, tag: number | string): boolean {
-  if (entry === name || entry === tag) return true;
+function reserves(entry: ReservedEntry, name: string, tag: TagProjection): boolean {
+  if (entry === name) return true;
   const range = /^([0-9]+)\.\.([0-9]+)$/.exec(String(entry));
-  return range !== null && typeof tag === "number" && tag >= Number(range[1]) && tag <= Number(range[2]);
+  return [tag].flat().some((one) => {
+    if (entry === one) return true;
+    return range !== null && typeof one === "number" && one >= Number(range[1]) && one <= Number(range[2]);
+  });
 }
 
 function joinGroups(a: Taken["messages"], b: Taken["messages"]): Taken["messages"] {
@@ -143,6 +165,15 @@ function sortedTags(tags: TakenGroup["tags"]): TakenGroup["tags"] {
   return Object.fromEntries(Object.entries(tags).toSorted(([a, x], [b, y]) => (x < y || (x === y && a < b) ? -1 : 1)));
 }
 
-function show(tag: number | string): string {
-  return typeof tag === "string" ? JSON.stringify(tag) : String(tag);
+/** Whether a member has the tags that it had before. */
+export function isSameTag(before: TagProjection, after: TagProjection): boolean {
+  return JSON.stringify([before].flat()) === JSON.stringify([after].flat());
+}
+
+/** Tags for people: `7`, `"PING"` or `1, 17`. */
+export function showTag(tag: TagProjection): string {
+  return [tag]
+    .flat()
+    .map((one) => JSON.stringify(one))
+    .join(", ");
 }

@@ -1,9 +1,11 @@
-import { baseType } from "../model/layout.ts";
-import type { Checks, Family, Field, Message, NamedType, Type } from "../model/protocol.ts";
-import { typeText } from "../model/type-text.ts";
-import { type AcceptedValues, acceptedBySide } from "./accepted-values.ts";
+import { valueType } from "../emit/typescript/value-type.ts";
+import type { AcceptedValues } from "../model/accepted-values.ts";
+import { baseOf, fieldsOf, isProperty, sequencesOf } from "../model/measure.ts";
+import type { Family, NamedType, Part, SequenceStep, Step } from "../model/model.ts";
+import { acceptedBySide } from "./accepted-by-side.ts";
 import { digestOf, type JsonValue } from "./canonical-json.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
+import { sorted, wireOf, wireOfParts } from "./wire-view.ts";
 
 /** Three digests that describe a version. */
 export interface VersionDigests {
@@ -15,83 +17,90 @@ export interface VersionDigests {
   readonly source: string;
 }
 
-export function digestsOf(version: ProjectedVersion): VersionDigests {
+export function digestsOf(from: ProjectedVersion): VersionDigests {
   return {
-    wire: digestOf(wireView(version)),
-    accept: digestOf(acceptView(version)),
-    source: digestOf(sourceView(version)),
+    wire: digestOf(wireView(from)),
+    accept: digestOf(acceptView(from)),
+    source: digestOf(sourceView(from)),
   };
 }
 
-/** The bytes of consecutive fields. A struct counts as its fields, because nothing on the wire marks its beginning. */
-export function wireOfFields(fields: readonly Field[]): JsonValue[] {
-  return fields.flatMap(({ type, optional }): JsonValue[] => (optional ? [{ optional: wireOf(type) }] : wireOf(type)));
+/** The messages of a family, each with its tag. */
+export function messagesOf({ frame }: Family): readonly TaggedSequence[] {
+  const choice = frame.parts.map(({ step }) => step).find((step) => step.kind === "choice");
+  const tags = (sequence: SequenceStep) => choice?.cases.find(({ step }) => step === sequence)?.is ?? [];
+  return sequencesOf(frame).map((sequence) => {
+    const [tag = null, ...others] = tags(sequence);
+    return { sequence, tag: others.length === 0 ? tag : tags(sequence) };
+  });
 }
 
-/** The bytes of a value. */
-export function wireOf(type: Type): JsonValue[] {
-  const base = baseType(type);
-  switch (base.kind) {
-    case "primitive":
-      return [base.name];
-    case "fixedBytes":
-      return [`bytes[${base.byteCount}]`];
-    case "string":
-    case "bytes":
-    case "message":
-      return [`${base.kind}<${base.length}>`];
-    case "list":
-      return [{ list: base.length, element: wireOf(base.element) }];
-    case "map":
-      return [{ map: base.length, key: wireOf(base.key), value: wireOf(base.value) }];
-    case "enum":
-      return [{ tag: base.tag, cases: [] }];
-    case "union":
-      return [{ tag: base.tag, cases: casesOf(base.cases, wireOfFields) }];
-    case "struct":
-      return wireOfFields(base.fields);
-  }
+export interface TaggedSequence {
+  readonly sequence: SequenceStep;
+  /** `null` for the only message of a family without tags. */
+  readonly tag: null | number | string | readonly (number | string)[];
 }
 
-function wireView({ projection, protocol }: ProjectedVersion): JsonValue {
-  const { trailing: _, ...frame } = projection.frame;
-  const families = protocol.families.map(({ messages }) =>
-    messages.map(({ tag, fields }) => [tag, wireOfFields(fields)]),
+function wireView(from: ProjectedVersion): JsonValue {
+  const { packing, wire, frame } = from.projection;
+  const { trailing: _, head, heads, tail, ...classic } = frame;
+  const families = from.version.families.map((family): JsonValue => {
+    const messages = messagesOf(family).map(({ tag, sequence }): JsonValue => [tag, wireOfParts(sequence.parts, from)]);
+    const opening = openingOf(family, from);
+    return opening.length === 0 ? messages : { opening, messages };
+  });
+  return { packing, ...(wire === undefined ? {} : { wire }), frame: { ...classic }, families: sorted(families) };
+}
+
+/** The bytes up to the tag of a head, which all messages share. Magic, version and tag are those of the frame. */
+export function openingOf({ frame }: Family, from: ProjectedVersion): JsonValue[] {
+  if (from.projection.frame.tag !== undefined || frame.type !== undefined) return [];
+  return frame.parts.flatMap((part): JsonValue[] => {
+    if (part.step.kind !== "choice") return wireOfParts([part], from);
+    return part.step.by.kind === "prefix" ? [{ tag: wireOf(part.step.by.tag, from) }] : [];
+  });
+}
+
+function acceptView(from: ProjectedVersion): JsonValue {
+  const families = from.version.families.map((family) =>
+    messagesOf(family).map(({ tag, sequence }): JsonValue => [tag, acceptOfParts(sequence.parts, from)]),
   );
-  return { packing: projection.packing, frame: { ...frame }, families: sorted(families) };
+  return { trailing: from.projection.frame.trailing, families: sorted(families) };
 }
 
-function acceptView({ projection, protocol }: ProjectedVersion): JsonValue {
-  const families = protocol.families.map(({ messages }) =>
-    messages.map(({ tag, fields }) => [tag, acceptOfFields(fields)]),
-  );
-  return { trailing: projection.frame.trailing, families: sorted(families) };
+function acceptOfParts(parts: readonly Part[], from: ProjectedVersion): JsonValue[] {
+  return parts.flatMap(({ step }) => acceptOf(step, from));
 }
 
-function acceptOfFields(fields: readonly Field[]): JsonValue[] {
-  return fields.flatMap(({ type, checks, optional }): JsonValue[] =>
-    optional ? [{ optional: acceptOf(type, checks) }] : acceptOf(type, checks),
-  );
-}
-
-function acceptOf(type: Type, own: Checks | undefined): JsonValue[] {
-  const base = baseType(type);
-  const { decode, encode } = acceptedBySide(type, own);
+function acceptOf(step: Step, from: ProjectedVersion): JsonValue[] {
+  const base = baseOf(step, from.version);
+  const { decode, encode } = acceptedBySide(step, from);
   const sides = { decode: sideView(decode), encode: sideView(encode) };
   switch (base.kind) {
-    case "list":
-      return [{ ...sides, element: acceptOf(base.element, undefined) }];
-    case "map":
-      return [{ ...sides, key: acceptOf(base.key, undefined), value: acceptOf(base.value, undefined) }];
-    case "enum":
-      return [{ tags: sorted(base.values.map(({ tag }) => tag)), unknown: base.keepsUnknown ? "keep" : "reject" }];
-    case "union": {
-      const tags = sorted(base.cases.map(({ tag }) => tag));
-      const cases = casesOf(base.cases, acceptOfFields);
-      return [{ tags, unknown: "reject", ...(cases.length === 0 ? {} : { cases }) }];
+    case "optional":
+      return [{ optional: acceptOf(base.step, from) }];
+    case "list": {
+      if (base.key === undefined) return [{ ...sides, element: acceptOf(base.item, from) }];
+      return [{ ...sides, key: acceptOf(base.key, from), value: acceptOf(base.item, from) }];
     }
-    case "struct":
-      return acceptOfFields(base.fields);
+    case "number": {
+      if (base.value !== "name") return [sides];
+      const tags = sorted((base.names ?? []).map(({ number }) => number));
+      return [{ tags, unknown: base.keepsUnknown === true ? "keep" : "reject" }];
+    }
+    case "choice": {
+      const tags = sorted(base.cases.flatMap(({ is }) => is));
+      const cases = base.cases.flatMap(({ is, step: one }): JsonValue[] => {
+        const isEmpty = one.kind === "sequence" && one.parts.length === 0;
+        return isEmpty ? [] : [[is[0] ?? null, acceptOf(one, from)]];
+      });
+      const unknown = base.keepsUnknown === true ? "keep" : "reject";
+      return [{ tags, unknown, ...(cases.length === 0 ? {} : { cases: sorted(cases) }) }];
+    }
+    case "sequence":
+      return acceptOfParts(base.parts, from);
+    case "scope":
+      return base.step.kind === "held" ? [sides] : [{ ...sides, is: acceptOf(base.step, from) }];
     default:
       return [sides];
   }
@@ -101,69 +110,68 @@ function sideView({ extent, not, patterns }: AcceptedValues): JsonValue {
   return { ...(extent === undefined ? {} : { min: `${extent.min}`, max: `${extent.max}` }), not, patterns };
 }
 
-/** A case without fields is described by its tag alone. */
-function casesOf(
-  cases: readonly { readonly tag: number; readonly fields: readonly Field[] }[],
-  view: (fields: readonly Field[]) => JsonValue[],
-): JsonValue[] {
-  return sorted(cases.filter(({ fields }) => fields.length > 0).map(({ tag, fields }) => [tag, view(fields)]));
-}
-
-function sourceView({ projection, protocol }: ProjectedVersion): JsonValue {
+function sourceView(from: ProjectedVersion): JsonValue {
+  const { projection, version } = from;
   return {
     messages: record(
-      protocol.families.map((family) => [
+      version.families.map((family) => [
         family.name,
-        record(family.messages.map((message) => [message.name, messageSource(projection, family, message)])),
+        record(
+          messagesOf(family).map((message) => [
+            message.sequence.type?.name ?? "",
+            messageSource(from, family, message),
+          ]),
+        ),
       ]),
     ),
-    types: record(protocol.types.map((type) => [type.name, typeSource(projection, type)])),
+    types: record(version.types.map((type) => [type.name, typeSource(from, type)])),
     flows: record(Object.entries(projection.flows).map(([name, flow]) => [name, { ...flow }])),
   };
 }
 
-function messageSource(projection: ProjectedVersion["projection"], family: Family, message: Message): JsonValue {
-  const lacks = lacksOf(projection, { family: family.name, name: message.name });
-  const typeName = projection.messages[family.name]?.[message.name]?.typeName ?? message.name;
-  const fields = fieldsSource(message.fields, family);
-  return { tag: message.tag, typeName, fields, lacks: lacks.map((lack) => ({ ...lack })) };
+function messageSource({ projection }: ProjectedVersion, family: Family, { sequence, tag }: TaggedSequence): JsonValue {
+  const name = sequence.type?.name ?? "";
+  const lacks = lacksOf(projection, { family: family.name, name });
+  const typeName = projection.messages[family.name]?.[name]?.typeName ?? name;
+  return { tag, typeName, fields: fieldsSource(sequence, family), lacks: lacks.map((lack) => ({ ...lack })) };
 }
 
-function typeSource(projection: ProjectedVersion["projection"], type: NamedType): JsonValue {
-  switch (type.kind) {
-    case "alias":
-      return { alias: typeText(type.target, undefined) };
-    case "enum":
-      return { enum: record(type.values.map(({ name, tag }) => [name, tag])), unknown: type.keepsUnknown };
-    case "union":
-      return {
-        union: record(
-          type.cases.map(({ name, tag, fields }) => {
-            const lacks = lacksOf(projection, { type: type.name, name }).map((lack) => ({ ...lack }));
-            return [name, { tag, fields: fieldsSource(fields, undefined), lacks }];
-          }),
-        ),
-      };
-    case "struct": {
-      const lacks = lacksOf(projection, { name: type.name }).map((lack) => ({ ...lack }));
-      return { struct: fieldsSource(type.fields, undefined), lacks };
-    }
+function typeSource({ projection }: ProjectedVersion, { name, kind, step }: NamedType): JsonValue {
+  if (kind === "alias") return { alias: valueType(step, { family: undefined, use: String }) };
+  if (step.kind === "number") {
+    return {
+      enum: record((step.names ?? []).map((value) => [value.name, value.number])),
+      unknown: step.keepsUnknown === true,
+    };
   }
+  if (step.kind === "sequence") {
+    const lacks = lacksOf(projection, { name }).map((lack) => ({ ...lack }));
+    return { struct: fieldsSource(step, undefined), lacks };
+  }
+  const cases = step.kind === "choice" ? step.cases : [];
+  return {
+    union: record(
+      cases.flatMap(({ is, step: one }) => {
+        const [sequence] = sequencesOf(one);
+        if (sequence?.type === undefined) return [];
+        const lacks = lacksOf(projection, { type: name, name: sequence.type.name }).map((lack) => ({ ...lack }));
+        return [
+          [sequence.type.name, { tag: is[0] ?? null, fields: fieldsSource(sequence, undefined), lacks }] as const,
+        ];
+      }),
+    ),
+  };
 }
 
-function fieldsSource(fields: readonly Field[], family: Family | undefined): JsonValue[] {
-  return fields.map((field) => ({
-    name: field.name,
-    type: typeText(field.type, family),
-    optional: field.optional,
-    ...(field.default === undefined ? {} : { default: field.default as JsonValue }),
-    ignorable: field.ignorable,
+function fieldsSource(sequence: SequenceStep, family: Family | undefined): JsonValue[] {
+  const properties = fieldsOf(sequence).filter(isProperty);
+  return properties.map(({ name = "", step, default: value, isIgnorable }) => ({
+    name,
+    type: valueType(step.kind === "optional" ? step.step : step, { family, use: String }),
+    optional: step.kind === "optional",
+    ...(value === undefined ? {} : { default: value as JsonValue }),
+    ignorable: isIgnorable === true,
   }));
-}
-
-/** Sorts values without an order of their own by their JSON. */
-function sorted(values: readonly JsonValue[]): JsonValue[] {
-  return values.toSorted((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
 }
 
 function record(entries: readonly (readonly [string, JsonValue])[]): JsonValue {

@@ -1,10 +1,13 @@
-import type { Protocol } from "../model/protocol.ts";
+import { type FramePart, hexText, visibleText } from "../interpret/frame-part.ts";
+import { type FrameReading, wireNumber } from "../interpret/read-frame.ts";
+import type { Model } from "../model/model.ts";
 import { type Paint, plain } from "../paint.ts";
-import { type Explanation, hexText } from "./explain-frame.ts";
-import { type FramePart, visibleText } from "./frame-part.ts";
+
+/** What a table needs: the parts of a frame, and why it is no message. */
+type Explained = Pick<FrameReading, "parts" | "problem">;
 
 /**
- * An explanation as a table, with a `>` before the byte at which decoding fails.
+ * What a frame means as a table, with a `>` before the byte at which decoding fails.
  *
  *     zraft, family client: Query in version 1, 11 bytes
  *
@@ -18,17 +21,20 @@ import { type FramePart, visibleText } from "./frame-part.ts";
  *     Query.correlationId needs 8 bytes, 4 are left (byte 7, ERR_WIRE_TRUNCATED)
  */
 export function renderExplanation(
-  explanation: Explanation,
+  reading: FrameReading,
   frame: Uint8Array,
-  protocol: Protocol,
+  model: Model,
   paint: Paint = plain,
 ): string {
-  const { problem } = explanation;
-  const rows = rowsOf(explanation, frame);
+  return [paint("strong", headingOf(reading, frame, model)), "", ...renderParts(reading, frame, paint)].join("\n");
+}
+
+/** The lines of the table without the heading. */
+export function renderParts(explained: Explained, frame: Uint8Array, paint: Paint = plain): readonly string[] {
+  const { problem } = explained;
+  const rows = rowsOf(explained, frame);
   const widths = widthsOf(rows);
   const lines = [
-    paint("strong", headingOf(explanation, frame, protocol)),
-    "",
     paint(
       "faint",
       `  ${"offset".padStart(widths.offset)}  ${"bytes".padEnd(widths.bytes)}  ${"path".padEnd(widths.path)}  value`,
@@ -41,11 +47,11 @@ export function renderExplanation(
       "Behind a point: the bit of the byte, from the left. Bytes that begin there are shown put together.",
     );
   if (problem !== undefined) lines.push("", problemText(problem, paint));
-  return lines.join("\n");
+  return lines;
 }
 
 /** Explains why a frame is not a valid message, and where. */
-export function problemText(problem: NonNullable<Explanation["problem"]>, paint: Paint = plain): string {
+export function problemText(problem: NonNullable<Explained["problem"]>, paint: Paint = plain): string {
   return `${paint("error", visibleText(problem.message))} (byte ${problem.offset}, ${problem.code})`;
 }
 
@@ -62,15 +68,15 @@ interface Row {
 
 type Widths = Readonly<Record<"offset" | "bytes" | "path" | "text", number>>;
 
-function headingOf({ family, message, version }: Explanation, frame: Uint8Array, protocol: Protocol): string {
+function headingOf({ family, message, version }: FrameReading, frame: Uint8Array, model: Model): string {
   const size = frame.length === 1 ? "1 byte" : `${frame.length} bytes`;
   const what = message === undefined ? "no message" : message.name;
-  const inVersion =
-    version === undefined || protocol.frame.version === undefined ? "" : ` in version ${version.number}`;
-  return `${protocol.name}, family ${family.name}: ${what}${inVersion}, ${size}`;
+  const isVersioned = version !== undefined && wireNumber(version, family) !== undefined;
+  const inVersion = isVersioned ? ` in version ${version.number}` : "";
+  return `${model.protocol}, family ${family}: ${what}${inVersion}, ${size}`;
 }
 
-function rowsOf({ parts, problem }: Explanation, frame: Uint8Array): Row[] {
+function rowsOf({ parts, problem }: Explained, frame: Uint8Array): Row[] {
   const saidDocs = new Set<string>();
   const marked = problem === undefined ? undefined : markedPart(parts, problem);
   const rows = parts.flatMap((part) => {
@@ -114,8 +120,7 @@ function partRows(part: FramePart, frame: Uint8Array, doc: string, markedAt: num
   const { bit, bitCount, bytes, path, text } = part;
   const first = { path: visibleText(path), text, doc, isRead: true };
   if (bytes.length === 0) {
-    const shown = bitCount === 0 || bitCount > 8 ? "" : bitsText(frame[bit >> 3] ?? 0, bit & 7, bitCount);
-    return [{ ...first, offset: offsetText(bit), bytes: shown, isMarked: markedAt !== undefined }];
+    return [{ ...first, offset: offsetText(part), bytes: bitsText(part, frame), isMarked: markedAt !== undefined }];
   }
   const shown = bytes.length > shownBytesMax ? bytes.subarray(0, shownBytesMax) : bytes;
   const rows: Row[] = [];
@@ -124,7 +129,7 @@ function partRows(part: FramePart, frame: Uint8Array, doc: string, markedAt: num
     const chunk = shown.subarray(start, start + rowBytes);
     const isMarked = markedAt !== undefined && from <= markedAt && markedAt < from + chunk.length;
     const rest = start === 0 ? first : { path: "", text: "", doc: "", isRead: true };
-    rows.push({ ...rest, offset: offsetText(bit + start * 8), bytes: hexText(chunk), isMarked });
+    rows.push({ ...rest, offset: offsetText({ bit: bit + start * 8, bitCount }), bytes: hexText(chunk), isMarked });
   }
   if (shown.length < bytes.length) {
     const more = `… ${bytes.length - shown.length} bytes more`;
@@ -159,15 +164,26 @@ function widthsOf(rows: readonly Row[]): Widths {
   return widths;
 }
 
-/** `12`, or `12.3` for the fourth bit of that byte. */
-function offsetText(bit: number): string {
-  return (bit & 7) === 0 ? String(bit >> 3) : `${bit >> 3}.${bit & 7}`;
+/** `12`, or `12.3` for the fourth bit of that byte from the left. */
+function offsetText({ bit, bitCount, isLowFirst }: Pick<FramePart, "bit" | "bitCount" | "isLowFirst">): string {
+  const used = bit & 7;
+  const start = isLowFirst === true ? Math.max(0, 8 - used - bitCount) : used;
+  return start === 0 ? String(bit >> 3) : `${bit >> 3}.${start}`;
 }
 
-/** `..1.....` */
-function bitsText(byte: number, start: number, count: number): string {
-  const bits = byte.toString(2).padStart(8, "0");
-  return ".".repeat(start) + bits.slice(start, start + count) + ".".repeat(8 - start - count);
+/** `..1.....`: the bits of a part in their bytes. It is empty for more than a few bytes. */
+function bitsText({ bit, bitCount, isLowFirst }: FramePart, frame: Uint8Array): string {
+  const byteCount = Math.ceil(((bit & 7) + bitCount) / 8);
+  if (bitCount === 0 || byteCount > shownBitBytesMax) return "";
+  const bytes = Array.from({ length: byteCount }, (_, index) => {
+    const at = (bit >> 3) + index;
+    const bits = [...(frame[at] ?? 0).toString(2).padStart(8, "0")];
+    return bits.map((digit, place) => {
+      const position = at * 8 + (isLowFirst === true ? 7 - place : place);
+      return position >= bit && position < bit + bitCount ? digit : ".";
+    });
+  });
+  return bytes.map((bits) => bits.join("")).join(" ");
 }
 
 function firstSentence(doc: string): string {
@@ -175,6 +191,8 @@ function firstSentence(doc: string): string {
   return visibleText(/^.*?[.!?](?= \p{Lu}|$)/u.exec(text)?.[0] ?? text);
 }
 
+/** Number of bytes of which single bits are shown. */
+const shownBitBytesMax = 3;
 /** Number of bytes on one line of the table. */
 const rowBytes = 8;
 /** Number of bytes that are shown of a value. */

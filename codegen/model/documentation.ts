@@ -1,4 +1,4 @@
-import type { Checks, Lifetime, Range, Type } from "./protocol.ts";
+import type { Checks, Lifetime, Range } from "./model.ts";
 
 /** Width of a generated comment's text. Together with its indentation a line stays under 120 columns. */
 const commentWidth = 110;
@@ -54,24 +54,6 @@ export function describeTag(tag: number | string): string {
   return tag < 10 ? `tag ${tag}` : `tag ${tag} (0x${tag.toString(16)})`;
 }
 
-/** A type in the notation of schemas. */
-export function describeType(type: Type): string {
-  switch (type.kind) {
-    case "fixedBytes":
-      return `bytes[${type.byteCount}]`;
-    case "string":
-    case "bytes":
-    case "message":
-      return `${type.kind}<${type.length}>`;
-    case "list":
-      return `list<${type.length}, ${describeType(type.element)}>`;
-    case "map":
-      return `map<${type.length}, ${describeType(type.key)}, ${describeType(type.value)}>`;
-    default:
-      return type.name;
-  }
-}
-
 /** `length at least 1, checked when encoding only`; `undefined` without constraints. */
 export function describeChecks(checks: Checks | undefined): string | undefined {
   if (checks === undefined) return undefined;
@@ -79,7 +61,7 @@ export function describeChecks(checks: Checks | undefined): string | undefined {
     ...(checks.range === undefined ? [] : [`range ${describeRange(checks.range)}`]),
     ...(checks.length === undefined ? [] : [`length ${describeRange(checks.length)}`]),
     ...(checks.count === undefined ? [] : [`count ${describeRange(checks.count)}`]),
-    ...(checks.not.length === 0 ? [] : [`not ${checks.not.join(" or ")}`]),
+    ...(checks.not === undefined || checks.not.length === 0 ? [] : [`not ${checks.not.join(" or ")}`]),
     ...(checks.pattern === undefined ? [] : [`pattern ${checks.pattern}`]),
     ...(checks.encodeOnly ? ["checked when encoding only"] : []),
   ];

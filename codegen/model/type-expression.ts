@@ -23,16 +23,53 @@ export type PrimitiveType =
   | "f64"
   | "uuid";
 
+/**
+ * A length or count that needs more words than the name of an integer type. `name` is any integer type, a named type, or an
+ * earlier field. The number on the wire, `times` over, is `more` than what it counts: `u32+4`, `headerWords*4+20`.
+ */
+export interface CountedLength {
+  readonly name: string;
+  readonly times: number;
+  readonly more: number;
+}
+
+/** A byte behind a value that ends it: `until 0xff`. The byte 00 has the name `zero`. */
+export type Stop = "zero" | `until 0x${string}`;
+
+/** How the end of a value is found. A number is a fixed length or count. */
+export type Length = Extent | Stop | number | CountedLength;
+
 /** A parsed type expression. */
 export type TypeExpression =
   | { readonly kind: "primitive"; readonly name: PrimitiveType }
-  | { readonly kind: "string"; readonly length: Extent }
-  | { readonly kind: "bytes"; readonly length: Extent }
+  | { readonly kind: "simple"; readonly name: string }
+  | { readonly kind: "string"; readonly length: Length }
+  | { readonly kind: "bytes"; readonly length: Length }
   | { readonly kind: "fixedBytes"; readonly byteCount: number }
-  | { readonly kind: "list"; readonly length: Extent; readonly element: TypeExpression }
-  | { readonly kind: "map"; readonly length: LengthType; readonly key: TypeExpression; readonly value: TypeExpression }
-  | { readonly kind: "message"; readonly length: LengthType }
-  | { readonly kind: "named"; readonly name: string };
+  | { readonly kind: "list"; readonly length: Length; readonly element: TypeExpression }
+  | { readonly kind: "map"; readonly length: Length; readonly key: TypeExpression; readonly value: TypeExpression }
+  | { readonly kind: "message"; readonly length: Length }
+  | { readonly kind: "sized"; readonly length: Length; readonly content: TypeExpression }
+  | { readonly kind: "null"; readonly number: bigint; readonly content: TypeExpression }
+  | { readonly kind: "function"; readonly name: string }
+  | { readonly kind: "named"; readonly name: string }
+  | FieldRole;
+
+/** Types that only fields have, because they say something about the bytes around them. */
+export type FieldRole =
+  /** Tells the messages of a family apart. */
+  | { readonly kind: "tag"; readonly content: TypeExpression }
+  /** The length in bytes of all that follows. */
+  | { readonly kind: "length"; readonly length: Length }
+  /** A function of all bytes that follow, or of those from an earlier field on. */
+  | {
+      readonly kind: "check";
+      readonly content: TypeExpression;
+      readonly function: string;
+      readonly from: string | undefined;
+    }
+  /** Zeros up to a multiple of so many bytes. */
+  | { readonly kind: "align"; readonly to: number };
 
 /** The parsed `type` of a field: the type, and whether the field is optional (`T?`). */
 export interface FieldType {
@@ -85,14 +122,40 @@ export const lengthTypes: readonly LengthType[] = ["u8", "u16", "u32", "i8", "i1
  */
 export const extents: readonly Extent[] = [...lengthTypes, "rest"];
 
+/** Types with arguments. */
+type Parameterized =
+  | "string"
+  | "bytes"
+  | "list"
+  | "map"
+  | "message"
+  | "sized"
+  | "null"
+  | "function"
+  | "tag"
+  | "length"
+  | "check"
+  | "align";
+
 /** The types with arguments, in the notation of schemas. */
-export const parameterizedTypes: Readonly<Record<"string" | "bytes" | "list" | "map" | "message", string>> = {
+export const parameterizedTypes: Readonly<Record<Parameterized, string>> = {
   string: "string<u16>",
   bytes: "bytes<u32>",
   list: "list<u16, T>",
   map: "map<u16, string<u16>, T>",
   message: "message<u32>",
+  sized: "sized<u16, T>",
+  null: "null<-1, T>",
+  function: "function<name>",
+  tag: "tag<u8>",
+  length: "length<u16>",
+  check: "check<u32, crc32>",
+  align: "align<4>",
 };
+
+/** Types without arguments that `primitiveTypes` does not list: `u24`, `u3`, `u16le`, `bit`, `v32`, `ipv4`. */
+const simpleType =
+  /^(?:[ui](?:[1-9]|[1-5][0-9]|6[0-4])|[ui](?:16|24|32|40|48|53|56|64)(?:le|be)|f(?:32|64)(?:le|be)|[vz](?:32|64)|bit|ipv4|ipv6)$/;
 
 /**
  * The greatest length of `bytes[N]`. Every message would carry all of these bytes, so a greater number is a mistake.
@@ -113,6 +176,49 @@ export const typeDepthMax = 8;
  */
 export function parseFieldType(text: string, spans?: Map<TypeExpression, TextSpan>): FieldType {
   return new TypeParser(text, spans).fieldType();
+}
+
+function stopOf(byte: number): Stop {
+  return byte === 0 ? "zero" : `until 0x${byte.toString(16).padStart(2, "0")}`;
+}
+
+/** The byte that ends a value; `undefined` for other lengths. */
+export function stopByteOf(length: Length): number | undefined {
+  if (length === "zero") return 0;
+  return typeof length === "string" && length.startsWith("until ") ? Number(length.slice("until ".length)) : undefined;
+}
+
+/** Types whose first argument is a length or count. */
+type Sized = "string" | "bytes" | "list" | "map" | "message" | "sized" | "length";
+
+const sizedTypes: Readonly<Record<Sized, true>> = {
+  string: true,
+  bytes: true,
+  list: true,
+  map: true,
+  message: true,
+  sized: true,
+  length: true,
+};
+
+const argumentTexts = {
+  list: "a count and an element",
+  map: "a count, a key and a value",
+  sized: "a length and a type",
+  null: "a number and a type",
+  check: "a type and a function",
+} as const;
+
+const functionName = /^[a-z][A-Za-z0-9]*/;
+
+function countWord(name: string): "count" | "length" {
+  return name === "list" || name === "map" ? "count" : "length";
+}
+
+/** Whether a name can say how long something is: an integer type, `rest`, `zero`, a named type or an earlier field. */
+function isLengthName(name: string): boolean {
+  if (primitiveTypes.some((known) => known === name)) return /^[ui]/.test(name) && name !== "uuid";
+  return !simpleType.test(name) || /^[uivz][0-9]/.test(name);
 }
 
 class TypeParser {
@@ -153,25 +259,41 @@ class TypeParser {
   #build(name: string, start: number, depth: number): TypeExpression {
     switch (name) {
       case "bytes":
-        if (this.#peek() === "[") return this.#fixedBytes();
-        return { kind: "bytes", length: this.#only(name, start, extents) };
+        if (this.#peek() === "[") return { kind: "fixedBytes", byteCount: this.#fixedSize("bytes") };
+        return { kind: "bytes", length: this.#only(name, start) };
       case "string":
-        return { kind: "string", length: this.#only(name, start, extents) };
+        if (this.#peek() === "[") return { kind: "string", length: this.#fixedSize("string") };
+        return { kind: "string", length: this.#only(name, start) };
       case "message":
-        return { kind: "message", length: this.#only(name, start, lengthTypes) };
+        return { kind: "message", length: this.#only(name, start) };
+      case "length":
+        return { kind: "length", length: this.#only(name, start) };
       case "list": {
-        const length = this.#open(name, start, extents);
+        const count = this.#fixedCount();
+        const length = count ?? this.#open(name, start);
         const element = this.#argument(name, depth);
-        this.#close(name);
+        this.#close(name, count === undefined ? ">" : "]");
         return { kind: "list", length, element };
       }
       case "map": {
-        const length = this.#open(name, start, lengthTypes);
+        const length = this.#open(name, start);
         const key = this.#argument(name, depth);
         const value = this.#argument(name, depth);
         this.#close(name);
         return { kind: "map", length, key, value };
       }
+      case "sized": {
+        const length = this.#open(name, start);
+        const content = this.#argument(name, depth);
+        this.#close(name);
+        return { kind: "sized", length, content };
+      }
+      case "null":
+      case "function":
+      case "tag":
+      case "check":
+      case "align":
+        return this.#special(name, start, depth);
     }
     const primitive = primitiveTypes.find((known) => known === name);
     if (this.#peek() === "<") {
@@ -181,83 +303,163 @@ class TypeParser {
         hint ?? `only ${Object.keys(parameterizedTypes).join(", ")} take < >`,
       );
     }
-    return primitive === undefined ? { kind: "named", name } : { kind: "primitive", name: primitive };
+    if (primitive !== undefined) return { kind: "primitive", name: primitive };
+    return { kind: simpleType.test(name) ? "simple" : "named", name };
+  }
+
+  /** Parses the types whose first argument is no length. */
+  #special(name: "null" | "function" | "tag" | "check" | "align", start: number, depth: number): TypeExpression {
+    this.#openBracket(name, start);
+    const type = this.#specialArguments(name, depth);
+    this.#close(name);
+    return type;
+  }
+
+  #specialArguments(name: "null" | "function" | "tag" | "check" | "align", depth: number): TypeExpression {
+    switch (name) {
+      case "null": {
+        const number = BigInt(
+          this.#word(/^(?:0x[0-9a-fA-F]{1,16}|-?[0-9]{1,20})/, "the number that stands for null", name),
+        );
+        return { kind: "null", number, content: this.#argument(name, depth) };
+      }
+      case "function":
+        return { kind: "function", name: this.#word(functionName, "the name of a function", name) };
+      case "tag":
+        return { kind: "tag", content: this.#type(depth + 1) };
+      case "check": {
+        const content = this.#type(depth + 1);
+        this.#comma(name);
+        const function_ = this.#word(functionName, "the name of a function", name);
+        const from = this.#take(",") ? this.#word(functionName, "the first field that it covers", name) : undefined;
+        return { kind: "check", content, function: function_, from };
+      }
+      case "align": {
+        const to = Number(this.#word(/^[0-9]{1,5}/, "a number of bytes", name));
+        if (to < 2) throw this.#error("align needs a number of bytes from 2 on", `write ${parameterizedTypes.align}`);
+        return { kind: "align", to };
+      }
+    }
   }
 
   /** Parses `<L>` of a type whose only argument is its length. */
-  #only<Length extends Extent>(
-    name: "string" | "bytes" | "message",
-    start: number,
-    allowed: readonly Length[],
-  ): Length {
-    const length = this.#open(name, start, allowed);
+  #only(name: "string" | "bytes" | "message" | "length", start: number): Length {
+    const length = this.#open(name, start);
     this.#close(name);
     return length;
   }
 
   /** Parses `<L` of a type with several arguments. */
-  #open<Length extends Extent>(
-    name: keyof typeof parameterizedTypes,
-    start: number,
-    allowed: readonly Length[],
-  ): Length {
-    const what = name === "list" || name === "map" ? "count" : "length";
-    if (!this.#take("<")) {
-      const span = { offset: start, length: name.length };
-      const [fixed] = /^\[ *\d+ *\]/.exec(this.#text.slice(this.#at)) ?? [];
-      const hint = name === "string" && fixed !== undefined ? `a fixed number of bytes is bytes${fixed}` : undefined;
-      throw new TypeSyntaxError(
-        `${name} needs the type of its ${what}`,
-        span,
-        hint ?? `write ${parameterizedTypes[name]}`,
-      );
-    }
+  #open(name: Sized, start: number): Length {
+    this.#openBracket(name, start);
     const argument = this.#name();
-    const length = allowed.find((known) => known === argument.name);
-    if (length === undefined) {
+    if (argument.name === "until" && /[0-9]/.test(this.#peek())) return this.#stop(name, argument.start);
+    const { times, more } = this.#scale(name);
+    const plain = extents.find((known) => known === argument.name);
+    const isZero = argument.name === "zero";
+    const isPlain = times === 1 && more === 0;
+    const isKnown = isLengthName(argument.name) && !(isZero && !isPlain) && !(plain === "rest" && !isPlain);
+    const canEnd = name === "string" || name === "bytes" || name === "list" || (plain !== "rest" && !isZero);
+    if (!isKnown || !canEnd) {
       const span = { offset: argument.start, length: argument.name.length };
-      const message = `the ${what} of ${name} is one of ${allowed.join(", ")}, not ${argument.name}`;
+      const what = countWord(name);
+      const message = `the ${what} of ${name} is an integer type such as u16, not ${argument.name}`;
       const hint = what === "count" ? "the count comes first:" : "write";
       throw new TypeSyntaxError(message, span, `${hint} ${parameterizedTypes[name]}`);
     }
-    return length;
+    if (plain !== undefined && isPlain) return plain;
+    return isZero ? "zero" : { name: argument.name, times, more };
+  }
+
+  /** Parses the byte behind `until`. In a text it is ASCII, because other bytes are parts of characters. */
+  #stop(name: Sized, start: number): Stop {
+    const byte = Number(this.#word(/^(?:0x[0-9a-fA-F]+|[0-9]+)/, "the byte that ends it", name));
+    const span = { offset: start, length: this.#at - start };
+    if (name !== "string" && name !== "bytes" && name !== "list")
+      throw new TypeSyntaxError(`no byte can end a ${name}`, span, `write ${parameterizedTypes[name]}`);
+    const most = name === "string" ? 0x7f : 0xff;
+    if (byte > most) throw new TypeSyntaxError(`the byte that ends this ${name} is at most ${most}`, span);
+    return stopOf(byte);
+  }
+
+  /** Parses `*4+20` behind the name of a length. */
+  #scale(name: Sized): { readonly times: number; readonly more: number } {
+    const times = this.#take("*") ? Number(this.#word(/^[1-9][0-9]{0,3}/, "a number behind *", name)) : 1;
+    const sign = this.#take("+") ? 1 : this.#take("-") ? -1 : 0;
+    const more = sign === 0 ? 0 : sign * Number(this.#word(/^[0-9]{1,5}/, "a number behind + or -", name));
+    return { times, more };
+  }
+
+  #openBracket(name: Parameterized, start: number): void {
+    if (this.#take("<")) return;
+    const span = { offset: start, length: name.length };
+    const isSized = name in sizedTypes;
+    const problem = isSized ? `${name} needs the type of its ${countWord(name)}` : `${name} needs what it is about`;
+    throw new TypeSyntaxError(problem, span, `write ${parameterizedTypes[name]}`);
   }
 
   /** Parses `, T`. */
-  #argument(name: "list" | "map", depth: number): TypeExpression {
-    if (!this.#take(",")) {
-      const arguments_ = name === "list" ? "a count and an element" : "a count, a key and a value";
-      throw this.#error(`${name} takes ${arguments_}, with commas between`, `write ${parameterizedTypes[name]}`);
-    }
+  #argument(name: "list" | "map" | "sized" | "null", depth: number): TypeExpression {
+    this.#comma(name);
     const type = this.#type(depth + 1);
     if (this.#peek() === "?") {
-      const part = name === "list" ? "an element" : "a part of a map";
+      const part = name === "list" ? "an element" : `a part of a ${name}`;
       throw this.#error(`only a field can be optional, not ${part}`, "leave the ? out, or wrap the value in a struct");
     }
     return type;
   }
 
-  #close(name: keyof typeof parameterizedTypes): void {
-    if (this.#take(">")) return;
+  #comma(name: "list" | "map" | "sized" | "null" | "check"): void {
+    if (this.#take(",")) return;
+    const message = `${name} takes ${argumentTexts[name]}, with commas between`;
+    throw this.#error(message, `write ${parameterizedTypes[name]}`);
+  }
+
+  #close(name: Parameterized, bracket: ">" | "]" = ">"): void {
+    if (this.#take(bracket)) return;
     const found = this.#peek();
     if (found === ",") throw this.#error(`too many arguments for ${name}`, `write ${parameterizedTypes[name]}`);
     throw this.#error(
-      `expected ">" to close ${name}<${found === "" ? "" : `, found "${found}"`}`,
+      `expected "${bracket}" to close ${name}${bracket === ">" ? "<" : "["}${found === "" ? "" : `, found "${found}"`}`,
       `write ${parameterizedTypes[name]}`,
     );
   }
 
-  #fixedBytes(): TypeExpression {
+  /** Parses `[4` of `list[4, T]`; `undefined` if the list has another length. */
+  #fixedCount(): number | undefined {
+    if (this.#peek() !== "[") return undefined;
+    const match = /^\[ *([0-9]{1,5})(?= *,)/.exec(this.#text.slice(this.#at));
+    const count = Number(match?.[1] ?? Number.NaN);
+    if (match === null || count < 1 || count > fixedBytesMax)
+      throw this.#error(`list[n, T] needs a count from 1 to ${fixedBytesMax}`, "write list[4, T], or list<u16, T>");
+    this.#at += match[0].length;
+    return count;
+  }
+
+  /** Parses a word of an own form, such as a number or the name of a function. */
+  #word(form: RegExp, what: string, name: Parameterized): string {
+    const found = this.#peek();
+    const [word] = form.exec(this.#text.slice(this.#at)) ?? [];
+    if (word === undefined) {
+      const message = `${name} needs ${what}${found === "" ? "" : `, found "${found}"`}`;
+      throw this.#error(message, `write ${parameterizedTypes[name]}`);
+    }
+    this.#at += word.length;
+    return word;
+  }
+
+  /** Parses `[16]`. */
+  #fixedSize(name: "bytes" | "string"): number {
     const match = /^\[ *([0-9]+) *\]/.exec(this.#text.slice(this.#at));
     const byteCount = Number(match?.[1] ?? Number.NaN);
     if (match === null || byteCount < 1 || byteCount > fixedBytesMax) {
       throw this.#error(
-        `bytes[n] needs a number of bytes from 1 to ${fixedBytesMax}`,
-        "write bytes[16], or bytes<u16>",
+        `${name}[n] needs a number of bytes from 1 to ${fixedBytesMax}`,
+        `write ${name}[16], or ${name}<u16>`,
       );
     }
     this.#at += match[0].length;
-    return { kind: "fixedBytes", byteCount };
+    return byteCount;
   }
 
   #name(): { name: string; start: number } {

@@ -18,12 +18,16 @@ export interface SchemaDocument {
   /** Tags and names of removed messages, by family. No message may use them again. */
   readonly reserved?: Readonly<Record<string, readonly ReservedEntry[]>>;
   readonly flows?: Readonly<Record<string, FlowDefinition>>;
+  /** Path of the module with the functions that `function<name>` and `check<T, name>` name, from the schema's folder. */
+  readonly functions?: string;
 }
 
 export interface VersionDefinition {
   readonly status: "draft" | "frozen" | "retired";
   /** Whether bools and presence flags take one bit or one byte. Values after a bit are not aligned. */
   readonly packing: "bit" | "byte";
+  /** The number on the wire. Default: the number of the version. */
+  readonly wire?: number;
   readonly doc: string;
 }
 
@@ -32,10 +36,18 @@ export interface FrameDefinition {
   readonly magic?: string;
   /** Integer type of the version on the wire. Without it the schema has exactly one version. */
   readonly version?: "u8" | "u16";
-  /** Type of message tags. With `string<u8>` they are texts. */
-  readonly tag: "u8" | "u16" | "string<u8>";
+  /** Type of message tags. With `string<u8>` they are texts. It is missing if the frame has a head of its own. */
+  readonly tag?: "u8" | "u16" | "u32" | "string<u8>";
+  /** The fields before those of the message, in place of magic, version and tag. */
+  readonly head?: FieldDefinitions;
+  /** The heads of families that have another one. */
+  readonly heads?: Readonly<Record<string, FieldDefinitions>>;
+  /** The fields behind those of the message. */
+  readonly tail?: FieldDefinitions;
   /** Default: big. */
   readonly byteOrder?: "big" | "little";
+  /** Whether the first of several fields in one byte takes its highest bits (default) or its lowest. */
+  readonly bitOrder?: "big" | "little";
   /** Default of a local limit on the size of a message: a number of bytes, or of KiB, MiB, GiB (`64MiB`). */
   readonly maxSize?: string;
   /** How a decoder treats bytes after the last field. Default: reject. */
@@ -58,7 +70,7 @@ export interface Lifetime {
 /** Constraints on a value besides its type. */
 export interface Constraints {
   /**
-   * Accepted integers: `1..36`, `0..`, `..1024`, with both bounds included. It is a text, so that 64-bit bounds keep
+   * Accepted integers: `1..36`, `0..`, `..1024`, `0x10..0xff`, with both bounds included. It is a text, so that 64-bit bounds keep
    * every digit.
    */
   readonly range?: string;
@@ -80,6 +92,11 @@ export interface AliasDefinition extends Constraints, Pick<Lifetime, "since" | "
   /** The meaning of an integer, for documentation and tools. It requires a `unit`. */
   readonly as?: "instant" | "duration";
   readonly unit?: Unit;
+  /**
+   * Types of longer numbers, which the greatest numbers of an integer announce. `none` refuses the number. The last entry belongs to
+   * the greatest number.
+   */
+  readonly longer?: readonly string[];
   readonly example?: SchemaValue;
   readonly doc: string;
 }
@@ -88,7 +105,7 @@ export type Unit = "ns" | "us" | "ms" | "s" | "bytes";
 
 export interface EnumDefinition extends Pick<Lifetime, "since" | "deprecated"> {
   /** Integer type on the wire. */
-  readonly enum: "u8" | "u16" | "u32";
+  readonly enum: string;
   /** How a decoder treats an unknown number: it refuses it (default), or returns `{ unknown: number }`. */
   readonly unknown?: "reject" | "keep";
   readonly values: Readonly<Record<string, EnumValueDefinition>>;
@@ -104,7 +121,11 @@ export interface EnumValueDefinition extends Lifetime {
 
 export interface UnionDefinition extends Pick<Lifetime, "since" | "deprecated"> {
   /** Integer type of the tag on the wire. */
-  readonly union: "u8" | "u16";
+  readonly union: string;
+  /** Length in bytes between the tag and the fields of the case, as in `sized<L, T>`. */
+  readonly size?: string;
+  /** How a decoder treats a tag without a case: it refuses it (default), or returns `{ unknown: tag, bytes }`. */
+  readonly unknown?: "reject" | "keep";
   readonly cases: Readonly<Record<string, CaseDefinition>>;
   readonly reserved?: readonly ReservedEntry[];
   readonly example?: SchemaValue;
@@ -135,6 +156,19 @@ export type FieldDefinitions = Readonly<Record<string, string | FieldDefinition>
 export interface FieldDefinition extends Constraints, Lifetime {
   /** A type expression. `T?` is optional. */
   readonly type: string;
+  /** A value that never changes. Encoders write it, decoders refuse others, and it is no part of the message. */
+  readonly value?: SchemaValue;
+  /**
+   * The field is there if an earlier one says so: `flag`, `status=0` or `kind!=1,2`. `rest`: it is there if any bytes are left.
+   */
+  readonly when?: string;
+  /** An earlier field decides on the type: `cases` has those of some numbers or texts, `type` is that of all others. */
+  readonly by?: string;
+  readonly cases?: Readonly<Record<string, string>>;
+  /** The fields of this struct belong to the message or struct around it. */
+  readonly inline?: boolean;
+  /** The byte behind a text or bytes of a fixed size. Default: 0. */
+  readonly fill?: number;
   /** The value of a field in versions that lack it. Decoders return it, and encoders may drop it. */
   readonly default?: SchemaValue;
   /**
@@ -150,8 +184,11 @@ export interface FieldDefinition extends Constraints, Lifetime {
 export type FamilyDefinition = Readonly<Record<string, MessageDefinition>>;
 
 export interface MessageDefinition extends Lifetime {
-  /** A number, or a printable ASCII text if `frame.tag` is `string<u8>`. */
-  readonly tag: number | string;
+  /**
+   * A number, or a printable ASCII text if tags are texts. A message with several tags has the tag as a field. The only message of a
+   * family without tags has none.
+   */
+  readonly tag?: number | string | readonly (number | string)[];
   readonly doc: string;
   readonly fields?: FieldDefinitions;
   /**

@@ -30,6 +30,17 @@ export type RuleId =
   | "T003"
   | "T004"
   | "T005"
+  | "T006"
+  | "P001"
+  | "P002"
+  | "P003"
+  | "P004"
+  | "P005"
+  | "P006"
+  | "P007"
+  | "P008"
+  | "P009"
+  | "P010"
   | "R001"
   | "R002"
   | "R003"
@@ -42,6 +53,7 @@ export type RuleId =
   | "E003"
   | "E004"
   | "E005"
+  | "E006"
   | "F001"
   | "F002"
   | "F003"
@@ -123,7 +135,47 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   T005: {
     topic: "rest",
     summary:
-      "A value of length `rest` is the last field of a message, is not optional, and is not part of another type.",
+      "A value of length `rest` comes last in its message, struct or length, is not optional, and is no element.",
+  },
+  T006: {
+    topic: "null",
+    summary: "`null<n, T>` is for an integer, or for a type with a length before it, that can be n.",
+  },
+
+  P001: {
+    topic: "earlier field",
+    summary: "A length, `when`, `by` or `check` names a field before it in the same message or struct.",
+  },
+  P002: {
+    topic: "earlier field",
+    summary: "An earlier field is always there, and can say what a length, `when` or `by` needs.",
+  },
+  P003: {
+    topic: "part of a frame",
+    summary: "`tag<T>`, `length<L>`, `check<T, name>` and `align<n>` are fields; the head has the tag, and only one.",
+  },
+  P004: {
+    topic: "frame",
+    summary: "A head takes the place of magic, version and tag, and a tail has a fixed size.",
+  },
+  P005: {
+    topic: "function",
+    summary: "The schema names the module of its functions, and uses it. `crc32` is built in.",
+  },
+  P006: { topic: "inline", summary: "`inline` is for a struct, whose fields are known when the message is known." },
+  P007: { topic: "constant", summary: "A constant is a number, a text or bytes, and nothing else describes it." },
+  P008: {
+    topic: "missing part",
+    summary:
+      "`by` and `cases` need each other, `fill` a fixed size, `longer` an unsigned integer, and `unknown: keep` a `size`.",
+  },
+  P009: {
+    topic: "number",
+    summary: "Lengths, tags and conditions have at most 53 bits. Only fields share a byte. A checksum fits its type.",
+  },
+  P010: {
+    topic: "computed number",
+    summary: "An encoder can work out every length and checksum, and no `when` or `by` depends on them.",
   },
 
   R001: { topic: "constraint", summary: "A constraint applies to a type that it can constrain." },
@@ -145,6 +197,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   E003: { topic: "value", summary: "An example or default satisfies the constraints." },
   E004: { topic: "example", summary: "Every field has an example, or a type with one." },
   E005: { topic: "value", summary: "An example or default of a struct or union has all required fields." },
+  E006: { topic: "example", summary: "Only what is part of a value has an example or a default." },
 
   F001: { topic: "flow", summary: "A flow names messages, each of which exists in exactly one family." },
   F002: { topic: "flow", summary: "Every message of a flow has the field to match on." },
@@ -157,9 +210,9 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   A001: { topic: "amplification", summary: "Every entry of a list or map takes at least one byte on the wire." },
   A002: { topic: "recursion", summary: "A type does not contain itself." },
   K020: {
-    topic: "bit packing",
+    topic: "bits",
     summary:
-      "In a bit-packed version only simple values follow flags, no bool is optional, and structured types contain no flags.",
+      "Bits fill whole bytes before a text, list or structure. In a bit-packed version no bool is optional, and structured types contain no flags.",
   },
 
   L001: { topic: "unused", summary: "Every type is used." },

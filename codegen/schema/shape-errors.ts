@@ -91,7 +91,7 @@ function describeUnknownKey(error: ErrorObject, source: SchemaSource): ShapeProb
     return { rule: "S011", span, message, hint };
   }
   if (known.includes("range") && constantKeys.has(name)) {
-    return { rule: "S011", span, message, hint: "a constant is a range of one value, such as range: 1..1" };
+    return { rule: "S011", span, message, hint: "a constant has value: and the value" };
   }
   const meant = meantKey(name, known);
   const advice = meant === undefined ? adviceFor(name, known) : undefined;
@@ -110,7 +110,7 @@ function describeMissingKey(error: ErrorObject, source: SchemaSource): ShapeProb
   const { description, enum: choices } = error.parentSchema?.["properties"]?.[missing] ?? {};
   let hint: string | undefined;
   if (missing === "doc") hint = "say what it is, in a sentence";
-  else if (Array.isArray(choices)) hint = `one of ${choices.join(", ")}${missing === "tag" ? tagless : ""}`;
+  else if (Array.isArray(choices)) hint = `one of ${choices.join(", ")}`;
   else if (typeof description === "string") hint = hintFrom(description);
   return { rule: "S012", span, message: `${where} lacks "${missing}"`, hint };
 }
@@ -159,20 +159,9 @@ function hintOf(error: ErrorObject): string | undefined {
     if (/^[0-9]+$/.test(error.data)) return "leave the quotes out";
   }
   if (/^min(Properties|Items)$/.test(error.keyword) && nameOf(error.instancePath) === "fields") return "leave it out";
-  const decimal = inDecimal(error.data);
-  if (error.keyword === "pattern" && decimal !== undefined) return `write it in decimal: ${decimal}`;
   const description = error.parentSchema?.["description"];
   return typeof description === "string" ? hintFrom(description) : undefined;
 }
-
-/** `0xd9b4..0xd9b4` as `55732..55732`; `undefined` if it is not a hexadecimal range. */
-function inDecimal(value: unknown): string | undefined {
-  if (typeof value !== "string" || !/^(?:0x[0-9a-f]{1,16}|\d*)\.\.(?:0x[0-9a-f]{1,16}|\d*)$/i.test(value))
-    return undefined;
-  return value.replaceAll(/0x[0-9a-f]+/gi, (number) => String(BigInt(number)));
-}
-
-const tagless = "; where messages have no tag, the first byte that is always the same is one";
 
 /** Keys of other languages, and their names in this one. */
 const habits: ReadonlyMap<string, string> = new Map(
@@ -195,7 +184,7 @@ const habits: ReadonlyMap<string, string> = new Map(
 );
 
 /** Keys that people write for a field with one fixed value. */
-const constantKeys: ReadonlySet<string> = new Set(["const", "constant", "equals", "fixed", "value"]);
+const constantKeys: ReadonlySet<string> = new Set(["const", "constant", "equals", "fixed"]);
 
 /** The advice for a key of another language. It must not recommend a key that is unknown in this place too. */
 function adviceFor(name: string, known: readonly string[]): string | undefined {

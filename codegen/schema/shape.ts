@@ -28,8 +28,13 @@ export function checkShape(source: SchemaSource, sink: DiagnosticSink): ShapeRes
   for (const error of errors) repair(repaired, error);
   if (errors.length > 0 && shapeErrors(repaired).length > 0) return undefined;
   // The meta-schema and SchemaDocument describe the same shape. The compiler cannot check this.
-  return { document: repaired as unknown as SchemaDocument, damaged: errors.map(definitionOf) };
+  const document = repaired as unknown as SchemaDocument;
+  const { versions = onlyVersion, types = {} } = document;
+  return { document: { ...document, versions, types }, damaged: errors.map(definitionOf) };
 }
+
+/** The version of a schema that names none: its bytes carry no number. */
+const onlyVersion: SchemaDocument["versions"] = { 1: { status: "draft", packing: "byte", doc: "" } };
 
 /** The actual errors of the validation, without those of surrounding conditions. */
 function shapeErrors(data: SchemaValue): ErrorObject[] {

@@ -1,5 +1,7 @@
 """A ZeroMQ CLIENT socket in the standard library: ZMTP 3.1 with the mechanism NULL (https://rfc.zeromq.org/spec/37/)."""
 
+from __future__ import annotations
+
 import socket
 import struct
 
@@ -13,16 +15,16 @@ class ZmtpClient:
 
     MORE, LONG, COMMAND = 1, 2, 4
 
-    def __init__(self, host, port, timeout_seconds=10):
+    def __init__(self, host: str, port: int, timeout_seconds: float = 10) -> None:
         self._socket = socket.create_connection((host, port), timeout_seconds)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._greet()
         self._handshake()
 
-    def send(self, frame):
+    def send(self, frame: bytes) -> None:
         self._write(0, frame)
 
-    def receive(self):
+    def receive(self) -> bytes:
         """The next message. Answers heartbeats on the way."""
         while True:
             flags, body = self._read()
@@ -35,10 +37,10 @@ class ZmtpClient:
             elif name == b"ERROR":
                 raise ZmtpError(f"the server refuses us: {data[1:].decode('utf-8', 'replace')}")
 
-    def close(self):
+    def close(self) -> None:
         self._socket.close()
 
-    def _greet(self):
+    def _greet(self) -> None:
         """Both sides send 64 bytes: signature, version, mechanism, and zeros."""
         signature = b"\xff" + bytes(8) + b"\x7f"
         self._socket.sendall(signature + b"\x03\x01" + b"NULL".ljust(20, b"\0") + bytes(32))
@@ -49,7 +51,7 @@ class ZmtpClient:
         if mechanism != b"NULL":
             raise ZmtpError(f"the other side wants the mechanism {mechanism.decode('ascii', 'replace')}")
 
-    def _handshake(self):
+    def _handshake(self) -> None:
         """Each side says READY, and what kind of socket it is."""
         self._write(self.COMMAND, b"\x05READY" + b"\x0bSocket-Type" + struct.pack(">I", 6) + b"CLIENT")
         flags, body = self._read()
@@ -58,10 +60,10 @@ class ZmtpClient:
             raise ZmtpError(f"the other side says {name.decode('ascii', 'replace')} instead of READY")
         kind = self._properties(data).get(b"socket-type")
         if kind != b"SERVER":
-            raise ZmtpError(f"a CLIENT talks to a SERVER, not to {kind}")
+            raise ZmtpError(f"a CLIENT talks to a SERVER, not to {kind!r}")
 
-    def _properties(self, data):
-        properties = {}
+    def _properties(self, data: bytes) -> dict[bytes, bytes]:
+        properties: dict[bytes, bytes] = {}
         while data:
             name_end = 1 + data[0]
             value_start = name_end + 4
@@ -70,23 +72,23 @@ class ZmtpClient:
             data = data[value_start + length :]
         return properties
 
-    def _command(self, body):
+    def _command(self, body: bytes) -> tuple[bytes, bytes]:
         name_end = 1 + body[0]
         return body[1:name_end], body[name_end:]
 
-    def _write(self, flags, body):
+    def _write(self, flags: int, body: bytes) -> None:
         if len(body) < 256:
             header = struct.pack(">BB", flags, len(body))
         else:
             header = struct.pack(">BQ", flags | self.LONG, len(body))
         self._socket.sendall(header + body)
 
-    def _read(self):
+    def _read(self) -> tuple[int, bytes]:
         flags = self._take(1)[0]
         (length,) = struct.unpack(">Q", self._take(8)) if flags & self.LONG else self._take(1)
         return flags, self._take(length)
 
-    def _take(self, size):
+    def _take(self, size: int) -> bytes:
         parts = bytearray()
         while len(parts) < size:
             part = self._socket.recv(size - len(parts))

@@ -274,6 +274,18 @@ function splitUnsigned(value: bigint, offset: number, path: string): void {
 
 // ---------------------------------------------------------------- refusals
 
+/** Returns an integer of a program that fits between two others. */
+export function checkInteger(value: number, min: number, max: number, path: string, offset: number): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw badInteger(path, offset, value, min, max);
+}
+
+export function checkBigint(value: bigint, min: bigint, max: bigint, path: string, offset: number): bigint {
+  if (typeof value !== "bigint") throw invalidValue(path, offset, value, "a bigint");
+  if (value < min || value > max) throw bigintOutOfRange(path, offset, value, min, max);
+  return value;
+}
+
 function safeInteger(highHalf: number, lowHalf: number, offset: number, path: string): number {
   const value = highHalf * twoTo32 + lowHalf;
   if (!Number.isSafeInteger(value)) throw unsafeInteger(highHalf, lowHalf, offset, path);

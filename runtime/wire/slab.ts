@@ -1,3 +1,4 @@
+import { keepInThread, newMemory } from "#wire-platform";
 import { isBytes } from "./strings.ts";
 import type { Target } from "./target.ts";
 import { invalidValue, noRoom } from "./wire-error.ts";
@@ -9,7 +10,7 @@ import { invalidValue, noRoom } from "./wire-error.ts";
  *
  * Shared memory cannot be transferred to another thread, because the other results would go with it. The same applies
  * to small Buffers. Node 20 copies such memory instead, later versions refuse. A copy, `result.slice()`, can be
- * transferred.
+ * transferred. A browser would transfer shared memory, so there each result is a copy.
  */
 const slabBytes = 64 * 1024;
 
@@ -22,13 +23,16 @@ export class Slab implements Target {
   readonly view: DataView;
   /** The memory of `bytes`. It is stored here because reading it for each result would double the cost of a view. */
   readonly #memory: ArrayBufferLike;
+  readonly #givesCopies: boolean;
   #used = 0;
 
-  constructor(size: number) {
-    // The memory is not filled with zeros, because every byte of a result is written before the result is returned.
-    this.bytes = Buffer.allocUnsafeSlow(size);
+  /** `isShared`: whether the slab is for the results of several callers, which must not take them from each other. */
+  constructor(size: number, isShared = false) {
+    // The memory need not be filled with zeros, because every byte of a result is written before the result is returned.
+    this.bytes = newMemory(size);
     this.#memory = this.bytes.buffer;
     this.view = new DataView(this.#memory);
+    this.#givesCopies = isShared && !keepInThread(this.#memory);
   }
 
   get used(): number {
@@ -42,6 +46,7 @@ export class Slab implements Target {
   /** Returns the bytes from `used` to `end` as a result. */
   take(end: number): Uint8Array {
     const start = this.#used;
+    if (this.#givesCopies) return this.bytes.slice(start, end);
     this.#used = end;
     return new Uint8Array(this.#memory, start, end - start);
   }
@@ -65,25 +70,12 @@ export function copyInto(frame: Uint8Array, target: Uint8Array, offset: number):
   return offset + frame.length;
 }
 
-/**
- * Node's `markAsUntransferable`, loaded without an import, so that this file also works without Node. Nothing is marked
- * there.
- */
-const workerThreads = globalThis.process?.getBuiltinModule?.("node:worker_threads");
-
-/** Creates a slab for many results. */
-export function newSharedSlab(): Slab {
-  const slab = new Slab(slabBytes);
-  workerThreads?.markAsUntransferable(slab.bytes.buffer);
-  return slab;
-}
-
-let shared = newSharedSlab();
+let shared = new Slab(slabBytes, true);
 
 /** Returns a slab with `size` free bytes. */
 export function reserve(size: number): Slab {
   if (size <= shared.free) return shared;
   if (size > sharedResultBytesMax) return new Slab(size);
-  shared = newSharedSlab();
+  shared = new Slab(slabBytes, true);
   return shared;
 }

@@ -1,16 +1,17 @@
-import { readShortAscii, writeShortAscii } from "./ascii.ts";
+import { decodeUtf8, encodeUtf8, keepInThread, readShortAscii, shortReadMax, writeShortAscii } from "#wire-platform";
 import type { Target } from "./target.ts";
 import { invalidUtf8, invalidValue } from "./wire-error.ts";
 
 /** Reads and writes strings in UTF-8 and payloads, without their length prefix, with the conventions of integers.ts. */
 
 /** Up to this number of characters a loop in JavaScript is faster than a call into the engine. */
-const shortReadMax = 24;
 const shortWriteMax = 40;
 
-/** Number of cached map keys, a power of two. A protocol's maps use only a few names. The cache takes about 10 KB. */
+/** Number of map keys in a list of recent ones, a power of two. A protocol's maps use only a few names. */
 const recentKeysMax = 256;
-const recentKeys: string[] = new Array<string>(recentKeysMax).fill("");
+
+/** Only the garbage collector decides how long keys stay, as with any other text that nobody uses. */
+let recentKeys: WeakRef<string[]> | undefined;
 
 /** Replaces invalid UTF-8 in a decoded text. */
 const replacement = "\ufffd";
@@ -25,17 +26,6 @@ const measuredStringMin = 4_096;
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * The internal functions behind `toString` and `write` of Node's Buffer. Calling them directly saves half of the time.
- */
-interface Utf8Methods {
-  /** Decodes the bytes from `start` to `end`, with U+FFFD in place of invalid UTF-8. */
-  utf8Slice(this: Uint8Array, start: number, end: number): string;
-  /** Writes as much of `text` as fits at `start`, and returns the number of bytes. */
-  utf8Write(this: Uint8Array, text: string, start: number): number;
-}
-const { utf8Slice, utf8Write } = Buffer.prototype as unknown as Utf8Methods;
-
-/**
  * Reads the string in `bytes` from `start` to `end`. `at`: offset of the whole value, which begins with its length, for
  * the error.
  */
@@ -44,26 +34,44 @@ export function readString(bytes: Uint8Array, start: number, end: number, path: 
     const text = readShortAscii(bytes, start, end);
     if (text !== undefined) return text;
   }
-  const text = utf8Slice.call(bytes, start, end);
+  const text = decodeUtf8(bytes, start, end);
   if (text.includes(replacement)) requireUtf8(bytes, start, end, path, at);
   return text;
 }
 
+/** Returns the list of recent map keys, for the maps of one message. */
+export function keysForMap(): string[] {
+  let keys = recentKeys?.deref();
+  if (keys === undefined) {
+    keys = new Array<string>(recentKeysMax).fill("");
+    recentKeys = new WeakRef(keys);
+  }
+  return keys;
+}
+
 /**
  * Reads the key of a map, like a string. The same keys occur again and again. A recently used key need not be created
- * again, and the engine need not look it up among its property names when it is set.
+ * again, and the engine need not look it up among its property names when it is set. `recent`: the result of
+ * `keysForMap`.
  */
-export function readKey(bytes: Uint8Array, start: number, end: number, path: string, at: number): string {
+export function readKey(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+  at: number,
+  recent: string[] = [],
+): string {
   const length = end - start;
-  if (length === 0 || length > shortReadMax) return readString(bytes, start, end, path, at);
+  if (length === 0 || length > shortReadMax || recent.length === 0) return readString(bytes, start, end, path, at);
   const first = bytes[start] as number;
   const middle = bytes[start + (length >> 1)] as number;
   const last = bytes[end - 1] as number;
   const slot = (length * 31 + first * 7 + middle * 131 + last * 17) & (recentKeysMax - 1);
-  const recent = recentKeys[slot] as string;
-  if (isAsciiText(bytes, start, length, recent)) return recent;
+  const known = recent[slot] as string;
+  if (isAsciiText(bytes, start, length, known)) return known;
   const key = readString(bytes, start, end, path, at);
-  recentKeys[slot] = key;
+  recent[slot] = key;
   return key;
 }
 
@@ -99,8 +107,16 @@ export function writeString(target: Target, start: number, value: string, path: 
     const end = writeShortAscii(target.bytes, start, value);
     if (end !== undefined) return end;
   }
-  if (!value.isWellFormed()) throw invalidValue(path, at, value, "a string without lone surrogates");
-  return start + utf8Write.call(target.bytes, value, start);
+  return writeLongString(target, start, value, path, at);
+}
+
+/** Writes a text that is long or not ASCII. */
+export function writeLongString(target: Target, start: number, value: string, path: string, at: number): number {
+  const size = encodeUtf8(value, target.bytes, start);
+  // As many bytes as characters are ASCII, and need no closer look.
+  if (size !== value.length && !value.isWellFormed())
+    throw invalidValue(path, at, value, "a string without lone surrogates");
+  return start + size;
 }
 
 /**
@@ -108,6 +124,10 @@ export function writeString(target: Target, start: number, value: string, path: 
  * that is not the tag of any message, so the message is refused.
  */
 export function readTextTag(bytes: Uint8Array, start: number, end: number): string {
+  if (end - start <= shortReadMax) {
+    const text = readShortAscii(bytes, start, end);
+    if (text !== undefined) return text;
+  }
   let tag = "";
   for (let offset = start; offset < end; offset++) tag += String.fromCharCode(bytes[offset] as number);
   return tag;
@@ -120,7 +140,7 @@ export function setTextTag(target: Target, start: number, tag: string): void {
 }
 
 /** An upper bound for the number of bytes of a string; 0 for other values, which are refused when they are written. */
-export function stringSizeMax(value: string): number {
+export function stringSizeMax(value: string | null): number {
   if (typeof value !== "string") return 0;
   return value.length < measuredStringMin ? value.length * 3 : utf8Size(value);
 }
@@ -130,6 +150,8 @@ export function stringSizeMax(value: string): number {
  * with it. Copy it (`bytes.slice()`) to change it, or to keep it longer than the frame.
  */
 export function readBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
+  // A view costs more than all else that is read in a small frame.
+  if (start === end && nothing !== undefined) return nothing;
   if (bytes !== recentBytes) {
     recentBytes = bytes;
     recentMemory = bytes.buffer;
@@ -137,6 +159,12 @@ export function readBytes(bytes: Uint8Array, start: number, end: number): Uint8A
   }
   return new Uint8Array(recentMemory, recentOffset + start, end - start);
 }
+
+/** All empty payloads are one array, unless a transfer of one of them to another thread could detach it for all. */
+const nothing = /* @__PURE__ */ (() => {
+  const empty = new Uint8Array(0);
+  return keepInThread(empty.buffer) ? empty : undefined;
+})();
 
 /**
  * The frame that was read last, and its memory. Looking these up costs as much as creating a view, and a batch needs
@@ -167,7 +195,7 @@ export function writeFixedBytes(
 }
 
 /** Length of a payload; 0 for a value that is not a Uint8Array, which is refused when it is written. */
-export function bytesSize(value: Uint8Array): number {
+export function bytesSize(value: Uint8Array | null): number {
   return isBytes(value) ? value.length : 0;
 }
 

@@ -50,8 +50,15 @@ export function within(error: unknown, path: string): unknown {
 
 /** Converts the offset in an encoder's error: from the start of its buffer to the start of the frame. */
 export function fromFrameStart(error: unknown, frameStart: number): unknown {
-  if (!(error instanceof WireError)) return error;
-  return new WireError(error.code, error.path, error.offset - frameStart, error.problem);
+  return error instanceof WireError ? beginningAt(error, error.offset - frameStart) : error;
+}
+
+/**
+ * Replaces the offset in an error. A number can stand behind other bytes of its value, or behind single bits; the error then names the
+ * byte at which the whole value begins. Errors other than WireError are returned unchanged.
+ */
+export function beginningAt(error: unknown, offset: number): unknown {
+  return error instanceof WireError ? new WireError(error.code, error.path, offset, error.problem) : error;
 }
 
 /**
@@ -137,6 +144,17 @@ export function invalidUtf8(path: string, offset: number): WireError {
  */
 export function invalidValue(path: string, offset: number, value: unknown, expected: string): WireError {
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, `is ${describe(value)}, expected ${expected}`);
+}
+
+/** The error for bytes that are always others. */
+export function wrongBytes(path: string, offset: number, found: Uint8Array, expected: Uint8Array): WireError {
+  return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, `is ${hex(found)}, expected ${hex(expected)}`);
+}
+
+/** The error for a length or count that is not the one which others need in the same field. */
+export function otherNumber(path: string, offset: number, field: string, number: number, others: number): WireError {
+  const problem = `needs ${number} as ${field}, others need ${others}`;
+  return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, problem);
 }
 
 /** The error for a value that is too long for its length prefix. */

@@ -1,22 +1,25 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { manyMessages } from "../../bench/many-messages/many-messages.ts";
 import { yamlOf } from "../../bench/many-messages/yaml.ts";
 import { generate } from "../../codegen/generate.ts";
-import { isPresent } from "../../codegen/model/layout.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { sequencesOf } from "../../codegen/model/measure.ts";
+import type { Model } from "../../codegen/model/model.ts";
 import { camelCase } from "../../codegen/model/naming.ts";
-import { type Protocol, resolveProtocol } from "../../codegen/model/protocol.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { type BuiltCodec, codecsOf } from "../support/build-codec.ts";
+import { someCombined } from "../support/combinations.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
-import { emittedSchemas, ownSchemas } from "./project-schemas.ts";
+import { emittedSchemas, ownSchemas, protocolSchemas, rareSchema } from "./project-schemas.ts";
 
 /**
  * Checks that generated arbitraries compile, and that the generated codec accepts their messages. `HAWSER_SEED=…`
@@ -26,14 +29,21 @@ const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 const RUNS = tries(10);
 const SCHEMAS = tries(1);
 
-const schemas = [...ownSchemas, "examples/work-queue/work.yaml", "verify/fuzz/packed.yaml", ...emittedSchemas];
+const schemas = [
+  ...ownSchemas,
+  "examples/work-queue/work.yaml",
+  "verify/fuzz/packed.yaml",
+  ...protocolSchemas,
+  rareSchema,
+  ...emittedSchemas,
+];
 
 interface Built {
-  readonly protocol: Protocol;
+  readonly model: Model;
   readonly codecs: ReadonlyMap<string, BuiltCodec>;
   readonly arbitraries: Readonly<Record<string, (version?: number) => fc.Arbitrary<unknown>>>;
 }
@@ -43,6 +53,7 @@ const built = new Map<string, Built>();
 beforeAll(async () => {
   for (const file of schemas) built.set(file, await build(documentOf(readFileSync(join(root, file), "utf8")), file));
   await build(documentOf(yamlOf(manyMessages(), 2)), "trade.yaml");
+  built.set("combinations", await build(someCombined(seededRandom(seed), tries(50)), "combinations.yaml"));
 }, 60_000);
 
 test("they compile under this project's own rules", { timeout: 120_000 }, () => {
@@ -54,9 +65,13 @@ test("they compile under this project's own rules", { timeout: 120_000 }, () => 
   expect(status).toBe(0);
 });
 
-test.each(schemas)(`what they make of %s is written and read (HAWSER_SEED=${seed})`, { timeout: 60_000 }, (file) => {
-  expectSurvival(built.get(file) as Built, RUNS);
-});
+test.each([...schemas, "combinations"])(
+  `what they make of %s is written and read (HAWSER_SEED=${seed})`,
+  { timeout: 60_000 },
+  (file) => {
+    expectSurvival(built.get(file) as Built, RUNS);
+  },
+);
 
 test(`what they make of random schemas is written and read (HAWSER_SEED=${seed})`, { timeout: 120_000 }, async () => {
   const edits = new RandomEdits(seededRandom(seed));
@@ -66,7 +81,7 @@ test(`what they make of random schemas is written and read (HAWSER_SEED=${seed})
     const data: SchemaData = parse(text);
     for (let edit = 0; edit < 3; edit++) edits.edit(data);
     const loaded = loadSchema(stringify(data, { aliasDuplicateObjects: false }), "schema.yaml");
-    if (!loaded.ok || !isEverythingPossible(resolveProtocol(loaded.document))) continue;
+    if (!loaded.ok || !isEverythingPossible(lowerSchema(loaded.document))) continue;
     count++;
     expectSurvival(await build(loaded.document, "schema.yaml"), 20);
   }
@@ -88,11 +103,9 @@ test(`every case of a union and value of an enum comes up (HAWSER_SEED=${seed})`
 });
 
 /** Checks that messages of every family and version are unchanged after encoding and decoding. */
-function expectSurvival({ protocol, codecs, arbitraries }: Built, numRuns: number): void {
-  for (const version of protocol.versions) {
-    for (const family of protocol.families.filter((one) =>
-      one.messages.some((message) => isPresent(message, version)),
-    )) {
+function expectSurvival({ model, codecs, arbitraries }: Built, numRuns: number): void {
+  for (const version of model.versions) {
+    for (const family of version.families.filter(({ frame }) => sequencesOf(frame).length > 0)) {
       const codec = codecs.get(family.name) as BuiltCodec;
       const messages = arbitraries[camelCase(family.typeName)]?.(version.number) ?? fc.constant(undefined);
       fc.assert(
@@ -109,11 +122,12 @@ async function build(document: SchemaDocument, file: string): Promise<Built> {
   const target = mkdtempSync(join(folder, "schema-"));
   const wireImport = "../../../../../runtime/wire/index.ts";
   const emit = ["typescript", "arbitraries"] as const;
-  const options = { emit, wireImport, importExtension: ".ts", sourceName: basename(file) } as const;
+  const schemaFolder = relative(target, join(root, dirname(file)));
+  const options = { emit, wireImport, schemaFolder, importExtension: ".ts", sourceName: basename(file) } as const;
   for (const { name, text } of generate(document, options)) writeFileSync(join(target, name), text);
   const codecs = codecsOf(document, await import(join(target, "codec.ts")));
   const arbitraries: Built["arbitraries"] = await import(join(target, "arbitraries.ts"));
-  return { protocol: resolveProtocol(document), codecs, arbitraries };
+  return { model: lowerSchema(document), codecs, arbitraries };
 }
 
 function documentOf(text: string): SchemaDocument {
@@ -123,12 +137,11 @@ function documentOf(text: string): SchemaDocument {
 }
 
 /** Whether each union and enum has at least one value in each version. Otherwise no value can be made. */
-function isEverythingPossible({ types, versions }: Protocol): boolean {
-  return versions.every((version) =>
-    types.every((type) => {
-      if (!isPresent(type, version)) return true;
-      if (type.kind === "union") return type.cases.some((each) => isPresent(each, version));
-      return type.kind !== "enum" || type.keepsUnknown || type.values.some((each) => isPresent(each, version));
+function isEverythingPossible({ versions }: Model): boolean {
+  return versions.every(({ types }) =>
+    types.every(({ step }) => {
+      if (step.kind === "choice") return step.cases.length > 0;
+      return step.kind !== "number" || step.names === undefined || step.keepsUnknown === true || step.names.length > 0;
     }),
   );
 }

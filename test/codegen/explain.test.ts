@@ -1,36 +1,39 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type Explanation, explainFrame } from "../../codegen/explain/explain-frame.ts";
 import { bytesOfContent, bytesOfHex } from "../../codegen/explain/frame-input.ts";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
 import { generate } from "../../codegen/generate.ts";
-import { type Family, type Protocol, resolveProtocol } from "../../codegen/model/protocol.ts";
+import { type FrameReading, readFrame } from "../../codegen/interpret/read-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { tries } from "../support/effort.ts";
 import { RandomFrames } from "../support/random-frame.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
-import { ownSchemas } from "./project-schemas.ts";
+import { functionsOf, ownSchemas, protocolSchemas } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 const FRAMES = tries(200);
 
 const schemas = [
   ...ownSchemas,
+  ...protocolSchemas,
   "test/codegen/emit/every-type.yaml",
   "test/codegen/emit/text-tags.yaml",
   "test/codegen/emit/versions.yaml",
 ];
 
-function protocolOf(file: string): Protocol {
+function modelOf(file: string): Model {
   const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
   if (!loaded.ok) throw new Error(`${file} is no schema`);
-  return resolveProtocol(loaded.document);
+  return lowerSchema(loaded.document);
 }
 
 type Decode = (frame: Uint8Array) => unknown;
@@ -41,11 +44,17 @@ async function decodersOf(file: string): Promise<ReadonlyMap<string, Decode>> {
   if (!loaded.ok) throw new Error(`${file} is no schema`);
   const wireImport = "../../../../../runtime/wire/index.ts";
   const target = mkdtempSync(join(folder, "schema-"));
-  const options = { emit: ["typescript"], wireImport, importExtension: ".ts", sourceName: basename(file) } as const;
+  const options = {
+    emit: ["typescript"],
+    wireImport,
+    importExtension: ".ts",
+    sourceName: basename(file),
+    schemaFolder: relative(target, join(root, dirname(file))),
+  } as const;
   for (const { name, text } of generate(loaded.document, options)) writeFileSync(join(target, name), text);
   const codec: Readonly<Record<string, unknown>> = await import(join(target, "codec.ts"));
   return new Map(
-    resolveProtocol(loaded.document).families.map(({ name, typeName }) => {
+    lowerSchema(loaded.document).all.families.map(({ name, typeName }) => {
       const decode = codec[`decode${typeName}`];
       if (typeof decode !== "function") throw new Error(`${file} has no decoder for ${name}`);
       return [name, (frame: Uint8Array) => Reflect.apply(decode, undefined, [frame])] as const;
@@ -65,14 +74,14 @@ function problemOf(decode: Decode, frame: Uint8Array): object | undefined {
   }
 }
 
-function explainedProblem({ problem }: Explanation): object | undefined {
+function explainedProblem({ problem }: FrameReading): object | undefined {
   if (problem === undefined) return undefined;
   const { code, path, offset, message } = problem;
   return { code, path, offset, message };
 }
 
 /** Checks that parts have no gaps between them, and reach the end of a valid frame. */
-function expectWhole({ parts, problem }: Explanation, frame: Uint8Array): void {
+function expectWhole({ parts, problem }: FrameReading, frame: Uint8Array): void {
   let bit = 0;
   for (const part of parts) {
     expect(part.bit).toBe(bit);
@@ -84,31 +93,33 @@ function expectWhole({ parts, problem }: Explanation, frame: Uint8Array): void {
 
 describe.each(schemas)("%s", (file) => {
   test(`frames mean what the decoder says (HAWSER_SEED=${seed})`, { timeout: 120_000 }, async () => {
-    const protocol = protocolOf(file);
+    const model = modelOf(file);
     const decoders = await decodersOf(file);
-    const frames = new RandomFrames(seededRandom(seed), protocol);
+    const functions = await functionsOf(model, file);
+    const frames = new RandomFrames(seededRandom(seed), model, functions);
     let refused = 0;
-    for (const family of protocol.families) {
+    for (const family of model.all.families) {
       const decode = decoders.get(family.name);
       if (decode === undefined) throw new Error(`there is no decoder for ${family.name}`);
       for (let count = 0; count < FRAMES; count++) {
-        const frame = frames.frame(family);
-        const explanation = explainFrame(frame, protocol, family);
+        const frame = frames.frame(family.name);
+        const reading = readFrame(frame, model, family.name, functions);
         const problem = problemOf(decode, frame);
         if (problem !== undefined) refused++;
-        if (JSON.stringify(explainedProblem(explanation)) !== JSON.stringify(problem)) {
+        if (JSON.stringify(explainedProblem(reading)) !== JSON.stringify(problem)) {
           // The frame comes first, because it helps to investigate a difference.
           const subject = { family: family.name, hex: Buffer.from(frame).toString("hex") };
-          expect({ ...subject, problem: explainedProblem(explanation) }).toEqual({ ...subject, problem });
+          expect({ ...subject, problem: explainedProblem(reading) }).toEqual({ ...subject, problem });
         }
         if (count % 20 === 0) {
-          expectWhole(explanation, frame);
-          expect(renderExplanation(explanation, frame, protocol)).not.toMatch(/[^\P{C}\n]/u);
+          expectWhole(reading, frame);
+          expect(renderExplanation(reading, frame, model)).not.toMatch(/[^\P{C}\n]/u);
         }
       }
     }
-    const total = protocol.families.length * FRAMES;
-    expect(refused).toBeGreaterThan(total / 10);
+    const total = model.all.families.length * FRAMES;
+    // NTP accepts nearly any bytes.
+    expect(refused).toBeGreaterThan(total / 50);
     expect(refused).toBeLessThan((total * 19) / 20);
   });
 });
@@ -121,21 +132,21 @@ describe("conformance vectors", () => {
   };
 
   test.each(Object.entries(files))("%s", (name, file) => {
-    const protocol = protocolOf(file);
+    const model = modelOf(file);
     for (const { family, hex } of vectors(`${name}.json`)) {
       const frame = Buffer.from(hex, "hex");
-      const explanation = explainFrame(frame, protocol, familyNamed(protocol, family));
-      expect(explainedProblem(explanation)).toBeUndefined();
-      expectWhole(explanation, frame);
+      const reading = readFrame(frame, model, family);
+      expect(explainedProblem(reading)).toBeUndefined();
+      expectWhole(reading, frame);
       for (let end = 0; end < frame.length; end++) {
-        const cut = explainFrame(frame.subarray(0, end), protocol, familyNamed(protocol, family));
+        const cut = readFrame(frame.subarray(0, end), model, family);
         expectWhole(cut, frame.subarray(0, end));
       }
     }
     for (const { id, family, hex, code, path, offset } of vectors(`${name}-refused.json`)) {
-      const { problem } = explainFrame(Buffer.from(hex, "hex"), protocol, familyNamed(protocol, family));
+      const { problem } = readFrame(Buffer.from(hex, "hex"), model, family);
       // The vector expects a peer that only has version 1. Some later schemas also have version 2.
-      if (id === "version.2" && protocol.versions.some(({ number }) => number === 2)) continue;
+      if (id === "version.2" && model.versions.some(({ number }) => number === 2)) continue;
       expect({ id, code: problem?.code, path: problem?.path, offset: problem?.offset }).toEqual({
         id,
         code,
@@ -148,9 +159,9 @@ describe("conformance vectors", () => {
 
 describe("tables", () => {
   const table = (file: string, family: string, hex: string): string => {
-    const protocol = protocolOf(file);
+    const model = modelOf(file);
     const frame = bytesOfHex(hex) ?? new Uint8Array(0);
-    return `\n${renderExplanation(explainFrame(frame, protocol, familyNamed(protocol, family)), frame, protocol)}\n`;
+    return `\n${renderExplanation(readFrame(frame, model, family), frame, model)}\n`;
   };
 
   test("of a message in bits", () => {
@@ -331,10 +342,4 @@ interface Vector {
 
 function vectors(name: string): readonly Vector[] {
   return JSON.parse(readFileSync(join(root, "verify/conformance/vectors", name), "utf8"));
-}
-
-function familyNamed(protocol: Protocol, name: string): Family {
-  const family = protocol.families.find((candidate) => candidate.name === name);
-  if (family === undefined) throw new Error(`${protocol.name} has no family ${name}`);
-  return family;
 }

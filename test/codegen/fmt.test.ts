@@ -6,11 +6,12 @@ import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { formatSchema } from "../../codegen/schema/format/format-schema.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { tries } from "../support/effort.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { ownSchemas } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 
 /** The schemas of this project. */
 const own = [...ownSchemas, "bench/codec/schemas/batch.yaml"];
@@ -45,9 +46,10 @@ function namesInOrder(text: string): string[] {
   const follow = (value: unknown, path: readonly string[]): void => {
     if (value === null || typeof value !== "object") return;
     const keys = Object.keys(value);
-    const areNames = /^(?:types|messages|versions|flows)$|\/(?:values|cases|fields|struct)$|^messages\/[^/]+$/.test(
-      path.join("/"),
-    );
+    const areNames =
+      /^(?:types|messages|versions|flows)$|\/(?:values|cases|fields|struct|head|tail)$|^(?:messages|frame\/heads)\/[^/]+$/.test(
+        path.join("/"),
+      );
     if (areNames) names.push(`${path.join("/")}: ${keys.join()}`);
     for (const [key, entry] of Object.entries(value)) follow(entry, [...path, key]);
   };
@@ -276,6 +278,59 @@ reserved:
         - 9
         - 20..29
     # The end.
+    "
+  `);
+});
+
+test("the layout of a protocol that exists", () => {
+  const text = `
+protocol: mqtt
+doc: A part of MQTT.
+frame:
+  head:
+    kind: { doc: "Which packet.", type: tag<u4> }
+    flags: { inline: true, cases: { 3: PublishFlags, "8,10": OneFlag }, by: kind, type: NoFlags }
+    length: length<v32>
+  bitOrder: big
+types:
+  Size: { doc: "A size.", example: 7, longer: [u16, u32], type: u8 }
+  Option: { cases: { Gift: { tag: 1, doc: "A gift." } }, unknown: keep, size: u16+4, union: u8, doc: "A wish." }
+  NoFlags: { doc: "None.", struct: { reserved: { value: 0, type: u4 } } }
+messages:
+  packet:
+    Publish:
+      tag: 3
+      doc: Passes a message on.
+      fields:
+        packetIdentifier: { example: 1, doc: "Numbers the packets that are answered, until each has its answer.", when: qos, type: u16 }
+`;
+  expect(formatted(text)).toMatchInlineSnapshot(`
+    "protocol: mqtt
+    doc: A part of MQTT.
+
+    frame:
+      bitOrder: big
+      head:
+        kind: { type: tag<u4>, doc: "Which packet." }
+        flags: { type: NoFlags, by: kind, cases: { 3: PublishFlags, "8,10": OneFlag }, inline: true }
+        length: length<v32>
+
+    types:
+      Size: { type: u8, longer: [u16, u32], example: 7, doc: "A size." }
+      Option: { doc: "A wish.", union: u8, size: u16+4, unknown: keep, cases: { Gift: { tag: 1, doc: "A gift." } } }
+      NoFlags: { doc: "None.", struct: { reserved: { type: u4, value: 0 } } }
+
+    messages:
+      packet:
+        Publish:
+          tag: 3
+          doc: Passes a message on.
+          fields:
+            packetIdentifier:
+              type: u16
+              when: qos
+              example: 1
+              doc: Numbers the packets that are answered, until each has its answer.
     "
   `);
 });

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import type { GenerateOptions } from "../../codegen/emit/generated-file.ts";
-import { emitManual } from "../../codegen/emit/manual/emit-manual.ts";
-import { generate } from "../../codegen/generate.ts";
-import { resolveProtocol } from "../../codegen/model/protocol.ts";
-import { loadSchema } from "../../codegen/schema/load.ts";
+import { type OutputName, outputNames } from "../../codegen/emit/output-names.ts";
+import { countWork } from "../support/counted-work.ts";
 import { minimalSchema } from "./minimal-schema.ts";
+
+const { generate } = await import("../../codegen/generate.ts");
+const { loadSchema } = await import("../../codegen/schema/load.ts");
 
 /** The work of the generator grows no faster than the schema. */
 const options: GenerateOptions = {
@@ -31,30 +32,22 @@ test("types that use another type twice, level upon level, are each looked at on
   expect(files.map(({ name }) => name)).toEqual(["messages.ts", "codec.ts"]);
 });
 
-test("a manual of twice as many messages and types takes less than three times as many looks at messages", () => {
-  const [some, twice] = [looksAtMessages(40), looksAtMessages(80)];
-  expect(twice / some).toBeLessThan(3);
-});
+test.each(outputNames)(
+  "the output %s of three times as many messages and types takes about three times the work",
+  async (name) => {
+    const [some, more] = [await workFor(name, 50), await workFor(name, 150)];
+    expect(some).toBeGreaterThan(1_000);
+    expect(more / some).toBeLessThan(3.3);
+  },
+);
 
-function looksAtMessages(count: number): number {
+/** Blocks of the generator's code that are executed for one output of a schema with so many messages and types. */
+function workFor(name: OutputName, count: number): Promise<number> {
   const numbers = Array.from({ length: count }, (_, index) => index + 2);
   const types = numbers.map((number) => `T${number}: { type: u8, example: 1, doc: "T." }`).join("\n");
   const more = numbers.map((number) => `    M${number}: { tag: ${number}, doc: "M.", fields: { t: T${number} } }\n`);
   const document = documentOf(minimalSchema({ types, more: more.join("") }));
-  const protocol = resolveProtocol(document);
-  let looks = 0;
-  for (const message of protocol.families.flatMap(({ messages }) => messages)) {
-    for (const key of ["name", "fields"] as const) {
-      const value = message[key];
-      const get = () => {
-        looks++;
-        return value;
-      };
-      Object.defineProperty(message, key, { get });
-    }
-  }
-  emitManual(protocol, options, document);
-  return looks;
+  return countWork(() => generate(document, { ...options, emit: [name] }), "codegen");
 }
 
 function documentOf(text: string) {

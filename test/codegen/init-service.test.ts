@@ -32,7 +32,7 @@ let environment: NodeJS.ProcessEnv;
 
 beforeAll(async () => {
   copyClone();
-  made = npm(clone, "run", "--silent", "hawser", "--", "init", service);
+  made = npm(clone, "run", "--silent", "hawser", "--", "init", service, "--with", "python,go");
   install();
   environment = { ...process.env, ADDRESS: `tcp://127.0.0.1:${await freePort()}` };
 }, 600_000);
@@ -46,7 +46,7 @@ function npm(cwd: string, ...args: readonly string[]): SpawnSyncReturns<string> 
 function copyClone(): void {
   const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], { cwd: root });
   for (const file of files.toString().trim().split("\n")) {
-    if (/^(bench|test)\//.test(file) || !existsSync(join(root, file))) continue;
+    if (/^test\//.test(file) || !existsSync(join(root, file))) continue;
     mkdirSync(dirname(join(clone, file)), { recursive: true });
     cpSync(join(root, file), join(clone, file));
   }
@@ -78,8 +78,10 @@ test("init says what it has written, and what comes next", () => {
   expect(readdirSync(service).sort()).toEqual([
     ".gitignore",
     "README.md",
+    "go",
     "node_modules",
     "package.json",
+    "python",
     "schema.yaml",
     "src",
     "tsconfig.json",
@@ -98,6 +100,14 @@ test("its server runs, its client is served, and SIGTERM ends it in good order",
     status: 0,
   });
   expect(npm(service, "run", "--silent", "client", "--", "apples")).toMatchObject({ stdout: "apples: 6\n", status: 0 });
+  for (const [language, stdout] of [
+    ["python", "apples: 8\n"],
+    ["go", "apples: 10\n"],
+  ] as const) {
+    const client = npm(service, "run", "--silent", `client:${language}`, "--", "apples", "2");
+    expect(client).toMatchObject({ stdout: expect.stringMatching(new RegExp(`${stdout}$`)), status: 0 });
+  }
+  expect(spawnSync("gofmt", ["-l", join(service, "go")], { encoding: "utf8" }).stdout).toBe("");
   server.kill("SIGTERM");
   expect(await ended).toEqual([0, null]);
 });

@@ -19,6 +19,7 @@ describe("it writes nothing", () => {
     [[], "init needs a directory (see hawser init --help)"],
     [[""], "init needs a directory (see hawser init --help)"],
     [["a", "b"], "init takes one directory, got a b"],
+    [["new", "--with", "cobol"], 'init takes a client in go or python, not in "cobol"'],
     [["full"], "full is not empty, it has notes.txt: name a new directory, or an empty one"],
     [["full/notes.txt"], "cannot write full/notes.txt: not a directory"],
     [["full/notes.txt/service"], "cannot write full/notes.txt/service: not a directory"],

@@ -1,17 +1,23 @@
-import { readFileSync } from "node:fs";
-import { describe, expect, test } from "vitest";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { parse } from "yaml";
 import { allCommands } from "../../cli/all-commands.ts";
-import { explainFrame } from "../../codegen/explain/explain-frame.ts";
 import { bytesOfHex } from "../../codegen/explain/frame-input.ts";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
-import { resolveProtocol } from "../../codegen/model/protocol.ts";
+import { readFrame } from "../../codegen/interpret/read-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { lintSchema } from "../../codegen/schema/lint/lint-schema.ts";
 import { lints } from "../../codegen/schema/lint/lints.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { rules } from "../../codegen/schema/rules.ts";
+import type { OwnType } from "../../runtime/wire/own-type.ts";
+import { buildCodec } from "../support/build-codec.ts";
 
 const reference = readFileSync(new URL("../../schema/README.md", import.meta.url), "utf8");
+const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
+afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("schema/README.md", () => {
   test("lists every rule, as the generator words it", () => {
@@ -34,11 +40,10 @@ describe("schema/README.md", () => {
       /\nnpx hawser explain --schema orders\.yaml --family client \\\n([0-9a-f ]+)\n/.exec(reference) ?? [];
     const loaded = loadSchema(text, "orders.yaml");
     if (!loaded.ok) throw new Error("the schema is fine");
-    const protocol = resolveProtocol(loaded.document);
-    const family = protocol.families.find(({ name }) => name === "client");
+    const model = lowerSchema(loaded.document);
     const frame = bytesOfHex(command);
-    if (family === undefined || frame === undefined) throw new Error("the example has a family and bytes");
-    const table = renderExplanation(explainFrame(frame, protocol, family), frame, protocol);
+    if (frame === undefined) throw new Error("the example has bytes");
+    const table = renderExplanation(readFrame(frame, model, "client"), frame, model);
     expect(reference).toContain(`\`\`\`\n${table}\n\`\`\``);
   });
 
@@ -58,4 +63,36 @@ describe("schema/README.md", () => {
     expect(first).toBeDefined();
     expect(reference).toContain(renderDiagnostics(first === undefined ? [] : [first]));
   });
+
+  test("shows a protocol that exists, with its bytes", async () => {
+    const [, schema = ""] = /```yaml\n(protocol: mqtt\n[\s\S]*?)```/.exec(reference) ?? [];
+    const [, text = "", bytes = ""] =
+      /^`(\{ type: "Publish"[^`]*)` becomes ([\s\S]*?\(payload\))/m.exec(reference) ?? [];
+    const hex = [...bytes.matchAll(/`([0-9a-f ]+)`/g)].map(([, digits = ""]) => digits).join("");
+    const payload = new TextEncoder().encode("on");
+    const packet = { ...parse(text.replace("payload }", "payload: on }")), payload };
+    expect(renderDiagnostics(lintSchema(schema, "mqtt.yaml").diagnostics)).toBe("");
+    const codec = (await buildCodec(documentOf(schema), folder)).get("packet");
+    const frame = codec?.encode(packet, 1) ?? new Uint8Array();
+    expect(Buffer.from(frame)).toEqual(Buffer.from(hex.replaceAll(" ", ""), "hex"));
+    expect(codec?.decode(frame)).toEqual(packet);
+  });
+
+  test("shows a function for a type of its own that works", async () => {
+    const [, source = ""] = /```ts\n(import type \{ OwnType[\s\S]*?)```/.exec(reference) ?? [];
+    writeFileSync(join(folder, "functions.ts"), source);
+    const { netstring }: { readonly netstring: OwnType<string> } = await import(join(folder, "functions.ts"));
+    const target = new Uint8Array(netstring.sizeMax("héllo"));
+    const end = netstring.write("héllo", target, 1, { start: 0, memory: new Map() });
+    expect(Buffer.from(target.subarray(1, end)).toString()).toBe("6:héllo");
+    expect(netstring.read(target, 1, end)).toEqual({ value: "héllo", end });
+    expect(() => netstring.read(target, 1, end - 1)).toThrow("is longer than the message");
+    expect(() => netstring.read(target, 2, end)).toThrow("does not begin with a length");
+  });
 });
+
+function documentOf(text: string) {
+  const loaded = loadSchema(text, "schema.yaml");
+  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
+  return loaded.document;
+}

@@ -1,11 +1,13 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { schemaLengthMax } from "../../codegen/schema/schema-source.ts";
+import { tries } from "../support/effort.ts";
 import { minimalSchema } from "./minimal-schema.ts";
-import { ownSchemas } from "./project-schemas.ts";
+import { ownSchemas, protocolSchemas } from "./project-schemas.ts";
 
 const root = new URL("../../", import.meta.url);
 
@@ -147,5 +149,52 @@ describe("loadSchema", () => {
       }),
       { numRuns: 150 },
     );
+  });
+
+  test("a schema without errors has a model, whatever types its fields get", () => {
+    const sources = protocolSchemas.map((path) => readFileSync(new URL(path, root), "utf8"));
+    const types = fc.constantFrom(
+      ...[
+        "u3",
+        "u8",
+        "i16",
+        "u64",
+        "bit",
+        "bool",
+        "v32",
+        "f32",
+        "ipv4",
+        "uuid",
+        "u8?",
+        "align<4>",
+        "length<u16>",
+        "tag<u8>",
+      ],
+      ...[
+        "string<zero>",
+        "string<rest>",
+        "bytes[4]",
+        "string[8]",
+        "list<zero, u8>",
+        "list<rest, bit>",
+        "bytes<length>",
+      ],
+      ...["sized<u8, string<rest>>", "null<-1, string<i16>>", "null<0, f32>", "check<u32, crc32>", "message<u16>"],
+    );
+    let modelCount = 0;
+    fc.assert(
+      fc.property(fc.constantFrom(...sources), fc.nat(), types, (source, at, type) => {
+        const places = [...source.matchAll(/(?<=\{ type: )(?:"[^"]+"|[^",}]+)/g)];
+        const place = places[at % places.length];
+        if (place === undefined) throw new Error("every protocol has fields");
+        const edited = `${source.slice(0, place.index)}"${type}"${source.slice(place.index + place[0].length)}`;
+        const result = loadSchema(edited, "edited.yaml");
+        if (!result.ok) return;
+        modelCount += 1;
+        expect(lowerSchema(result.document).versions).toHaveLength(1);
+      }),
+      { numRuns: tries(60) },
+    );
+    expect(modelCount).toBeGreaterThan(2);
   });
 });

@@ -1,47 +1,46 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { emitManual } from "../../codegen/emit/manual/emit-manual.ts";
+import { holdsMessages } from "../../codegen/emit/manual/manual-source.ts";
 import { messageRuler, type Ruler } from "../../codegen/emit/manual/ruler.ts";
-import { encodeFrame } from "../../codegen/emit/vectors/encode-frame.ts";
-import { ExampleValues } from "../../codegen/emit/vectors/example-values.ts";
-import { explainFrame } from "../../codegen/explain/explain-frame.ts";
-import { isPresent } from "../../codegen/model/layout.ts";
-import { type Family, resolveProtocol } from "../../codegen/model/protocol.ts";
+import { generate } from "../../codegen/generate.ts";
+import { ExampleValues } from "../../codegen/interpret/example-values.ts";
+import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
+import { loadFunctions } from "../../codegen/interpret/load-functions.ts";
+import { readFrame } from "../../codegen/interpret/read-frame.ts";
+import { writeFrame } from "../../codegen/interpret/write-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { sequencesOf } from "../../codegen/model/measure.ts";
+import type { Family } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { leastFields } from "./manual/least-values.ts";
 import { elementsOf, type HtmlElement, readHtml, textOf } from "./manual/read-html.ts";
 import { type MarkdownBlock, readMarkdown } from "./manual/read-markdown.ts";
 import { anchorsOf, docsOf } from "./manual/schema-contents.ts";
 import { htmlExamples, markdownExamples } from "./manual/shown-examples.ts";
-import { emittedSchemas, ownSchemas } from "./project-schemas.ts";
+import { emittedSchemas, ownSchemas, protocolSchemas, rareSchema } from "./project-schemas.ts";
 
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 const EDITED = tries(6);
 
 const schemas = [...ownSchemas, "verify/fuzz/packed.yaml", "test/codegen/manual/hostile.yaml", ...emittedSchemas];
 
-describe.each(schemas)("%s", (file) => {
+describe.each([...schemas, ...protocolSchemas, rareSchema])("the manual of %s", (file) => {
   const document = documentOf(readFileSync(join(root, file), "utf8"), file);
-  const manual = new Manual(document);
-
-  test("everything that has a name is in both, where links lead to it", () => {
-    const { html, markdown } = manual;
-    const expected = anchorsOf(document);
-    expect(htmlAnchors(html)).toEqual(expect.arrayContaining([...expected]));
-    const anchors = markdown.flatMap((block) => block.anchors);
-    expect(anchors).toEqual(expect.arrayContaining([...expected]));
-    expect([...htmlAnchors(html)].sort()).toEqual([...anchors].sort());
+  let manual: Manual;
+  beforeAll(async () => {
+    manual = new Manual(document, await functionsOf(file, document));
   });
 
   test("no id stands twice, and every link leads to one", () => {
@@ -52,20 +51,6 @@ describe.each(schemas)("%s", (file) => {
     expect(links.filter((link) => !ids.includes(String(link).replace(/^#/, "")) || !link?.startsWith("#"))).toEqual([]);
     const anchors = markdown.flatMap((block) => block.anchors);
     expect(markdown.flatMap((block) => block.targets).filter((target) => !anchors.includes(target))).toEqual([]);
-  });
-
-  test("every name is in the index, with a link to each of its places", () => {
-    const { html, markdown } = manual;
-    const entries =
-      [...elementsOf(html)].filter(({ attributes }) => attributes["class"] === "index")[0]?.children ?? [];
-    const links = entries.flatMap((entry) => (typeof entry === "string" ? [] : [...elementsOf(entry)]));
-    const targets = links.flatMap(({ attributes }) => attributes["href"] ?? []).map((href) => href.slice(1));
-    const expected = anchorsOf(document).filter((anchor) => !/^version-/.test(anchor));
-    expect([...targets].sort()).toEqual([...expected].sort());
-    const last = markdown.at(-1);
-    expect([...(last?.targets ?? [])].sort()).toEqual([...expected].sort());
-    const names = entries.filter((entry) => typeof entry !== "string").map((entry) => textOf(entry.children[0] ?? ""));
-    expect(last?.lines.map((line) => line.split(":")[0])).toEqual(names);
   });
 
   test("every text of the schema is in both, as it is written", () => {
@@ -93,6 +78,34 @@ describe.each(schemas)("%s", (file) => {
       .join("");
     expect(style + scripts.join("")).not.toMatch(/url\(|@import|https?:|fetch|import\(|XMLHttp|innerHTML/);
   });
+});
+
+describe.each(schemas)("%s", (file) => {
+  const document = documentOf(readFileSync(join(root, file), "utf8"), file);
+  const manual = new Manual(document);
+
+  test("everything that has a name is in both, where links lead to it", () => {
+    const { html, markdown } = manual;
+    const expected = anchorsOf(document);
+    expect(htmlAnchors(html)).toEqual(expect.arrayContaining([...expected]));
+    const anchors = markdown.flatMap((block) => block.anchors);
+    expect(anchors).toEqual(expect.arrayContaining([...expected]));
+    expect([...htmlAnchors(html)].sort()).toEqual([...anchors].sort());
+  });
+
+  test("every name is in the index, with a link to each of its places", () => {
+    const { html, markdown } = manual;
+    const entries =
+      [...elementsOf(html)].filter(({ attributes }) => attributes["class"] === "index")[0]?.children ?? [];
+    const links = entries.flatMap((entry) => (typeof entry === "string" ? [] : [...elementsOf(entry)]));
+    const targets = links.flatMap(({ attributes }) => attributes["href"] ?? []).map((href) => href.slice(1));
+    const expected = anchorsOf(document).filter((anchor) => !/^version-/.test(anchor));
+    expect([...targets].sort()).toEqual([...expected].sort());
+    const last = markdown.at(-1);
+    expect([...(last?.targets ?? [])].sort()).toEqual([...expected].sort());
+    const names = entries.filter((entry) => typeof entry !== "string").map((entry) => textOf(entry.children[0] ?? ""));
+    expect(last?.lines.map((line) => line.split(":")[0])).toEqual(names);
+  });
 
   test("the same schema gives the same bytes", () => {
     const again = new Manual(documentOf(readFileSync(join(root, file), "utf8"), file));
@@ -101,38 +114,39 @@ describe.each(schemas)("%s", (file) => {
   });
 });
 
-describe.each(schemas)("the rulers of %s", (file) => {
+describe.each([...schemas, ...protocolSchemas, rareSchema])("the rulers of %s", (file) => {
   const document = documentOf(readFileSync(join(root, file), "utf8"), file);
-  const protocol = resolveProtocol(document);
-  const places = protocol.families.flatMap((family) =>
-    family.messages.flatMap((message) =>
-      protocol.versions
-        .filter((version) => isPresent(message, version))
-        .map((version) => ({
-          title: `${family.name}.${message.name} in version ${version.number}`,
-          family,
-          message,
-          version,
-        })),
+  const model = lowerSchema(document);
+  const places = model.versions.flatMap((version) =>
+    version.families.flatMap((family) =>
+      sequencesOf(family.frame).map((message) => {
+        const name = message.type?.name ?? "";
+        return { title: `${family.name}.${name} in version ${version.number}`, family, message, name, version };
+      }),
     ),
   );
+  let functions: OwnFunctions = {};
+  beforeAll(async () => {
+    functions = await functionsOf(file, document);
+  });
 
-  test.each(places)("$title", ({ family, message, version }) => {
-    const ruler = messageRuler(message, version, protocol);
+  test.each(places)("$title", ({ family, message, name, version }) => {
+    const ruler = messageRuler(family, name, version);
     expectSums(ruler);
-    if (!message.fields.some(({ type }) => type.kind === "message")) {
-      const least = Object.fromEntries(leastFields(message.fields, version));
-      expect(encodeFrame(protocol, version, family, { type: message.name, ...least }).bytes.length).toBe(
-        ruler.minimumBytes,
-      );
+    if (schemas.includes(file) && !holdsMessages(message, version)) {
+      const least = Object.fromEntries(leastFields(message, version));
+      expect(writeFrame(version, family.name, { type: name, ...least }).bytes.length).toBe(ruler.minimumBytes);
     }
-    const examples = new ExampleValues(document, version).ofMessage(family, message);
-    for (const { value } of examples)
-      expectBoundaries(ruler, encodeFrame(protocol, version, family, value).bytes, family);
+    const examples = new ExampleValues(version).ofMessage(family.name, name);
+    for (const { value } of examples) {
+      const { bytes } = writeFrame(version, family.name, value, functions);
+      expect(bytes.length).toBeGreaterThanOrEqual(ruler.minimumBytes);
+      expectBoundaries(ruler, bytes, family);
+    }
   });
 
   test("are drawn as wide as they are", () => {
-    const { html, markdown } = new Manual(document);
+    const { html, markdown } = new Manual(document, functions);
     for (const list of [...elementsOf(html)].filter(({ attributes }) => attributes["class"] === "ruler")) {
       let next: number | undefined = 0;
       for (const box of list.children) {
@@ -153,7 +167,7 @@ describe.each(schemas)("the rulers of %s", (file) => {
   });
 
   function expectBoundaries({ segments }: Ruler, frame: Uint8Array, family: Family): void {
-    const { parts, problem } = explainFrame(frame, protocol, family);
+    const { parts, problem } = readFrame(frame, model, family.name, functions);
     expect(problem).toBeUndefined();
     const starts = new Set([frame.length * 8, ...parts.map(({ bit }) => bit)]);
     for (const { start, role, name } of segments) {
@@ -166,7 +180,7 @@ describe.each(schemas)("the rulers of %s", (file) => {
 
 describe.each(schemas)("the examples of %s", (file) => {
   const document = documentOf(readFileSync(join(root, file), "utf8"), file);
-  const protocol = resolveProtocol(document);
+  const model = lowerSchema(document);
   let codecs: ReadonlyMap<string, BuiltCodec>;
   beforeAll(async () => {
     codecs = await buildCodec(document, folder);
@@ -176,27 +190,19 @@ describe.each(schemas)("the examples of %s", (file) => {
     const { html, markdown } = new Manual(document);
     const shown = markdownExamples(markdown);
     expect(htmlExamples(html)).toEqual(shown);
-    expect(new Set(shown.map(({ anchor }) => anchor))).toEqual(
-      new Set(
-        protocol.families.flatMap(({ name, messages }) =>
-          messages
-            .filter((message) => protocol.versions.some((version) => isPresent(message, version)))
-            .map((message) => `message-${name}-${message.name}`),
-        ),
-      ),
+    const messages = model.versions.flatMap(({ families }) =>
+      families.flatMap(({ name, frame }) => sequencesOf(frame).map(({ type }) => `message-${name}-${type?.name}`)),
     );
+    expect(new Set(shown.map(({ anchor }) => anchor))).toEqual(new Set(messages));
     for (const { anchor, caption, hex } of shown) {
-      const [, familyName = "", messageName = ""] = anchor.split("-");
-      const family = protocol.families.find(({ name }) => name === familyName);
-      const message = family?.messages.find(({ name }) => name === messageName);
+      const [, family = "", message = ""] = anchor.split("-");
       const number = Number(/in version (\d+)/.exec(caption)?.[1] ?? 1);
-      const version = protocol.versions.find((candidate) => candidate.number === number);
-      const codec = codecs.get(familyName);
-      if (family === undefined || message === undefined || version === undefined || codec === undefined)
-        throw new Error(`${caption} is of nothing`);
+      const version = model.versions.find((candidate) => candidate.number === number);
+      const codec = codecs.get(family);
+      if (version === undefined || codec === undefined) throw new Error(`${caption} is of nothing`);
       const decoded = codec.decode(Uint8Array.from(Buffer.from(hex, "hex")));
       const name = /^Example ([A-Za-z0-9]+) in|^Example ([A-Za-z0-9]+) \(/.exec(caption);
-      const example = new ExampleValues(document, version)
+      const example = new ExampleValues(version)
         .ofMessage(family, message)
         .find(
           (candidate) => candidate.name === (caption.startsWith("Example of") ? undefined : (name?.[1] ?? name?.[2])),
@@ -243,6 +249,45 @@ test("what is not in every version is said to be so", () => {
   ]);
 });
 
+test("a part that only some messages have as a constant is not called one for all", async () => {
+  const rows = (await protocolManual("memcached")).markdown.flatMap((block) => block.rows);
+  expect(rows).toContainEqual(["extrasLength", "u8", "", expect.stringContaining("extras")]);
+  expect(rows).toContainEqual(["dataType", "u8", "always 0", "Reserved."]);
+});
+
+test("the order of bytes is that of the schema, even if the first number has another one", async () => {
+  expect((await protocolManual("sbe")).markdownText).toContain("Numbers are little-endian");
+  expect((await protocolManual("ntp")).markdownText).toContain("Numbers are big-endian");
+});
+
+test("what depends on earlier fields says so", async () => {
+  const mqtt = (await protocolManual("mqtt")).markdown.flatMap((block) => block.rows);
+  expect(mqtt).toContainEqual(["willMessage", "bytes<u16>", "there if willFlag is set", expect.any(String)]);
+  expect(mqtt).toContainEqual([
+    "packetIdentifier",
+    "PacketIdentifier",
+    expect.stringMatching(/^there if qos is not 0/),
+    expect.any(String),
+  ]);
+  expect(mqtt).toContainEqual(["by message", "", "", "see the first fields of each message"]);
+  const dns = (await protocolManual("dns")).markdown.flatMap((block) => block.rows);
+  expect(dns.find(([name]) => name === "data")?.[1]).toContain("AAAA: sized<u16, ipv6>");
+  expect(dns.find(([name]) => name === "primary")?.[2]).toBe("read and written by the function domainName");
+});
+
+test("the manual reads the file of the output model, and nothing else of the schema", () => {
+  const folder = join(root, "codegen/emit/manual");
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+  const imports = files.flatMap((file) => {
+    const text = readFileSync(join(folder, file), "utf8");
+    return [...text.matchAll(/^import (type )?[^;]*?from "(?:\.\.\/)+((?:model|schema)\/[^"]+)"/gm)].map(
+      ([, type, module]) => `${type ?? ""}${module}`,
+    );
+  });
+  const allowed = ["model/measure.ts", "model/read-model.ts", "type model/model.ts", "type schema/document.ts"];
+  expect([...new Set(imports)].sort()).toEqual(allowed);
+});
+
 test("what is reserved or free is listed between what is taken", () => {
   const { markdown } = new Manual(
     documentOf(readFileSync(join(root, "test/codegen/manual/hostile.yaml"), "utf8"), "hostile.yaml"),
@@ -281,6 +326,17 @@ test("flows name who sends what, in text and in pictures", () => {
   );
 });
 
+async function protocolManual(name: string): Promise<Manual> {
+  const file = `schema/protocols/${name}.yaml`;
+  const document = documentOf(readFileSync(join(root, file), "utf8"), file);
+  return new Manual(document, await functionsOf(file, document));
+}
+
+/** The schema's own functions. */
+async function functionsOf(file: string, { functions }: SchemaDocument): Promise<OwnFunctions> {
+  return functions === undefined ? {} : loadFunctions(join(root, file), functions);
+}
+
 function documentOf(text: string, file: string): SchemaDocument {
   const loaded = loadSchema(text, file);
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
@@ -292,9 +348,9 @@ class Manual {
   readonly markdownText: string;
   readonly htmlText: string;
 
-  constructor(document: SchemaDocument) {
-    const options = { emit: ["manual"], wireImport: "", importExtension: ".js", sourceName: "a-->b.yaml" } as const;
-    const [markdown, html] = emitManual(resolveProtocol(document), options, document);
+  constructor(document: SchemaDocument, functions: OwnFunctions = {}) {
+    const options = { wireImport: "", importExtension: ".js", sourceName: "a-->b.yaml", functions } as const;
+    const [markdown, html] = generate(document, { ...options, emit: ["manual"] });
     this.markdownText = markdown?.text ?? "";
     this.htmlText = html?.text ?? "";
   }

@@ -5,7 +5,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { manyMessages } from "../../bench/many-messages/many-messages.ts";
 import { yamlOf } from "../../bench/many-messages/yaml.ts";
 import { generate } from "../../codegen/generate.ts";
-import { type Family, type Protocol, resolveProtocol } from "../../codegen/model/protocol.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { sequencesOf } from "../../codegen/model/measure.ts";
+import type { Family, Model, SequenceType } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { exampleMessages } from "../support/example-messages.ts";
@@ -19,14 +21,14 @@ const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 let document: SchemaDocument;
-let protocol: Protocol;
+let model: Model;
 let codec: Readonly<Record<string, (...args: readonly unknown[]) => unknown>>;
 
 beforeAll(async () => {
   const loaded = loadSchema(yamlOf(manyMessages(), 2), "trade.yaml");
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
   document = loaded.document;
-  protocol = resolveProtocol(document);
+  model = lowerSchema(document);
   const wireImport = "../../../../runtime/wire/index.ts";
   for (const { name, text } of generate(document, {
     emit: ["typescript"],
@@ -40,9 +42,9 @@ beforeAll(async () => {
 }, 60_000);
 
 test("it is as large as it says, and the same each time", () => {
-  expect(protocol.families.map(({ messages }) => messages.length)).toEqual([100, 100]);
-  expect(protocol.versions).toHaveLength(2);
-  expect(new Set(protocol.types.map(({ kind }) => kind))).toEqual(new Set(["alias", "enum", "struct", "union"]));
+  expect(model.all.families.map((family) => messagesOf(family).length)).toEqual([100, 100]);
+  expect(model.versions).toHaveLength(2);
+  expect(new Set(model.all.types.map(({ kind }) => kind))).toEqual(new Set(["alias", "enum", "struct", "union"]));
   expect(yamlOf(manyMessages(), 2)).toBe(yamlOf(manyMessages(), 2));
 });
 
@@ -59,21 +61,19 @@ test("what is generated compiles under this project's own rules", { timeout: 60_
 
 test.each([1, 2])("every message of version %i carries its examples", (version) => {
   const carried = new Set<string>();
-  for (const family of protocol.families) {
+  for (const family of model.all.families) {
     for (const example of exampleMessages(document, family.name, version)) {
       expect(roundTrip(family, example, version)).toEqual({ version, message: example });
       carried.add(`${family.name}.${example.type}`);
     }
   }
-  expect(carried.size).toBe(
-    protocol.families.flatMap(({ messages }) => messages).filter(({ since }) => since <= version).length,
-  );
+  expect(carried.size).toBe(model.all.families.flatMap(messagesOf).filter(({ since }) => since <= version).length);
 });
 
 test("version 1 drops the fields of version 2, and refuses its messages", () => {
-  for (const family of protocol.families) {
+  for (const family of model.all.families) {
     const [older, newer] = [1, 2].map((version) => exampleMessages(document, family.name, version));
-    for (const { name, since } of family.messages) {
+    for (const { name, since } of messagesOf(family)) {
       const sent = newer?.find(({ type }) => type === name);
       if (since === 1) {
         const received = older?.find(({ type }) => type === name);
@@ -85,6 +85,10 @@ test("version 1 drops the fields of version 2, and refuses its messages", () => 
     }
   }
 });
+
+function messagesOf({ frame }: Family): readonly SequenceType[] {
+  return sequencesOf(frame).flatMap(({ type }) => type ?? []);
+}
 
 function roundTrip({ typeName }: Family, message: unknown, version: number): unknown {
   const frame = codec[`encode${typeName}`]?.(message, version);

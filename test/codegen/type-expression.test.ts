@@ -9,7 +9,7 @@ import {
   type TypeExpression,
   TypeSyntaxError,
 } from "../../codegen/model/type-expression.ts";
-import { typeText } from "../../codegen/schema/rules/rule-context.ts";
+import { typeText } from "../../codegen/model/type-notation.ts";
 
 const { type: typeArbitrary } = fc.letrec<{ type: TypeExpression }>((tie) => {
   const length = fc.constantFrom(...lengthTypes);

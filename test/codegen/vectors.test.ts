@@ -1,37 +1,40 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
-import { encodeFrame } from "../../codegen/emit/vectors/encode-frame.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusalRules } from "../../codegen/emit/vectors/refusal-rules.ts";
 import { type RefusedVector, refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
-import type { ValueRecord } from "../../codegen/emit/vectors/value.ts";
 import { exampleDigests } from "../../codegen/evolution/examples.ts";
 import { resolveProjection } from "../../codegen/evolution/projected-version.ts";
 import { projectVersion } from "../../codegen/evolution/projection.ts";
 import { digestsOf } from "../../codegen/evolution/views.ts";
 import { generate } from "../../codegen/generate.ts";
-import { isPresent } from "../../codegen/model/layout.ts";
-import { type Protocol, resolveProtocol } from "../../codegen/model/protocol.ts";
+import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
+import type { ValueRecord } from "../../codegen/interpret/value.ts";
+import { writeFrame } from "../../codegen/interpret/write-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { sequencesOf } from "../../codegen/model/measure.ts";
+import type { Model } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { defaultsOf, parseVectors, withDefaults } from "../../verify/conformance/vector-files.ts";
+import { parseVectors, withDefaults } from "../../verify/conformance/vector-files.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { RandomMessages } from "../support/random-message.ts";
 import { codecs } from "../support/schema-codecs.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
-import { emittedSchemas, ownSchemas } from "./project-schemas.ts";
+import { emittedSchemas, functionsOf, ownSchemas, protocolSchemas } from "./project-schemas.ts";
 
 /** Tests generated vectors with generated codecs. Both come from the same schema, but share no code. */
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 const SCHEMAS = tries(3);
 const MESSAGES = tries(50);
 const EDITS = tries(15);
@@ -44,55 +47,58 @@ const schemas = [
   "bench/codec/schemas/version-1.yaml",
   "verify/fuzz/packed.yaml",
   ...emittedSchemas,
+  ...protocolSchemas,
 ];
 
-describe.each(schemas)("%s", (file) => {
+describe.each(schemas)("%s", async (file) => {
   const document = documentOf(readFileSync(join(root, file), "utf8"), file);
-  const protocol = resolveProtocol(document);
+  const model = lowerSchema(document);
+  const functions = await functionsOf(model, file);
 
   test("codecs and vectors agree", { timeout: 60_000 }, async () => {
-    expectAgreement(document, protocol, await buildCodec(document, folder));
+    const schemaFolder = join(root, dirname(file));
+    expectAgreement(model, functions, await buildCodec(document, folder, schemaFolder));
   });
 
-  test.each(protocol.versions)("version $number: everything that it has is in a vector", (version) => {
-    const vectors = goldenVectors(protocol, version, document);
+  test.each(model.versions)("version $number: everything that it has is in a vector", (version) => {
+    const vectors = goldenVectors(model, version, functions);
     const ids = new Set(vectors.map(({ id }) => id));
     expect(ids.size).toBe(vectors.length);
-    const messages = protocol.families.flatMap((family) =>
-      family.messages.filter((message) => isPresent(message, version)).map(({ name }) => `${family.name}.${name}`),
+    const messages = version.families.flatMap(({ name, frame }) =>
+      sequencesOf(frame).map(({ type }) => `${name}.${type?.name}`),
     );
     expect(messages.filter((message) => !ids.has(message))).toEqual([]);
-    const members = protocol.types
-      .flatMap((type) => (type.kind === "enum" ? type.values : type.kind === "union" ? type.cases : []))
-      .filter((member) => isPresent(member, version))
-      .map(({ name }) => name);
+    const members = version.types.flatMap(({ step }) =>
+      step.kind === "number"
+        ? (step.names ?? []).map(({ name }) => name)
+        : sequencesOf(step).map(({ type }) => type?.name),
+    );
     expect(members.filter((member) => !vectors.some(({ id }) => id.endsWith(`/${member}`)))).toEqual([]);
-    const refused = refusedVectors(protocol, version, document).map(({ id }) => id);
+    const refused = refusedVectors(model, version, functions).map(({ id }) => id);
     expect(new Set(refused).size).toBe(refused.length);
   });
 });
 
-test("every rule is broken by some frame", () => {
-  const broken = new Set<string>(
-    schemas.flatMap((file) => {
-      const document = documentOf(readFileSync(join(root, file), "utf8"), file);
-      const protocol = resolveProtocol(document);
-      return protocol.versions.flatMap((version) =>
-        refusedVectors(protocol, version, document).map(({ rule }) => rule),
-      );
-    }),
-  );
+test("every rule is broken by some frame", { timeout: 60_000 }, async () => {
+  const broken = new Set<string>();
+  for (const file of schemas) {
+    const model = lowerSchema(documentOf(readFileSync(join(root, file), "utf8"), file));
+    const functions = await functionsOf(model, file);
+    for (const version of model.versions) {
+      for (const { rule } of refusedVectors(model, version, functions)) broken.add(rule);
+    }
+  }
   expect(Object.keys(refusalRules).filter((rule) => !broken.has(rule))).toEqual([]);
 });
 
 test.each(codecs)(
   `random messages of $family.name $version.number are the same bytes (HAWSER_SEED=${seed})`,
   (codec) => {
-    const { protocol, family, version, encode } = codec;
+    const { family, version, encode } = codec;
     const messages = new RandomMessages(seededRandom(seed), version);
     for (let count = 0; count < MESSAGES; count++) {
-      const message = messages.message(family);
-      const { bytes } = encodeFrame(protocol, version, family, message as unknown as ValueRecord);
+      const message = messages.message(family.name);
+      const { bytes } = writeFrame(version, family.name, message as unknown as ValueRecord);
       expect(Buffer.from(bytes).toString("hex")).toBe(Buffer.from(encode(message)).toString("hex"));
     }
   },
@@ -106,7 +112,7 @@ test(`codecs and vectors of random schemas agree (HAWSER_SEED=${seed})`, { timeo
     const name = sources[Math.floor(random() * sources.length)] ?? "";
     const document = edited(readFileSync(join(import.meta.dirname, "emit", name), "utf8"), edits);
     if (document === undefined) continue;
-    expectAgreement(document, resolveProtocol(document), await buildCodec(document, folder));
+    expectAgreement(lowerSchema(document), {}, await buildCodec(document, folder));
     count++;
   }
 });
@@ -133,9 +139,9 @@ test(`a version that stays as it is keeps its vectors (HAWSER_SEED=${seed})`, { 
 test("a retired version is refused, and has no vectors", () => {
   const text = readFileSync(join(import.meta.dirname, "emit/versions.yaml"), "utf8");
   const document = documentOf(text.replace("1: { status: frozen", "1: { status: retired"), "versions.yaml");
-  const protocol = resolveProtocol(document);
-  expect(protocol.versions.map(({ number }) => number)).toEqual([2]);
-  const refused = protocol.versions.flatMap((version) => refusedVectors(protocol, version, document));
+  const model = lowerSchema(document);
+  expect(model.versions.map(({ number }) => number)).toEqual([2]);
+  const refused = model.versions.flatMap((version) => refusedVectors(model, version));
   expect(refused.filter(({ rule }) => rule === "version").map(({ id }) => id)).toEqual([
     "client/version-0",
     "client/version-1",
@@ -159,18 +165,15 @@ describe("vectors that were derived by hand", () => {
   test.each(Object.entries(files))("%s", (name, number) => {
     const file = name === "key-value" ? "examples/key-value/kv.yaml" : "schema/messages.yaml";
     const document = documentOf(readFileSync(join(root, file), "utf8"), file);
-    const protocol = resolveProtocol(document);
-    const version = protocol.versions.find((candidate) => candidate.number === number);
+    const model = lowerSchema(document);
+    const version = model.versions.find((candidate) => candidate.number === number);
     if (version === undefined) throw new Error(`${file} has no version ${number}`);
-    const refused = new Map(
-      refusedVectors(protocol, version, document).map((vector) => [`${vector.family} ${vector.hex}`, vector]),
-    );
+    const refused = new Map(refusedVectors(model, version).map((vector) => [`${vector.family} ${vector.hex}`, vector]));
     const folderOfVectors = join(root, "verify/conformance/vectors");
     const golden: readonly GoldenVector[] = parseVectors(readFileSync(join(folderOfVectors, `${name}.json`), "utf8"));
     for (const { id, family: familyName, message, hex, decodeOnly } of golden) {
-      const family = protocol.families.find((candidate) => candidate.name === familyName);
-      if (decodeOnly || family === undefined) continue;
-      const { bytes } = encodeFrame(protocol, version, family, message as ValueRecord);
+      if (decodeOnly) continue;
+      const { bytes } = writeFrame(version, familyName, message as ValueRecord);
       expect({ id, hex: Buffer.from(bytes).toString("hex") }).toEqual({ id, hex });
     }
     const refusals: readonly RefusedVector[] = JSON.parse(
@@ -187,25 +190,23 @@ describe("vectors that were derived by hand", () => {
   });
 });
 
-function expectAgreement(document: SchemaDocument, protocol: Protocol, built: ReadonlyMap<string, BuiltCodec>): void {
-  const defaultOf = defaultsOf(document);
-  for (const version of protocol.versions) {
-    const golden: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(protocol, version, document)));
+function expectAgreement(model: Model, functions: OwnFunctions, built: ReadonlyMap<string, BuiltCodec>): void {
+  for (const version of model.versions) {
+    const golden: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(model, version, functions)));
     for (const { id, family: name, message, hex, decodeOnly } of golden) {
-      const family = protocol.families.find((candidate) => candidate.name === name);
       const codec = built.get(name);
-      if (family === undefined || codec === undefined) throw new Error(`there is no family ${name}`);
-      const frame = Buffer.from(hex, "hex");
+      if (codec === undefined) throw new Error(`there is no family ${name}`);
+      const frame = Uint8Array.from(Buffer.from(hex, "hex"));
       expect({ id, message: codec.decode(frame) }).toEqual({
         id,
-        message: withDefaults(defaultOf, family, version, message),
+        message: withDefaults(model, version, name, message),
       });
       if (!decodeOnly) {
         const written = Buffer.from(codec.encode(message, version.number)).toString("hex");
         expect({ id, hex: written }).toEqual({ id, hex });
       }
     }
-    for (const { id, family, hex, code, path, offset } of refusedVectors(protocol, version, document)) {
+    for (const { id, family, hex, code, path, offset } of refusedVectors(model, version, functions)) {
       expect({ id, ...refusalOf(built.get(family), Buffer.from(hex, "hex")) }).toEqual({ id, code, path, offset });
     }
   }
@@ -229,11 +230,11 @@ function lockedOf(document: SchemaDocument, number: number): string | undefined 
 }
 
 function vectorsOf(document: SchemaDocument, number: number): readonly string[] {
-  const protocol = resolveProtocol(document);
-  const version = protocol.versions.find((candidate) => candidate.number === number);
+  const model = lowerSchema(document);
+  const version = model.versions.find((candidate) => candidate.number === number);
   if (version === undefined) throw new Error(`there is no version ${number}`);
-  const golden = goldenVectors(protocol, version, document);
-  return [...golden, ...refusedVectors(protocol, version, document)].map((vector) => JSON.stringify(vector));
+  const golden = goldenVectors(model, version);
+  return [...golden, ...refusedVectors(model, version)].map((vector) => JSON.stringify(vector));
 }
 
 /** A schema after some random edits; `undefined` if the result is invalid. */

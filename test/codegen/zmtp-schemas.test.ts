@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { type Family, resolveProtocol, type Version } from "../../codegen/model/protocol.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { VersionModel } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { decodeCommandMessage, encodeCommandMessage } from "../../generated/zmtp-command/codec.ts";
 import type { CommandMessage } from "../../generated/zmtp-command/messages.ts";
@@ -15,10 +16,11 @@ import { decodeGreetingMessage, encodeGreetingMessage } from "../../generated/zm
 import type { GreetingMessage } from "../../generated/zmtp-greeting/messages.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { RandomMessages } from "../support/random-message.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 
 /** Tests the schemas with the bytes of ZMTP 3.1, an existing protocol. `HAWSER_SEED=…` repeats a run. */
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 
 const zeros = (count: number) => "00".repeat(count);
 const ascii = (text: string) => Buffer.from(text, "latin1").toString("hex");
@@ -163,27 +165,28 @@ describe("the commands of CURVE", () => {
 
 const codecs = [
   {
-    family: familyOf("schema/zmtp-curve.yaml"),
+    family: "command",
+    version: versionOf("schema/zmtp-curve.yaml"),
     encode: (message: unknown) => encodeCurve(message as CurveCommand),
     decode: decodeCurve,
   },
   {
-    family: familyOf("schema/zmtp-greeting.yaml"),
+    family: "greeting",
+    version: versionOf("schema/zmtp-greeting.yaml"),
     encode: (message: unknown) => encodeGreetingMessage(message as GreetingMessage),
     decode: decodeGreetingMessage,
   },
   {
-    family: familyOf("schema/zmtp-command.yaml"),
+    family: "command",
+    version: versionOf("schema/zmtp-command.yaml"),
     encode: (message: unknown) => encodeCommandMessage(message as CommandMessage),
     decode: decodeCommandMessage,
   },
 ];
 
-const onlyVersion: Version = { number: 1, packing: "byte", doc: "" };
-
-describe.each(codecs)("any $family.name", ({ family, encode, decode }) => {
+describe.each(codecs)("any $family", ({ family, version, encode, decode }) => {
   test(`survives (HAWSER_SEED=${seed})`, () => {
-    const messages = new RandomMessages(seededRandom(seed), onlyVersion);
+    const messages = new RandomMessages(seededRandom(seed), version);
     for (let count = 0; count < 2_000; count++) {
       const message = messages.message(family);
       const frame = encode(message);
@@ -193,7 +196,7 @@ describe.each(codecs)("any $family.name", ({ family, encode, decode }) => {
   });
 
   test(`with a byte changed or an end cut off is another one, or gives a WireError (HAWSER_SEED=${seed})`, () => {
-    const messages = new RandomMessages(seededRandom(seed ^ 0x5eed), onlyVersion);
+    const messages = new RandomMessages(seededRandom(seed ^ 0x5eed), version);
     for (let count = 0; count < 20_000; count++) {
       const frame = encode(messages.message(family)).slice(0, messages.integer(0, 400));
       frame[messages.integer(0, frame.length)] = messages.pick([0, 1, 0x7f, 0x80, 0xff, messages.integer(0, 255)]);
@@ -207,9 +210,9 @@ describe.each(codecs)("any $family.name", ({ family, encode, decode }) => {
   });
 });
 
-function familyOf(file: string): Family {
+function versionOf(file: string): VersionModel {
   const loaded = loadSchema(readFileSync(new URL(`../../${file}`, import.meta.url), "utf8"), file);
-  const [family] = loaded.ok ? resolveProtocol(loaded.document).families : [];
-  if (family === undefined) throw new Error(`${file} is no schema`);
-  return family;
+  const [version] = loaded.ok ? lowerSchema(loaded.document).versions : [];
+  if (version === undefined) throw new Error(`${file} is no schema`);
+  return version;
 }

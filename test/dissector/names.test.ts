@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
-import { LuaCode, luaText, wideInteger } from "../../codegen/emit/dissector/lua-text.ts";
-import { resolveProtocol } from "../../codegen/model/protocol.ts";
+import { LuaCode, luaInteger, luaText } from "../../codegen/emit/dissector/lua-text.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { Capture } from "./capture.ts";
 import { describeWithTshark, dissect, fileOf, findAll } from "./tshark.ts";
@@ -39,12 +39,12 @@ describe("tables of Lua", () => {
     expect(luaText('a "b" \\ \n\u0000 é\u0085')).toBe('"a \\"b\\" \\\\ \\010\\000 é\\194\\133"');
   });
 
-  test("integers of 64 bits are two halves, the upper one with the sign", () => {
-    expect([-1n, -(2n ** 63n), 2n ** 64n - 1n, 5n].map((value) => wideInteger(value).text)).toEqual([
-      "wide(-1, 4294967295)",
+  test("integers beyond 53 bits are two halves, the upper one with the sign", () => {
+    expect([-1n, -(2n ** 63n), 2n ** 64n - 1n, 2n ** 53n].map((value) => luaText(luaInteger(value)))).toEqual([
+      "-1",
       "wide(-2147483648, 0)",
       "wide(4294967295, 4294967295)",
-      "wide(0, 5)",
+      "wide(2097152, 0)",
     ]);
   });
 
@@ -59,7 +59,7 @@ describeWithTshark("a schema full of words that are taken", () => {
   test("is shown, under names of its own", () => {
     const loaded = loadSchema(schema, "http.yaml");
     if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-    const [file] = emitDissector(resolveProtocol(loaded.document), { sourceName: "http.yaml" }, loaded.document);
+    const [file] = emitDissector(lowerSchema(loaded.document), { sourceName: "http.yaml" });
     expect(file?.name).toBe("http.lua");
     const script = fileOf(folder, "http.lua", file?.text ?? "");
     const capture = new Capture();

@@ -6,8 +6,9 @@ import { afterAll, beforeAll, type describe, expect, test } from "vitest";
 import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { type RefusedVector, refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
-import { explainFrame } from "../../codegen/explain/explain-frame.ts";
-import { type Family, type Protocol, resolveProtocol } from "../../codegen/model/protocol.ts";
+import { readFrame } from "../../codegen/interpret/read-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { RandomFrames } from "../support/random-frame.ts";
 import { seededRandom } from "../support/seeded-random.ts";
@@ -68,18 +69,18 @@ const readers: readonly { readonly name: string; readonly describes: typeof desc
 
 for (const { name, describes, read } of readers) {
   describes.each(schemas)(`${name}, %s`, (path) => {
-    const { protocol, script, golden, refused, random } = outputsOf(path);
+    const { model, script, golden, refused, random } = outputsOf(path);
     let frames: ReadonlyMap<Sent, readonly Item[]> = new Map();
     beforeAll(() => {
       const all = [...golden, ...refused, ...random];
-      frames = shown(all, (hexes, family) => read(hexes, protocol.name, script, family));
+      frames = shown(all, (hexes, family) => read(hexes, model.protocol, script, family));
     }, 120_000);
 
     test("every golden vector is shown as its message", () => {
       const wrong = golden.flatMap((vector) => {
         const frame = frames.get(vector) ?? [];
         const expected = asShown(vector.message) as Shape;
-        const message = shownMessage(frame, protocol.name, expected);
+        const message = shownMessage(frame, model.protocol, expected);
         const experts = expertsOf(frame);
         return isDeepStrictEqual([message, experts], [expected, []]) ? [] : [{ ...vector, expected, message, experts }];
       });
@@ -88,7 +89,7 @@ for (const { name, describes, read } of readers) {
 
     test("of every negative vector is said what is wrong and where", () => {
       const wrong = refused.flatMap((vector) => {
-        const parts = ["code", "path", "offset"].map((part) => `${protocol.name}.error.${part}`);
+        const parts = ["code", "path", "offset"].map((part) => `${model.protocol}.error.${part}`);
         const said = parts.flatMap((part) => findAll(frames.get(vector) ?? [], part).map(({ show }) => show));
         // The dissector does not check patterns, because Lua has no regular expressions.
         const expected = vector.rule === "pattern" ? [] : [vector.code, asShown(vector.path), String(vector.offset)];
@@ -99,7 +100,7 @@ for (const { name, describes, read } of readers) {
 
     test("frames at random are refused when decoders refuse them", () => {
       const wrong = random.flatMap((sent) => {
-        const { problem } = explainFrame(Buffer.from(sent.hex, "hex"), protocol, familyOf(protocol, sent.family));
+        const { problem } = readFrame(Buffer.from(sent.hex, "hex"), model, sent.family);
         if (problem?.code === "ERR_WIRE_INVALID_VALUE") return [];
         const experts = expertsOf(frames.get(sent) ?? []);
         const hasFailed = experts.some((line) => /^Expert Info \(error/i.test(line));
@@ -121,7 +122,7 @@ interface Sent {
 }
 
 interface Outputs {
-  readonly protocol: Protocol;
+  readonly model: Model;
   /** Path of the dissector. */
   readonly script: string;
   readonly golden: readonly GoldenVector[];
@@ -134,19 +135,22 @@ function outputsOf(path: string): Outputs {
   const name = basename(path);
   const loaded = loadSchema(readFileSync(join(root, path), "utf8"), name);
   if (!loaded.ok) throw new Error(`${path} has problems`);
-  const protocol = resolveProtocol(loaded.document);
-  const [file] = emitDissector(protocol, { sourceName: name }, loaded.document);
+  const model = lowerSchema(loaded.document);
+  const [file] = emitDissector(model, { sourceName: name });
   if (file === undefined) throw new Error("a dissector is a file");
-  const maker = new RandomFrames(seededRandom(8), protocol);
-  const random = protocol.families.flatMap((family) =>
-    Array.from({ length: 300 }, () => ({ family: family.name, hex: Buffer.from(maker.frame(family)).toString("hex") })),
+  const maker = new RandomFrames(seededRandom(8), model);
+  const random = model.all.families.flatMap((family) =>
+    Array.from({ length: 300 }, () => ({
+      family: family.name,
+      hex: Buffer.from(maker.frame(family.name)).toString("hex"),
+    })),
   );
   return {
-    protocol,
+    model,
     random: random.filter(fits),
     script: fileOf(folder, `${name}.lua`, file.text),
-    golden: protocol.versions.flatMap((version) => goldenVectors(protocol, version, loaded.document)).filter(fits),
-    refused: protocol.versions.flatMap((version) => refusedVectors(protocol, version, loaded.document)).filter(fits),
+    golden: model.versions.flatMap((version) => goldenVectors(model, version)).filter(fits),
+    refused: model.versions.flatMap((version) => refusedVectors(model, version)).filter(fits),
   };
 }
 
@@ -175,10 +179,4 @@ function shown(
 /** Longer frames do not fit a datagram, and empty ones are not passed to dissectors. */
 function fits({ hex }: Sent): boolean {
   return hex !== "" && hex.length <= 2 * 65_000;
-}
-
-function familyOf({ families }: Protocol, name: string): Family {
-  const family = families.find((candidate) => candidate.name === name);
-  if (family === undefined) throw new Error(`there is no family ${name}`);
-  return family;
 }

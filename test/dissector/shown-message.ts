@@ -1,3 +1,4 @@
+import { isIPv6 } from "node:net";
 import type { Item } from "./tshark.ts";
 
 /**
@@ -8,7 +9,12 @@ export function shownMessage(frame: readonly Item[], protocol: string, expected:
   const message = frame.find(({ name }) => !isOwn(name, protocol));
   if (message === undefined) return undefined;
   const type = message.children.find(({ name }) => name === `${protocol}.message`)?.show;
-  return { type, ...shownFields(message.children, message.name, expected, protocol) };
+  // Fields before the tag stand in the frame.
+  const head = Object.entries(expected).flatMap(([name, value]) => {
+    const item = frame.find((candidate) => candidate.name === `${protocol}.frame.${snakeCase(name)}`);
+    return item === undefined ? [] : [[name, shownValue(item, value, protocol)] as const];
+  });
+  return { type, ...Object.fromEntries(head), ...shownFields(message.children, message.name, expected, protocol) };
 }
 
 /** A value as Wireshark shows it: its texts contain no zeros. */
@@ -28,8 +34,11 @@ function shownFields(items: readonly Item[], prefix: string, expected: Shape, pr
   for (const [name, value] of Object.entries(expected)) {
     if (name === "type") continue;
     const filter = `${prefix}.${snakeCase(name)}`;
-    const item = items.find((candidate) => candidate.name === filter);
-    known.add(filter);
+    // A value whose type an earlier number selects is called after that number too.
+    const item =
+      items.find((candidate) => candidate.name === filter) ??
+      items.find((candidate) => /^\.\w+_\w+$/.test(candidate.name.replace(filter, "")));
+    known.add(item?.name ?? filter);
     if (item !== undefined) fields[name] = shownValue(item, value, protocol);
   }
   for (const { name, show } of items) {
@@ -39,16 +48,23 @@ function shownFields(items: readonly Item[], prefix: string, expected: Shape, pr
 }
 
 function shownValue(item: Item, expected: unknown, protocol: string): unknown {
+  if (expected === null) return item.line.endsWith("(null)") ? null : item.show;
   const named = /: ([A-Za-z0-9]+) \(\d+\)$/.exec(item.line)?.[1];
   if (Array.isArray(expected)) return shownList(item, expected, protocol);
   if (typeof expected === "boolean") return item.show === "1" || item.show === "True";
   if (typeof expected === "number") return shownNumber(item.show, expected);
-  if (typeof expected === "string") return named ?? item.show;
+  if (typeof expected === "string") return named ?? withoutDots(item.show);
   const shape = expected as Shape;
   if ("$bigint" in shape) return { $bigint: item.show };
   if ("$float" in shape) return { $float: floatNames[item.show] ?? item.show };
   if ("$bytes" in shape) return { $bytes: item.show.replaceAll(":", "") };
-  if ("unknown" in shape) return { unknown: Number(item.show) };
+  if ("unknown" in shape) {
+    const bytes = item.children.find(({ name }) => name === `${item.name}.unknown`);
+    return {
+      unknown: Number(item.show),
+      ...(bytes === undefined ? {} : { bytes: shownValue(bytes, { $bytes: "" }, protocol) }),
+    };
+  }
   if (typeof shape["type"] === "string" && named !== undefined) {
     const prefix = `${item.name}.${snakeCase(named)}`;
     return { type: named, ...shownFields(item.children, prefix, shape, protocol) };
@@ -71,8 +87,13 @@ function shownList({ name, children }: Item, expected: readonly unknown[], proto
   return elements.map((element, index) => {
     const isMessage = element.children.some((child) => child.name === `${protocol}.frame.tag`);
     if (isMessage) return shownMessage(element.children, protocol, (expected[index] ?? {}) as Shape);
-    return shownValue(element, expected[index] ?? "", protocol);
+    return shownValue(element, expected[index] === undefined ? "" : expected[index], protocol);
   });
+}
+
+/** Wireshark ends some IPv6 addresses like one of IPv4. */
+function withoutDots(show: string): string {
+  return isIPv6(show) && show.includes(".") ? new URL(`http://[${show}]`).hostname.slice(1, -1) : show;
 }
 
 /** Wireshark rounds floating-point numbers to six digits, or fifteen. */

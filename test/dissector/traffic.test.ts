@@ -5,7 +5,9 @@ import { type Client, connect } from "hawser/client";
 import { type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import { resolveProtocol } from "../../codegen/model/protocol.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { sequencesOf } from "../../codegen/model/measure.ts";
+import type { SequenceStep } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { portIn } from "../support/interop.ts";
 import { Notebook } from "../support/notebook.ts";
@@ -140,12 +142,12 @@ function shown(packets: readonly (readonly Item[])[], name: string): readonly st
   return packets.flatMap((items) => findAll(items, name).map(({ show, line }) => show || line));
 }
 
-const protocol = resolved();
+const messages = messagesOfSchema();
 
-function resolved(): ReturnType<typeof resolveProtocol> {
+function messagesOfSchema(): readonly SequenceStep[] {
   const loaded = loadSchema(readFileSync(join(root, "schema/messages.yaml"), "utf8"), "messages.yaml");
   if (!loaded.ok) throw new Error("the schema has problems");
-  return resolveProtocol(loaded.document);
+  return lowerSchema(loaded.document).all.families.flatMap(({ frame }) => sequencesOf(frame));
 }
 
 /** A message in the form of vectors, with only the fields that the version sends. A decoder adds the others. */
@@ -155,10 +157,8 @@ function asVector(value: unknown, version: number): unknown {
   if (Array.isArray(value)) return value.map((item) => asVector(item, version));
   if (typeof value !== "object" || value === null) return value;
   const { type } = value as Shape;
-  const messages = protocol.families.flatMap((family) => family.messages).filter(({ typeName }) => typeName === type);
-  const lacking = messages.flatMap(({ fields }) =>
-    fields.filter(({ since }) => since > version).map(({ name }) => name),
-  );
+  const found = messages.find((message) => message.type?.typeName === type);
+  const lacking = (found?.parts ?? []).filter(({ since }) => since > version).map(({ name }) => name);
   const entries = Object.entries(value).filter(([name, item]) => item !== undefined && !lacking.includes(name));
   return Object.fromEntries(entries.map(([name, item]) => [name, asVector(item, version)]));
 }

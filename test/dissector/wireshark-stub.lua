@@ -15,7 +15,7 @@ local function names(what, list)
   return closed(what, entries)
 end
 
-ftypes = names("ftypes", "NONE BOOLEAN UINT8 UINT16 UINT32 UINT64 INT8 INT16 INT32 INT64 FLOAT DOUBLE STRING BYTES GUID FRAMENUM RELATIVE_TIME")
+ftypes = names("ftypes", "NONE BOOLEAN UINT8 UINT16 UINT32 UINT64 INT8 INT16 INT32 INT64 FLOAT DOUBLE STRING BYTES GUID IPv4 IPv6 FRAMENUM RELATIVE_TIME")
 base = names("base", "NONE DEC HEX")
 frametype = names("frametype", "REQUEST RESPONSE")
 expert = closed("expert", {
@@ -107,6 +107,8 @@ local decoders = {
   GUID = function(bytes)
     return string.format("%08x-%04x-%04x-%04x-%04x%08x", string.unpack(">I4I2I2I2I2I4", bytes))
   end,
+  IPv4 = function(bytes) return table.concat({ bytes:byte(1, 4) }, ".") end,
+  IPv6 = function(bytes) return string.format(("%x:"):rep(7) .. "%x", string.unpack(">I2I2I2I2I2I2I2I2", bytes)) end,
   BOOLEAN = function(bytes) return bytes:byte() ~= 0 and "1" or "0" end,
   FLOAT = function(bytes, order) return string.format("%.6g", (string.unpack(order .. "f", bytes))) end,
   DOUBLE = function(bytes, order) return string.format("%.15g", (string.unpack(order .. "d", bytes))) end,

@@ -91,6 +91,14 @@ describe("hawser freeze", () => {
     expect(await runHawser(["check", "shop.yaml"])).toMatchObject({ exitCode: 0, printed: "" });
   });
 
+  test("gives a version to a schema without any, whose bytes are locked then", async () => {
+    const given = schema.replace(/^versions:\n(?: {2}.*\n)+/m, "").replace("version: u8, ", "");
+    save(given);
+    expect(await runHawser(["freeze", "1", "shop.yaml", "--write"])).toMatchObject({ exitCode: 0 });
+    expect(readFileSync("shop.yaml", "utf8")).toContain("\nversions: { 1: { status: frozen, packing: byte, doc: ");
+    expect(await runHawser(["check", "shop.yaml"])).toMatchObject({ exitCode: 0, printed: "" });
+  });
+
   test("refuses a status that does not fit the other versions, and writes nothing", async () => {
     save(schema.replace("frozen", "draft"));
     const outcome = await runHawser(["freeze", "2", "shop.yaml", "--write"]);
@@ -390,7 +398,7 @@ Version 2 (draft):
     [["bad.yaml", "shop.yaml"], 1, expect.stringContaining("bad.yaml has 1 error\n")],
   ])("%j", async (args, exitCode, stderr) => {
     save(schema);
-    save(schema.replace("u32", "u33"), "bad.yaml");
+    save(schema.replace("u32", "u65"), "bad.yaml");
     expect(await runHawser(["diff", ...args])).toMatchObject({ exitCode, stderr });
   });
 });

@@ -6,20 +6,23 @@ import { compareSchemas, versionNumbers } from "../../codegen/evolution/compare-
 import type { Finding } from "../../codegen/evolution/findings.ts";
 import { type Lock, lockBaseline, lockText, parseLock, withVersion } from "../../codegen/evolution/lock.ts";
 import { generate } from "../../codegen/generate.ts";
-import { resolveProtocol } from "../../codegen/model/protocol.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { sequencesOf } from "../../codegen/model/measure.ts";
+import type { VersionModel } from "../../codegen/model/model.ts";
 import { DiagnosticSink } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { readSchemaSource } from "../../codegen/schema/schema-source.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { RandomMessages } from "../support/random-message.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 
 /**
  * Tests the protection by locks with random edits of schemas. After every accepted edit, programs that were generated
  * before and after it must read each other's frames of the frozen versions. `HAWSER_SEED=…` repeats a run.
  */
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 const folder = mkdtempSync(join(import.meta.dirname, "tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -118,16 +121,14 @@ async function codecOf(document: SchemaDocument): Promise<Codec> {
 
 /** Sends frames from the older program to the newer one. If there are no warnings, also sends them the other way. */
 function expectUnderstanding(pair: Pair, version: number, isBothWays: boolean): void {
-  const declared = pair.before.versions[version];
-  if (declared === undefined) throw new Error(`there is no version ${version}`);
-  const messages = new RandomMessages(pair.random, { number: version, packing: declared.packing, doc: "" });
+  const before = versionOf(pair.before, version);
+  const messages = new RandomMessages(pair.random, before);
   const isSameInTypeScript = pair.findings.every(({ rule }) => rule !== "C032");
-  for (const family of resolveProtocol(pair.before).families) {
+  for (const family of before.families) {
     const [encode, decode] = [`encode${family.typeName}`, `decode${family.typeName}`];
-    if (!family.messages.some(({ since, removed = Number.POSITIVE_INFINITY }) => since <= version && version < removed))
-      continue;
+    if (sequencesOf(family.frame).length === 0) continue;
     for (let count = 0; count < MESSAGES; count++) {
-      const message = messages.message(family);
+      const message = messages.message(family.name);
       const frame = call(pair.old, encode, message, version);
       const trailing = pair.before.frame.trailing === "ignore" ? [1, 2, 3] : [];
       const seen = decoded(call(pair.new, decode, Buffer.from([...(frame as Uint8Array), ...trailing])), version);
@@ -138,16 +139,23 @@ function expectUnderstanding(pair: Pair, version: number, isBothWays: boolean): 
     }
   }
   if (!isBothWays) return;
-  for (const family of resolveProtocol(pair.after).families) {
+  const after = versionOf(pair.after, version);
+  const newMessages = new RandomMessages(pair.random, after);
+  for (const family of after.families) {
     const [encode, decode] = [`encode${family.typeName}`, `decode${family.typeName}`];
     if (!(decode in pair.old)) continue;
-    if (!family.messages.some(({ since, removed = Number.POSITIVE_INFINITY }) => since <= version && version < removed))
-      continue;
+    if (sequencesOf(family.frame).length === 0) continue;
     for (let count = 0; count < MESSAGES; count++) {
-      const frame = call(pair.new, encode, messages.message(family), version);
+      const frame = call(pair.new, encode, newMessages.message(family.name), version);
       expect(call(pair.old, encode, decoded(call(pair.old, decode, frame), version), version)).toEqual(frame);
     }
   }
+}
+
+function versionOf(document: SchemaDocument, number: number): VersionModel {
+  const version = lowerSchema(document).versions.find((candidate) => candidate.number === number);
+  if (version === undefined) throw new Error(`there is no version ${number}`);
+  return version;
 }
 
 function call(codec: Codec, name: string, ...args: unknown[]): unknown {

@@ -1,5 +1,5 @@
 /**
- * Number of random attempts in a test. `HAWSER_EFFORT=10 npm test` makes ten times as many, as CI does. So a normal
+ * Number of random attempts in a test. `HAWSER_EFFORT=2 npm test` makes twice as many, as CI does. So a normal
  * test run is short, and CI still finds rare faults.
  */
 export function tries(count: number): number {

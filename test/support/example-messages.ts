@@ -90,6 +90,8 @@ class Examples {
         const held = Object.entries(this.#family).find(([, { fields = {} }]) => !holdsMessages(fields));
         return held && this.ofMessage(...held)[0];
       }
+      default:
+        throw new Error(`${type.kind} has no example here`);
     }
   }
 

@@ -1,6 +1,32 @@
-import { baseType, checksOf, isPresent } from "../../codegen/model/layout.ts";
-import type { Checks, Family, Field, Message, Type, Version } from "../../codegen/model/protocol.ts";
+import { ExampleValues } from "../../codegen/interpret/example-values.ts";
+import { isAmong, type Known } from "../../codegen/interpret/names.ts";
+import { integerOf } from "../../codegen/interpret/number-form.ts";
+import { familyOf } from "../../codegen/interpret/read-frame.ts";
+import type { Value } from "../../codegen/interpret/value.ts";
+import { baseOf, checksOf, isProperty, numberRange } from "../../codegen/model/measure.ts";
+import type {
+  BytesStep,
+  Checks,
+  ChoiceStep,
+  Extent,
+  ListStep,
+  NumberStep,
+  OptionalStep,
+  Part,
+  Step,
+  VersionModel,
+} from "../../codegen/model/model.ts";
 import type { SchemaValue } from "../../codegen/schema/document.ts";
+
+type Fields = Record<string, Value | undefined>;
+
+/** What the parts before a value say about it. */
+interface Around {
+  readonly family: string;
+  readonly known: Map<string, Known>;
+  /** Counts and flags that no field has, by the first value that has settled them. */
+  readonly settled: Map<string, number>;
+}
 
 /**
  * Makes random valid messages of one version of a schema, with ordinary values and with extreme ones. Fields that the
@@ -8,18 +34,20 @@ import type { SchemaValue } from "../../codegen/schema/document.ts";
  */
 export class RandomMessages {
   readonly #random: () => number;
-  readonly #version: Version;
-  #family: Family | undefined;
+  readonly #version: VersionModel;
+  readonly #examples: ExampleValues;
 
-  constructor(random: () => number, version: Version) {
+  constructor(random: () => number, version: VersionModel) {
     this.#random = random;
     this.#version = version;
+    this.#examples = new ExampleValues(version);
   }
 
   /** A random message of a family. */
-  message(family: Family): { readonly type: string } {
-    this.#family = family;
-    return this.#oneOf(family.messages.filter((message) => isPresent(message, this.#version)));
+  message(name: string): { readonly type: string } {
+    const { frame } = familyOf(this.#version, name);
+    const fields = this.#fields(frame.parts, around(name));
+    return { type: frame.type?.name ?? "", ...fields };
   }
 
   /** A whole number from `min` to `max`. */
@@ -37,93 +65,164 @@ export class RandomMessages {
     return Uint8Array.from({ length }, () => this.integer(0, 255));
   }
 
-  #oneOf(messages: readonly Message[]): { readonly type: string } {
-    const message = this.pick(messages);
-    return { type: message.name, ...this.#fields(message.fields) };
+  #fields(parts: readonly Part[], context: Around): Fields {
+    const fields: Fields = {};
+    for (const part of parts) {
+      const { name, step, role } = part;
+      if (name === undefined) Object.assign(fields, this.#value(step, context));
+      else if (step.kind === "lacking") fields[name] = defaultOf(part);
+      else if (role?.kind === "constant") context.known.set(name, knownConstant(role.value));
+      else if (isProperty(part)) {
+        const value = this.#value(step, context, part.example);
+        fields[name] = value;
+        if (value === undefined) continue;
+        const base = baseOf(step, this.#version);
+        context.known.set(name, { value, number: base.kind === "number" ? integerOf(base, value) : undefined });
+      }
+    }
+    return fields;
   }
 
-  #fields(fields: readonly Field[]): Record<string, unknown> {
+  #value(step: Step, context: Around, example?: SchemaValue): Value | undefined {
+    const base = baseOf(step, this.#version);
+    const checks = checksOf(step, this.#version);
+    const inner = step.kind === "named" ? around(context.family) : context;
+    switch (base.kind) {
+      case "number":
+        return this.#number(base, checks);
+      case "float": {
+        const value = (this.#random() - 0.5) * 10 ** this.integer(-6, 6);
+        return base.bits === 32 ? Math.fround(value) : value;
+      }
+      case "bytes":
+        return this.#isNull(base.extent) ? null : this.#bytes(base, checks, inner);
+      case "list":
+        return this.#isNull(base.extent) ? null : this.#list(base, checks, inner);
+      case "sequence":
+        return this.#fields(base.parts, inner);
+      case "optional":
+        return this.#isPresent(base, inner) ? this.#value(base.step, inner, example) : undefined;
+      case "choice":
+        return this.#choice(base, inner, example);
+      case "scope":
+        return this.#isNull(base.extent) ? null : this.#value(base.step, inner, example);
+      case "held": {
+        const { held } = familyOf(this.#version, context.family);
+        return held === undefined ? undefined : this.#choice(held, around(context.family));
+      }
+      case "function":
+        // Only the schema's own module knows other values.
+        return example === undefined
+          ? this.#examples.ofStep(step, context.family)
+          : this.#examples.given(step, example);
+      case "padding":
+      case "lacking":
+        return undefined;
+    }
+  }
+
+  #choice({ by, cases, otherwise }: ChoiceStep, context: Around, example?: SchemaValue): Value | undefined {
+    if (by.kind === "part") {
+      const earlier = context.known.get(by.part);
+      const step = cases.find(({ is }) => isAmong(earlier, is))?.step ?? otherwise;
+      return step === undefined ? undefined : this.#value(step, context, step === otherwise ? example : undefined);
+    }
+    // Some version may have no case at all, and no message with such a field.
+    if (cases.length === 0) return undefined;
+    const { is, step } = this.pick(cases);
+    if (step.kind !== "sequence" || step.type === undefined) throw new Error("a case has fields and a name");
+    const tag = this.pick(is);
+    if (by.name !== undefined)
+      context.known.set(by.name, { value: tag, number: typeof tag === "number" ? tag : undefined });
+    const tagField = by.name !== undefined && is.length > 1 ? { [by.name]: tag } : {};
+    return { type: step.type.name, ...tagField, ...this.#fields(step.parts, context) };
+  }
+
+  #isPresent({ by }: OptionalStep, { known, settled }: Around): boolean {
+    const isThere = this.#random() >= 0.4;
+    if (by.kind !== "part") return isThere;
+    const earlier = known.get(by.part);
+    if (earlier === undefined) {
+      if (!settled.has(by.part)) settled.set(by.part, Number(isThere));
+      return settled.get(by.part) !== 0;
+    }
+    return by.is === undefined ? !isAmong(earlier, [0]) : isAmong(earlier, by.is) !== (by.isNot === true);
+  }
+
+  #isNull(extent: Extent): boolean {
+    return extent.kind === "prefix" && extent.null !== undefined && this.#random() < 0.2;
+  }
+
+  #number(step: NumberStep, checks: readonly Checks[]): Value {
+    if (step.value === "boolean") return this.#random() < 0.5;
+    if (step.value === "name") {
+      const names = step.names ?? [];
+      return names.length === 0 ? { unknown: this.integer(0, 255) } : this.pick(names).name;
+    }
+    if (step.null !== undefined && this.#random() < 0.2) return null;
+    const widest = numberRange(step);
+    const ranges = [widest, ...checks.flatMap(({ range }) => range ?? [])];
+    const min =
+      ranges
+        .map((range) => range.min ?? widest.min)
+        .toSorted(ascending)
+        .at(-1) ?? widest.min;
+    const max = ranges.map((range) => range.max ?? widest.max).toSorted(ascending)[0] ?? widest.max;
+    const edges = [min, max, min + 1n, max - 1n, 0n, 1n, -1n].filter((edge) => edge >= min && edge <= max);
+    const refused = [...checks.flatMap(({ not = [] }) => not), ...(step.null === undefined ? [] : [step.null])];
+    for (;;) {
+      const value =
+        this.#random() < 0.4
+          ? this.pick(edges)
+          : min + (BigInt(Math.floor(this.#random() * 2 ** 48)) * (max - min)) / 2n ** 48n;
+      if (!refused.some((one) => String(one) === String(value))) return step.value === "bigint" ? value : Number(value);
+    }
+  }
+
+  #bytes({ extent, form, fill }: BytesStep, checks: readonly Checks[], context: Around): Value {
+    if (form === "uuid")
+      return Buffer.from(this.bytes(16))
+        .toString("hex")
+        .replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+    if (form === "ipv4") return this.bytes(4).join(".");
+    if (form === "ipv6") return `2001:db8::${this.integer(1, 0xffff).toString(16)}`;
+    const isFilled = fill !== undefined && extent.kind === "fixed";
+    const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, checks, 300, context);
+    for (;;) {
+      const value = form === "bytes" ? this.bytes(size) : this.#text(size);
+      const content = Buffer.from(value);
+      const isRefused = checks.some(({ not = [] }) => not.some((refused) => refused === value));
+      const endsEarly = extent.kind === "stop" && content.includes(extent.byte);
+      if (!isRefused && !endsEarly && (!isFilled || content.at(-1) !== fill)) return value;
+    }
+  }
+
+  #list({ extent, item, key }: ListStep, checks: readonly Checks[], context: Around): Value {
+    const count = this.#size(extent, checks, 6, context);
+    const items = Array.from({ length: count }, () => this.#value(item, context) ?? null);
+    if (key === undefined) return items;
     return Object.fromEntries(
-      fields.map((field) => {
-        if (!isPresent(field, this.#version)) return [field.name, defaultOf(field)];
-        const isAbsent = field.optional && this.#random() < 0.4;
-        return [field.name, isAbsent ? undefined : this.#value(field.type, checksOf(field.type, field.checks))];
+      items.map((value, index) => {
+        const isSpecial = index === 0 && this.#random() < 0.1;
+        return [isSpecial ? "__proto__" : `${index}${this.#text(this.integer(0, 30))}`, value];
       }),
     );
   }
 
-  #value(type: Type, checks: readonly Checks[]): unknown {
-    for (;;) {
-      const value = this.#candidate(type, checks);
-      const isRefused = checks.some(({ not }) => not.some((refused) => String(refused) === String(value)));
-      if (!isRefused) return value;
+  /** The number of bytes or elements. Lists with one count have the same. */
+  #size(extent: Extent, checks: readonly Checks[], usualMax: number, { settled }: Around): number {
+    if (extent.kind === "fixed") return extent.count;
+    if (extent.kind === "part") {
+      const known = settled.get(extent.part);
+      const size = known ?? this.#anySize(checks, Math.min(usualMax, 8));
+      settled.set(extent.part, size);
+      return size;
     }
+    const largest = extent.kind === "prefix" ? Number(numberRange(extent.number).max) : usualMax;
+    return this.#anySize(checks, Math.min(usualMax, largest));
   }
 
-  #candidate(type: Type, checks: readonly Checks[]): unknown {
-    const base = baseType(type);
-    switch (base.kind) {
-      case "primitive":
-        return this.#primitive(base.name, checks);
-      case "string":
-        return this.#text(this.#size(checks, base.length === "u8" ? 255 : 300));
-      case "bytes":
-        return this.bytes(this.#size(checks, 300));
-      case "fixedBytes":
-        return this.bytes(base.byteCount);
-      case "list":
-        return Array.from({ length: this.#size(checks, 6) }, () =>
-          this.#value(base.element, checksOf(base.element, undefined)),
-        );
-      case "map":
-        return Object.fromEntries(
-          Array.from({ length: this.#size(checks, 6) }, (_, index) => [
-            index === 0 && this.#random() < 0.1 ? "__proto__" : `${index}${this.#text(this.integer(0, 30))}`,
-            this.#value(base.value, checksOf(base.value, undefined)),
-          ]),
-        );
-      case "enum":
-        return this.pick(base.values.filter((value) => isPresent(value, this.#version))).name;
-      case "union": {
-        const unionCase = this.pick(base.cases.filter((each) => isPresent(each, this.#version)));
-        return { type: unionCase.name, ...this.#fields(unionCase.fields) };
-      }
-      case "struct":
-        return this.#fields(base.fields);
-      case "message": {
-        const messages = this.#family?.messages ?? [];
-        return this.#oneOf(messages.filter((each) => isPresent(each, this.#version) && !holdsMessages(each)));
-      }
-    }
-  }
-
-  #primitive(name: string, checks: readonly Checks[]): unknown {
-    if (name === "bool") return this.#random() < 0.5;
-    if (name === "uuid") {
-      const digits = Array.from({ length: 32 }, () => Math.floor(this.#random() * 16).toString(16)).join("");
-      return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
-    }
-    const isBig = name === "i64" || name === "u64";
-    const bits = isBig ? 64 : name.endsWith("53") ? 54 : Number(name.slice(1));
-    const isSigned = name.startsWith("i");
-    const span = 2n ** BigInt(bits - (isSigned || bits === 54 ? 1 : 0));
-    const bounds = checks.flatMap(({ range }) => (range === undefined ? [] : [range]));
-    const lowest = isSigned ? (bits === 54 ? 1n - span : -span) : 0n;
-    const min =
-      bounds
-        .map((bound) => bound.min ?? lowest)
-        .toSorted(ascending)
-        .at(-1) ?? lowest;
-    const max = bounds.map((bound) => bound.max ?? span - 1n).toSorted(ascending)[0] ?? span - 1n;
-    const edges = [min, max, min + 1n, max - 1n, 0n, 1n, -1n].filter((edge) => edge >= min && edge <= max);
-    const value =
-      this.#random() < 0.4
-        ? this.pick(edges)
-        : min + (BigInt(Math.floor(this.#random() * 2 ** 48)) * (max - min)) / 2n ** 48n;
-    return isBig ? value : Number(value);
-  }
-
-  #size(checks: readonly Checks[], usualMax: number): number {
+  #anySize(checks: readonly Checks[], usualMax: number): number {
     const ranges = checks.flatMap(({ length, count }) => [length, count]).filter((range) => range !== undefined);
     const min = Math.max(0, ...ranges.map((range) => Number(range.min ?? 0n)));
     const max = Math.min(usualMax, ...ranges.map((range) => Number(range.max ?? usualMax)));
@@ -145,19 +244,18 @@ export class RandomMessages {
   }
 }
 
-/** The value that readers see if a version lacks a field. The schemas here only have simple defaults. */
-export function defaultOf({ name, default: value }: Field): SchemaValue | undefined {
-  if (value === undefined || value === null) return undefined;
-  if (typeof value === "number" || (Array.isArray(value) && value.length === 0)) return value;
-  throw new Error(`the default of ${name} is of a kind that no schema here had before`);
+/** Only numbers say something about later parts. */
+function knownConstant(value: SchemaValue): Known {
+  return { value: null, number: typeof value === "number" ? value : undefined };
 }
 
-function holdsMessages({ fields }: Message): boolean {
-  const isMessage = (type: Type): boolean => {
-    const base = baseType(type);
-    return base.kind === "message" || (base.kind === "list" && isMessage(base.element));
-  };
-  return fields.some(({ type }) => isMessage(type));
+function around(family: string): Around {
+  return { family, known: new Map(), settled: new Map() };
+}
+
+/** The value that readers see if a version lacks a field. The schemas here have no bytes or large numbers as defaults. */
+export function defaultOf({ default: value }: Pick<Part, "default">): Value | undefined {
+  return value ?? undefined;
 }
 
 function ascending(a: bigint, b: bigint): number {

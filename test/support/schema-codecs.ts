@@ -1,21 +1,24 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Family, type Protocol, resolveProtocol, type Version } from "../../codegen/model/protocol.ts";
+import { wireNumber } from "../../codegen/interpret/read-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { Family, Model, VersionModel } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import * as counter from "../../examples/counter/generated/codec.ts";
 import * as keyValue from "../../examples/key-value/generated/codec.ts";
 import * as workQueue from "../../examples/work-queue/generated/codec.ts";
 import * as clientSession from "../../generated/client-session/codec.ts";
 import * as log from "../../generated/log/codec.ts";
+import * as memberSnapshots from "../../generated/member-snapshots/codec.ts";
 import * as messageHead from "../../generated/message-head/codec.ts";
 import * as protocol from "../../generated/protocol/codec.ts";
 
 /** One version of one family of a schema, with its generated functions. */
 export interface Codec {
-  readonly protocol: Protocol;
+  readonly model: Model;
   readonly family: Family;
   /** The version to write and read. In some schemas the bytes carry no version. */
-  readonly version: Version;
+  readonly version: VersionModel;
   readonly encode: (message: unknown) => Uint8Array;
   readonly encodeInto: (message: unknown, target: Uint8Array, offset: number) => number;
   readonly byteLength: (message: unknown) => number;
@@ -27,19 +30,17 @@ const root = join(import.meta.dirname, "../..");
 function codecsOf(file: string, functions: Readonly<Record<string, unknown>>): Codec[] {
   const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
   if (!loaded.ok) throw new Error(`${file} is no schema`);
-  const resolved = resolveProtocol(loaded.document);
-  const isVersioned = resolved.frame.version !== undefined;
-  const inEveryVersion = resolved.versions.flatMap((version) =>
-    resolved.families.map((family) => ({ family, version })),
-  );
+  const model = lowerSchema(loaded.document);
+  const inEveryVersion = model.versions.flatMap((version) => version.families.map((family) => ({ family, version })));
   return inEveryVersion.map(({ family, version }) => {
     const encode = functionNamed(functions, `encode${family.typeName}`);
     const decode = functionNamed(functions, `decode${family.typeName}`);
     const encodeInto = functionNamed(functions, `encode${family.typeName}Into`);
     const byteLength = functionNamed(functions, `byteLengthOf${family.typeName}`);
+    const isVersioned = wireNumber(version, family.name) !== undefined;
     const number = isVersioned ? [version.number] : [];
     return {
-      protocol: resolved,
+      model,
       family,
       version,
       encode: (message) => encode(message, ...number) as Uint8Array,
@@ -60,6 +61,7 @@ function functionNamed(functions: Readonly<Record<string, unknown>>, name: strin
 export const codecs: readonly Codec[] = [
   ...codecsOf("schema/messages.yaml", protocol),
   ...codecsOf("schema/log.yaml", log),
+  ...codecsOf("schema/member-snapshots.yaml", memberSnapshots),
   ...codecsOf("schema/client-session.yaml", clientSession),
   ...codecsOf("schema/message-head.yaml", messageHead),
   ...codecsOf("examples/counter/counter.yaml", counter),

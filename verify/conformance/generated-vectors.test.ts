@@ -4,10 +4,10 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { projectTasks } from "../../cli/project/tasks.ts";
 import { refusalRules } from "../../codegen/emit/vectors/refusal-rules.ts";
-import { resolveProtocol } from "../../codegen/model/protocol.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { codecsOf } from "../../test/support/build-codec.ts";
-import { defaultsOf, type GoldenFile, parseVectors, type RefusedFile, withDefaults } from "./vector-files.ts";
+import { type GoldenFile, parseVectors, type RefusedFile, withDefaults } from "./vector-files.ts";
 
 /** Tests hawser's codec with the vectors for other implementations, as the package contains them. */
 const root = join(import.meta.dirname, "../..");
@@ -20,31 +20,29 @@ describe.each(schemas)("$schema", async ({ schema, out }) => {
   const loaded = loadSchema(readFileSync(join(root, schema), "utf8"), schema);
   if (!loaded.ok) throw new Error(`${schema} is no schema`);
   const { document } = loaded;
-  const protocol = resolveProtocol(document);
+  const model = lowerSchema(document);
   const codecs = codecsOf(document, await import(join(root, out, "codec.ts")));
-  const defaultOf = defaultsOf(document);
   const folder = join(root, out, "vectors");
 
   test("there is a pair of files for each version, of the shape that is documented", () => {
     const files = readdirSync(folder).sort();
-    const names = protocol.versions.map(({ number }) => `${protocol.name}-v${number}`);
+    const names = model.versions.map(({ number }) => `${model.protocol}-v${number}`);
     expect(files).toEqual(names.flatMap((name) => [`${name}-refused.json`, `${name}.json`]));
     for (const file of files) {
       expect(isVectors(JSON.parse(readFileSync(join(folder, file), "utf8"))), `${file} ${isVectors.errors}`).toBe(true);
     }
   });
 
-  describe.each(protocol.versions)("version $number", (version) => {
-    const path = join(folder, `${protocol.name}-v${version.number}`);
+  describe.each(model.versions)("version $number", (version) => {
+    const path = join(folder, `${model.protocol}-v${version.number}`);
     const golden: GoldenFile = parseVectors(readFileSync(`${path}.json`, "utf8"));
     const refused: RefusedFile = parseVectors(readFileSync(`${path}-refused.json`, "utf8"));
 
     test.each(golden.vectors)("$id", ({ family: name, message, hex, decodeOnly }) => {
-      const family = protocol.families.find((candidate) => candidate.name === name);
       const codec = codecs.get(name);
-      if (family === undefined || codec === undefined) throw new Error(`there is no family ${name}`);
+      if (codec === undefined) throw new Error(`there is no family ${name}`);
       const frame = Buffer.from(hex, "hex");
-      expect(codec.decode(frame)).toEqual(withDefaults(defaultOf, family, version, message));
+      expect(codec.decode(frame)).toEqual(withDefaults(model, version, name, message));
       if (!decodeOnly) expect(Buffer.from(codec.encode(message, version.number)).toString("hex")).toBe(hex);
     });
 

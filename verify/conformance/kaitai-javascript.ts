@@ -9,6 +9,12 @@ export type KaitaiReader = (frame: Uint8Array) => Reading;
 
 /** Compiles a .ksy to JavaScript, in this process. */
 export async function kaitaiReader(ksy: string): Promise<KaitaiReader> {
+  const read = await kaitaiObjects(ksy);
+  return (frame) => readingOf(read(frame));
+}
+
+/** Like `kaitaiReader`, with the objects of the reader. They have computed values too. */
+export async function kaitaiObjects(ksy: string): Promise<(frame: Uint8Array) => object> {
   makeRuntimeExact();
   const parsed: { readonly meta: { readonly id: string } } = parse(ksy);
   const files = Object.values(await compileKsy("javascript", parsed));
@@ -16,7 +22,7 @@ export async function kaitaiReader(ksy: string): Promise<KaitaiReader> {
   for (const text of files) new Function("exports", "module", "require", text)(module.exports, module, require);
   const Reader = Object.values(module.exports).find((value) => typeof value === "function");
   if (Reader === undefined) throw new Error(`${parsed.meta.id} became ${Object.keys(module.exports).join()}`);
-  return (frame) => readingOf(new Reader(new KaitaiStream(Uint8Array.from(frame).buffer)));
+  return (frame) => new Reader(new KaitaiStream(Uint8Array.from(frame).buffer));
 }
 
 /**

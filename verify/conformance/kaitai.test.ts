@@ -65,12 +65,12 @@ const directions = [
 ];
 
 describe.each(directions)("random messages of the $family", ({ family, messages, encode }) => {
-  test.each<ProtocolVersion>([1, 2])("of version %i", { timeout: 120_000 }, async (version) => {
+  test.each<ProtocolVersion>([1, 2])("are read in version %i", { timeout: 120_000 }, async (version) => {
     const subject = subjectNamed(`zraft_v${version}_${family}`);
     const read = await kaitaiReader(subject.ksy);
     const arbitrary: fc.Arbitrary<unknown> = messages(version);
     const agrees = fc.property(arbitrary, (message) => {
-      const expected = expectedReading(message, subject.protocol, subject.version, subject.family);
+      const expected = expectedReading(message, subject.version, subject.family);
       expect(differenceOf(read(encode(message, version)), expected)).toBe(undefined);
     });
     await fc.assert(agrees, { numRuns: 10_000 });

@@ -10,6 +10,9 @@ import { runStep } from "./run-command.ts";
 import type { Subject } from "./subjects.ts";
 import { writingCompiler } from "./writing-compiler.ts";
 
+/** What is compiled. */
+export type Compiled = Pick<Subject, "id" | "ksy">;
+
 /** A language that Kaitai Struct supports, and how to run readers in it. */
 export interface Language {
   readonly name: string;
@@ -25,7 +28,7 @@ export interface Language {
   /** The folder in `languages/` whose files are copied beside the readers. */
   readonly folder: string;
   /** Compiles the files in `folder`, and returns the command that takes the name of a file with frames. */
-  readonly build: (folder: string, subjects: readonly Subject[]) => readonly string[] | Promise<readonly string[]>;
+  readonly build: (folder: string, subjects: readonly Compiled[]) => readonly string[] | Promise<readonly string[]>;
   /** Like `build`, for the classes in `writers/`. Absent if Kaitai Struct has no writers for the language. */
   readonly buildWriters?: (folder: string) => readonly string[] | Promise<readonly string[]>;
 }
@@ -39,7 +42,7 @@ export interface Tool {
 }
 
 /** Compiles the .ksy of each subject into the folder. If the language has writers, also compiles it into `writers/`. */
-export async function writeReaders(language: Language, folder: string, subjects: readonly Subject[]): Promise<void> {
+export async function writeReaders(language: Language, folder: string, subjects: readonly Compiled[]): Promise<void> {
   mkdirSync(folder, { recursive: true });
   cpSync(join(import.meta.dirname, "languages", language.folder), folder, { recursive: true });
   await writeClasses(language, folder, subjects);
@@ -50,7 +53,7 @@ export async function writeReaders(language: Language, folder: string, subjects:
 async function writeClasses(
   language: Language,
   folder: string,
-  subjects: readonly Subject[],
+  subjects: readonly Compiled[],
   using?: ReturnType<typeof writingCompiler>,
 ): Promise<void> {
   for (const subject of subjects) {

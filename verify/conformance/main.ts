@@ -1,16 +1,28 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
+import { allCombined, someCombined } from "../../test/support/combinations.ts";
+import { tries } from "../../test/support/effort.ts";
+import { anySeed } from "../../test/support/seed.ts";
+import { seededRandom } from "../../test/support/seeded-random.ts";
+import { runCodecs } from "./codecs/run-codecs.ts";
+import { checkedSchemas, combinedSchemas } from "./codecs/schemas.ts";
 import { kaitaiReader } from "./kaitai-javascript.ts";
 import { type Language, languages } from "./languages.ts";
 import { type Answer, judge, type Outcome, runLanguage } from "./run-language.ts";
 import { allSubjects, type Subject } from "./subjects.ts";
 
-/** Tests every vector in every language of Kaitai Struct. Returns the exit code. */
+/** Tests hawser's codecs in three languages, and the readers of Kaitai Struct in twelve. Returns the exit code. */
 async function conformance(only: readonly string[] | undefined): Promise<number> {
   const isChosen = (name: string) => only === undefined || only.includes(name.toLowerCase());
-  const subjects = allSubjects();
-  const outcomes: Outcome[] = isChosen("JavaScript") ? [await runJavaScript(subjects)] : [];
+  const seed = anySeed();
+  const schemas = only?.includes("combinations")
+    ? combinedSchemas(allCombined())
+    : [...checkedSchemas(), ...combinedSchemas([someCombined(seededRandom(seed), tries(50))])];
+  const hasCodec = (name: string) => [name, "codecs", "combinations"].some(isChosen);
+  const outcomes: Outcome[] = [...(await runCodecs(hasCodec, schemas, seed))];
   const chosen = languages.filter(({ name }) => isChosen(name));
+  const subjects = chosen.length > 0 || isChosen("JavaScript") ? allSubjects() : [];
+  if (isChosen("JavaScript")) outcomes.push(await runJavaScript(subjects));
   const found = new Map<Language, Outcome>();
   const queue = [...chosen];
   const work = async () => {
@@ -56,7 +68,9 @@ async function runJavaScript(subjects: readonly Subject[]): Promise<Outcome> {
 }
 
 function print(outcomes: readonly Outcome[]): void {
-  const head = ["language", "toolchain", "runtime", "vectors", "rejected", "written", ""];
+  const head = ["language", "toolchain", "runtime", "vectors", "rejected", "written", "unwritable", "random", ""];
+  const share = (one?: { readonly passed: number; readonly all: number }) =>
+    one === undefined ? "–" : `${one.passed}/${one.all}`;
   const rows = outcomes.map((outcome) => [
     outcome.name,
     outcome.toolchain.slice(0, 60),
@@ -64,6 +78,8 @@ function print(outcomes: readonly Outcome[]): void {
     outcome.isSkipped ? "–" : `${outcome.passed}/${outcome.vectors}`,
     outcome.isSkipped ? "–" : `${outcome.rejected}/${outcome.refusals}`,
     outcome.written === undefined ? "–" : `${outcome.written.passed}/${outcome.written.frames}`,
+    share(outcome.unwritable),
+    share(outcome.random),
     outcome.isSkipped ? "SKIPPED" : outcome.failures.length === 0 ? "ok" : `FAILED (${outcome.failures.length})`,
   ]);
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => row[column]?.length ?? 0)));

@@ -1,16 +1,17 @@
 import { fieldId } from "../../codegen/emit/kaitai/names.ts";
-import { baseType, isBool, isPresent, prefixSize, scalarSize } from "../../codegen/model/layout.ts";
+import { bytesOfText } from "../../codegen/interpret/forms.ts";
+import { type BaseStep, baseOf, fixedBits } from "../../codegen/model/measure.ts";
 import type {
-  EnumType,
+  BytesStep,
+  ChoiceStep,
+  Extent,
   Family,
-  Field,
-  MapType,
-  PrimitiveTypeNode,
-  Protocol,
-  Type,
-  Version,
-} from "../../codegen/model/protocol.ts";
-import type { Extent } from "../../codegen/model/type-expression.ts";
+  ListStep,
+  NumberStep,
+  Part,
+  Step,
+  VersionModel,
+} from "../../codegen/model/model.ts";
 
 /**
  * The result of a reader from Kaitai Struct, in the same form for all languages. Names are those of the .ksy, integers
@@ -30,51 +31,58 @@ export class MapEntries {
 /** The expected result for the frame of a message. */
 export function expectedReading(
   message: unknown,
-  protocol: Protocol,
-  version: Version,
+  version: VersionModel,
   family: Family,
 ): { readonly [id: string]: Reading } {
-  const { magic, version: versionType } = protocol.frame;
+  const opening = family.frame.parts.flatMap(({ name = "", role }): [string, Reading][] => {
+    if (role?.kind === "magic") return [[name, hex(Buffer.from(role.value))]];
+    return role?.kind === "version" ? [[name, String(role.value)]] : [];
+  });
+  const choice = family.frame.parts.at(-1)?.step;
+  if (choice?.kind !== "choice") throw new Error(`the family ${family.name} has no tags`);
   return {
-    ...(magic.length === 0 ? {} : { signature: hex(Uint8Array.from(magic)) }),
-    ...(versionType === undefined ? {} : { version: String(version.number) }),
-    message: new Expectation(protocol, version, family).message(message as Fields),
+    ...Object.fromEntries(opening),
+    message: new Expectation(version, family).message(message as Fields, choice),
   };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
 class Expectation {
-  readonly #protocol: Protocol;
-  readonly #version: Version;
+  readonly #version: VersionModel;
   readonly #family: Family;
   /** Number of bits so far. The length of a message inside another one is part of the result. */
   #bits = 0;
 
-  constructor(protocol: Protocol, version: Version, family: Family) {
-    this.#protocol = protocol;
+  constructor(version: VersionModel, family: Family) {
     this.#version = version;
     this.#family = family;
   }
 
-  message(message: Fields): Reading {
-    const found = this.#family.messages.find(({ name }) => name === message["type"]);
-    if (found === undefined) throw new Error(`${this.#family.name} has no message ${String(message["type"])}`);
-    const isStrict = this.#protocol.frame.trailing === "reject";
-    const fields = found.fields.filter((field) => isPresent(field, this.#version));
-    const tag = this.#tag(found.tag);
+  message(message: Fields, choice: ChoiceStep): Reading {
+    const { tag, parts } = this.#caseOf(choice, message["type"]);
+    const tagReading = this.#tag(choice, tag);
     const start = this.#bits;
-    const body = this.#fields(fields, message, this.#version.packing === "bit");
+    const body = this.#fields(parts, message, this.#version.packing === "bit");
     const padding = -(this.#bits - start) & 7;
     this.#bits += padding;
-    const filling = isStrict && padding > 0 ? { zero_bits: "0" } : {};
-    return { ...tag, ...(fields.length === 0 ? {} : { body: { ...body, ...filling } }) };
+    const filling = this.#version.trailing === "refuse" && padding > 0 ? { zero_bits: "0" } : {};
+    return { ...tagReading, ...(parts.length === 0 ? {} : { body: { ...body, ...filling } }) };
   }
 
-  #tag(tag: number | string): { readonly [id: string]: Reading } {
-    const { tag: type } = this.#protocol.frame;
-    if (type !== "string<u8>") {
-      this.#bits += prefixSize(type) * 8;
+  /** The tag and the parts of a message, or of a case of a union. */
+  #caseOf({ cases }: ChoiceStep, name: unknown): { readonly tag: number | string; readonly parts: readonly Part[] } {
+    for (const { is, step } of cases) {
+      if (step.kind === "sequence" && step.type?.name === name)
+        return { tag: is[0] ?? "", parts: step.parts.filter((part) => part.step.kind !== "lacking") };
+    }
+    throw new Error(`there is no ${String(name)}`);
+  }
+
+  #tag({ by }: ChoiceStep, tag: number | string): { readonly [id: string]: Reading } {
+    if (by.kind !== "prefix") throw new Error("messages and cases have a tag of their own");
+    if (by.tag.kind === "number") {
+      this.#bits += by.tag.bits;
       return { tag: String(tag) };
     }
     const bytes = Buffer.from(String(tag));
@@ -82,103 +90,99 @@ class Expectation {
     return { len_tag: String(bytes.length), tag: hex(bytes) };
   }
 
-  #fields(fields: readonly Field[], values: Fields, isMessageOfBits = false): { readonly [id: string]: Reading } {
+  #fields(parts: readonly Part[], values: Fields, isMessageOfBits = false): { readonly [id: string]: Reading } {
     const readings: Record<string, Reading> = {};
     let inBits = false;
-    for (const { name, type, optional } of fields) {
+    for (const { name = "", step } of parts) {
       const value = values[name];
-      if (isMessageOfBits && (optional || isBool(type))) inBits = true;
-      if (optional) {
+      const isOptional = step.kind === "optional";
+      const inner = isOptional ? step.step : step;
+      if (isMessageOfBits && (isOptional || isBool(this.#base(inner)))) inBits = true;
+      if (isOptional) {
         this.#bits += inBits ? 1 : 8;
         readings[fieldId(name, "has")] = value === undefined ? "0" : "1";
         if (value === undefined) continue;
       }
-      Object.assign(readings, inBits ? this.#shifted(name, type, value) : this.#value(name, type, value));
+      Object.assign(readings, inBits ? this.#shifted(name, inner, value) : this.#value(name, inner, value));
     }
     return readings;
   }
 
-  #value(name: string, type: Type, value: unknown): { readonly [id: string]: Reading } {
-    const base = baseType(type);
+  #base(step: Step): BaseStep {
+    return baseOf(step, this.#version);
+  }
+
+  #value(name: string, step: Step, value: unknown): { readonly [id: string]: Reading } {
+    const base = this.#base(step);
     const id = fieldId(name);
     switch (base.kind) {
-      case "string":
       case "bytes": {
-        const bytes = base.kind === "string" ? Buffer.from(value as string) : (value as Uint8Array);
-        this.#bits += (prefixSize(base.length) + bytes.length) * 8;
-        return { ...prefix(name, "len", base.length, bytes.length), [id]: hex(bytes) };
+        const bytes = bytesOf(base, value);
+        this.#bits += (prefixSize(base.extent) + bytes.length) * 8;
+        return { ...prefix(name, "len", base.extent, bytes.length), [id]: hex(bytes) };
       }
-      case "message": {
-        this.#bits += prefixSize(base.length) * 8;
+      case "scope": {
+        this.#bits += prefixSize(base.extent) * 8;
         const start = this.#bits;
-        const inner = this.message(value as Fields);
-        return { ...prefix(name, "len", base.length, (this.#bits - start) / 8), [id]: inner };
+        const { held } = this.#family;
+        if (held === undefined) throw new Error(`no message of the family ${this.#family.name} holds others`);
+        const inner = this.message(value as Fields, held);
+        return { ...prefix(name, "len", base.extent, (this.#bits - start) / 8), [id]: inner };
       }
       case "list": {
-        this.#bits += prefixSize(base.length) * 8;
-        const elements = (value as readonly unknown[]).map((element) => this.#element(base.element, element));
-        return { ...prefix(name, "num", base.length, elements.length), [id]: elements };
+        this.#bits += prefixSize(base.extent) * 8;
+        if (base.key !== undefined) return this.#map(name, base, base.key, value as Fields);
+        const elements = (value as readonly unknown[]).map((element) => this.#element(base.item, element));
+        return { ...prefix(name, "num", base.extent, elements.length), [id]: elements };
       }
-      case "map":
-        return this.#map(name, base, value as Fields);
-      case "struct": {
-        const fields = base.fields.filter((field) => isPresent(field, this.#version));
-        return fields.length === 0 ? {} : { [id]: this.#fields(fields, value as Fields) };
+      case "sequence": {
+        const parts = base.parts.filter((part) => part.step.kind !== "lacking");
+        return parts.length === 0 ? {} : { [id]: this.#fields(parts, value as Fields) };
       }
-      case "union": {
-        const found = base.cases.find((each) => each.name === (value as Fields)["type"]);
-        if (found === undefined) throw new Error(`${base.name} has no case ${String((value as Fields)["type"])}`);
-        this.#bits += prefixSize(base.tag) * 8;
-        const fields = found.fields.filter((field) => isPresent(field, this.#version));
-        const body = fields.length === 0 ? {} : { body: this.#fields(fields, value as Fields) };
-        return { [id]: { tag: String(found.tag), ...body } };
+      case "choice": {
+        const { tag, parts } = this.#caseOf(base, (value as Fields)["type"]);
+        const body = this.#tag(base, tag);
+        return { [id]: { ...body, ...(parts.length === 0 ? {} : { body: this.#fields(parts, value as Fields) }) } };
       }
       default:
-        this.#bits += (scalarSize(base) ?? 0) * 8;
+        this.#bits += fixedBits(base) ?? 0;
         return { [id]: scalar(base, value) };
     }
   }
 
-  #map(name: string, map: MapType, value: Fields): { readonly [id: string]: Reading } {
-    this.#bits += prefixSize(map.length) * 8;
-    const entries = Object.entries(value).map(([key, element]) => ({
-      ...this.#value("key", map.key, key),
-      ...this.#value("value", map.value, element),
+  #map(name: string, { item, extent }: ListStep, key: Step, value: Fields): { readonly [id: string]: Reading } {
+    const entries = Object.entries(value).map(([entry, element]) => ({
+      ...this.#value("key", key, entry),
+      ...this.#value("value", item, element),
     }));
-    return { ...prefix(name, "num", map.length, entries.length), [fieldId(name)]: new MapEntries(entries) };
+    return { ...prefix(name, "num", extent, entries.length), [fieldId(name)]: new MapEntries(entries) };
   }
 
   /** An element of a list. If it takes several attributes, it has a type of its own. */
-  #element(type: Type, value: unknown): Reading {
-    const parts = this.#value("value", type, value);
+  #element(step: Step, value: unknown): Reading {
+    const parts = this.#value("value", step, value);
     return Object.keys(parts).length === 1 ? (parts["value"] ?? {}) : parts;
   }
 
   /** A value that may begin within a byte. */
-  #shifted(name: string, type: Type, value: unknown): { readonly [id: string]: Reading } {
-    const base = baseType(type);
-    const isBig = this.#protocol.frame.byteOrder === "big";
+  #shifted(name: string, step: Step, value: unknown): { readonly [id: string]: Reading } {
+    const base = this.#base(step);
     if (isBool(base)) {
       this.#bits += 1;
       return { [fieldId(name)]: value === true ? "1" : "0" };
     }
-    if (base.kind === "string" || base.kind === "bytes") {
-      const bytes = base.kind === "string" ? Buffer.from(value as string) : (value as Uint8Array);
-      const size = prefixSize(base.length);
-      this.#bits += (size + bytes.length) * 8;
-      const length = integerBytes(BigInt(bytes.length), size, isBig);
-      const prefixes =
-        size === 1 || isBig
-          ? { [fieldId(name, "len")]: String(bytes.length) }
-          : Object.fromEntries(Array.from(length, (byte, index) => [`${fieldId(name, "len")}_${index}`, String(byte)]));
-      return { ...prefixes, [fieldId(name)]: Array.from(bytes, String) };
+    if (base.kind === "bytes") {
+      const bytes = bytesOf(base, value);
+      this.#bits += (prefixSize(base.extent) + bytes.length) * 8;
+      return { ...shiftedLength(name, base.extent, bytes.length), [fieldId(name)]: Array.from(bytes, String) };
     }
-    const size = scalarSize(base) ?? 0;
-    this.#bits += size * 8;
-    const bytes = scalarBytes(base, value, size, isBig);
-    if (base.kind === "fixedBytes" || (base.kind === "primitive" && base.name === "uuid") || (size > 1 && !isBig))
-      return { [fieldId(name)]: Array.from(bytes, String) };
-    if (size < 8) return { [fieldId(name)]: String(unsigned(bytes)) };
+    if (base.kind !== "number" && base.kind !== "float") throw new Error(`a ${base.kind} begins at a byte`);
+    this.#bits += base.bits;
+    const isBig = base.bits === 8 || base.order === "big";
+    const bytes =
+      base.kind === "number" ? integerBytes(integerOf(base, value), base.bits / 8) : floatBytes(base.bits, value);
+    if (!isBig) return { [fieldId(name)]: Array.from(bytes.toReversed(), String) };
+    if (base.bits < 64) return { [fieldId(name)]: String(unsigned(bytes)) };
     return {
       [fieldId(name, "high")]: String(unsigned(bytes.subarray(0, 4))),
       [fieldId(name, "low")]: String(unsigned(bytes.subarray(4))),
@@ -186,45 +190,64 @@ class Expectation {
   }
 }
 
+function isBool(step: BaseStep): boolean {
+  return step.kind === "number" && step.value === "boolean";
+}
+
+/** The size of a number before a value, in bytes. */
+function prefixSize(extent: Extent): number {
+  return extent.kind === "prefix" ? extent.number.bits / 8 : 0;
+}
+
 function prefix(
   name: string,
   companion: "len" | "num",
-  length: Extent,
+  extent: Extent,
   size: number,
 ): { readonly [id: string]: Reading } {
-  return length === "rest" ? {} : { [fieldId(name, companion)]: String(size) };
+  return extent.kind === "prefix" ? { [fieldId(name, companion)]: String(size) } : {};
 }
 
-function scalar(base: Type, value: unknown): Reading {
-  if (base.kind === "enum") return String(enumTag(base, value));
-  if (value instanceof Uint8Array) return hex(value);
-  if (base.kind === "primitive" && base.name === "uuid") return `x${String(value).replaceAll("-", "")}`;
+/** Like `prefix`, where the number begins within a byte. */
+function shiftedLength(name: string, extent: Extent, length: number): { readonly [id: string]: Reading } {
+  if (extent.kind !== "prefix") return {};
+  const { bits, order } = extent.number;
+  const id = fieldId(name, "len");
+  if (bits === 8 || order === "big") return { [id]: String(length) };
+  const bytes = integerBytes(BigInt(length), bits / 8).toReversed();
+  return Object.fromEntries(Array.from(bytes, (byte, index) => [`${id}_${index}`, String(byte)]));
+}
+
+function scalar(base: BaseStep, value: unknown): Reading {
+  if (base.kind === "number" && base.value === "name") return String(integerOf(base, value));
   if (typeof value === "boolean") return value ? "1" : "0";
   return Object.is(value, -0) ? "-0" : String(value);
 }
 
-function enumTag(type: EnumType, value: unknown): number {
-  const found = type.values.find(({ name }) => name === value);
-  if (found !== undefined) return found.tag;
-  return (value as { readonly unknown: number }).unknown;
+/** The number on the wire of an integer or of an enum's value. */
+function integerOf({ names }: NumberStep, value: unknown): bigint {
+  if (names === undefined) return BigInt(value as number | bigint);
+  const found = names.find(({ name }) => name === value);
+  return BigInt(found?.number ?? (value as { readonly unknown: number }).unknown);
 }
 
-function scalarBytes(base: Type, value: unknown, size: number, isBig: boolean): Uint8Array {
-  if (base.kind === "enum") return integerBytes(BigInt(enumTag(base, value)), size, isBig);
-  if (value instanceof Uint8Array) return value;
-  const { name } = base as PrimitiveTypeNode;
-  if (name === "uuid") return Buffer.from(String(value).replaceAll("-", ""), "hex");
-  if (name !== "f32" && name !== "f64") return integerBytes(BigInt(value as number | bigint), size, isBig);
-  const view = new DataView(new ArrayBuffer(size));
-  if (name === "f32") view.setFloat32(0, value as number, !isBig);
-  else view.setFloat64(0, value as number, !isBig);
+function bytesOf({ form }: BytesStep, value: unknown): Uint8Array {
+  const bytes = value instanceof Uint8Array ? value : bytesOfText(String(value), form);
+  if (bytes === undefined) throw new Error(`${String(value)} is no ${form}`);
+  return bytes;
+}
+
+function floatBytes(bits: 32 | 64, value: unknown): Uint8Array {
+  const view = new DataView(new ArrayBuffer(bits / 8));
+  if (bits === 32) view.setFloat32(0, Number(value));
+  else view.setFloat64(0, Number(value));
   return new Uint8Array(view.buffer);
 }
 
-function integerBytes(value: bigint, size: number, isBig: boolean): Uint8Array {
+/** The highest byte comes first. */
+function integerBytes(value: bigint, size: number): Uint8Array {
   const digits = BigInt.asUintN(size * 8, value).toString(16);
-  const bytes = Buffer.from(digits.padStart(size * 2, "0"), "hex");
-  return isBig ? bytes : bytes.reverse();
+  return Buffer.from(digits.padStart(size * 2, "0"), "hex");
 }
 
 function unsigned(bytes: Uint8Array): bigint {

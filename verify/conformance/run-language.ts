@@ -23,8 +23,16 @@ export interface Outcome {
   readonly refusals: number;
   /** The number of written frames that hawser's codec could decode. Absent if the language has no writers. */
   readonly written: Pick<WrittenFrames, "passed" | "frames"> | undefined;
+  /** Messages that a whole codec refuses to write, and random messages that it reads and writes. Readers have neither. */
+  readonly unwritable?: Share;
+  readonly random?: Share;
   /** The failures; empty if there are none. */
   readonly failures: readonly string[];
+}
+
+interface Share {
+  readonly passed: number;
+  readonly all: number;
 }
 
 /** The result of a reader for one frame, or its reason to refuse the frame. */

@@ -2,10 +2,11 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { type BuiltCodec, buildCodec } from "../../test/support/build-codec.ts";
 import type { FrameVector, Subject } from "./subjects.ts";
-import { defaultsOf, parseVectors, withDefaults } from "./vector-files.ts";
+import { parseVectors, withDefaults } from "./vector-files.ts";
 
 /** The result of hawser's codec for frames that another language has written. */
 export interface WrittenFrames {
@@ -56,7 +57,8 @@ function ofVector(
 function madeUp(subjects: readonly Subject[], line: string): WrittenFrame {
   const made: { readonly subject: string; readonly message: unknown; readonly hex: string } = parseVectors(line);
   const subject = subjects.find(({ id }) => id === made.subject);
-  if (subject === undefined) throw new Error(`a writer made up a frame of ${made.subject}, and there is no such .ksy`);
+  if (subject === undefined)
+    throw new Error(`a writer has created a frame of ${made.subject}, but there is no such .ksy`);
   return { subject, id: "made up", line: made.hex, message: made.message, hex: undefined };
 }
 
@@ -64,8 +66,8 @@ function problemWith({ subject, line, message, hex }: WrittenFrame, codec: Built
   if (codec === undefined) return "has no codec";
   if (line.startsWith("!")) return `was not written: ${line.slice(1)}`;
   if (hex !== undefined && line !== hex) return `was written as ${line}, expected ${hex}`;
-  const { document, family, version } = subject;
-  const expected = withDefaults(defaultsOf(document), family, version, message);
+  const { document, version, family } = subject;
+  const expected = withDefaults(lowerSchema(document), version, family.name, message);
   try {
     const found = codec.decode(Buffer.from(line, "hex"));
     return isDeepStrictEqual(plain(found), plain(expected)) ? undefined : `was written as ${line}, another message`;

@@ -4,7 +4,8 @@ import { projectTasks } from "../../cli/project/tasks.ts";
 import type { GenerateOptions } from "../../codegen/emit/generated-file.ts";
 import { emitKaitai, ksyId } from "../../codegen/emit/kaitai/emit-kaitai.ts";
 import { emitVectors } from "../../codegen/emit/vectors/emit-vectors.ts";
-import { type Family, type Protocol, resolveProtocol, type Version } from "../../codegen/model/protocol.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { Family, VersionModel } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { expectedReading, type Reading } from "./reading.ts";
@@ -15,8 +16,7 @@ export interface Subject {
   readonly id: string;
   readonly ksy: string;
   readonly document: SchemaDocument;
-  readonly protocol: Protocol;
-  readonly version: Version;
+  readonly version: VersionModel;
   readonly family: Family;
   readonly vectors: readonly FrameVector[];
   readonly refusals: readonly RefusedVector[];
@@ -41,15 +41,16 @@ export interface RefusedVector {
 }
 
 /**
- * The subjects for every family and version of every schema with a .ksy in the repository, and of test schemas that
- * cover the rest of the language.
+ * The subjects for every family and version of hawser's own schemas and the example's, and of test schemas that cover the rest of what
+ * the vectors know. protocols.test.ts has the schemas of existing protocols.
  */
 export function allSubjects(): Subject[] {
   const ofProject = projectTasks
     .map(({ schema }) => schema)
-    .filter((schema) => /^(schema|examples\/key-value)\//.test(schema));
-  const files = [...ofProject, ...ownSchemas.map(({ file }) => file)];
-  const subjects = files.flatMap((file) => {
+    .filter((schema) => /^(schema|examples\/key-value)\/[^/]+$/.test(schema));
+  // Some schemas are generated for several places.
+  const files = new Set([...ofProject, ...ownSchemas.map(({ file }) => file)]);
+  const subjects = [...files].flatMap((file) => {
     const text = readFileSync(join(root, file), "utf8");
     const own = ownSchemas.find((each) => each.file === file);
     return subjectsOf(basename(file), own === undefined ? text : own.change(text));
@@ -69,16 +70,18 @@ export function allSubjects(): Subject[] {
 export function subjectsOf(sourceName: string, text: string): Subject[] {
   const loaded = loadSchema(text, sourceName);
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-  const protocol = resolveProtocol(loaded.document);
+  const model = lowerSchema(loaded.document);
   const options: GenerateOptions = { emit: [], wireImport: "", importExtension: ".ts", sourceName };
-  const vectorFiles = new Map(emitVectors(protocol, options, loaded.document).map(({ name, text }) => [name, text]));
-  const ksyFiles = new Map(emitKaitai(protocol, options).map(({ name, text }) => [name, text]));
-  return protocol.versions.flatMap((version) =>
-    protocol.families.flatMap((family) => {
-      const id = ksyId(protocol, version, family);
+  const vectorFiles = new Map(emitVectors(model, options).map(({ name, text }) => [name, text]));
+  const ksyFiles = new Map(emitKaitai(model, options).map(({ name, text }) => [name, text]));
+  return model.versions.flatMap((version) =>
+    version.families.flatMap((family) => {
+      // protocols.test.ts has frames without a tag.
+      if (family.frame.parts.at(-1)?.step.kind !== "choice") return [];
+      const id = ksyId(model, version, family);
       const ksy = ksyFiles.get(`kaitai/${id}.ksy`);
       if (ksy === undefined) return [];
-      const name = `vectors/${protocol.name}-v${version.number}`;
+      const name = `vectors/${model.protocol}-v${version.number}`;
       const golden = vectorsIn(vectorFiles.get(`${name}.json`), family);
       const refused = vectorsIn(vectorFiles.get(`${name}-refused.json`), family);
       return [
@@ -86,10 +89,9 @@ export function subjectsOf(sourceName: string, text: string): Subject[] {
           id,
           ksy,
           document: loaded.document,
-          protocol,
           version,
           family,
-          vectors: golden.map((vector) => frameVector(vector, protocol, version, family)),
+          vectors: golden.map((vector) => frameVector(vector, version, family)),
           refusals: refused.map(refusedVector),
         },
       ];
@@ -122,10 +124,10 @@ function parseVectors<Parsed>(text: string): Parsed {
   });
 }
 
-function frameVector(vector: WrittenVector, protocol: Protocol, version: Version, family: Family): FrameVector {
+function frameVector(vector: WrittenVector, version: VersionModel, family: Family): FrameVector {
   const { id, hex, message, decodeOnly = false } = vector;
   const saysMore = decodeOnly && /duplicate|held-trailing/.test(id);
-  const expected = saysMore ? undefined : expectedReading(message, protocol, version, family);
+  const expected = saysMore ? undefined : expectedReading(message, version, family);
   return { id, frame: Buffer.from(hex, "hex"), message, decodeOnly, expected };
 }
 
@@ -134,14 +136,7 @@ function refusedVector({ id, hex, code = "", rule }: WrittenVector): RefusedVect
 }
 
 /** Adds the vectors that were written by hand from the description of the format. */
-function withHandMade({
-  id,
-  protocol,
-  version,
-  family,
-  vectors,
-  refusals,
-}: Subject): Pick<Subject, "vectors" | "refusals"> {
+function withHandMade({ id, version, family, vectors, refusals }: Subject): Pick<Subject, "vectors" | "refusals"> {
   const name = handMade.find(({ ids }) => ids.test(id))?.name;
   if (name === undefined) return { vectors, refusals };
   const read = (file: string): readonly WrittenVector[] =>
@@ -149,7 +144,7 @@ function withHandMade({
       (vector) => vector.family === family.name,
     );
   return {
-    vectors: [...vectors, ...read(`${name}.json`).map((vector) => frameVector(vector, protocol, version, family))],
+    vectors: [...vectors, ...read(`${name}.json`).map((vector) => frameVector(vector, version, family))],
     refusals: [...refusals, ...read(`${name}-refused.json`).map(refusedVector)],
   };
 }

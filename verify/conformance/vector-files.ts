@@ -1,9 +1,9 @@
-import { ExampleValues } from "../../codegen/emit/vectors/example-values.ts";
 import type { GoldenVector } from "../../codegen/emit/vectors/golden-vectors.ts";
 import type { RefusedVector } from "../../codegen/emit/vectors/refused-vectors.ts";
-import { baseType, isPresent } from "../../codegen/model/layout.ts";
-import { type Family, type Field, resolveProtocol, type Type, type Version } from "../../codegen/model/protocol.ts";
-import type { SchemaDocument } from "../../codegen/schema/document.ts";
+import { ExampleValues } from "../../codegen/interpret/example-values.ts";
+import { familyOf } from "../../codegen/interpret/read-frame.ts";
+import { baseOf, fieldsOf, sequencesOf } from "../../codegen/model/measure.ts";
+import type { Family, Model, SequenceStep, Step, VersionModel } from "../../codegen/model/model.ts";
 
 /** A file with generated vectors. */
 export interface VectorFile<Vector> {
@@ -25,64 +25,59 @@ export function parseVectors<File>(text: string): File {
   });
 }
 
-/** The value that readers see if a version lacks a field. */
-export type DefaultOf = (field: Field) => unknown;
-
-/** Returns this function for a schema. */
-export function defaultsOf(document: SchemaDocument): DefaultOf {
-  const newest = resolveProtocol(document).versions.at(-1);
-  if (newest === undefined) throw new Error("the schema has no version");
-  const values = new ExampleValues(document, newest);
-  return (field) => values.given(field.type, field.default ?? null);
-}
-
 /** A message of one version as readers of all versions see it, with defaults for missing fields. */
-export function withDefaults(defaultOf: DefaultOf, family: Family, version: Version, message: unknown): unknown {
-  const found = family.messages.find(({ name }) => name === Reflect.get(message as object, "type"));
-  if (found === undefined) throw new Error(`the family ${family.name} has no such message: ${JSON.stringify(message)}`);
-  const fields = new Defaults(defaultOf, family, version).fields(found.fields, message as object);
-  return { type: found.name, ...fields };
+export function withDefaults(model: Model, version: VersionModel, family: string, message: unknown): unknown {
+  return new Defaults(model, version, family).message(message as Fields);
 }
+
+type Fields = Readonly<Record<string, unknown>>;
 
 class Defaults {
-  readonly #defaultOf: DefaultOf;
+  readonly #newest: ExampleValues;
+  readonly #version: VersionModel;
   readonly #family: Family;
-  readonly #version: Version;
 
-  constructor(defaultOf: DefaultOf, family: Family, version: Version) {
-    this.#defaultOf = defaultOf;
-    this.#family = family;
+  constructor({ versions }: Model, version: VersionModel, family: string) {
+    this.#newest = new ExampleValues(versions.at(-1) ?? version);
     this.#version = version;
+    this.#family = familyOf(version, family);
   }
 
-  fields(fields: readonly Field[], owner: object): Readonly<Record<string, unknown>> {
-    return Object.fromEntries(
-      fields.map((field) => {
-        const value: unknown = Reflect.get(owner, field.name);
-        if (!isPresent(field, this.#version)) return [field.name, this.#defaultOf(field)];
-        return [field.name, value === undefined ? undefined : this.#value(field.type, value)];
-      }),
-    );
+  message(message: Fields): Fields {
+    const found = sequencesOf(this.#family.frame).find(({ type }) => type?.name === message["type"]);
+    if (found === undefined) throw new Error(`there is no such message: ${JSON.stringify(message)}`);
+    return this.#fields(found, message);
   }
 
-  #value(type: Type, value: unknown): unknown {
-    const base = baseType(type);
+  #fields(sequence: SequenceStep, owner: Fields): Fields {
+    const parts = fieldsOf(sequence).map(({ name = "", step, default: given }) => {
+      if (step.kind === "lacking") return [name, this.#newest.given(step.step, given ?? null)] as const;
+      const value = owner[name];
+      return [name, value === undefined ? undefined : this.#value(step, value)] as const;
+    });
+    return { ...owner, ...Object.fromEntries(parts) };
+  }
+
+  #value(step: Step, value: unknown): unknown {
+    if (value === null) return null;
+    const base = baseOf(step, this.#version);
     switch (base.kind) {
-      case "struct":
-        return this.fields(base.fields, value as object);
-      case "union": {
-        const name = String(Reflect.get(value as object, "type"));
-        const found = base.cases.find((unionCase) => unionCase.name === name);
-        return { type: name, ...this.fields(found?.fields ?? [], value as object) };
+      case "sequence":
+        return this.#fields(base, value as Fields);
+      case "choice": {
+        const found = sequencesOf(base).find(({ type }) => type?.name === Reflect.get(Object(value), "type"));
+        return found === undefined ? value : this.#fields(found, value as Fields);
       }
       case "list":
-        return (value as readonly unknown[]).map((item) => this.#value(base.element, item));
-      case "map":
+        if (base.key === undefined) return (value as readonly unknown[]).map((item) => this.#value(base.item, item));
         return Object.fromEntries(
-          Object.entries(value as object).map(([key, item]) => [key, this.#value(base.value, item)]),
+          Object.entries(value as object).map(([key, item]) => [key, this.#value(base.item, item)]),
         );
-      case "message":
-        return withDefaults(this.#defaultOf, this.#family, this.#version, value);
+      case "optional":
+      case "scope":
+        return this.#value(base.step, value);
+      case "held":
+        return this.message(value as Fields);
       default:
         return value;
     }

@@ -97,15 +97,18 @@ export class Coverage {
     for (const { hits } of this.modules) hits.fill(0);
   }
 
-  /** Ends an execution. Records the reached code, and returns whether any of it is new. */
-  observe(): boolean {
+  /**
+   * Ends an execution. Records the reached code, and returns whether any of it is new. `bitOf` decides which numbers of
+   * passes differ.
+   */
+  observe(bitOf: (count: number) => number = sizeBit): boolean {
     let isNew = false;
     for (const [index, { hits }] of this.modules.entries()) {
       const seen = this.#seen[index] as Uint8Array;
       for (let counter = 0; counter < hits.length; counter++) {
         const count = hits[counter] as number;
         if (count === 0) continue;
-        const bit = sizeBit(count);
+        const bit = bitOf(count);
         if (((seen[counter] as number) & bit) !== 0) continue;
         seen[counter] = (seen[counter] as number) | bit;
         isNew = true;
@@ -123,6 +126,11 @@ export class Coverage {
   seen(module: ModuleCounters): Uint8Array {
     return this.#seen[this.modules.indexOf(module)] ?? new Uint8Array(module.hits.length);
   }
+}
+
+/** One bit for every number of passes: only code that was never reached is new. */
+export function anyCount(): number {
+  return 1;
 }
 
 /** One of eight bits: for 1, 2, 3, up to 7, up to 15, up to 31, up to 127, and more. */

@@ -77,6 +77,16 @@ describe("the fuzzer finds", () => {
     expect(inputs[2]).not.toEqual(inputs[0]);
   });
 
+  test("few inputs that reach the same code", () => {
+    const fuzzer = fuzzed("hidden", 3_000);
+    const kept = fuzzer.minimised();
+    expect(kept.length).toBeLessThan(fuzzer.corpus.size);
+    const again = new Fuzzer(fuzzer.target, 1, kept);
+    const reached = ({ coverage }: Fuzzer) =>
+      fuzzer.target.modules.map((module) => [...coverage.seen(module)].map(Boolean));
+    expect(reached(again)).toEqual(reached(fuzzer));
+  });
+
   function fuzzed(fault: string, executions: number, seed = 1): Fuzzer {
     const refused = toy.exports["Refused"] as new () => WireFault;
     const never = () => expect.fail("nothing is ever decoded");

@@ -1,6 +1,6 @@
 import { Chance, seedFor } from "../shared/chance.ts";
 import { Corpus } from "./corpus.ts";
-import { Coverage } from "./coverage.ts";
+import { anyCount, Coverage } from "./coverage.ts";
 import { type Attack, chooseAttack, examineAttack } from "./hostile.ts";
 import { mutated } from "./mutator.ts";
 import { examineFrame } from "./oracle.ts";
@@ -28,12 +28,13 @@ export class Fuzzer {
   readonly #chance: Chance;
   readonly #known = new Set<string>();
 
-  constructor(target: Target, seed: number) {
+  /** `kept` has the stored inputs of earlier runs. */
+  constructor(target: Target, seed: number, kept: readonly Uint8Array[] = []) {
     this.target = target;
     this.coverage = new Coverage(target.modules);
     this.attackCoverage = new Coverage(target.modules);
     this.#chance = new Chance(seedFor(seed, target.name));
-    for (const input of target.seeds) this.#try(input);
+    for (const input of [...target.seeds, ...kept]) this.#try(input);
     if (this.corpus.size === 0) this.corpus.add(new Uint8Array());
   }
 
@@ -44,15 +45,21 @@ export class Fuzzer {
     if (decoded !== undefined) this.#attack(decoded.frame, decoded.decoded);
   }
 
-  /** The smallest inputs that together reach the same code. Very long ones are omitted. */
+  /**
+   * A few inputs that together reach the same code, beyond what the seeds of the target reach. Very long ones are
+   * omitted. The longest of the others come first, because one of them reaches the code of many short ones.
+   */
   minimised(): readonly Uint8Array[] {
     const coverage = new Coverage(this.target.modules);
-    const bySize = [...this.corpus.inputs].sort((a, b) => a.length - b.length || Buffer.compare(a, b));
-    const short = bySize.filter(({ length }) => length <= KEPT_BYTES_MAX);
-    return short.filter((input) => {
+    const reachesNewCode = (input: Uint8Array) => {
       coverage.clear();
-      return examined(this.target, input) === undefined && coverage.observe();
-    });
+      return examined(this.target, input) === undefined && coverage.observe(anyCount);
+    };
+    for (const input of this.target.seeds) reachesNewCode(input);
+    return this.corpus.inputs
+      .filter(({ length }) => length <= KEPT_BYTES_MAX)
+      .sort((a, b) => b.length - a.length || Buffer.compare(a, b))
+      .filter(reachesNewCode);
   }
 
   #try(input: Uint8Array): { readonly frame: Uint8Array; readonly decoded: Decoded } | undefined {

@@ -25,9 +25,11 @@ export class InstrumentedCode {
 
   constructor(work: Work) {
     this.#work = work;
-    writeFileSync(join(this.#folder, "package.json"), '{ "type": "module" }');
-    mkdirSync(join(this.#folder, "wire"));
-    const names = readdirSync(join(root, "runtime/wire"));
+    const imports = { "#wire-platform": "./wire/platform/node.js" };
+    writeFileSync(join(this.#folder, "package.json"), JSON.stringify({ type: "module", imports }));
+    mkdirSync(join(this.#folder, "wire/platform"), { recursive: true });
+    const all = readdirSync(join(root, "runtime/wire"), { recursive: true, encoding: "utf8" });
+    const names = all.filter((name) => name.endsWith(".ts"));
     this.#wire = names.map((name) =>
       this.#write(`wire/${name}`, readFileSync(join(root, "runtime/wire", name), "utf8")),
     );

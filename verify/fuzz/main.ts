@@ -1,7 +1,8 @@
-/** `npm run verify -- fuzz` runs coverage-guided fuzzing of the generated codecs. See CONTRIBUTING.md. */
+/** `npm run verify -- fuzz` runs coverage-guided fuzzing of the generated codecs. See verify/README.md. */
 import { relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { anySeed, wholeNumber } from "../shared/options.ts";
+import { anySeed } from "../../test/support/seed.ts";
+import { wholeNumber } from "../shared/options.ts";
 import { Work } from "./coverage.ts";
 import { readCorpus, readFinding, writeCorpus, writeFinding } from "./files.ts";
 import { examined, type Finding, Fuzzer } from "./fuzzer.ts";
@@ -13,13 +14,13 @@ import { loadTargets } from "./targets.ts";
 const help = `npm run verify -- fuzz [--seconds N] [--seed N] [--target NAME] [--keep]
 npm run verify -- fuzz --replay FILE
 
---seconds   how long, all targets together (60)
+--seconds   duration for all targets together (60)
 --seed      repeats a run: each target gets the same inputs in the same order
 --target    only targets whose name begins so: zraft, zraft.client, log, ...
---keep      write the inputs that reach most with least into verify/fuzz/corpus
+--keep      write a few inputs that reach all code into verify/fuzz/corpus
 --replay    run the input of one file of verify/fuzz/findings
 
-Exit code 1 when something was found. What was found is written into verify/fuzz/findings, which the tests replay.`;
+The exit code is 1 if an input broke a guarantee. Such inputs are written to verify/fuzz/findings, and tests replay them.`;
 
 /** The time for which a target runs before the next one. */
 const TURN_MS = 50;
@@ -63,10 +64,7 @@ async function load(prefix: string, seed: number): Promise<readonly Fuzzer[]> {
   try {
     const targets = await loadTargets(code, work, prefix);
     if (targets.length === 0) throw new Error(`no target is named ${prefix}; without --target all of them run`);
-    return targets.map((target) => {
-      const seeds = [...target.seeds, ...readCorpus(target.name)];
-      return new Fuzzer({ ...target, seeds }, seed);
-    });
+    return targets.map((target) => new Fuzzer(target, seed, readCorpus(target.name)));
   } finally {
     code.remove();
   }
@@ -95,7 +93,7 @@ function takeTurn(fuzzer: Fuzzer): void {
 function report({ findings }: Fuzzer, known: number): void {
   for (const finding of findings.slice(known)) {
     const file = relative(process.cwd(), writeFinding(finding));
-    console.log(`\n${describe(finding)}\nagain: npm run verify -- fuzz --replay ${file}\n`);
+    console.log(`\n${describe(finding)}\nto repeat it: npm run verify -- fuzz --replay ${file}\n`);
   }
 }
 

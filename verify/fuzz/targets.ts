@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { generate } from "../../codegen/generate.ts";
-import { baseType, checksOf } from "../../codegen/model/layout.ts";
-import { type Family, type Field, type Protocol, resolveProtocol, type Type } from "../../codegen/model/protocol.ts";
+import { wireNumber } from "../../codegen/interpret/read-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { baseOf, checksOf, fieldsOf, sequencesOf } from "../../codegen/model/measure.ts";
+import type { Family, Model, Step, VersionModel } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { exampleMessages } from "../../test/support/example-messages.ts";
@@ -91,21 +93,21 @@ export async function loadTargets(code: InstrumentedCode, work: Work, prefix = "
   const isWireError = wireErrorTest(await code.wire());
   const targets: Target[] = [];
   for (const { schema, codec } of schemas) {
-    const { document, protocol } = load(schema);
-    const wanted = protocol.families.filter((family) => `${protocol.name}.${family.name}`.startsWith(prefix));
+    const { document, model } = load(schema);
+    const wanted = model.all.families.filter((family) => `${model.protocol}.${family.name}`.startsWith(prefix));
     if (wanted.length === 0) continue;
     const source = codec === undefined ? generated(document, schema) : readFileSync(join(root, codec), "utf8");
-    const module = await code.codec(protocol.name, source);
-    for (const family of wanted) targets.push({ ...targetOf(protocol, family, document, module), work, isWireError });
+    const module = await code.codec(model.protocol, source);
+    for (const family of wanted) targets.push({ ...targetOf(model, family, document, module), work, isWireError });
   }
   return targets;
 }
 
 /** Loads a schema of the repository. */
-function load(schema: string): { readonly document: SchemaDocument; readonly protocol: Protocol } {
+function load(schema: string): { readonly document: SchemaDocument; readonly model: Model } {
   const loaded = loadSchema(readFileSync(join(root, schema), "utf8"), schema);
   if (!loaded.ok) throw new Error(`${schema}: ${loaded.diagnostics.map(({ message }) => message).join("; ")}`);
-  return { document: loaded.document, protocol: resolveProtocol(loaded.document) };
+  return { document: loaded.document, model: lowerSchema(loaded.document) };
 }
 
 function generated(document: SchemaDocument, schema: string): string {
@@ -121,29 +123,29 @@ function generated(document: SchemaDocument, schema: string): string {
 type Codec = Pick<Target, "decode" | "encode" | "encodeInto" | "byteLength">;
 
 function targetOf(
-  protocol: Protocol,
+  model: Model,
   family: Family,
   document: SchemaDocument,
   module: InstrumentedModule,
 ): Omit<Target, "work" | "isWireError"> {
-  const codec = codecOf(protocol, family, module.exports);
+  const codec = codecOf(model, family, module.exports);
   const messages = exampleMessages(document, family.name);
-  const examples = protocol.versions.flatMap(({ number }) =>
+  const examples = model.versions.flatMap(({ number }) =>
     messages.flatMap((message) => encodedWhereKnown(codec, { message, version: number })),
   );
   return {
-    name: `${protocol.name}.${family.name}`,
+    name: `${model.protocol}.${family.name}`,
     modules: module.counters,
-    seeds: [...vectors(protocol.name, family.name), ...examples],
-    dictionary: dictionaryOf(protocol, family),
-    traits: traitsOf(protocol, family),
+    seeds: [...vectors(model.protocol, family.name), ...examples],
+    dictionary: dictionaryOf(model, family),
+    traits: traitsOf(model, family),
     ...codec,
   };
 }
 
-function codecOf(protocol: Protocol, { typeName }: Family, functions: Readonly<Record<string, unknown>>): Codec {
-  const isVersioned = protocol.frame.version !== undefined;
-  const named = (name: string) => functions[name] as (...args: readonly unknown[]) => unknown;
+function codecOf({ versions }: Model, { name, typeName }: Family, functions: Readonly<Record<string, unknown>>): Codec {
+  const isVersioned = versions.some((version) => wireNumber(version, name) !== undefined);
+  const named = (wanted: string) => functions[wanted] as (...args: readonly unknown[]) => unknown;
   const decode = named(`decode${typeName}`);
   const encode = named(`encode${typeName}`);
   const encodeInto = named(`encode${typeName}Into`);
@@ -180,14 +182,18 @@ function vectors(protocol: string, family: string): readonly Uint8Array[] {
     });
 }
 
-function dictionaryOf({ frame, versions }: Protocol, { messages }: Family): readonly Uint8Array[] {
+function dictionaryOf({ versions }: Model, { frame }: Family): readonly Uint8Array[] {
+  const magic = frame.parts.flatMap(({ role }) => (role?.kind === "magic" ? [...Buffer.from(role.value)] : []));
   const numbers = versions.map(({ number }) => number);
-  const tags = messages.flatMap(({ tag }) =>
-    typeof tag === "string" ? [Uint8Array.of(tag.length, ...Buffer.from(tag, "latin1"))] : [Uint8Array.of(tag)],
+  const choices = frame.parts.flatMap(({ step }) => (step.kind === "choice" ? step.cases : []));
+  const tags = choices.flatMap(({ is }) =>
+    is.map((tag) =>
+      typeof tag === "string" ? Uint8Array.of(tag.length, ...Buffer.from(tag, "latin1")) : Uint8Array.of(tag),
+    ),
   );
   const openings = numbers.flatMap((number) => [
-    ...tags.map((tag) => Uint8Array.of(...frame.magic, number, ...tag)),
-    ...tags.map((tag) => Uint8Array.of(...frame.magic, number, 0, ...tag)),
+    ...tags.map((tag) => Uint8Array.of(...magic, number, ...tag)),
+    ...tags.map((tag) => Uint8Array.of(...magic, number, 0, ...tag)),
   ]);
   const texts = ["__proto__", "constructor", "é", "€", "😀", "\ufeff", "\ufffd", "\u0000"].map((text) =>
     Buffer.from(text),
@@ -195,32 +201,30 @@ function dictionaryOf({ frame, versions }: Protocol, { messages }: Family): read
   return [...tags, ...openings, ...texts].map((piece) => new Uint8Array(piece));
 }
 
-function traitsOf({ frame, types }: Protocol, { messages }: Family): Traits {
-  const cases = types.flatMap((type) => (type.kind === "union" ? type.cases : []));
-  const fields = [...messages, ...types, ...cases].flatMap((owner) => ("fields" in owner ? owner.fields : []));
-  const within = fields.flatMap(({ type }) => partsOf(type));
+function traitsOf({ all }: Model, { frame }: Family): Traits {
+  const types = all.types.flatMap(({ step }) => (step.kind === "sequence" ? [step] : sequencesOf(step)));
+  const fields = [...sequencesOf(frame), ...types].flatMap(fieldsOf);
+  const within = fields.flatMap(({ step }) => partsOf(step, all));
+  const kinds = within.map((step) => baseOf(step, all));
+  const isEncodeOnly = (step: Step) =>
+    partsOf(step, all).some((part) => checksOf(part, all).some(({ encodeOnly }) => encodeOnly === true));
+  const namesOf = (wanted: typeof fields) => new Set(wanted.map(({ name = "" }) => name));
   return {
-    ignoresTrailing: frame.trailing === "ignore",
-    holdsMessages: within.some(({ kind }) => kind === "message"),
-    hasMaps: within.some(({ kind }) => kind === "map"),
-    hasFloats: within.some((type) => type.kind === "primitive" && type.name.startsWith("f")),
-    ignorableFields: new Set(fields.filter(({ ignorable }) => ignorable).map(({ name }) => name)),
-    encodeOnlyFields: new Set(fields.filter(isEncodeOnly).map(({ name }) => name)),
+    ignoresTrailing: all.trailing === "skip",
+    holdsMessages: kinds.some(({ kind }) => kind === "held"),
+    hasMaps: kinds.some((step) => step.kind === "list" && step.key !== undefined),
+    hasFloats: kinds.some(({ kind }) => kind === "float"),
+    ignorableFields: namesOf(fields.filter(({ isIgnorable }) => isIgnorable === true)),
+    encodeOnlyFields: namesOf(fields.filter(({ step }) => isEncodeOnly(step))),
   };
 }
 
-function isEncodeOnly({ type, checks }: Field): boolean {
-  return partsOf(type).some((part) =>
-    checksOf(part, part === type ? checks : undefined).some(({ encodeOnly }) => encodeOnly),
-  );
-}
-
-/** A type and its inner types, up to named types with fields of their own. */
-function partsOf(type: Type): readonly Type[] {
-  const base = baseType(type);
-  if (base.kind === "list") return [type, base, ...partsOf(base.element)];
-  if (base.kind === "map") return [type, base, ...partsOf(base.key), ...partsOf(base.value)];
-  return [type, base];
+/** A step and those inside it, up to named types with fields of their own. */
+function partsOf(step: Step, all: VersionModel): readonly Step[] {
+  const base = baseOf(step, all);
+  if (base.kind === "optional" || base.kind === "scope") return [step, ...partsOf(base.step, all)];
+  if (base.kind !== "list") return [step];
+  return [step, ...(base.key === undefined ? [] : partsOf(base.key, all)), ...partsOf(base.item, all)];
 }
 
 /** Returns a test for errors of the instrumented runtime, whose class differs from the real one. */

@@ -1,37 +1,57 @@
+import { acceptedValues } from "../../model/accepted-values.ts";
 import { commentText } from "../../model/documentation.ts";
-import { holdsMessages, prefixMax, prefixSize } from "../../model/layout.ts";
-import { camelCase } from "../../model/naming.ts";
+import { baseOf, fieldsOf, fixedBits, isProperty, numberRange, typeNamed } from "../../model/measure.ts";
 import type {
-  EnumType,
+  ChoiceStep,
+  Extent,
   Family,
-  Field,
   Lifetime,
-  Message,
+  Model,
   NamedType,
-  Protocol,
-  StructType,
-  UnionCase,
-} from "../../model/protocol.ts";
-import type { LengthType } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-text.ts";
+  NumberStep,
+  Part,
+  Plain,
+  SequenceType,
+  Step,
+} from "../../model/model.ts";
+import { camelCase } from "../../model/naming.ts";
 import { reservedWords } from "../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
-import { literal } from "../typescript/emit-literals.ts";
 import { usesOfUnused } from "../typescript/parameters.ts";
+import { literalOf } from "../typescript/schema-literals.ts";
 import { printSourceFile } from "../typescript/source-file.ts";
-import { type SharedFunction, unknownTagExpression, unnamedExpression, valueExpression } from "./value-expressions.ts";
+import { valueType } from "../typescript/value-type.ts";
+import { hasByteConditions } from "./byte-conditions.ts";
+import { DependentParts } from "./dependent-parts.ts";
+import {
+  type SharedFunction,
+  unknownCaseExpression,
+  unknownValueExpression,
+  unnamedExpression,
+  type ValueContext,
+  valueExpression,
+} from "./value-expressions.ts";
 import { VersionConditions } from "./version-conditions.ts";
 
 /**
  * Emits the text of `arbitraries.ts`: for every family, message and type a function that returns a fast-check
  * arbitrary.
  */
-export function emitArbitraries(protocol: Protocol, options: GenerateOptions): readonly GeneratedFile[] {
-  return [{ name: "arbitraries.ts", text: new ArbitrariesFile(protocol, options).text() }];
+export function emitArbitraries(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
+  return [{ name: "arbitraries.ts", text: new ArbitrariesFile(model, options).text() }];
+}
+
+/** A message, or a case of a union, as an object. */
+interface Owner {
+  readonly type: SequenceType;
+  /** All parts with names. */
+  readonly parts: readonly Part[];
+  /** With several tags the value has the tag as a property. */
+  readonly tags?: { readonly name: string; readonly is: readonly Plain[] } | undefined;
 }
 
 class ArbitrariesFile {
-  readonly #protocol: Protocol;
+  readonly #model: Model;
   readonly #options: GenerateOptions;
   readonly #conditions: VersionConditions;
   readonly #types = new Set<string>();
@@ -39,19 +59,19 @@ class ArbitrariesFile {
   /** Names of the codec's functions, which are taken. */
   readonly #functions = new Set<string>();
 
-  constructor(protocol: Protocol, options: GenerateOptions) {
-    this.#protocol = protocol;
+  constructor(model: Model, options: GenerateOptions) {
+    this.#model = model;
     this.#options = options;
-    this.#conditions = new VersionConditions(protocol);
+    this.#conditions = new VersionConditions(model);
   }
 
   text(): string {
-    const { families, types } = this.#protocol;
+    const { families, types } = this.#model.all;
     const functions = [
       ...families.flatMap((family) => [
         this.#family(family),
-        ...family.messages.map((message) => this.#message(message, family)),
-        ...(family.messages.some(holdsMessages) ? [this.#held(family)] : []),
+        ...messagesOf(family).map((message) => this.#message(message, family)),
+        ...(family.held === undefined ? [] : [this.#held(family, family.held)]),
       ]),
       ...types.map((type) => this.#type(type)),
     ];
@@ -81,61 +101,81 @@ class ArbitrariesFile {
       family.typeName,
       this.#versionParameter,
       [doc],
-      [`return fc.oneof(${this.#oneOf(family.messages, undefined, (message) => this.#callMessage(message))});`],
+      [`return fc.oneof(${this.#anyOf(messagesOf(family))});`],
     );
   }
 
   /** The messages that a `message<L>` can hold: those that hold no messages themselves. */
-  #held(family: Family): string {
-    const messages = family.messages.filter((message) => !holdsMessages(message));
+  #held(family: Family, held: ChoiceStep): string {
     const doc = `A message of the family \`${family.name}\` that another can hold.`;
     return this.#function(
-      `$held${family.typePrefix}`,
+      heldName(family),
       family.typeName,
       this.#versionParameter,
       [doc],
-      [`return fc.oneof(${this.#oneOf(messages, undefined, (message) => this.#callMessage(message))});`],
+      [`return fc.oneof(${this.#anyOf(ownersOf(held))});`],
       false,
     );
   }
 
-  #message(message: Message, family: Family): string {
-    const condition = this.#conditions.of(message);
-    const lacks = `throw new RangeError(\`version \${version} has no ${message.name}\`);`;
+  #anyOf(messages: readonly Owner[]): string {
+    return this.#oneOf(
+      messages.map(({ type }) => type),
+      undefined,
+      ({ typeName }) => `${functionName(typeName)}(${this.#conditions.isVersioned ? "version" : ""})`,
+    );
+  }
+
+  #message(message: Owner, family: Family): string {
+    const { type } = message;
+    const condition = this.#conditions.of(type);
+    const lacks = `throw new RangeError(\`version \${version} has no ${type.name}\`);`;
     const refusal =
       condition === "always" ? [] : condition === "never" ? [lacks] : [`if (${negated(condition)}) ${lacks}`];
-    const record = `return ${this.#record(message, family)};`;
+    const record = `return ${this.#record(message, type, family)}${this.#onlyWritable(message, family)};`;
     return this.#function(
-      functionName(message.typeName),
-      message.typeName,
+      functionName(type.typeName),
+      type.typeName,
       this.#versionParameter,
-      [message.doc],
+      [type.doc],
       [...refusal, ...(condition === "never" ? [] : [record])],
     );
   }
 
+  #onlyWritable({ parts }: Owner, { typeName }: Family): string {
+    if (!hasByteConditions({ kind: "sequence", parts }, this.#model.all)) return "";
+    this.#functions.add(`encode${typeName}`);
+    this.#sharedFunctions.add("$writable");
+    const version = this.#conditions.isVersioned ? ", version" : "";
+    return `.filter($writable((message: ${this.#use(typeName)}) => encode${typeName}(message${version})))`;
+  }
+
   #type(type: NamedType): string {
-    const parameters = this.#conditions.differ(type) ? "version: ProtocolVersion" : "";
+    const parameters = this.#conditions.differ(type.step, type) ? "version: ProtocolVersion" : "";
     return this.#function(functionName(type.name), type.name, parameters, [type.doc], [`return ${this.#body(type)};`]);
   }
 
   #body(type: NamedType): string {
-    switch (type.kind) {
-      case "alias":
-        return unnamedExpression(type, undefined, this.#context(undefined));
-      case "enum":
-        return this.#enum(type);
-      case "union":
-        return `fc.oneof(${this.#oneOf(type.cases, type, (unionCase) => this.#record(unionCase, undefined, "    "))})`;
-      case "struct":
-        return this.#record(type, undefined);
-    }
+    const { step, kind, example } = type;
+    if (kind === "enum" && step.kind === "number") return this.#enum(type, step);
+    if (kind === "union" && step.kind === "choice") return this.#union(type, step);
+    if (kind === "struct" && step.kind === "sequence") return this.#record({ parts: fieldsOf(step) }, type, undefined);
+    return unnamedExpression(step, { ...this.#context(undefined, []), example });
   }
 
-  #enum(type: EnumType): string {
-    const unknown = type.keepsUnknown ? [unknownTagExpression(type)] : [];
+  #enum(type: NamedType, step: NumberStep): string {
+    const { names = [] } = step;
+    const unknown = step.keepsUnknown === true ? [unknownValueExpression(step)] : [];
     const value = ({ name }: { readonly name: string }) => `fc.constant(${JSON.stringify(name)} as const)`;
-    return `fc.oneof(${this.#oneOf(type.values, type, value, unknown)})`;
+    return `fc.oneof(${this.#oneOf(names, type, value, unknown)})`;
+  }
+
+  #union(type: NamedType, step: ChoiceStep): string {
+    const cases = ownersOf(step);
+    const unknown = unknownCaseExpression(step);
+    const lines = cases.map((one) => ({ ...one.type, one }));
+    const record = ({ one }: { readonly one: Owner }) => this.#record(one, one.type, undefined, "    ");
+    return `fc.oneof(${this.#oneOf(lines, type, record, unknown === undefined ? [] : [unknown])})`;
   }
 
   /** A choice, with one alternative on each line. Alternatives that not every version has get a condition. */
@@ -153,35 +193,75 @@ class ArbitrariesFile {
     return `\n${[...lines, ...further].map((line) => `    ${line},\n`).join("")}  `;
   }
 
-  #record(owner: Message | UnionCase | StructType, family: Family | undefined, indentation = "  "): string {
-    const isStruct = "kind" in owner;
-    const type = isStruct ? [] : [`type: fc.constant(${JSON.stringify(owner.name)} as const)`];
-    const lines = [...type, ...owner.fields.map((field) => `${field.name}: ${this.#field(field, owner, family)}`)];
-    const inner = `${indentation}    `;
-    const properties = lines.map((line) => `${inner}${line},\n`).join("");
-    const object = lines.length === 0 ? "{}" : `{\n${properties}${indentation}  }`;
-    return `fc.record(\n${indentation}  ${object},\n${indentation}  { noNullPrototype: true },\n${indentation})`;
+  /** An object. Messages and cases have a `type`. */
+  #record(
+    { parts, tags }: Pick<Owner, "parts" | "tags">,
+    owner: SequenceType | Lifetime,
+    family: Family | undefined,
+    indentation = "  ",
+  ): string {
+    const fitting = new DependentParts(parts, this.#model.all);
+    const dependents = new Set(fitting.dependents.map(({ part }) => part));
+    const fields = (some: readonly Part[]) =>
+      some.map((part) => `${part.name}: ${this.#field(part, owner, fitting, this.#context(family, parts))}`);
+    const type = "typeName" in owner ? [`type: fc.constant(${JSON.stringify(owner.name)} as const)`] : [];
+    const tag = tags === undefined ? [] : [`${tags.name}: fc.constantFrom(${tags.is.map(plainText).join(", ")})`];
+    const independent = parts.filter((part) => isProperty(part) && !dependents.has(part));
+    const record = recordText([...type, ...tag, ...fields(independent)], indentation);
+    if (dependents.size === 0) return record;
+    const flags = [...fitting.flags].map(([name, expression]) => `${name}: ${expression}`);
+    const more = recordText([...flags, ...fields([...dependents])], indentation);
+    const adapted = fitting.dependents.map(({ part, adapted: text }) => `${part.name}: ${text}`);
+    const object = [`...value`, ...adapted].map((line) => `${indentation}  ${line},\n`).join("");
+    return `fc.tuple(${record}, ${more}).map(([value, more]) => ({\n${object}${indentation}}))`;
   }
 
-  #field(field: Field, owner: Lifetime, family: Family | undefined): string {
-    const value = valueExpression(field.type, field.checks, this.#context(family));
-    const present = field.optional ? `fc.option(${value}, { nil: undefined })` : value;
-    const condition = this.#conditions.of(field, owner);
+  #field(part: Part, owner: Lifetime, fitting: DependentParts, context: ValueContext): string {
+    const { step, default: given } = part;
+    const isOptional = step.kind === "optional";
+    const value = this.#value(part, isOptional ? step.step : step, fitting, { ...context, example: part.example });
+    const present = isOptional && step.by.kind === "prefix" ? `fc.option(${value}, { nil: undefined })` : value;
+    const condition = this.#conditions.of(part, owner);
     if (condition === "always") return present;
-    const type = typeText(field.type, family, (name) => this.#use(name));
-    const given =
-      field.default === undefined || field.default === null ? undefined : literal(field.default, field.type);
-    const lacking = given === undefined ? "fc.constant(undefined)" : `fc.constant<${type}>(${given})`;
+    const types = { all: this.#model.all, family: context.family, use: (name: string) => this.#use(name) };
+    const type = valueType(isOptional ? step.step : step, types);
+    const lacking =
+      given === undefined || given === null
+        ? "fc.constant(undefined)"
+        : `fc.constant<${type}>(${literalOf(given, step, this.#model.all)})`;
     return condition === "never" ? lacking : `${condition} ? ${present} : ${lacking}`;
   }
 
-  #context(family: Family | undefined): Parameters<typeof valueExpression>[2] {
+  #value(part: Part, step: Step, fitting: DependentParts, context: ValueContext): string {
+    if (step.kind === "choice" && step.by.kind === "part") {
+      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+      return `fc.tuple(${steps.map((one) => valueExpression(one, context)).join(", ")})`;
+    }
+    const expression = valueExpression(step, context);
+    const decisive = fitting.decisive(part.name).filter((plain) => isAccepted(plain, step, context));
+    if (decisive.length === 0) return expression;
+    return `fc.oneof(fc.constantFrom(${decisive.map(plainText).join(", ")}), ${expression})`;
+  }
+
+  #context(family: Family | undefined, parts: readonly Part[]): ValueContext {
+    const { all } = this.#model;
     return {
-      call: (type) => `${functionName(type.name)}(${this.#conditions.differ(type) ? "version" : ""})`,
-      callHeld: (length) => this.#callHeld(length, family),
+      all,
+      family,
+      call: (name) => {
+        const { step, ...type } = typeNamed(name, all);
+        return `${functionName(name)}(${this.#conditions.differ(step, type) ? "version" : ""})`;
+      },
+      callHeld: (extent) => this.#callHeld(extent, family),
+      record: (step) => this.#record({ parts: fieldsOf(step) }, { since: 1 }, family),
       use: (name) => {
         this.#sharedFunctions.add(name);
         return name;
+      },
+      numberNamed: (name) => {
+        const part = parts.find((one) => one.name === name);
+        const base = part === undefined ? undefined : baseOf(part.step, all);
+        return base?.kind === "number" ? base : undefined;
       },
     };
   }
@@ -190,21 +270,17 @@ class ArbitrariesFile {
    * Calls the function for messages inside another message. Generated messages never reach the limit of a longer length
    * type.
    */
-  #callHeld(length: LengthType, family: Family | undefined): string {
+  #callHeld(extent: Extent, family: Family | undefined): string {
     if (family === undefined) throw new Error("only fields of messages hold messages");
     const version = this.#conditions.isVersioned ? "version" : "";
-    const call = `$held${family.typePrefix}(${version})`;
-    if (prefixSize(length) > 1) return call;
-    const { frame } = this.#protocol;
-    const header = frame.magic.length + (frame.version === undefined ? 0 : prefixSize(frame.version));
+    const call = `${heldName(family)}(${version})`;
+    if (extent.kind !== "prefix" || extent.number.bits > 8) return call;
+    const header = family.frame.parts.filter(({ role }) => role !== undefined);
+    const headerBits = header.reduce((sum, { step }) => sum + (fixedBits(step, this.#model.all) ?? 0), 0);
     const byteLength = `byteLengthOf${family.typeName}`;
     this.#functions.add(byteLength);
     const size = `${byteLength}(message${version === "" ? "" : `, ${version}`})`;
-    return `${call}.filter((message) => ${size} <= ${prefixMax(length) + header})`;
-  }
-
-  #callMessage({ typeName }: Message): string {
-    return `${functionName(typeName)}(${this.#conditions.isVersioned ? "version" : ""})`;
+    return `${call}.filter((message) => ${size} <= ${numberRange(extent.number).max + BigInt(headerBits / 8)})`;
   }
 
   get #versionParameter(): string {
@@ -231,6 +307,51 @@ class ArbitrariesFile {
   }
 }
 
+/** The messages of a family. The parts of a frame before the tag belong to each of them. */
+function messagesOf({ frame }: Family): readonly Owner[] {
+  if (frame.type !== undefined) return [{ type: frame.type, parts: fieldsOf(frame) }];
+  const opening = fieldsOf(frame);
+  return frame.parts
+    .flatMap(({ step }) => (step.kind === "choice" ? ownersOf(step) : []))
+    .map((owner) => {
+      return { ...owner, parts: [...opening, ...owner.parts] };
+    });
+}
+
+/** The messages or cases of a choice. */
+function ownersOf({ by, cases }: ChoiceStep): readonly Owner[] {
+  return cases.flatMap(({ is, step }) => {
+    if (step.kind !== "sequence" || step.type === undefined) return [];
+    const name = by.kind === "prefix" ? by.name : by.part;
+    const tags = is.length > 1 && name !== undefined ? { name, is } : undefined;
+    return [{ type: step.type, parts: fieldsOf(step), tags }];
+  });
+}
+
+function heldName({ typeName }: Family): string {
+  return `$held${typeName.replace(/Message$/, "")}`;
+}
+
+function recordText(lines: readonly string[], indentation: string): string {
+  const inner = `${indentation}    `;
+  const properties = lines.map((line) => `${inner}${line},\n`).join("");
+  const object = lines.length === 0 ? "{}" : `{\n${properties}${indentation}  }`;
+  return `fc.record(\n${indentation}  ${object},\n${indentation}  { noNullPrototype: true },\n${indentation})`;
+}
+
+function plainText(plain: Plain): string {
+  return typeof plain === "string" ? JSON.stringify(plain) : String(plain);
+}
+
+/** Whether a number is a value of a step. Names and flags come up often enough by themselves. */
+function isAccepted(plain: Plain, step: Step, { all, numberNamed }: ValueContext): boolean {
+  const base = baseOf(step, all);
+  if (base.kind !== "number" || base.value !== "number" || typeof plain !== "number") return false;
+  const { extent, not } = acceptedValues(step, all, numberNamed);
+  const isWithin = extent === undefined || (plain >= extent.min && plain <= extent.max);
+  return isWithin && !not.includes(String(plain));
+}
+
 /** `createSession` for `CreateSession`. Names that TypeScript or the file itself uses get an underscore. */
 function functionName(typeName: string): string {
   const name = camelCase(typeName);
@@ -252,6 +373,20 @@ function $text(min: number, max: number): fc.Arbitrary<string> {
   const charactersMax = Math.floor(max / 4);
   if (charactersMax < min) return ascii;
   return fc.oneof(ascii, fc.string({ unit: "binary", minLength: min, ...limit(charactersMax) }));
+}`,
+  $writable: `
+/** A filter for the messages that an encoder takes. It throws the encoder's error if hardly any message passes. */
+function $writable<Message>(encode: (message: Message) => unknown): (message: Message) => boolean {
+  let refusals = 0;
+  return (message) => {
+    try {
+      encode(message);
+      refusals = 0;
+    } catch (error) {
+      if (++refusals > 10_000) throw error;
+    }
+    return refusals === 0;
+  };
 }`,
   $matching: `
 /** Texts like a pattern, of a length in UTF-8. */

@@ -1,16 +1,20 @@
-import { baseType } from "../../model/layout.ts";
-import type { Field, Lifetime, Protocol, Type } from "../../model/protocol.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { Lifetime, Model, SequenceStep, Step } from "../../model/model.ts";
 
 /** Writes the versions that have something as a condition on `version`: `version >= 2 && version < 4`. */
 export class VersionConditions {
+  readonly #model: Model;
   readonly #all: Lifetime;
   readonly #isVersioned: boolean;
-  readonly #differing = new Map<Type, boolean>();
+  readonly #differing = new Map<Step, boolean>();
 
-  constructor({ versions, frame }: Protocol) {
-    const numbers = versions.map(({ number }) => number);
-    this.#all = { since: Math.min(...numbers), removed: Math.max(...numbers) + 1, deprecated: undefined };
-    this.#isVersioned = frame.version !== undefined;
+  constructor(model: Model) {
+    const numbers = model.versions.map(({ number }) => number);
+    this.#model = model;
+    this.#all = { since: Math.min(...numbers), removed: Math.max(...numbers) + 1 };
+    this.#isVersioned = model.all.families.some(({ frame }) =>
+      frame.parts.some(({ role }) => role?.kind === "version"),
+    );
   }
 
   /** Whether functions for messages need the version as an argument. */
@@ -33,42 +37,52 @@ export class VersionConditions {
     return parts.length === 0 ? "always" : parts.join(" && ");
   }
 
-  /** Whether a type has different values in different versions. */
-  differ(type: Type): boolean {
-    const known = this.#differing.get(type);
+  /** Whether the values of a step differ between versions. `owner` is the type that it belongs to. */
+  differ(step: Step, owner?: Lifetime): boolean {
+    const known = this.#differing.get(step);
     if (known !== undefined) return known;
-    const differs = this.#compare(type);
-    this.#differing.set(type, differs);
+    const differs = this.#compare(step, owner);
+    this.#differing.set(step, differs);
     return differs;
   }
 
-  #compare(type: Type): boolean {
-    const base = baseType(type);
+  #compare(step: Step, owner: Lifetime | undefined): boolean {
+    if (step.kind === "named") {
+      const type = this.#model.all.types.find(({ name }) => name === step.name);
+      return type !== undefined && this.differ(type.step, type);
+    }
+    const base = baseOf(step, this.#model.all);
     switch (base.kind) {
+      case "number":
+        return (base.names ?? []).some((name) => this.#comesOrGoes(name, owner));
       case "list":
-        return this.differ(base.element);
-      case "map":
-        return this.differ(base.key) || this.differ(base.value);
-      case "enum":
-        return base.values.some((value) => this.#comesOrGoes(value, base));
-      case "union":
-        return base.cases.some((unionCase) => {
-          return this.#comesOrGoes(unionCase, base) || this.#fieldsDiffer(unionCase.fields, unionCase);
-        });
-      case "struct":
-        return this.#fieldsDiffer(base.fields, base);
-      case "message":
+        return this.differ(base.item) || (base.key !== undefined && this.differ(base.key));
+      case "choice":
+        return [...base.cases.map((one) => one.step), ...(base.otherwise === undefined ? [] : [base.otherwise])].some(
+          (one) => this.#caseDiffers(one, owner),
+        );
+      case "sequence":
+        return this.#partsDiffer(base, owner);
+      case "optional":
+      case "scope":
+        return this.differ(base.step);
+      case "held":
         return this.#isVersioned;
       default:
         return false;
     }
   }
 
-  #fieldsDiffer(fields: readonly Field[], owner: Lifetime): boolean {
-    return fields.some((field) => this.#comesOrGoes(field, owner) || this.differ(field.type));
+  #caseDiffers(step: Step, owner: Lifetime | undefined): boolean {
+    if (step.kind !== "sequence" || step.type === undefined) return this.differ(step);
+    return this.#comesOrGoes(step.type, owner) || this.#partsDiffer(step, step.type);
   }
 
-  #comesOrGoes(lifetime: Lifetime, owner: Lifetime): boolean {
+  #partsDiffer({ parts }: SequenceStep, owner: Lifetime | undefined): boolean {
+    return parts.some((part) => this.#comesOrGoes(part, owner) || this.differ(part.step));
+  }
+
+  #comesOrGoes(lifetime: Lifetime, owner: Lifetime | undefined): boolean {
     const condition = this.of(lifetime, owner);
     return condition !== "always" && condition !== "never";
   }

@@ -14,9 +14,19 @@ export class LuaCode {
   }
 }
 
-/** A 64-bit integer as a call of `wide`, because Lua 5.2 has no such numbers. */
-export function wideInteger(value: bigint): LuaCode {
+/** An integer: beyond what numbers of Lua 5.2 can hold, it is a call of `wide` with its two halves. */
+export function luaInteger(value: bigint): LuaValue {
+  if (value === BigInt(Number(value)) && Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER) return Number(value);
   return new LuaCode(`wide(${value >> 32n}, ${value & 0xffff_ffffn})`);
+}
+
+/** Bytes as a string of Lua. Its escapes are decimal. */
+export function luaBytes(bytes: Uint8Array): LuaCode {
+  const characters = [...bytes].map((byte) => {
+    const isPlain = byte >= 32 && byte < 127 && byte !== 34 && byte !== 92;
+    return isPlain ? String.fromCharCode(byte) : `\\${String(byte).padStart(3, "0")}`;
+  });
+  return new LuaCode(`"${characters.join("")}"`);
 }
 
 /**

@@ -1,43 +1,56 @@
-import { baseType, isBool, isSigned, prefixSize, scalarSize } from "../../model/layout.ts";
-import type { LengthType } from "../../model/type-expression.ts";
-import { countMax, type PlacedValue } from "./byte-attributes.ts";
-import type { KsyAttribute } from "./ksy.ts";
+import { fixedBits } from "../../model/measure.ts";
+import type { BytesStep, Extent, FloatStep, NumberStep } from "../../model/model.ts";
+import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
-import { enumPart } from "./scalar-attributes.ts";
+import { enumPart, numberAttribute } from "./number-types.ts";
+import type { PlacedValue } from "./placed-value.ts";
+import { countMax } from "./sizes.ts";
 import { validNumber, validPrefix } from "./valid.ts";
 
 /**
- * The end of a message in a bit-packed version, from its first flag on. Between whole bytes Kaitai reads only integers,
- * of any number of bits. So texts and bytes become arrays of bytes, 64-bit numbers become two halves, and signed
- * numbers become their bits.
+ * Values that begin within a byte, or end there. Between whole bytes Kaitai reads only integers, of any number of bits. So texts and
+ * bytes become arrays of bytes, 64-bit numbers become two halves, and signed numbers become their bits.
  */
 export class BitAttributes {
   readonly #file: KsyFile;
-  /** Number of flags so far. Each takes one bit whatever its value; everything else takes whole bytes. */
+  /** Number of bits so far that do not belong to whole bytes. */
   #bitCount = 0;
+  /** Whether a flag of a bit-packed version stands before. From there on all values are read bit by bit. */
+  #isPacked = false;
+  /** Which bit of a byte comes first. */
+  #order: "big" | "little" = "big";
 
   constructor(file: KsyFile) {
     this.#file = file;
   }
 
-  field(value: PlacedValue): KsyAttribute[] {
-    if (!value.isOptional) {
-      if (isBool(value.type)) this.#bitCount++;
-      return this.#value(value);
+  /** Whether a value has to be read bit by bit. */
+  isShifted(value: PlacedValue): boolean {
+    const { step, presence } = value;
+    const isFlag = presence?.kind === "prefix" ? presence.number.bits === 1 : isPartial(step);
+    return isFlag || this.#bitCount % 8 !== 0 || (this.#isPacked && this.canRead(value));
+  }
+
+  /** Whether a value can be read there. */
+  canRead({ step }: PlacedValue): boolean {
+    return (
+      isSimple(step) && (fixedBits(step) !== undefined || (step.kind === "bytes" && step.extent.kind === "prefix"))
+    );
+  }
+
+  attributes(value: PlacedValue): KsyAttribute[] {
+    const { presence, step } = value;
+    if (step.kind === "number" && isPartial(step)) {
+      this.#bitCount += step.bits;
+      this.#order = step.order;
     }
+    this.#isPacked ||= this.#file.version.packing === "bit";
+    if (presence?.kind !== "prefix") return this.#value(value);
     this.#bitCount++;
     const has = fieldId(value.name, "has");
     const doc = `Whether ${fieldId(value.name)} is there.`;
-    return [
-      { id: has, doc, type: "b1" },
-      ...this.#value(value).map(({ id, doc: own, ...rest }) => ({
-        id,
-        ...(own === undefined ? {} : { doc: own }),
-        if: has,
-        ...rest,
-      })),
-    ];
+    return [{ id: has, doc, type: "b1" }, ...this.#value(value).map((one) => withCondition(one, has))];
   }
 
   /** The zero bits that fill the last byte. */
@@ -49,58 +62,71 @@ export class BitAttributes {
   }
 
   #value(value: PlacedValue): KsyAttribute[] {
-    const { name, type, checks, isOptional, doc } = value;
-    const base = baseType(type);
-    const named = { id: fieldId(name), ...(doc === undefined ? {} : { doc }) };
-    if (isBool(base)) return [{ ...named, type: "b1" }];
-    if ((base.kind === "string" || base.kind === "bytes") && base.length !== "rest")
-      return this.#sized(value, base.length);
-    const size = scalarSize(base) ?? 0;
-    if (base.kind === "enum" && (size === 1 || this.#isBig)) {
-      return [{ ...named, type: `b${size * 8}`, ...enumPart(this.#file, base) }];
+    const { name, step, checks, doc, composite, presence } = value;
+    const isOptional = presence !== undefined;
+    const named = { id: fieldId(name), ...docPart(doc) };
+    if (step.kind === "bytes" && step.extent.kind === "prefix") return this.#sized(value, step.extent);
+    const bits = fixedBits(step);
+    if (bits === undefined || !isSimple(step)) throw new Error(`a ${step.kind} does not begin within a byte`);
+    if (step.kind === "number" && isPartial(step))
+      return [{ ...named, ...numberAttribute(this.#file, step, { checks, isOptional, enumName: composite?.name }) }];
+    const isWhole = step.kind !== "bytes" && (bits === 8 || step.order === this.#order);
+    if (step.kind === "number" && step.value === "name" && isWhole)
+      return [{ ...named, type: this.#type(bits), ...enumPart(this.#file, step, composite?.name ?? "") }];
+    if (isWhole && bits < 64) {
+      const type = this.#type(bits);
+      const valid = step.kind === "number" && !step.isSigned ? validNumber({ type, isOptional }, checks) : undefined;
+      return [{ ...named, type, ...(valid === undefined ? {} : { valid }) }];
     }
-    const isNumber = base.kind === "primitive" && base.name !== "uuid";
-    if (isNumber && (size === 1 || (this.#isBig && size < 8))) {
-      const valid = base.name.startsWith("u") ? validNumber({ type: `b${size * 8}`, isOptional }, checks) : undefined;
-      return [{ ...named, type: `b${size * 8}`, ...(valid === undefined ? {} : { valid }) }];
+    if (isWhole) {
+      const halves = (["high", "low"] as const).map((half) => ({ id: fieldId(name, half), type: this.#type(32) }));
+      const [first, ...others] = this.#order === "little" ? halves.toReversed() : halves;
+      return first === undefined ? [] : [{ id: first.id, ...docPart(doc), type: first.type }, ...others];
     }
-    if (isNumber && this.#isBig) {
-      return [
-        { id: fieldId(name, "high"), ...(doc === undefined ? {} : { doc }), type: "b32" },
-        { id: fieldId(name, "low"), type: "b32" },
-      ];
-    }
-    return [{ ...named, type: "b8", repeat: "expr", "repeat-expr": size }];
+    return [{ ...named, type: this.#type(8), repeat: "expr", "repeat-expr": bits / 8 }];
   }
 
-  #sized({ name, checks, doc }: PlacedValue, prefix: LengthType): KsyAttribute[] {
-    const size = prefixSize(prefix);
+  #type(bits: number): string {
+    return `b${bits}${this.#order === "little" ? "le" : ""}`;
+  }
+
+  #sized({ name, checks, doc }: PlacedValue, { number }: Extract<Extent, { kind: "prefix" }>): KsyAttribute[] {
+    const size = number.bits / 8;
     const id = fieldId(name, "len");
     // A signed length is never negative, and C++ limits the length of arrays.
-    const max = isSigned(prefix) ? 2n ** BigInt(size * 8 - 1) - 1n : size === 4 ? countMax : undefined;
-    const bytes = { id: fieldId(name), ...(doc === undefined ? {} : { doc }), type: "b8", repeat: "expr" } as const;
-    if (size === 1 || this.#isBig) {
+    const max = number.isSigned ? 2n ** BigInt(size * 8 - 1) - 1n : size === 4 ? countMax : undefined;
+    const bytes = { id: fieldId(name), ...docPart(doc), type: this.#type(8), repeat: "expr" } as const;
+    if (size === 1 || number.order === this.#order) {
       const valid = validPrefix(checks, "length", { min: undefined, max });
       // C# compares its counter with an optional length only if the length has a narrow type.
       const count = `${id}.as<u${size}>`;
       return [
-        { id, type: `b${size * 8}`, ...(valid === undefined ? {} : { valid }) },
+        { id, type: this.#type(size * 8), ...(valid === undefined ? {} : { valid }) },
         { ...bytes, "repeat-expr": count },
       ];
     }
-    const places = Array.from({ length: size }, (_, index) => `${id}_${index}`);
-    const count = places.map((place, index) => `${place}.as<u4>${index === 0 ? "" : ` * ${256 ** index}`}`).join(" + ");
-    const parts = places.map((place, index) => ({
-      id: place,
-      type: "b8",
-      ...(max !== undefined && index === size - 1 ? { valid: { max: signBitMax } } : {}),
+    const places = Array.from({ length: size }, (_, index) => {
+      return { id: `${id}_${index}`, weight: number.order === "little" ? index : size - 1 - index };
+    });
+    const count = places
+      .map((place) => `${place.id}.as<u4>${place.weight === 0 ? "" : ` * ${256 ** place.weight}`}`)
+      .join(" + ");
+    const parts = places.map((place) => ({
+      id: place.id,
+      type: this.#type(8),
+      ...(max !== undefined && place.weight === size - 1 ? { valid: { max: signBitMax } } : {}),
     }));
     return [...parts, { ...bytes, "repeat-expr": count }];
   }
+}
 
-  get #isBig(): boolean {
-    return this.#file.protocol.frame.byteOrder === "big";
-  }
+function isSimple(step: PlacedValue["step"]): step is NumberStep | FloatStep | BytesStep {
+  return step.kind === "number" || step.kind === "float" || step.kind === "bytes";
+}
+
+/** Whether a number takes no whole bytes. */
+function isPartial(step: PlacedValue["step"]): boolean {
+  return step.kind === "number" && step.coding === "fixed" && step.bits % 8 !== 0;
 }
 
 /** The greatest first byte of a number whose sign bit is 0. */

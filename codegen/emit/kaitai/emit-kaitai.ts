@@ -1,65 +1,81 @@
 import { stringify } from "yaml";
-import { isPresent } from "../../model/layout.ts";
-import type { Family, Protocol, Version } from "../../model/protocol.ts";
+import { sequencesOf } from "../../model/measure.ts";
+import type { Family, Model, Part, VersionModel } from "../../model/model.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
-import { type Ksy, type KsyAttribute, surplus } from "./ksy.ts";
-import { KsyFile } from "./ksy-file.ts";
-import { messageTypes } from "./message-types.ts";
+import { KnownNumbers } from "./known-numbers.ts";
+import type { Ksy, KsyAttribute } from "./ksy.ts";
+import { type Content, KsyFile } from "./ksy-file.ts";
+import { messageType } from "./message-types.ts";
 import { snakeCase } from "./names.ts";
+import { Sequence } from "./sequence.ts";
 
 /** Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. */
-export function emitKaitai(protocol: Protocol, options: GenerateOptions): GeneratedFile[] {
-  return protocol.versions.flatMap((version) =>
-    protocol.families
-      .filter(({ messages }) => messages.some((message) => isPresent(message, version)))
+export function emitKaitai(model: Model, options: Pick<GenerateOptions, "sourceName">): GeneratedFile[] {
+  return model.versions.flatMap((version) =>
+    version.families
+      .filter(({ frame }) => sequencesOf(frame).length > 0)
       .map((family) => ({
-        name: `kaitai/${ksyId(protocol, version, family)}.ksy`,
-        text: printKsy(ksyOf(protocol, version, family), options),
+        name: `kaitai/${ksyId(model, version, family)}.ksy`,
+        text: printKsy(ksyOf(model, version, family), options),
       })),
   );
 }
 
 /** The name of the type that reads a frame: `zraft_v2_client`. */
-export function ksyId(protocol: Protocol, version: Version, family: Family): string {
-  return `${protocol.name}_v${version.number}_${snakeCase(family.name)}`;
+export function ksyId(
+  { protocol }: Pick<Model, "protocol">,
+  { number }: Pick<VersionModel, "number">,
+  { name }: Pick<Family, "name">,
+): string {
+  return `${protocol}_v${number}_${snakeCase(name)}`;
 }
 
-function ksyOf(protocol: Protocol, version: Version, family: Family): Ksy {
-  const file = new KsyFile(protocol, version, family);
-  const message = messageTypes(file);
-  const { magic, version: versionType, byteOrder, trailing } = protocol.frame;
-  const signature: KsyAttribute[] = magic.length === 0 ? [] : [{ id: "signature", contents: magic }];
-  const versionAttribute: KsyAttribute = {
-    id: "version",
-    type: versionType === "u16" ? "u2" : "u1",
-    valid: version.number,
-  };
+function ksyOf(model: Model, version: VersionModel, family: Family): Ksy {
+  const file = new KsyFile(model, version, family, attributesOf);
+  const seq = frameAttributes(file);
+  const { protocol, doc } = model;
   return {
     meta: {
-      id: ksyId(protocol, version, family),
-      title: `${protocol.name}, version ${version.number}, ${family.name}`,
+      id: ksyId(model, version, family),
+      title: `${protocol}, version ${version.number}, ${family.name}`,
       "ks-version": "0.11",
-      endian: byteOrder === "big" ? "be" : "le",
+      endian: file.order === "big" ? "be" : "le",
       "bit-endian": "be",
     },
-    doc: `${protocol.doc}\n\nVersion ${version.number}: ${version.doc}`,
-    seq: [
-      ...signature,
-      ...(versionType === undefined ? [] : [versionAttribute]),
-      { id: "message", type: message },
-      ...(trailing === "reject" ? [surplus] : []),
-    ],
+    doc: `${doc}\n\nVersion ${version.number}: ${version.doc}`,
+    seq,
     types: file.types,
     ...(Object.keys(file.enums).length === 0 ? {} : { enums: file.enums }),
   };
+}
+
+function attributesOf(file: KsyFile, { parts, known, owner, isMessage }: Content): readonly KsyAttribute[] {
+  const sequence = new Sequence(file, known, owner).add(parts);
+  return (isMessage ? sequence.fillByte() : sequence).seq;
+}
+
+/** What stands before the message, and the message. */
+function frameAttributes(file: KsyFile): readonly KsyAttribute[] {
+  const { frame } = file.family;
+  const frames = new Sequence(file, KnownNumbers.ofFrame(), { key: "frame", name: "frame" });
+  if (frame.type === undefined) return frames.add(frame.parts).end().seq;
+  frames.add(frame.parts.filter(isHeader));
+  const fields = frame.parts.filter((part) => !isHeader(part));
+  const type = messageType(file, frame, fields, KnownNumbers.ofFrame());
+  if (type !== undefined) frames.seq.push({ id: "message", type });
+  return frames.end().seq;
+}
+
+function isHeader({ role }: Part): boolean {
+  return role?.kind === "magic" || role?.kind === "version";
 }
 
 /**
  * Prints a .ksy file. Lines are not folded, so each doc stays on one line. Docs are escaped, so they cannot end a
  * comment in any target language.
  */
-function printKsy(ksy: Ksy, options: GenerateOptions): string {
+function printKsy(ksy: Ksy, options: Pick<GenerateOptions, "sourceName">): string {
   const clean = (key: unknown, value: unknown): unknown =>
     key === "doc" && typeof value === "string" ? commentSafe(value) : value;
   return `# ${generatedHeader(options.sourceName)}\n${stringify(ksy, clean, { lineWidth: 0 })}`;

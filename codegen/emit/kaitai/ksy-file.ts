@@ -1,21 +1,49 @@
-import type { Family, NamedType, Protocol, Version } from "../../model/protocol.ts";
-import type { KsyEnum, KsyType } from "./ksy.ts";
+import type { Family, Model, NamedType, Part, VersionModel } from "../../model/model.ts";
+import type { KnownNumbers } from "./known-numbers.ts";
+import type { KsyAttribute, KsyEnum, KsyType } from "./ksy.ts";
 import { UniqueNames } from "./names.ts";
+
+/** Names the types that are made for one place. */
+export interface Owner {
+  readonly key: string;
+  readonly name: string;
+}
+
+/** What a type consists of. */
+export interface Content {
+  readonly parts: readonly Part[];
+  /** The numbers that its parts can use. */
+  readonly known: KnownNumbers;
+  readonly owner: Owner;
+  /** Whether zeros fill the last byte, as at the end of a message. */
+  readonly isMessage?: boolean;
+}
+
+/** Makes the attributes of a type. Types within types need it too. */
+export type AttributesOf = (file: KsyFile, content: Content) => readonly KsyAttribute[];
 
 /** Collects the parts of a .ksy file. Types and enums are created when they are first needed. */
 export class KsyFile {
-  readonly protocol: Protocol;
-  readonly version: Version;
+  readonly version: VersionModel;
   readonly family: Family;
+  /** The order of bytes that types have without a suffix. */
+  readonly order: "big" | "little";
   readonly #names = new UniqueNames();
   readonly #nameByKey = new Map<string, string>();
   readonly #types = new Map<string, KsyType>();
   readonly #enums = new Map<string, KsyEnum>();
 
-  constructor(protocol: Protocol, version: Version, family: Family) {
-    this.protocol = protocol;
+  readonly #attributesOf: AttributesOf;
+
+  constructor({ all }: Model, version: VersionModel, family: Family, attributesOf: AttributesOf) {
     this.version = version;
     this.family = family;
+    this.order = all.byteOrder;
+    this.#attributesOf = attributesOf;
+  }
+
+  attributes(content: Content): readonly KsyAttribute[] {
+    return this.#attributesOf(this, content);
   }
 
   /** Types in the order in which they were first needed, so a message stands before its parts. */
@@ -55,6 +83,6 @@ export class KsyFile {
 }
 
 /** A key that separates the schema's named types from types that were made for values without a name. */
-export function namedKey({ kind, name }: NamedType): string {
+export function namedKey({ kind, name }: Pick<NamedType, "kind" | "name">): string {
   return `${kind} ${name}`;
 }

@@ -10,6 +10,15 @@ export interface Ksy {
 export interface KsyType {
   readonly doc?: string;
   readonly seq: readonly KsyAttribute[];
+  readonly instances?: Readonly<Record<string, KsyInstance>>;
+}
+
+/** A value that a reader computes, or reads at a place of its own, when it is first needed. */
+export interface KsyInstance {
+  readonly doc?: string;
+  readonly pos?: string;
+  readonly type?: string;
+  readonly value?: string;
 }
 
 export type KsyEnum = Readonly<Record<string, { readonly id: string; readonly doc: string }>>;
@@ -23,9 +32,12 @@ export interface KsyAttribute {
   readonly enum?: string;
   readonly size?: number | string;
   readonly "size-eos"?: true;
+  readonly "pad-right"?: number;
+  readonly terminator?: number;
   readonly encoding?: "UTF-8" | "ASCII";
-  readonly repeat?: "expr" | "eos";
+  readonly repeat?: "expr" | "eos" | "until";
   readonly "repeat-expr"?: number | string;
+  readonly "repeat-until"?: string;
   readonly valid?: KsyValid;
 }
 
@@ -37,6 +49,7 @@ export interface KsySwitch {
 export type KsyValid =
   | number
   | boolean
+  | string
   | { readonly min?: number; readonly max?: number }
   | { readonly expr: string }
   | { readonly "any-of": readonly (number | string)[] };
@@ -55,3 +68,16 @@ export const surplus: KsyAttribute = {
   type: "u1",
   valid: nothing,
 };
+
+/** Adds a condition to those that an attribute has. */
+export function withCondition({ id, doc, if: own, ...rest }: KsyAttribute, condition: string): KsyAttribute {
+  return { id, ...docPart(doc), if: own === undefined ? condition : `(${condition}) and (${own})`, ...rest };
+}
+
+export function withDoc({ id, doc: _, ...rest }: KsyAttribute, doc: string): KsyAttribute {
+  return { id, doc, ...rest };
+}
+
+export function docPart(doc: string | undefined): { readonly doc?: string } {
+  return doc === undefined ? {} : { doc };
+}

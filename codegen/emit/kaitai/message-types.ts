@@ -1,83 +1,167 @@
-import { holdsMessages, isPresent } from "../../model/layout.ts";
-import type { Message } from "../../model/protocol.ts";
-import { BitAttributes } from "./bit-attributes.ts";
-import { byteAttributes, firstFlagOf, placed } from "./byte-attributes.ts";
-import { innerMessage, type KsyAttribute, surplus } from "./ksy.ts";
+import { fixedBits, layoutKey, sequencesOf } from "../../model/measure.ts";
+import type { BytesStep, ChoiceStep, NumberStep, Part, Plain, SequenceStep } from "../../model/model.ts";
+import { isOwnNumber, KnownNumbers } from "./known-numbers.ts";
+import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { snakeCase, UniqueNames, valueId } from "./names.ts";
-import { oneOf } from "./scalar-attributes.ts";
+import { enumTagMax, numberType, oneOf } from "./number-types.ts";
 
-/** Writes the tag of a message for use in an expression. */
-type TagOf = (message: Message) => string;
+/** Where a message stands in its frame. */
+export interface MessagePlace {
+  readonly known: KnownNumbers;
+  /** Parts that share a byte with the tag, and stand before it. */
+  readonly beforeTag: readonly Part[];
+  /** Whether the message must end where a length says. */
+  readonly isSized: boolean;
+}
 
 /**
  * The type of a frame's message: its tag, then its fields. Also creates the types of messages inside other messages.
  */
-export function messageTypes(file: KsyFile): string {
-  const messages = file.family.messages.filter((message) => isPresent(message, file.version));
-  const inner = messages.filter((message) => !holdsMessages(message));
-  const tagOf = file.protocol.frame.tag === "string<u8>" ? textTag : enumTags(file, messages);
-  const any = file.type("any message", "any_message", () => ({
-    doc: "A message: its tag, then its fields.",
-    seq: taggedFields(file, messages, tagOf),
-  }));
-  if (inner.length < messages.length) {
-    const end = file.protocol.frame.trailing === "reject" ? [surplus] : [];
-    file.type("inner message", innerMessage, () => ({
-      doc: "A message inside another one, which holds no further one.",
-      seq: [...taggedFields(file, inner, tagOf), ...end],
-    }));
+export function messageTypes(file: KsyFile, choice: ChoiceStep, place: MessagePlace): string {
+  const tags = new Tags(file, choice);
+  const isShared = place.beforeTag.length > 0 || (tags.step.kind === "number" && tags.step.bits % 8 !== 0);
+  const any = file.type("any message", "any_message", () => {
+    const known = place.known.inner(place.isSized);
+    const type = isShared ? sharedTag(file, tags, choice, { ...place, known }) : tagged(file, tags, choice, known);
+    return place.isSized ? { ...type, seq: [...type.seq, ...surplusIn(file)] } : type;
+  });
+  const { held } = file.family;
+  if (held !== undefined) {
+    file.type("inner message", innerMessage, () => {
+      const { seq } = tagged(file, tags, held, KnownNumbers.apart());
+      return { doc: "A message inside another one, which holds no further one.", seq: [...seq, ...surplusIn(file)] };
+    });
   }
   return any;
 }
 
-function taggedFields(file: KsyFile, messages: readonly Message[], tagOf: TagOf): KsyAttribute[] {
-  const { tag } = file.protocol.frame;
-  const valid = oneOf(messages.map(tagOf));
-  const tagAttributes: KsyAttribute[] =
-    tag === "string<u8>"
-      ? [
-          { id: "len_tag", type: "u1" },
-          { id: "tag", type: "str", size: "len_tag", encoding: "ASCII", valid },
-        ]
-      : [{ id: "tag", type: tag === "u8" ? "u1" : "u2", enum: messageEnum, valid }];
-  const bodies = messages.flatMap((message) => {
-    const type = messageType(file, message);
-    return type === undefined ? [] : [[tagOf(message), type] as const];
+function surplusIn(file: KsyFile): readonly KsyAttribute[] {
+  return file.version.trailing === "refuse" ? [surplus] : [];
+}
+
+const anyMessage = "A message: its tag, then its fields.";
+
+function tagged(file: KsyFile, tags: Tags, choice: ChoiceStep, known: KnownNumbers): KsyType {
+  known.add(tags.name, { id: "tag", step: tags.step, isNamed: tags.isNamed });
+  const bodies = bodiesOf(choice, tags, (sequence) => messageType(file, sequence, sequence.parts, known));
+  return { doc: anyMessage, seq: [...tags.attributes(choice), ...bodies] };
+}
+
+/**
+ * Kaitai begins every type at a byte. So where the tag shares a byte with other fields, it is read ahead, and the type of the message
+ * has them all.
+ */
+function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, beforeTag }: MessagePlace): KsyType {
+  const tag: Part = { name: tags.name, step: tags.step, since: 1 };
+  const ahead = file.type("tag ahead", "tag_ahead", () => {
+    const owner = { key: "tag ahead", name: "tag_ahead" };
+    const shared = file.attributes({ parts: beforeTag, known: KnownNumbers.apart(), owner });
+    // Readers keep the bits that are left of a byte, even if they go back to its start.
+    const bits = [...beforeTag, tag].reduce((sum, { step }) => sum + (fixedBits(step, file.version) ?? 0), 0) % 8;
+    const rest = { id: "surplus", doc: "The other bits of the last byte.", type: `b${8 - bits}` };
+    return {
+      doc: "The tag, and what shares its first byte.",
+      seq: [...shared, ...tags.attributes(choice), ...(bits === 0 ? [] : [rest])],
+    };
   });
-  if (bodies.length === 0) return tagAttributes;
-  return [...tagAttributes, { id: "body", type: { "switch-on": "tag", cases: Object.fromEntries(bodies) } }];
-}
-
-function textTag({ tag }: Message): string {
-  return JSON.stringify(tag);
-}
-
-/** Creates the enum of a family's tags. */
-function enumTags(file: KsyFile, messages: readonly Message[]): TagOf {
-  const names = new UniqueNames();
-  const ids = new Map(messages.map(({ name }) => [name, names.take(valueId(name))]));
-  const idOf = (message: Message) => ids.get(message.name) ?? message.name;
-  file.enum("message", messageEnum, () =>
-    Object.fromEntries(messages.map((message) => [message.tag, { id: idOf(message), doc: message.doc }])),
+  const bodies = bodiesOf(choice, tags, (sequence) =>
+    messageType(file, sequence, [...beforeTag, tag, ...sequence.parts], known),
   );
-  return (message) => `${messageEnum}::${idOf(message)}`;
+  return {
+    doc: anyMessage,
+    seq: bodies,
+    instances: { ahead: { pos: "_io.pos", type: ahead }, tag: { value: "ahead.tag" } },
+  };
+}
+
+/** The attribute for the fields of all messages that have any. */
+function bodiesOf(
+  choice: ChoiceStep,
+  tags: Tags,
+  typeOf: (sequence: SequenceStep) => string | undefined,
+): readonly KsyAttribute[] {
+  const bodies = choice.cases.flatMap(({ is, step }) => {
+    const type = step.kind === "sequence" ? typeOf(step) : undefined;
+    return type === undefined ? [] : is.map((tag) => [tags.text(tag), type] as const);
+  });
+  return bodies.length === 0
+    ? []
+    : [{ id: "body", type: { "switch-on": tags.isOwn ? "tag.value" : "tag", cases: Object.fromEntries(bodies) } }];
 }
 
 /** The type of a message's fields; `undefined` if it has none. */
-function messageType(file: KsyFile, message: Message): string | undefined {
-  const { version, protocol } = file;
-  const fields = message.fields.filter((field) => isPresent(field, version));
-  if (fields.length === 0) return undefined;
-  return file.type(`message ${message.name}`, `m_${snakeCase(message.name)}`, () => {
-    const whole = version.packing === "bit" ? firstFlagOf(fields) : fields.length;
-    const bits = new BitAttributes(file);
-    const seq = [
-      ...byteAttributes(file, fields.slice(0, whole).map(placed)),
-      ...fields.slice(whole).flatMap((field) => bits.field(placed(field))),
-    ];
-    return { doc: message.doc, seq: protocol.frame.trailing === "reject" ? [...seq, ...bits.padding()] : seq };
-  });
+export function messageType(
+  file: KsyFile,
+  sequence: SequenceStep,
+  parts: readonly Part[],
+  known: KnownNumbers,
+): string | undefined {
+  const { name = "", doc = "" } = sequence.type ?? {};
+  if (parts.every((part) => part.step.kind === "lacking")) return undefined;
+  const owner = { key: `message ${name} ${layoutKey(sequence, file.version)}`, name: `m_${snakeCase(name)}` };
+  return file.type(owner.key, owner.name, () => ({
+    doc,
+    seq: file.attributes({ parts, known: known.inner(), owner, isMessage: true }),
+  }));
+}
+
+/** The tags of a family. Numbers are values of an enum, if all targets support them. */
+class Tags {
+  readonly name: string;
+  readonly step: NumberStep | BytesStep;
+  readonly isNamed: boolean;
+  /** Whether the tag has a type of its own, with the number as its `value`. */
+  readonly isOwn: boolean;
+  readonly #file: KsyFile;
+  readonly #ids = new Map<Plain, string>();
+
+  constructor(file: KsyFile, { by, cases }: ChoiceStep) {
+    if (by.kind !== "prefix") throw new Error("messages have a tag of their own");
+    this.name = by.name ?? "tag";
+    this.step = by.tag;
+    this.#file = file;
+    const tags = cases.flatMap(({ is }) => is);
+    const isSmall = tags.every((tag) => typeof tag === "number" && tag >= 0 && tag <= enumTagMax);
+    this.isOwn = by.tag.kind === "number" && isOwnNumber(by.tag);
+    this.isNamed = by.tag.kind === "number" && !this.isOwn && isSmall && tags.length > 0;
+    if (!this.isNamed) return;
+    const names = new UniqueNames();
+    const values = cases.flatMap(({ is, step }) =>
+      is.map((tag) => {
+        const [message] = sequencesOf(step);
+        const id = names.take(valueId(message?.type?.name ?? ""));
+        this.#ids.set(tag, id);
+        return [tag, { id, doc: message?.type?.doc ?? "" }] as const;
+      }),
+    );
+    file.enum("message", messageEnum, () => Object.fromEntries(values));
+  }
+
+  /** A tag in an expression. */
+  text(tag: Plain): string {
+    const id = this.#ids.get(tag);
+    return id === undefined ? JSON.stringify(tag) : `${messageEnum}::${id}`;
+  }
+
+  attributes({ cases }: ChoiceStep): readonly KsyAttribute[] {
+    const tags = cases.flatMap(({ is }) => is);
+    const valid = oneOf(tags.map((tag) => (typeof tag === "number" && !this.isNamed ? tag : this.text(tag))));
+    const { step } = this;
+    if (step.kind === "number") {
+      const type = numberType(this.#file, step);
+      if (this.isOwn)
+        return [{ id: "tag", type, valid: { expr: tags.map((tag) => `_.value == ${tag}`).join(" or ") } }];
+      return [{ id: "tag", type, ...(this.isNamed ? { enum: messageEnum } : {}), valid }];
+    }
+    const text = { id: "tag", type: "str" } as const;
+    const { extent, fill } = step;
+    const pad = fill === undefined ? {} : { "pad-right": fill };
+    if (extent.kind === "fixed") return [{ ...text, size: extent.count, ...pad, encoding: "ASCII", valid }];
+    if (extent.kind !== "prefix") return [{ ...text, terminator: 0, encoding: "ASCII", valid }];
+    const length = { id: "len_tag", type: numberType(this.#file, extent.number) };
+    return [length, { ...text, size: "len_tag", encoding: "ASCII", valid }];
+  }
 }
 
 const messageEnum = "message_type";

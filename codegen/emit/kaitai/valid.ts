@@ -1,4 +1,4 @@
-import type { Checks, Range } from "../../model/protocol.ts";
+import type { Checks, Range } from "../../model/model.ts";
 import type { KsyValid } from "./ksy.ts";
 
 /** A number to check: its type in the .ksy, and whether it is optional. */
@@ -20,7 +20,7 @@ export function validNumber(
 ): KsyValid | undefined {
   const decoded = checks.filter(({ encodeOnly }) => !encodeOnly);
   const range = comparable(type, tighten([own, ...decoded.map((each) => each.range ?? anyNumber)]));
-  const refused = decoded.flatMap(({ not }) => not.map((value) => BigInt(value))).filter(isSafe);
+  const refused = decoded.flatMap(({ not = [] }) => not.map((value) => BigInt(value))).filter(isSafe);
   const isPlain = [range.min, range.max].every((end) => end === undefined || isNarrow(type) || isByte(end));
   if (refused.length === 0 && isPlain) return minMax(range);
   return isOptional ? undefined : expression(type, range, refused);
@@ -48,7 +48,7 @@ function minMax({ min, max }: Range): KsyValid | undefined {
 }
 
 function expression(type: string, { min, max }: Range, refused: readonly bigint[]): KsyValid {
-  const cast = type === "b32" ? "u8" : type;
+  const cast = castType(type);
   const compare = (operator: string, value: bigint) =>
     isNarrow(type) || isByte(value)
       ? `_ ${operator} ${value}`
@@ -61,9 +61,15 @@ function expression(type: string, { min, max }: Range, refused: readonly bigint[
   return { expr: terms.join(" and ") };
 }
 
+/** The type of a number in expressions, which have no order of bytes. */
+export function castType(type: string): string {
+  return type.startsWith("b") ? "u8" : type.replace(/[lb]e$/, "");
+}
+
 /** Whether all values of a type fit a signed 32-bit integer. */
 function isNarrow(type: string): boolean {
-  return !["u4", "u8", "s8", "b32"].includes(type);
+  const [, letter, size] = /^([bsu])([0-9]+)/.exec(type) ?? [];
+  return letter === "b" ? Number(size) < 32 : Number(size) < 4 || type.startsWith("s4");
 }
 
 /** Whether a value fits a byte. Targets convert such a number to the type of the other side of a comparison. */

@@ -26,3 +26,8 @@ export function anchorOfFlow(flow: string): string {
 export function anchorOfVersion(number: number): string {
   return `version-${number}`;
 }
+
+/** The beginning of the ids of the fields that all messages of a family have. */
+export function anchorOfHead(family: string): string {
+  return `head-${family}`;
+}

@@ -1,4 +1,4 @@
-import type { Explanation } from "../../explain/explain-frame.ts";
+import type { FrameReading } from "../../interpret/read-frame.ts";
 import type { Ruler } from "./ruler.ts";
 
 /**
@@ -106,7 +106,7 @@ export interface ExampleBlock {
   readonly kind: "example";
   readonly caption: string;
   readonly frame: Uint8Array;
-  readonly explanation: Explanation;
+  readonly reading: FrameReading;
 }
 
 /** A diagram of one exchange: the message that asks, and the possible answers. */

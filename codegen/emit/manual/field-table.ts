@@ -1,17 +1,20 @@
-import type { Field, Lifetime, Type } from "../../model/protocol.ts";
+import { typeNamed } from "../../model/measure.ts";
+import type { Lifetime, Part, Step } from "../../model/model.ts";
 import { anchorWithin } from "./anchors.ts";
 import { code, type Lines, type Phrase, type Row, type Table } from "./block.ts";
 import type { ManualSource } from "./manual-source.ts";
+import { roleLines } from "./part-roles.ts";
 import { proseLines } from "./prose.ts";
-import { fieldLimits, lifetimeLines, typePhrase } from "./type-facts.ts";
+import { docOfType, fieldLimits, lifetimeLines, typeLines, withoutOptional } from "./type-facts.ts";
+
+/** What has fields. `around` has all parts that these can depend on. */
+export interface FieldOwner extends Lifetime {
+  readonly fields: readonly Part[];
+  readonly around?: readonly Part[];
+}
 
 /** The fields of a message, struct or case, with their types, limits, versions and meaning. */
-export function fieldTable(
-  name: string,
-  anchor: string,
-  owner: Lifetime & { readonly fields: readonly Field[] },
-  source: ManualSource,
-): Table {
+export function fieldTable(name: string, anchor: string, owner: FieldOwner, source: ManualSource): Table {
   return {
     kind: "table",
     caption: `Fields of ${name}`,
@@ -21,28 +24,37 @@ export function fieldTable(
   };
 }
 
-function fieldRow(anchor: string, field: Field, owner: Lifetime, source: ManualSource): Row {
-  const rules = [...fieldLimits(field), ...unitLines(field), ...lifetimeLines(field, owner, source)];
+export function fieldRow(anchor: string, field: Part, owner: FieldOwner, source: ManualSource): Row {
+  const { name = "" } = field;
+  const siblings = owner.around ?? owner.fields;
+  const rules = [
+    ...roleLines(field, siblings, source),
+    ...fieldLimits(field, source),
+    ...unitLines(field, source),
+    ...lifetimeLines(field, owner, source),
+  ];
   return {
-    id: anchorWithin(anchor, field.name),
+    id: anchorWithin(anchor, name),
     depth: 0,
-    cells: [[[code(field.name)]], [typePhrase(field.type, field.optional)], rules, meaningOf(field)],
+    cells: [[[code(name)]], typeLines(field, siblings, source), rules, meaningOf(field, source)],
   };
 }
 
 /** The field's own doc, or else the doc of its type. */
-function meaningOf({ doc, type }: Field): Lines {
-  return proseLines(doc ?? ("doc" in type ? type.doc : ""));
+function meaningOf({ doc, step }: Part, source: ManualSource): Lines {
+  return proseLines(doc ?? docOfType(step, source));
 }
 
-function unitLines({ unit, type }: Field): Phrase[] {
-  const found = unit ?? unitOf(type);
+function unitLines({ unit, step }: Part, source: ManualSource): Phrase[] {
+  const found = unit ?? unitOf(withoutOptional(step), source);
   return found === undefined ? [] : [[`in ${unitNames[found] ?? found}`]];
 }
 
 /** The unit of a type, from its nearest named type that has one. */
-export function unitOf(type: Type): string | undefined {
-  return type.kind === "alias" ? (type.unit ?? unitOf(type.target)) : undefined;
+function unitOf(step: Step, source: ManualSource): string | undefined {
+  if (step.kind !== "named") return undefined;
+  const type = typeNamed(step.name, source.model.all);
+  return type.kind === "alias" ? (type.unit ?? unitOf(type.step, source)) : undefined;
 }
 
 export const unitNames: Readonly<Record<string, string>> = {

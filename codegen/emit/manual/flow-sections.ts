@@ -1,5 +1,4 @@
-import type { Lifetime } from "../../model/protocol.ts";
-import type { FlowDefinition } from "../../schema/document.ts";
+import type { Flow, Lifetime } from "../../model/model.ts";
 import { anchorOfFlow, anchorOfMessage } from "./anchors.ts";
 import { type Arrow, type Block, code, paragraph, type Section, section } from "./block.ts";
 import { isEverywhere, lifetimeText, type ManualSource, messagesNamed } from "./manual-source.ts";
@@ -7,7 +6,7 @@ import { proseBlocks } from "./prose.ts";
 
 /** Shows which message asks and which ones answer. */
 export function flowsSection(source: ManualSource): Section {
-  const flows = Object.entries(source.document.flows ?? {});
+  const flows = Object.entries(source.model.flows);
   if (flows.length === 0)
     return section("flows", "Flows", [paragraph("The schema says of no message that it answers another.")]);
   return section(
@@ -17,7 +16,7 @@ export function flowsSection(source: ManualSource): Section {
   );
 }
 
-function flowSection(name: string, flow: FlowDefinition, source: ManualSource): Section {
+function flowSection(name: string, flow: Flow, source: ManualSource): Section {
   const match =
     flow.match === undefined
       ? []

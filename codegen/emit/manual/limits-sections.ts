@@ -1,14 +1,16 @@
-import { baseType } from "../../model/layout.ts";
-import type { Checks, NamedType, Type } from "../../model/protocol.ts";
-import { anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
+import { fieldsOf } from "../../model/measure.ts";
+import type { Checks, NamedType, Part, Role, Step } from "../../model/model.ts";
+import { anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
 import { code, codeLink, type Inline, type Lines, paragraph, type Row, row, type Section, section } from "./block.ts";
-import { type ManualSource, messageTitle } from "./manual-source.ts";
+import { headOf } from "./frame-head.ts";
+import { headGroups } from "./frame-section.ts";
+import { describedIn, isVersioned, type ManualSource, messagesOf, messageTitle } from "./manual-source.ts";
 import { allFields } from "./notation-section.ts";
-import { limitLines } from "./type-facts.ts";
+import { limitLines, withoutOptional } from "./type-facts.ts";
 
 /** Lists every constraint besides the type, and the error of a decoder if it is broken. */
 export function limitsSection(source: ManualSource): Section {
-  const { maxSize } = source.document.frame;
+  const { maxSize } = source.model;
   const rows = limitedThings(source).flatMap(({ name, checks }) => {
     const lines = limitLines(checks);
     return lines.length === 0 ? [] : [row([[name]], lines, codeLines(checks))];
@@ -31,32 +33,37 @@ interface Limited {
 }
 
 function limitedThings(source: ManualSource): Limited[] {
-  const { protocol } = source;
-  const fields = (owner: string, anchor: string, all: ReturnType<typeof allFields>): Limited[] =>
-    all.flatMap(({ name, checks }) =>
-      checks === undefined ? [] : [{ name: codeLink(anchorWithin(anchor, name), `${owner}.${name}`), checks }],
-    );
-  const ofType = (type: NamedType): Limited[] => {
-    const anchor = anchorOfType(type.name);
-    if (type.kind === "alias")
-      return type.checks === undefined ? [] : [{ name: codeLink(anchor, type.name), checks: type.checks }];
-    if (type.kind === "struct") return fields(type.name, anchor, type.fields);
-    if (type.kind === "enum") return [];
-    return type.cases.flatMap(({ name, fields: own }) =>
-      fields(`${type.name}.${name}`, anchorWithin(anchor, name), own),
-    );
-  };
-  const messages = protocol.families.flatMap((family) =>
-    family.messages.flatMap((message) =>
-      fields(messageTitle(family, message, source), anchorOfMessage(family.name, message.name), message.fields),
+  const { families, types } = source.model.all;
+  const heads = headGroups(source).flatMap(([family]) =>
+    family === undefined ? [] : limitedFields("frame", anchorOfHead(family.name), headOf(family).shared),
+  );
+  const messages = families.flatMap((family) =>
+    messagesOf(family).flatMap((message) =>
+      limitedFields(messageTitle(family, message, source), anchorOfMessage(family.name, message.name), message.fields),
     ),
   );
-  return [...protocol.types.flatMap(ofType), ...messages];
+  return [...types.flatMap(limitedInType), ...heads, ...messages];
+}
+
+function limitedFields(owner: string, anchor: string, fields: readonly Part[]): Limited[] {
+  return fields.flatMap(({ name = "", step }) => {
+    const { checks = [] } = withoutOptional(step);
+    return checks.map((one) => ({ name: codeLink(anchorWithin(anchor, name), `${owner}.${name}`), checks: one }));
+  });
+}
+
+function limitedInType({ name, kind, step }: NamedType): Limited[] {
+  const anchor = anchorOfType(name);
+  if (kind === "alias") return (step.checks ?? []).map((checks) => ({ name: codeLink(anchor, name), checks }));
+  if (step.kind === "sequence") return limitedFields(name, anchor, fieldsOf(step));
+  return describedIn(step).flatMap((one) =>
+    limitedFields(`${name}.${one.name}`, anchorWithin(anchor, one.name), one.fields),
+  );
 }
 
 /** The error code for each line of the limits. */
 function codeLines({ range, length, count, not, pattern, encodeOnly }: Checks): Lines {
-  const outOfRange = [range, length, count].filter((found) => found !== undefined).length + (not.length > 0 ? 1 : 0);
+  const outOfRange = [range, length, count].filter((found) => found !== undefined).length + (not !== undefined ? 1 : 0);
   const codes = [
     ...Array<string>(outOfRange).fill("ERR_WIRE_OUT_OF_RANGE"),
     ...(pattern === undefined ? [] : ["ERR_WIRE_INVALID_VALUE"]),
@@ -67,9 +74,10 @@ function codeLines({ range, length, count, not, pattern, encodeOnly }: Checks): 
 /** Lists the error codes of this schema's decoder and encoder. */
 export function errorsSection(source: ManualSource): Section {
   const columns = ["Code", "When decoding", "Place"];
+  const isHeaded = headGroups(source).length > 0;
   return section("errors", "Errors", [
     paragraph(
-      "A decoder looks at the magic, the version, the tag, and then at the fields in their order. Bytes that are no message give one error: its code, the path of the value, and the byte at which that begins.",
+      `A decoder looks at ${isHeaded ? "the parts of a frame" : "the magic, the version, the tag, and then at the fields"} in their order. Bytes that are no message give one error: its code, the path of the value, and the byte at which that begins.`,
     ),
     { kind: "table", caption: "Errors of decoding", columns, rows: decodingRows(source), layout: "definitions" },
     {
@@ -83,24 +91,25 @@ export function errorsSection(source: ManualSource): Section {
 }
 
 function decodingRows(source: ManualSource): Row[] {
-  const { frame, versions } = source.protocol;
-  const things = typesIn(source);
+  const { versions, all } = source.model;
+  const magic = all.families[0]?.frame.parts.find(({ role }) => role?.kind === "magic")?.role;
+  const magicLength = magic?.kind === "magic" ? magic.value.length : 0;
   const numbers = versions.map(({ number }) => number).join(" or ");
-  const hasText = things.some((type) => type.kind === "string");
-  const hasPattern = limitedThings(source).some(({ checks }) => checks.pattern !== undefined && !checks.encodeOnly);
+  const hasText = stepsIn(source).some((step) => step.kind === "bytes" && step.form === "utf8");
+  const invalid = invalidValues(source);
   const error = (name: string, when: string, place: string): Row =>
     row([[code(`ERR_WIRE_${name}`)]], [[when]], [[place]]);
   return [
-    ...(frame.magic.length === 0
+    ...(magicLength === 0
       ? []
       : [error("BAD_SIGNATURE", "the frame does not begin with the magic", "frame.signature, byte 0")]),
-    ...(frame.version === undefined
+    ...(!isVersioned(source)
       ? []
-      : [error("UNSUPPORTED_VERSION", `the version is not ${numbers}`, `frame.version, byte ${frame.magic.length}`)]),
+      : [error("UNSUPPORTED_VERSION", `the version is not ${numbers}`, `frame.version, byte ${magicLength}`)]),
     error(
       "UNKNOWN_DISCRIMINATOR",
       "the version has no such tag: of a message, an enum that is closed, or a union",
-      "frame.tag, or the field",
+      `${headGroups(source).length > 0 ? "the tag" : "frame.tag"}, or the field`,
     ),
     error(
       "TRUNCATED",
@@ -113,10 +122,8 @@ function decodingRows(source: ManualSource): Row[] {
       "the value, where its length or count stands",
     ),
     ...(hasText ? [error("INVALID_UTF8", "a text is not UTF-8", "the text, where its length stands")] : []),
-    ...(hasPattern
-      ? [error("INVALID_VALUE", "a text does not match its pattern", "the text, where its length stands")]
-      : []),
-    ...(frame.trailing === "reject"
+    ...(invalid === undefined ? [] : [invalid]),
+    ...(all.trailing === "refuse"
       ? [
           error(
             "TRAILING_BYTES",
@@ -128,26 +135,48 @@ function decodingRows(source: ManualSource): Row[] {
   ];
 }
 
-function encodingRows({ protocol }: ManualSource): Row[] {
+/** The row for values that break another rule than a limit. */
+function invalidValues(source: ManualSource): Row | undefined {
+  const roles = new Set<Role["kind"] | undefined>(allFields(source).map(({ role }) => role?.kind));
+  const hasPattern = limitedThings(source).some(({ checks }) => checks.pattern !== undefined && !checks.encodeOnly);
+  const reasons = [
+    ...(hasPattern ? ["a text does not match its pattern"] : []),
+    ...(roles.has("constant") ? ["a value that is always the same is another one"] : []),
+    ...(roles.has("check") ? ["a checksum does not fit its bytes"] : []),
+  ];
+  if (reasons.length === 0) return undefined;
+  const place = reasons.length === 1 && hasPattern ? "the text, where its length stands" : "the value";
+  return row([[code("ERR_WIRE_INVALID_VALUE")]], [[reasons.join("; ")]], [[place]]);
+}
+
+function encodingRows(source: ManualSource): Row[] {
   const error = (name: string, when: string): Row => row([[code(`ERR_WIRE_${name}`)]], [[when]]);
   return [
     error("OUT_OF_RANGE", "a number, length or count outside its limits"),
     error("INVALID_VALUE", "a value that is missing, of another type, or does not match its pattern"),
     error("TOO_LARGE", "a value that is too long for its length or count"),
-    ...(protocol.versions.length === 1 ? [] : [error("NOT_IN_VERSION", "a value that the version does not carry")]),
-    ...(protocol.frame.version === undefined
-      ? []
-      : [error("UNSUPPORTED_VERSION", "a version that the schema does not have")]),
+    ...(source.model.versions.length === 1 ? [] : [error("NOT_IN_VERSION", "a value that the version does not carry")]),
+    ...(!isVersioned(source) ? [] : [error("UNSUPPORTED_VERSION", "a version that the schema does not have")]),
   ];
 }
 
-/** The types of every field and alias, and their inner types. */
-function typesIn(source: ManualSource): readonly Exclude<Type, { kind: "alias" }>[] {
-  return [...allFields(source).map(({ type }) => type), ...source.protocol.types].flatMap(partsOf);
+/** The steps of every field and type, and those in them. */
+function stepsIn(source: ManualSource): readonly Step[] {
+  return [...allFields(source), ...source.model.all.types].flatMap(({ step }) => innerSteps(step));
 }
 
-function partsOf(type: Type): Exclude<Type, { kind: "alias" }>[] {
-  const base = baseType(type);
-  if (base.kind === "list") return [base, ...partsOf(base.element)];
-  return base.kind === "map" ? [base, ...partsOf(base.key), ...partsOf(base.value)] : [base];
+function innerSteps(step: Step): Step[] {
+  switch (step.kind) {
+    case "list":
+      return [step, ...innerSteps(step.item), ...(step.key === undefined ? [] : innerSteps(step.key))];
+    case "optional":
+    case "scope":
+      return [step, ...innerSteps(step.step)];
+    case "choice": {
+      const chosen = step.by.kind === "part" ? step.cases.flatMap((one) => innerSteps(one.step)) : [];
+      return [step, ...chosen, ...(step.otherwise === undefined ? [] : innerSteps(step.otherwise))];
+    }
+    default:
+      return [step];
+  }
 }

@@ -1,26 +1,159 @@
-import { isPresent, layoutIn, layoutsOf } from "../../model/layout.ts";
-import type { Family, Lifetime, Message, NamedType, Protocol, Version } from "../../model/protocol.ts";
-import type { SchemaDocument } from "../../schema/document.ts";
+import type { OwnFunctions } from "../../interpret/functions.ts";
+import { baseOf, fieldsOf, layoutKey, sequencesOf } from "../../model/measure.ts";
+import type {
+  Family,
+  Lifetime,
+  Model,
+  NamedType,
+  Part,
+  Plain,
+  SequenceStep,
+  SequenceType,
+  Step,
+  VersionModel,
+} from "../../model/model.ts";
 import { anchorOfMessage } from "./anchors.ts";
 import { type BadgeInline, badge, codeLink, type LinkInline } from "./block.ts";
+import { headOf } from "./frame-head.ts";
 import { groupBy } from "./group-by.ts";
 
-/** The input of a manual: the resolved schema, and the document for parts that are in no codec. */
+/** The input of a manual: the model as its file has it, and the schema's own functions, which make examples. */
 export interface ManualSource {
-  readonly protocol: Protocol;
-  readonly document: SchemaDocument;
+  readonly model: Model;
+  readonly functions: OwnFunctions;
 }
 
-/** Groups the versions in which a message or type has the same bytes, oldest first. */
-export function layoutGroups(owner: Message | NamedType, { protocol }: ManualSource): (readonly Version[])[] {
-  const present = protocol.versions.filter((version) => isPresent(owner, version));
-  return layoutsOf(owner, protocol).map(({ version }) =>
-    present.filter((candidate) => layoutIn(owner, candidate, protocol).version === version),
-  );
+/** A message, or the case of a union, with the parts that are its own. */
+export interface Described extends SequenceType {
+  readonly tags: readonly Plain[];
+  /** The parts with names, without those that all messages of the family have alike. */
+  readonly fields: readonly Part[];
+}
+
+/** A message and its family. */
+export interface FamilyMessage {
+  readonly family: Family;
+  readonly message: Described;
+}
+
+/** The messages of a family that any version has. */
+export function messagesOf(family: Family): readonly Described[] {
+  let messages = messagesByFamily.get(family);
+  if (messages === undefined) {
+    const shared = new Set(headOf(family).shared.map(({ name }) => name));
+    const isOwn = ({ name, place, role }: Part) =>
+      role?.kind !== "magic" && role?.kind !== "version" && (place === undefined || !shared.has(name));
+    messages = describedIn(family.frame).map((message) => ({ ...message, fields: message.fields.filter(isOwn) }));
+    messagesByFamily.set(family, messages);
+  }
+  return messages;
+}
+
+const messagesByFamily = new WeakMap<Family, readonly Described[]>();
+
+/** The messages of a frame, or the cases of a union. */
+export function describedIn(step: Step): readonly Described[] {
+  if (step.kind === "choice") {
+    return step.cases.flatMap(({ is, step: one }) => {
+      return one.kind === "sequence" && one.type !== undefined
+        ? [{ ...one.type, tags: is, fields: fieldsOf(one) }]
+        : [];
+    });
+  }
+  if (step.kind !== "sequence") return [];
+  if (step.type !== undefined) return [{ ...step.type, tags: [], fields: fieldsOf(step) }];
+  return step.parts.flatMap((part) => (part.name === undefined ? describedIn(part.step) : []));
+}
+
+/** The message as it is in one version. */
+export function sequenceIn(version: VersionModel, family: string, name: string): SequenceStep | undefined {
+  const found = version.families.find((one) => one.name === family);
+  if (found === undefined) return undefined;
+  let sequences = sequencesByFamily.get(found);
+  if (sequences === undefined) {
+    sequences = new Map(sequencesOf(found.frame).map((sequence) => [sequence.type?.name, sequence]));
+    sequencesByFamily.set(found, sequences);
+  }
+  return sequences.get(name);
+}
+
+const sequencesByFamily = new WeakMap<Family, ReadonlyMap<string | undefined, SequenceStep>>();
+
+/** A type as it is in one version. */
+export function typeIn(version: VersionModel, name: string): Step | undefined {
+  let types = typesByVersion.get(version);
+  if (types === undefined) {
+    types = new Map(version.types.map((type) => [type.name, type.step]));
+    typesByVersion.set(version, types);
+  }
+  return types.get(name);
+}
+
+const typesByVersion = new WeakMap<VersionModel, ReadonlyMap<string, Step>>();
+
+/** Whether a version has something. */
+export function isPresent({ since, removed }: Lifetime, { number }: VersionModel): boolean {
+  return since <= number && (removed === undefined || number < removed);
+}
+
+/** Groups the versions in which a message has the same bytes, oldest first. */
+export function messageLayouts(
+  family: Family,
+  { name }: Described,
+  { model }: ManualSource,
+): readonly (readonly VersionModel[])[] {
+  return alike(model.versions, (version) => sequenceIn(version, family.name, name));
+}
+
+/** Groups the versions in which a type has the same bytes, oldest first. */
+export function typeLayouts({ name }: NamedType, { model }: ManualSource): readonly (readonly VersionModel[])[] {
+  return alike(model.versions, (version) => typeIn(version, name));
+}
+
+function alike(
+  versions: readonly VersionModel[],
+  stepIn: (version: VersionModel) => Step | undefined,
+): readonly (readonly VersionModel[])[] {
+  const present = versions.filter((version) => stepIn(version) !== undefined);
+  const groups = groupBy(present, (version) => {
+    const step = stepIn(version);
+    if (step === undefined) return "";
+    // The messages that a message can hold are not compared here.
+    return layoutKey(step, version) + (holdsMessages(step, version) ? ` in version ${version.number}` : "");
+  });
+  return [...groups.values()];
+}
+
+/** Whether a message has a field with other messages of its family. */
+export function holdsMessages(step: Step, version: VersionModel): boolean {
+  const base = baseOf(step, version);
+  switch (base.kind) {
+    case "held":
+      return true;
+    case "sequence":
+      return base.parts.some((part) => part.step.kind !== "lacking" && holdsMessages(part.step, version));
+    case "list":
+      return holdsMessages(base.item, version);
+    case "optional":
+    case "scope":
+      return holdsMessages(base.step, version);
+    default:
+      return false;
+  }
+}
+
+/** Whether the schema declares versions. Otherwise it has one, without a doc, and readers need not know of it. */
+export function hasVersions({ model }: ManualSource): boolean {
+  return model.versions.some(({ doc }) => doc !== "");
+}
+
+/** Whether frames say the version in which they are written. */
+export function isVersioned({ model }: ManualSource): boolean {
+  return model.all.families.some(({ frame }) => frame.parts.some(({ role }) => role?.kind === "version"));
 }
 
 /** `version 1`, `versions 1 and 2`, `versions 1 to 4` */
-export function versionsText(versions: readonly Version[]): string {
+export function versionsText(versions: readonly VersionModel[]): string {
   const numbers = versions.map(({ number }) => number);
   const [first, second] = numbers;
   if (numbers.length === 1) return `version ${first}`;
@@ -31,16 +164,16 @@ export function versionsText(versions: readonly Version[]): string {
 }
 
 /** The supported versions that have something. `no version` if only retired ones have it. */
-export function lifetimeText(lifetime: Lifetime, { protocol }: ManualSource): string {
-  const present = protocol.versions.filter((version) => isPresent(lifetime, version));
+export function lifetimeText(lifetime: Lifetime, { model }: ManualSource): string {
+  const present = model.versions.filter((version) => isPresent(lifetime, version));
   if (present.length === 0) return "no version";
   const { deprecated } = lifetime;
   return versionsText(present) + (deprecated === undefined ? "" : `, deprecated from version ${deprecated} on`);
 }
 
 /** Like `lifetimeText`, for a table column: `v1, v2`. */
-export function lifetimeNumbers(lifetime: Lifetime, { protocol }: ManualSource): string {
-  const present = protocol.versions.filter((version) => isPresent(lifetime, version));
+export function lifetimeNumbers(lifetime: Lifetime, { model }: ManualSource): string {
+  const present = model.versions.filter((version) => isPresent(lifetime, version));
   const numbers = present.map(({ number }) =>
     isDeprecated(lifetime, number) ? `v${number} (deprecated)` : `v${number}`,
   );
@@ -53,41 +186,35 @@ export function isDeprecated({ deprecated }: Lifetime, number: number): boolean 
 
 /** Labels for the versions that have something. Empty if the schema has only one version. */
 export function lifetimeBadges(lifetime: Lifetime, source: ManualSource): readonly BadgeInline[] {
-  return source.protocol.versions.length === 1 && isEverywhere(lifetime, source)
+  return source.model.versions.length === 1 && isEverywhere(lifetime, source)
     ? []
     : [badge(lifetimeText(lifetime, source))];
 }
 
 /** Whether every supported version has something, and it is not deprecated in any. */
-export function isEverywhere(lifetime: Lifetime, { protocol }: ManualSource): boolean {
-  return lifetime.deprecated === undefined && protocol.versions.every((version) => isPresent(lifetime, version));
-}
-
-/** A message and its family. */
-export interface FamilyMessage {
-  readonly family: Family;
-  readonly message: Message;
+export function isEverywhere(lifetime: Lifetime, { model }: ManualSource): boolean {
+  return lifetime.deprecated === undefined && model.versions.every((version) => isPresent(lifetime, version));
 }
 
 /** The messages with this name, and their families. */
-export function messagesNamed(name: string, { protocol }: ManualSource): readonly FamilyMessage[] {
-  let byName = messagesByName.get(protocol);
+export function messagesNamed(name: string, { model }: ManualSource): readonly FamilyMessage[] {
+  let byName = messagesByName.get(model);
   if (byName === undefined) {
-    const all = protocol.families.flatMap((family) => family.messages.map((message) => ({ family, message })));
+    const all = model.all.families.flatMap((family) => messagesOf(family).map((message) => ({ family, message })));
     byName = groupBy(all, ({ message }) => message.name);
-    messagesByName.set(protocol, byName);
+    messagesByName.set(model, byName);
   }
   return byName.get(name) ?? [];
 }
 
 /** A manual asks for a message wherever it is named: a search each time would take the square of their number. */
-const messagesByName = new WeakMap<Protocol, ReadonlyMap<string, readonly FamilyMessage[]>>();
+const messagesByName = new WeakMap<Model, ReadonlyMap<string, readonly FamilyMessage[]>>();
 
-export function messageLink(family: Family, message: Message, source: ManualSource): LinkInline {
+export function messageLink(family: Family, message: Described, source: ManualSource): LinkInline {
   return codeLink(anchorOfMessage(family.name, message.name), messageTitle(family, message, source));
 }
 
 /** The name of a message. It includes the family if two messages have this name. */
-export function messageTitle(family: Family, { name }: Message, source: ManualSource): string {
+export function messageTitle(family: Family, { name }: Described, source: ManualSource): string {
   return messagesNamed(name, source).length > 1 ? `${family.name}.${name}` : name;
 }

@@ -1,5 +1,5 @@
-import { holdsMessages } from "../../model/layout.ts";
-import type { Family, Message } from "../../model/protocol.ts";
+import { numberRange } from "../../model/measure.ts";
+import type { Family, Plain } from "../../model/model.ts";
 import { anchorOfFamily, anchorOfFlow, anchorOfMessage } from "./anchors.ts";
 import {
   type Block,
@@ -14,43 +14,58 @@ import {
   section,
 } from "./block.ts";
 import { fieldTable } from "./field-table.ts";
+import { headOf } from "./frame-head.ts";
 import {
-  layoutGroups,
+  type Described,
+  hasVersions,
+  holdsMessages,
+  isVersioned,
   lifetimeBadges,
   lifetimeNumbers,
   type ManualSource,
+  messageLayouts,
   messageLink,
   messagesNamed,
+  messagesOf,
   versionsText,
 } from "./manual-source.ts";
 import { proseBlocks, proseLines } from "./prose.ts";
 import { registryTable, reservedNames } from "./registry-table.ts";
-import { byteCount, messageRuler } from "./ruler.ts";
+import { messageRuler } from "./ruler.ts";
+import { rulerSize } from "./ruler-size.ts";
 import type { WorkedExamples } from "./worked-examples.ts";
 
 /** Describes every message of every family, after the family's tags. */
 export function messagesSection(source: ManualSource, examples: WorkedExamples): Section {
-  const families = source.protocol.families.map((family) => familySection(family, source, examples));
+  const families = source.model.all.families.map((family) => familySection(family, source, examples));
   return section("messages", "Messages", families);
 }
 
 function familySection(family: Family, source: ManualSource, examples: WorkedExamples): Section {
-  const { document, protocol } = source;
-  const reserved = Object.hasOwn(document.reserved ?? {}, family.name) ? (document.reserved?.[family.name] ?? []) : [];
-  const taken = family.messages.map((message) => ({
-    tag: message.tag,
-    name: [[messageLink(family, message, source)]],
-    versions: lifetimeNumbers(message, source),
-    meaning: proseLines(message.doc),
-    id: undefined,
-  }));
-  const tagMax = { u8: 0xff, u16: 0xffff, "string<u8>": undefined }[protocol.frame.tag];
-  const names = protocol.frame.tag === "string<u8>" ? [] : reservedNames(reserved);
   return section(anchorOfFamily(family.name), `Family ${family.name}`, [
-    registryTable(`Tags of the family ${family.name}`, taken, reserved, tagMax),
-    ...reservedParagraph(names),
-    ...family.messages.map((message) => messageSection(family, message, source, examples)),
+    ...tagBlocks(family, source),
+    ...messagesOf(family).map((message) => messageSection(family, message, source, examples)),
   ]);
+}
+
+/** The tags of a family, if it has any. */
+function tagBlocks(family: Family, source: ManualSource): Block[] {
+  const { choice } = headOf(family);
+  const { reserved = [] } = family;
+  if (choice?.by.kind !== "prefix") return [];
+  const { tag } = choice.by;
+  const taken = messagesOf(family).flatMap((message) =>
+    message.tags.map((one) => ({
+      tag: one,
+      name: [[messageLink(family, message, source)]],
+      versions: hasVersions(source) ? lifetimeNumbers(message, source) : undefined,
+      meaning: proseLines(message.doc),
+      id: undefined,
+    })),
+  );
+  const tagMax = tag.kind === "number" ? Number(numberRange(tag).max) : undefined;
+  const names = tagMax === undefined ? [] : reservedNames(reserved);
+  return [registryTable(`Tags of the family ${family.name}`, taken, reserved, tagMax), ...reservedParagraph(names)];
 }
 
 /** Lists the names that must not be used again. */
@@ -68,43 +83,49 @@ export function reservedParagraph(names: readonly string[]): Block[] {
   ];
 }
 
-function messageSection(family: Family, message: Message, source: ManualSource, examples: WorkedExamples): Section {
+function messageSection(family: Family, message: Described, source: ManualSource, examples: WorkedExamples): Section {
   const anchor = anchorOfMessage(family.name, message.name);
-  const { tag, fields, doc } = message;
-  const badges = [badge(`family ${family.name}`), badge(`tag ${tagText(tag)}`), ...lifetimeBadges(message, source)];
+  const { tags, fields, doc } = message;
+  const badges = [badge(`family ${family.name}`), ...tagBadges(tags), ...lifetimeBadges(message, source)];
   const holds =
     "It holds messages of its family: each its tag and its fields, without magic and version. A message that holds others cannot be one of them.";
+  const isHolding = fields.some(({ step }) => holdsMessages(step, source.model.all));
+  const owner = { ...message, around: [...headOf(family).shared, ...fields] };
   return namedSection(anchor, message.name, badges, [
     ...proseBlocks(doc),
-    ...(holdsMessages(message) ? [paragraph(holds)] : []),
+    ...(isHolding ? [paragraph(holds)] : []),
     ...flowBlocks(message, source),
-    ...(fields.length === 0 ? [paragraph("It has no fields.")] : [fieldTable(message.name, anchor, message, source)]),
-    ...rulerBlocks(message, source),
+    ...(fields.length === 0 ? [paragraph("It has no fields.")] : [fieldTable(message.name, anchor, owner, source)]),
+    ...rulerBlocks(family, message, source),
     ...examples.blocksOf(family, message),
   ]);
 }
 
+function tagBadges(tags: readonly Plain[]): ReturnType<typeof badge>[] {
+  if (tags.length === 0) return [];
+  return [badge(`${tags.length === 1 ? "tag" : "tags"} ${tags.map(tagText).join(", ")}`)];
+}
+
 /** `3`, `12 (0x0c)`, `"PING"` */
-function tagText(tag: number | string): string {
+function tagText(tag: Plain): string {
   if (typeof tag === "string") return JSON.stringify(tag);
   return tag < 10 ? String(tag) : `${tag} (0x${tag.toString(16).padStart(2, "0")})`;
 }
 
-function rulerBlocks(message: Message, source: ManualSource): Block[] {
-  return layoutGroups(message, source).flatMap((versions) => {
+function rulerBlocks(family: Family, message: Described, source: ManualSource): Block[] {
+  return messageLayouts(family, message, source).flatMap((versions) => {
     const [first] = versions;
-    if (first === undefined) return [];
-    const ruler = messageRuler(message, first, source.protocol);
-    const where = source.document.frame.version === undefined ? "" : ` in ${versionsText(versions)}`;
-    const isFixed = ruler.segments.every(({ bits, isConditional }) => bits !== undefined && !isConditional);
-    const size = isFixed ? byteCount(ruler.minimumBytes) : `${ruler.minimumBytes} or more bytes`;
-    return [{ kind: "ruler", caption: `${message.name}${where} (${size})`, ruler }];
+    const inFirst = first?.families.find(({ name }) => name === family.name);
+    if (first === undefined || inFirst === undefined) return [];
+    const ruler = messageRuler(inFirst, message.name, first);
+    const where = isVersioned(source) ? ` in ${versionsText(versions)}` : "";
+    return [{ kind: "ruler", caption: `${message.name}${where} (${rulerSize(ruler)})`, ruler }];
   });
 }
 
 /** Shows the flows in which a message asks or answers. */
-function flowBlocks(message: Message, source: ManualSource): Block[] {
-  const items = Object.entries(source.document.flows ?? {}).flatMap(([name, { ask, answer }]): Phrase[] => {
+function flowBlocks(message: Described, source: ManualSource): Block[] {
+  const items = Object.entries(source.model.flows).flatMap(([name, { ask, answer }]): Phrase[] => {
     const flow = link(anchorOfFlow(name), name);
     const others = (names: readonly string[]): Phrase =>
       joined(

@@ -1,27 +1,24 @@
-import { prefixMax, prefixSize } from "../../model/layout.ts";
-import type { Field, Type } from "../../model/protocol.ts";
-import type { Extent } from "../../model/type-expression.ts";
+import { fieldsOf } from "../../model/measure.ts";
+import type { Extent, NumberStep, Part, Step } from "../../model/model.ts";
 import { type Block, code, paragraph, type Row, row, type Section, section } from "./block.ts";
-import type { ManualSource } from "./manual-source.ts";
+import { headOf } from "./frame-head.ts";
+import { describedIn, type ManualSource, messagesOf } from "./manual-source.ts";
+import { numberName, numberText } from "./notation.ts";
 import { hasBits } from "./overview-sections.ts";
-import { byteCount } from "./ruler.ts";
+import { byteCount } from "./sizes.ts";
 
 /** Explains the bytes of the types that the schema uses, and how to read the rulers. */
 export function notationSection(source: ManualSource): Section {
-  const rows = new Map<string, Row>();
-  for (const field of allFields(source)) {
-    if (field.optional) rows.set("T?", optionalRow(source));
-    noteType(field.type, rows);
-  }
-  for (const type of source.protocol.types) noteType(type, rows);
-  const sorted = [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, found]) => found);
+  const notes = new TypeNotes(source);
+  for (const { step } of allFields(source)) notes.add(step);
+  for (const { step } of source.model.all.types) notes.add(step);
   return section("notation", "How to read this", [
     ...rulerNotes(source),
     {
       kind: "table",
       caption: "Types on the wire",
       columns: ["Type", "On the wire"],
-      rows: sorted,
+      rows: notes.rows(),
       layout: "definitions",
     },
   ]);
@@ -41,91 +38,182 @@ function rulerNotes(source: ManualSource): Block[] {
 }
 
 /** Every field of the schema, including the fields of types. */
-export function allFields({ protocol }: ManualSource): readonly Field[] {
-  const ofMessages = protocol.families.flatMap(({ messages }) => messages.flatMap(({ fields }) => fields));
-  const ofTypes = protocol.types.flatMap((type) => {
-    if (type.kind === "struct") return type.fields;
-    return type.kind === "union" ? type.cases.flatMap(({ fields }) => fields) : [];
+export function allFields({ model }: ManualSource): readonly Part[] {
+  const { families, types } = model.all;
+  const ofMessages = families.flatMap((family) => [
+    ...headOf(family).shared.filter(({ role }) => role?.kind !== "magic" && role?.kind !== "version"),
+    ...messagesOf(family).flatMap(({ fields }) => fields),
+  ]);
+  const ofTypes = types.flatMap(({ step }) => {
+    return step.kind === "sequence" ? fieldsOf(step) : describedIn(step).flatMap(({ fields }) => fields);
   });
   return [...ofMessages, ...ofTypes];
 }
 
-function noteType(type: Type, rows: Map<string, Row>): void {
-  const note = (name: string, ...texts: readonly string[]): void => {
-    if (!rows.has(name))
-      rows.set(
-        name,
-        row(
-          [[code(name)]],
-          texts.map((text) => [text]),
-        ),
-      );
-  };
-  switch (type.kind) {
-    case "primitive":
-      note(type.name, primitiveTexts[type.name]);
+/** Collects what the table says about types. */
+class TypeNotes {
+  readonly #source: ManualSource;
+  readonly #texts = new Map<string, string>();
+
+  constructor(source: ManualSource) {
+    this.#source = source;
+  }
+
+  rows(): Row[] {
+    const sorted = [...this.#texts].sort(([a], [b]) => (a < b ? -1 : 1));
+    return sorted.map(([name, text]) => row([[code(name)]], [[text]]));
+  }
+
+  add(step: Step): void {
+    switch (step.kind) {
+      case "number":
+        // Enums have sections of their own.
+        if (step.value !== "name") this.#number(step);
+        return;
+      case "float":
+        this.#note(step.notation ?? `f${step.bits}`, `${step.bits / 8} bytes, IEEE 754${orderText(step.notation)}`);
+        return;
+      case "bytes":
+        this.#bytes(step);
+        return;
+      case "list":
+        this.#list(step);
+        return;
+      case "scope": {
+        const name = step.step.kind === "held" ? "message" : "sized";
+        const content =
+          step.step.kind === "held" ? "a message of the same family: its tag and its fields" : "the value";
+        const extent = extentText(step.extent, "length in bytes", lengthName(step));
+        this.#note(`${name}<${lengthName(step)}${name === "sized" ? ", T" : ""}>`, `${extent}, then ${content}`);
+        this.add(step.step);
+        return;
+      }
+      case "optional":
+        if (step.by.kind === "prefix") this.#note("T?", optionalText(this.#source));
+        this.add(step.step);
+        return;
+      case "choice":
+        if (step.by.kind === "part") for (const one of step.cases) this.add(one.step);
+        if (step.otherwise !== undefined) this.add(step.otherwise);
+        return;
+      case "padding":
+        this.#note(
+          `align<${step.to}>`,
+          `zeros up to the next multiple of ${byteCount(step.to)} from the start of the frame`,
+        );
+        return;
+      case "function":
+        this.#note(
+          "function<name>",
+          `as the function of this name reads and writes it, in ${this.#source.model.functions}`,
+        );
+        return;
+      default:
+        // Structs and other named types have sections of their own.
+        return;
+    }
+  }
+
+  #number(step: NumberStep): void {
+    const { notation = numberName(step), longer } = step;
+    const [, role] = /^(tag|length|check)</.exec(notation) ?? [];
+    if (step.null !== undefined) this.#note("null<N, T>", nullText);
+    if (longer !== undefined || step.null !== undefined) return;
+    const name = role === undefined ? notation : numberName(step);
+    this.#note(name, numberText(step) + orderText(name));
+  }
+
+  #bytes(step: Extract<Step, { readonly kind: "bytes" }>): void {
+    const { extent, form, fill } = step;
+    if (isNullable(extent)) this.#note("null<N, T>", nullText);
+    if (form !== "bytes" && form !== "utf8") {
+      this.#note(form, formTexts[form]);
       return;
-    case "fixedBytes":
-      note(`bytes[${type.byteCount}]`, byteCount(type.byteCount));
+    }
+    const type = form === "utf8" ? "string" : "bytes";
+    if (extent.kind === "fixed") {
+      // A field says what fills it if that is not zero.
+      const text = form === "utf8" ? `: a text in UTF-8${fill === undefined ? "" : ", and a filler behind it"}` : "";
+      this.#note(`${type}[${extent.count}]`, byteCount(extent.count) + text);
       return;
-    case "string":
-      note(
-        `string<${type.length}>`,
-        `${extentText(type.length, "length in bytes")}, then UTF-8; a decoder refuses anything else`,
-      );
-      return;
-    case "bytes":
-      note(`bytes<${type.length}>`, `${extentText(type.length, "length")}, then the bytes`);
-      return;
-    case "message":
-      note(
-        `message<${type.length}>`,
-        `${extentText(type.length, "length in bytes")}, then a message of the same family: its tag and its fields`,
-      );
-      return;
-    case "list":
-      note(`list<${type.length}, T>`, `${extentText(type.length, "count")}, then the elements`);
-      noteType(type.element, rows);
-      return;
-    case "map":
-      note(`map<${type.length}, K, V>`, `${extentText(type.length, "count")}, then key and value of each entry`);
-      noteType(type.key, rows);
-      noteType(type.value, rows);
-      return;
-    case "alias":
-      noteType(type.target, rows);
-      return;
-    default:
-      // Enums, unions and structs have sections of their own.
-      return;
+    }
+    const content = form === "utf8" ? "UTF-8; a decoder refuses anything else" : "the bytes";
+    const length = extentText(extent, form === "utf8" ? "length in bytes" : "length", lengthName(step));
+    const text =
+      extent.kind === "stop" ? `${content.replace(/^the/, "")}, ${length}`.trim() : `${length}, then ${content}`;
+    this.#note(`${type}<${lengthName(step)}>`, text);
+  }
+
+  #list(step: Extract<Step, { readonly kind: "list" }>): void {
+    const { extent, key, item } = step;
+    if (isNullable(extent)) this.#note("null<N, T>", nullText);
+    const content = key === undefined ? "the elements" : "key and value of each entry";
+    const count = extentText(extent, "count", lengthName(step));
+    const name = `${key === undefined ? "list" : "map"}<${lengthName(step)}, ${key === undefined ? "T" : "K, V"}>`;
+    const fixed =
+      extent.kind === "fixed" ? { name: `list[${extent.count}, T]`, text: `${extent.count} elements` } : undefined;
+    const text = extent.kind === "stop" ? `${content}, ${count}` : `${count}, then ${content}`;
+    this.#note(fixed?.name ?? name, fixed?.text ?? text);
+    if (key !== undefined) this.add(key);
+    this.add(item);
+  }
+
+  #note(name: string, text: string): void {
+    if (!this.#texts.has(name)) this.#texts.set(name, text);
   }
 }
 
+/** The length as the schema writes it. All lengths in earlier fields share a row. */
+function lengthName({ notation = "", ...step }: Extract<Step, { readonly extent: Extent }>): string {
+  const { extent } = step;
+  if (extent.kind === "part") return "field";
+  if (extent.kind === "end") return "rest";
+  if (extent.kind === "stop") return extent.byte === 0 ? "zero" : `until 0x${Buffer.of(extent.byte).toString("hex")}`;
+  const [, written] = /^(?:null<[^,]+, )?\w+<([^,>]+)/.exec(notation) ?? [];
+  return written ?? (extent.kind === "prefix" ? numberName(extent.number) : "");
+}
+
 /** `u16 length, up to 65535`; empty for a value that reaches to the end of the message. */
-function extentText(extent: Extent, what: string): string {
-  if (extent === "rest") return "up to the end of the message";
-  const signed = extent.startsWith("i") ? ", never negative" : "";
-  return `${what} in ${byteCount(prefixSize(extent))} (${extent}, up to ${prefixMax(extent)}${signed})`;
+function extentText(extent: Extent, what: string, name: string): string {
+  switch (extent.kind) {
+    case "end":
+      return "up to the end of the message";
+    case "stop":
+      return `up to a byte ${extent.byte.toString(16).padStart(2, "0")}`;
+    case "part":
+      return `${what} in an earlier field`;
+    case "fixed":
+      return `always ${extent.count}`;
+    case "prefix": {
+      const { number, scale } = extent;
+      const signed = number.isSigned ? ", never negative" : "";
+      if (number.coding !== "fixed" || number.longer !== undefined || scale.times !== 1 || scale.more !== 0)
+        return `${what} as ${name}`;
+      const max = 2n ** BigInt(number.bits - (number.isSigned ? 1 : 0)) - 1n;
+      return `${what} in ${byteCount(number.bits / 8)} (${numberName(number)}, up to ${max}${signed})`;
+    }
+  }
 }
 
-function optionalRow(source: ManualSource): Row {
+function isNullable(extent: Extent): boolean {
+  return extent.kind === "prefix" && extent.null !== undefined;
+}
+
+/** A number can have an order of its own. */
+function orderText(notation = ""): string {
+  if (notation.endsWith("be")) return "; the most significant byte comes first";
+  return notation.endsWith("le") ? "; the least significant byte comes first" : "";
+}
+
+function optionalText(source: ManualSource): string {
   const bit = hasBits(source) ? "; in a bit-packed version the flag is one bit" : "";
-  return row([[code("T?")]], [[`a presence flag, 00 or 01 in one byte, then the value if it is 01${bit}`]]);
+  return `a presence flag, 00 or 01 in one byte, then the value if it is 01${bit}`;
 }
 
-const primitiveTexts = {
-  bool: "1 byte, 00 or 01; one bit in a bit-packed version",
-  u8: "1 byte, 0 to 255",
-  u16: "2 bytes, 0 to 65535",
-  u32: "4 bytes, 0 to 4294967295",
-  u53: "8 bytes, 0 to 9007199254740991 (2^53 - 1); both sides refuse more",
-  u64: "8 bytes, 0 to 18446744073709551615 (2^64 - 1)",
-  i8: "1 byte, two's complement, -128 to 127",
-  i16: "2 bytes, two's complement, -32768 to 32767",
-  i32: "4 bytes, two's complement, -2147483648 to 2147483647",
-  i53: "8 bytes, two's complement, up to 2^53 - 1 either way; both sides refuse more",
-  i64: "8 bytes, two's complement, -2^63 to 2^63 - 1",
-  f32: "4 bytes, IEEE 754",
-  f64: "8 bytes, IEEE 754",
+const nullText = "the number N, in place of the value or its length, stands for null";
+
+const formTexts = {
   uuid: "16 bytes, in the order of the digits",
+  ipv4: "4 bytes, an address of IPv4",
+  ipv6: "16 bytes, an address of IPv6",
 } as const;

@@ -1,4 +1,4 @@
-import type { ReservedEntry } from "../../schema/document.ts";
+import type { Plain } from "../../model/model.ts";
 import type { Row, Table } from "./block.ts";
 import { code, type Lines, type Phrase, row } from "./block.ts";
 
@@ -7,8 +7,8 @@ export interface Registered {
   readonly tag: number | string;
   /** The name, with a link if the thing has a section of its own. */
   readonly name: Lines;
-  /** The supported versions that have it. */
-  readonly versions: string;
+  /** The supported versions that have it; `undefined` if the schema declares none. */
+  readonly versions: string | undefined;
   readonly meaning: Lines;
   /** Id of the row, if links lead to it. */
   readonly id: string | undefined;
@@ -22,25 +22,27 @@ export interface Registered {
 export function registryTable(
   caption: string,
   taken: readonly Registered[],
-  reserved: readonly ReservedEntry[],
+  reserved: readonly Plain[],
   tagMax: number | undefined,
 ): Table {
-  const rows = tagMax === undefined ? textRows(taken, reserved) : numberRows(taken, reserved, tagMax);
+  const all = tagMax === undefined ? textRows(taken, reserved) : numberRows(taken, reserved, tagMax);
+  const hasVersions = taken.every(({ versions }) => versions !== undefined);
+  const rows = hasVersions ? all : all.map((one) => ({ ...one, cells: one.cells.filter((_, index) => index !== 2) }));
   return {
     kind: "table",
     caption,
-    columns: ["Tag", "Belongs to", "Versions", "Meaning"],
+    columns: ["Tag", "Belongs to", ...(hasVersions ? ["Versions"] : []), "Meaning"],
     rows,
     layout: "definitions",
   };
 }
 
 /** Reserved names. Reserved numbers are in the table. */
-export function reservedNames(reserved: readonly ReservedEntry[]): readonly string[] {
+export function reservedNames(reserved: readonly Plain[]): readonly string[] {
   return reserved.filter((entry) => typeof entry === "string" && rangeOf(entry) === undefined).map(String);
 }
 
-function textRows(taken: readonly Registered[], reserved: readonly ReservedEntry[]): Row[] {
+function textRows(taken: readonly Registered[], reserved: readonly Plain[]): Row[] {
   return [
     ...taken.map((entry) => takenRow(entry, [[code(JSON.stringify(entry.tag))]])),
     ...reserved.map((entry) => row([[code(JSON.stringify(String(entry)))]], [["reserved"]], [], [])),
@@ -48,7 +50,7 @@ function textRows(taken: readonly Registered[], reserved: readonly ReservedEntry
   ];
 }
 
-function numberRows(taken: readonly Registered[], reserved: readonly ReservedEntry[], tagMax: number): Row[] {
+function numberRows(taken: readonly Registered[], reserved: readonly Plain[], tagMax: number): Row[] {
   const stretches = [
     ...taken.map((entry) => ({ first: Number(entry.tag), last: Number(entry.tag), entry })),
     ...reserved.flatMap((entry) => rangeOf(entry) ?? []).map((range) => ({ ...range, entry: undefined })),
@@ -69,7 +71,7 @@ function numberRows(taken: readonly Registered[], reserved: readonly ReservedEnt
 }
 
 function takenRow({ name, versions, meaning, id }: Registered, tag: Lines): Row {
-  return { id, depth: 0, cells: [tag, name, [[versions]], meaning] };
+  return { id, depth: 0, cells: [tag, name, [[versions ?? ""]], meaning] };
 }
 
 function freeRow(first: number, last: number): Row {
@@ -89,7 +91,7 @@ function hexOf(tag: number): string {
 }
 
 /** The numbers that an entry reserves; `undefined` if it reserves a name. */
-function rangeOf(entry: ReservedEntry): { readonly first: number; readonly last: number } | undefined {
+function rangeOf(entry: Plain): { readonly first: number; readonly last: number } | undefined {
   if (typeof entry === "number") return { first: entry, last: entry };
   const match = /^\s*(\d+)\s*\.\.\s*(\d+)\s*$/.exec(entry);
   return match === null ? undefined : { first: Number(match[1]), last: Number(match[2]) };

@@ -1,16 +1,20 @@
-import { describeType } from "../../model/documentation.ts";
-import { baseType, isBool, isPresent, minimumSize, prefixSize, scalarSize } from "../../model/layout.ts";
+import { baseOf, caseNamed, fixedBits, leastBits } from "../../model/measure.ts";
 import type {
-  Field,
-  Message,
-  Protocol,
-  StructType,
-  Type,
-  UnionCase,
-  UnionType,
-  Version,
-} from "../../model/protocol.ts";
+  ChoiceStep,
+  Extent,
+  Family,
+  ListStep,
+  NumberStep,
+  Part,
+  Plain,
+  ScopeStep,
+  SequenceStep,
+  Step,
+  VersionModel,
+} from "../../model/model.ts";
 import { anchorOfType } from "./anchors.ts";
+import { constantText, numberName, sizeOfNumber } from "./notation.ts";
+import { byteCount, sizeText } from "./sizes.ts";
 
 /** The layout of a message or type on the wire in one version, from the first bit to the last. */
 export interface Ruler {
@@ -45,18 +49,23 @@ export interface Segment {
 export type SegmentRole = "frame" | "flag" | "prefix" | "value" | "fill";
 
 /** The layout of a whole frame with one message. */
-export function messageRuler(message: Message, version: Version, protocol: Protocol): Ruler {
+export function messageRuler(family: Family, message: string, version: VersionModel): Ruler {
   const builder = new RulerBuilder(version);
-  builder.header(message, protocol);
-  builder.fields(message.fields, "");
+  builder.frame(family.frame, message);
   return builder.finish();
 }
 
-/** The layout of a struct, or of a case of a union with its tag. */
-export function partRuler(part: StructType | UnionCase, union: UnionType | undefined, version: Version): Ruler {
+/** The layout of a struct. */
+export function structRuler(struct: SequenceStep, version: VersionModel): Ruler {
   const builder = new RulerBuilder(version);
-  if (union !== undefined) builder.caseTag(union, part.name, "tag" in part ? part.tag : 0);
-  builder.fields(part.fields, "");
+  builder.parts(struct.parts, "");
+  return builder.finish();
+}
+
+/** The layout of a case of a union with its tag. */
+export function caseRuler(union: ChoiceStep, name: string, version: VersionModel): Ruler {
+  const builder = new RulerBuilder(version);
+  builder.case(union, name, name, "prefix");
   return builder.finish();
 }
 
@@ -70,157 +79,265 @@ interface Piece extends Pick<Segment, "name" | "role" | "bits" | "detail"> {
 }
 
 class RulerBuilder {
-  readonly #version: Version;
+  readonly #version: VersionModel;
   readonly #segments: Segment[] = [];
   #start: number | undefined = 0;
   #phase: number | undefined = 0;
   #minimumBits = 0;
   #isConditional = false;
-  #hasBits = false;
 
-  constructor(version: Version) {
+  constructor(version: VersionModel) {
     this.#version = version;
   }
 
-  header(message: Message, { frame }: Protocol): void {
-    const { magic } = frame;
-    if (magic.length > 0) this.#add({ name: "magic", role: "frame", bits: magic.length * 8, detail: hexBytes(magic) });
-    if (frame.version !== undefined) {
-      const bits = prefixSize(frame.version) * 8;
-      this.#add({ name: "version", role: "frame", bits, detail: `${frame.version} = ${this.#version.number}` });
-    }
-    if (typeof message.tag === "string") {
-      const { length } = message.tag;
-      this.#add({ name: "tag: length", role: "frame", bits: 8, detail: `u8 = ${length}` });
-      this.#add({ name: "tag", role: "frame", bits: length * 8, detail: JSON.stringify(message.tag) });
-    } else {
-      const type = frame.tag === "u16" ? "u16" : "u8";
-      this.#add({ name: "tag", role: "frame", bits: prefixSize(type) * 8, detail: `${type} = ${message.tag}` });
+  frame({ parts }: SequenceStep, message: string): void {
+    for (const part of parts) {
+      if (part.step.kind === "choice" && part.name === undefined)
+        this.case(part.step, message, part.step.by.kind === "prefix" ? (part.step.by.name ?? "tag") : "tag", "frame");
+      else this.parts([part], "");
     }
   }
 
-  caseTag(union: UnionType, name: string, tag: number): void {
-    this.#add({ name, role: "prefix", bits: prefixSize(union.tag) * 8, detail: `${union.tag} = ${tag}` });
+  /** A tag, and what belongs to it. */
+  case(choice: ChoiceStep, name: string, title: string, role: "frame" | "prefix"): void {
+    const { by, size } = choice;
+    const found = caseNamed(choice, name);
+    if (found === undefined || by.kind !== "prefix") return;
+    this.#tag(by.tag, found.is, title, role);
+    if (size?.kind === "prefix")
+      this.#number({ name: "length", role: "prefix", detail: lengthDetail(size) }, size.number);
+    if (found.step.kind === "sequence") this.parts(found.step.parts, "");
   }
 
-  fields(fields: readonly Field[], owner: string): void {
-    for (const field of fields) {
-      if (!isPresent(field, this.#version)) continue;
-      const name = owner + field.name;
-      if (!field.optional) {
-        this.#value(name, field.type);
-        continue;
-      }
-      this.#flag({ name: `${name}: present`, role: "flag", detail: "0 or 1" });
-      const wasConditional = this.#isConditional;
-      this.#isConditional = true;
-      this.#value(name, field.type);
-      this.#isConditional = wasConditional;
+  parts(parts: readonly Part[], owner: string): void {
+    for (const part of parts) {
+      if (part.name === undefined) this.#unnamed(part.step, owner);
+      else if (part.step.kind !== "lacking") this.#part(part, owner + part.name);
     }
   }
 
   finish(): Ruler {
-    if (this.#hasBits) {
+    if (this.#segments.some(({ bits = 0 }) => bits % 8 !== 0)) {
       const bits = this.#phase === undefined ? undefined : -this.#phase & 7;
       const minimumBits = -this.#minimumBits & 7;
-      if (bits !== 0)
-        this.#add({
-          name: "fill",
-          role: "fill",
-          bits,
-          size: bits === undefined ? "to the byte" : bitCount(bits),
-          detail: "zeros",
-          minimumBits,
-        });
+      const size = bits === undefined ? "to the byte" : undefined;
+      if (bits !== 0) this.#add({ name: "fill", role: "fill", bits, size, detail: "zeros", minimumBits });
     }
     return { segments: this.#segments, minimumBytes: this.#minimumBits / 8 };
   }
 
-  #value(name: string, type: Type): void {
-    const base = baseType(type);
-    const named = { detail: describeType(type), target: targetOf(type) };
+  #tag(
+    tag: NumberStep | Extract<Step, { kind: "bytes" }>,
+    is: readonly Plain[],
+    name: string,
+    role: "frame" | "prefix",
+  ): void {
+    const values = is.map((plain) => (typeof plain === "string" ? JSON.stringify(plain) : String(plain))).join(", ");
+    if (tag.kind === "number") {
+      this.#number({ name, role, detail: `${numberName(tag)} = ${values}` }, tag);
+      return;
+    }
+    const [first = ""] = is;
+    const { length } = String(first);
+    if (tag.extent.kind === "prefix")
+      this.#number(
+        { name: `${name}: length`, role, detail: `${numberName(tag.extent.number)} = ${length}` },
+        tag.extent.number,
+      );
+    const bits = (tag.extent.kind === "fixed" ? tag.extent.count : length) * 8;
+    this.#add({ name, role, bits, detail: values });
+  }
+
+  /** The parts of a struct that belongs to the object around it. */
+  #unnamed(step: Step, owner: string): void {
+    if (step.kind === "scope") {
+      if (step.extent.kind === "prefix")
+        this.#number({ name: "length", role: "prefix", detail: lengthDetail(step.extent) }, step.extent.number);
+      this.#unnamed(step.step, owner);
+    }
+    if (step.kind === "sequence") this.parts(step.parts, owner);
+  }
+
+  #part({ step, role, place }: Part, name: string): void {
+    if (role === undefined) {
+      this.#optional(name, step, place === undefined ? undefined : "frame");
+      return;
+    }
+    const base = baseOf(step, this.#version);
+    if (role.kind === "magic" && base.kind === "bytes") {
+      this.#add({
+        name: "magic",
+        role: "frame",
+        bits: role.value.length * 8,
+        detail: hexBytes(Buffer.from(role.value, "latin1")),
+      });
+      return;
+    }
+    const value = role.kind === "constant" || role.kind === "version" ? ` = ${constantText(role.value)}` : "";
+    const detail =
+      (role.kind === "version" && base.kind === "number" ? numberName(base) : (step.notation ?? "")) + value;
+    const isFlag = base.kind === "number" && base.value === "boolean";
+    const colour =
+      place !== undefined || role.kind === "version"
+        ? "frame"
+        : isFlag
+          ? "flag"
+          : role.kind === "constant"
+            ? "value"
+            : "prefix";
+    if (base.kind === "number") this.#number({ name, role: colour, detail }, base);
+    else this.#add({ name, role: colour, bits: fixedBits(base, this.#version), detail });
+  }
+
+  #optional(name: string, step: Step, role: SegmentRole | undefined): void {
+    if (step.kind !== "optional") {
+      this.#value(name, step, role);
+      return;
+    }
+    if (step.by.kind === "prefix")
+      this.#number({ name: `${name}: present`, role: "flag", detail: "0 or 1" }, step.by.number);
+    const wasConditional = this.#isConditional;
+    this.#isConditional = true;
+    this.#value(name, step.step, role);
+    this.#isConditional = wasConditional;
+  }
+
+  #value(name: string, step: Step, role: SegmentRole = "value"): void {
+    const base = baseOf(step, this.#version);
+    const named = { detail: step.notation ?? "", target: targetOf(step) };
     switch (base.kind) {
-      case "string":
-      case "bytes": {
-        if (base.length !== "rest") this.#prefix(`${name}: length`, base.length);
-        const size = base.length === "rest" ? "to the end" : "length bytes";
-        this.#add({ name, role: "value", bits: undefined, size, ...named });
+      case "number":
+        this.#number({ name, role: base.value === "boolean" && role === "value" ? "flag" : role, ...named }, base);
         return;
-      }
-      case "message":
-        this.#prefix(`${name}: length`, base.length);
-        this.#heldMessage(name);
+      case "bytes":
+        this.#lengthOf(`${name}: length`, base.extent);
+        this.#add({ name, role, ...this.#sizeOf(base.extent, "length bytes", 8), ...named });
         return;
       case "list":
-      case "map":
-        this.#entries(name, type);
+        this.#entries(name, step, base);
         return;
-      case "struct":
-        this.fields(base.fields, `${name}.`);
+      case "scope":
+        this.#scope(name, base, named);
         return;
-      case "union":
-        this.#union(name, base, named);
+      case "sequence":
+        this.parts(base.parts, `${name}.`);
+        return;
+      case "choice":
+        this.#choice(name, base, named);
+        return;
+      case "padding":
+        this.#add({
+          name,
+          role: "fill",
+          bits: undefined,
+          size: `to a multiple of ${base.to}`,
+          detail: "zeros",
+          minimumBits: 0,
+        });
+        return;
+      case "function":
+        this.#add({ name, role, bits: undefined, size: `by ${base.name}`, minimumBits: 0, ...named });
         return;
       default:
-        if (isBool(base)) this.#flag({ name, role: "flag", ...named });
-        else this.#add({ name, role: "value", bits: (scalarSize(base) ?? 0) * 8, ...named });
+        this.#add({ name, role, bits: fixedBits(base, this.#version), ...named });
     }
   }
 
-  #entries(name: string, type: Type): void {
-    const base = baseType(type);
-    if (base.kind !== "list" && base.kind !== "map") return;
-    const parts = base.kind === "list" ? [base.element] : [base.key, base.value];
-    const bytes = parts.map((part) => fixedBytesOf(part, this.#version));
-    const each = bytes.reduce<number | undefined>((sum, size) => addSizes(sum, size), 0);
-    if (base.length !== "rest") this.#prefix(`${name}: count`, base.length);
-    const count =
-      base.length === "rest" ? "to the end" : each === undefined ? "count entries" : `count × ${byteCount(each)}`;
+  #lengthOf(name: string, extent: Extent): void {
+    if (extent.kind === "prefix") this.#number({ name, role: "prefix", detail: lengthDetail(extent) }, extent.number);
+  }
+
+  /** The size of bytes or elements, each of which takes so many bits. */
+  #sizeOf(extent: Extent, counted: string, each: number | undefined): Pick<Piece, "bits" | "size" | "minimumBits"> {
+    switch (extent.kind) {
+      case "fixed":
+        return {
+          bits: each === undefined ? undefined : each * extent.count,
+          size: each === undefined ? `${extent.count} entries` : undefined,
+        };
+      case "end":
+        return {
+          bits: undefined,
+          size: extent.before === 0 ? "to the end" : `to the last ${byteCount(extent.before)}`,
+        };
+      case "stop":
+        return { bits: undefined, size: `to the byte ${hexBytes([extent.byte])}`, minimumBits: 8 };
+      default:
+        return { bits: undefined, size: counted };
+    }
+  }
+
+  #entries(name: string, step: Step, base: ListStep): void {
+    const parts = [...(base.key === undefined ? [] : [base.key]), base.item];
+    const each = parts.reduce<number | undefined>((sum, part) => {
+      const bits = fixedBits(part, this.#version);
+      return sum === undefined || bits === undefined ? undefined : sum + bits;
+    }, 0);
+    this.#lengthOf(`${name}: count`, base.extent);
+    const count = each === undefined ? "count entries" : `count × ${sizeText(each)}`;
     this.#add({
       name,
       role: "value",
-      bits: undefined,
-      size: count,
-      detail: `each ${parts.map(describeType).join(", ")}`,
-      target: parts.length === 1 && parts[0] !== undefined ? targetOf(parts[0]) : targetOf(type),
+      ...this.#sizeOf(base.extent, count, each),
+      detail: `each ${parts.map((part) => part.notation ?? "").join(", ")}`,
+      target: base.key === undefined ? targetOf(base.item) : targetOf(step),
     });
   }
 
-  /** The content has at least a tag of one byte. */
-  #heldMessage(name: string): void {
-    const detail = "a message: tag, fields";
-    this.#add({ name, role: "value", bits: undefined, size: "length bytes", detail, minimumBits: 8 });
+  #scope(name: string, { extent, step }: ScopeStep, named: Pick<Piece, "detail" | "target">): void {
+    this.#lengthOf(`${name}: length`, extent);
+    const inner = baseOf(step, this.#version);
+    if (inner.kind === "held") {
+      // The content has at least a tag of one byte.
+      this.#add({
+        name,
+        role: "value",
+        bits: undefined,
+        size: "length bytes",
+        detail: "a message: tag, fields",
+        minimumBits: 8,
+      });
+      return;
+    }
+    if (inner.kind === "sequence" || fixedBits(inner, this.#version) !== undefined) {
+      this.#value(name, step);
+      return;
+    }
+    const minimumBits = leastBits(step, this.#version);
+    this.#add({ name, role: "value", ...this.#sizeOf(extent, "length bytes", 8), minimumBits, ...named });
   }
 
-  #union(name: string, union: UnionType, named: Pick<Piece, "detail" | "target">): void {
-    const cases = union.cases.filter((unionCase) => isPresent(unionCase, this.#version));
-    const bits = sameOf(cases.map((unionCase) => fixedBytesOfFields(unionCase.fields, this.#version)));
-    this.#add({ name: `${name}: tag`, role: "prefix", bits: prefixSize(union.tag) * 8, ...named });
-    if (bits === 0 || cases.length === 0) return;
-    const minimumBytes = minimumSize(union, this.#version) - prefixSize(union.tag);
-    const detail = "fields of the case";
-    const size = bits === undefined ? "by the case" : undefined;
-    const minimumBits = minimumBytes * 8;
+  #choice(name: string, choice: ChoiceStep, named: Pick<Piece, "detail" | "target">): void {
+    const { by, size, keepsUnknown } = choice;
+    const steps = [
+      ...choice.cases.map((one) => one.step),
+      ...(choice.otherwise === undefined ? [] : [choice.otherwise]),
+    ];
+    if (by.kind === "prefix" && by.tag.kind === "number")
+      this.#number({ name: `${name}: tag`, role: "prefix", ...named }, by.tag);
+    if (size !== undefined) this.#lengthOf(`${name}: length`, size);
+    const bits = keepsUnknown === true ? undefined : sameOf(steps.map((step) => fixedBits(step, this.#version)));
+    if (bits === 0 || steps.length === 0) return;
+    const least = Math.min(...steps.map((step) => leastBits(step, this.#version)));
     this.#add({
       name,
       role: "value",
-      bits: bits === undefined ? undefined : bits * 8,
-      size,
-      detail,
+      bits,
+      size:
+        bits !== undefined
+          ? undefined
+          : size === undefined
+            ? `by the ${by.kind === "part" ? by.part : "case"}`
+            : "length bytes",
+      detail: by.kind === "part" ? `depends on ${by.part}` : "fields of the case",
       target: named.target,
-      minimumBits,
+      minimumBits: keepsUnknown === true ? 0 : least,
     });
   }
 
-  #prefix(name: string, type: Parameters<typeof prefixSize>[0]): void {
-    this.#add({ name, role: "prefix", bits: prefixSize(type) * 8, detail: type });
-  }
-
-  /** A presence flag or bool. */
-  #flag(piece: Omit<Piece, "bits">): void {
-    const isBit = this.#version.packing === "bit";
-    this.#hasBits ||= isBit;
-    this.#add({ ...piece, bits: isBit ? 1 : 8 });
+  #number(piece: Omit<Piece, "bits">, number: NumberStep): void {
+    const { bits, size, least } = sizeOfNumber(number);
+    this.#add({ ...piece, bits, size, minimumBits: least });
   }
 
   #add({ name, role, bits, detail, size, target, minimumBits = bits ?? 0 }: Piece): void {
@@ -253,60 +370,21 @@ function nextPhase(phase: number | undefined, bits: number | undefined, isCondit
   return isConditional ? undefined : (phase + bits) & 7;
 }
 
-/** The size of a type whose values all take the same number of bytes; else `undefined`. */
-function fixedBytesOf(type: Type, version: Version): number | undefined {
-  const base = baseType(type);
-  switch (base.kind) {
-    case "struct":
-      return fixedBytesOfFields(base.fields, version);
-    case "union": {
-      const cases = base.cases.filter((unionCase) => isPresent(unionCase, version));
-      return addSizes(prefixSize(base.tag), sameOf(cases.map(({ fields }) => fixedBytesOfFields(fields, version))));
-    }
-    default:
-      return scalarSize(base);
-  }
-}
-
-function fixedBytesOfFields(fields: readonly Field[], version: Version): number | undefined {
-  return fields
-    .filter((field) => isPresent(field, version))
-    .map((field) => (field.optional ? undefined : fixedBytesOf(field.type, version)))
-    .reduce<number | undefined>((sum, size) => addSizes(sum, size), 0);
-}
-
-function addSizes(a: number | undefined, b: number | undefined): number | undefined {
-  return a === undefined || b === undefined ? undefined : a + b;
-}
-
 /** The common value of all sizes; `undefined` if they differ. */
 function sameOf(sizes: readonly (number | undefined)[]): number | undefined {
   return sizes.every((size) => size === sizes[0]) ? (sizes[0] ?? (sizes.length === 0 ? 0 : undefined)) : undefined;
 }
 
-function targetOf(type: Type): string | undefined {
-  return "doc" in type ? anchorOfType(type.name) : undefined;
+function targetOf(step: Step): string | undefined {
+  return step.kind === "named" ? anchorOfType(step.name) : undefined;
 }
 
-/** `4 bytes`, or `3 bits` if it is not a whole number of bytes. */
-function sizeText(bits: number): string {
-  return bits % 8 === 0 ? byteCount(bits / 8) : bitCount(bits);
+/** `u32`, `u32 + 4` */
+function lengthDetail({ number, scale }: Extract<Extent, { readonly kind: "prefix" }>): string {
+  const { times, more } = scale;
+  return numberName(number) + (times === 1 ? "" : `*${times}`) + (more === 0 ? "" : more > 0 ? `+${more}` : `${more}`);
 }
 
-/** `12`, or `12.3` for the fourth bit of that byte. */
-export function startText(start: number | undefined): string {
-  if (start === undefined) return "";
-  return start % 8 === 0 ? String(start / 8) : `${start >> 3}.${start & 7}`;
-}
-
-export function byteCount(count: number): string {
-  return count === 1 ? "1 byte" : `${count} bytes`;
-}
-
-function bitCount(count: number): string {
-  return count === 1 ? "1 bit" : `${count} bits`;
-}
-
-function hexBytes(bytes: readonly number[]): string {
-  return bytes.map((byte) => byte.toString(16).padStart(2, "0")).join(" ");
+function hexBytes(bytes: Iterable<number>): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
 }

@@ -1,58 +1,68 @@
-import { describeType } from "../../model/documentation.ts";
-import { checksOf, isPresent } from "../../model/layout.ts";
-import type { Checks, Field, Lifetime, Range, Type } from "../../model/protocol.ts";
-import type { SchemaValue } from "../../schema/document.ts";
+import { checksOf, typeNamed } from "../../model/measure.ts";
+import type { Checks, ChoiceStep, Lifetime, Part, Range, Step } from "../../model/model.ts";
 import { anchorOfType } from "./anchors.ts";
-import { type CodeInline, code, codeLink, type Inline, type Lines, type Phrase } from "./block.ts";
-import { isEverywhere, lifetimeText, type ManualSource } from "./manual-source.ts";
+import { code, codeLink, type Inline, type Lines, type Phrase } from "./block.ts";
+import { groupBy } from "./group-by.ts";
+import { isEverywhere, isPresent, lifetimeText, type ManualSource, typeIn } from "./manual-source.ts";
+import { schemaValueText } from "./notation.ts";
+import { plainsPhrase } from "./part-roles.ts";
+
+/** The type of a field in the notation of schemas, with links to named types. An earlier field can decide on it. */
+export function typeLines(part: Part, siblings: readonly Part[], source: ManualSource): Lines {
+  const { step } = part;
+  const inner = withoutOptional(step);
+  if (inner.kind === "choice" && inner.by.kind === "part") return chosenLines(inner, inner.by.part, siblings, source);
+  return [typePhrase(step, source)];
+}
+
+function chosenLines(choice: ChoiceStep, name: string, siblings: readonly Part[], source: ManualSource): Lines {
+  const { cases, otherwise } = choice;
+  const deciding = siblings.find((part) => part.name === name);
+  const groups = [...groupBy(cases, ({ step }) => step.notation).values()];
+  const lines = groups.flatMap((group): Phrase[] => {
+    const [first] = group;
+    const is = group.flatMap((one) => one.is);
+    return first === undefined
+      ? []
+      : [[...plainsPhrase(is, deciding, source), ": ", ...typePhrase(first.step, source)]];
+  });
+  const others = otherwise === undefined ? [] : [["others: ", ...typePhrase(otherwise, source)]];
+  return [["by ", code(name)], ...lines, ...others];
+}
 
 /** A type in the notation of schemas, with links to named types. */
-export function typePhrase(type: Type, isOptional = false): Phrase {
-  return inOneCode([...expressionParts(type), ...(isOptional ? [code("?")] : [])]);
-}
-
-function expressionParts(type: Type): Phrase {
-  switch (type.kind) {
-    case "list":
-      return [code(`list<${type.length},`), " ", ...expressionParts(type.element), code(">")];
-    case "map": {
-      const [key, value] = [expressionParts(type.key), expressionParts(type.value)];
-      return [code(`map<${type.length},`), " ", ...key, code(","), " ", ...value, code(">")];
-    }
-    case "alias":
-    case "enum":
-    case "union":
-    case "struct":
-      return [codeLink(anchorOfType(type.name), type.name)];
-    default:
-      return [code(describeType(type))];
-  }
-}
-
-/** Joins adjacent pieces of code into one. */
-function inOneCode(parts: Phrase): Phrase {
+export function typePhrase({ notation = "" }: Step, { model }: ManualSource): Phrase {
   const phrase: Inline[] = [];
-  for (const part of parts) {
-    const [last, before] = [phrase.at(-1), phrase.at(-2)];
-    if (isCode(part) && isCode(last)) phrase.splice(-1, 1, code(last.text + part.text));
-    else if (isCode(part) && last === " " && isCode(before)) phrase.splice(-2, 2, code(`${before.text} ${part.text}`));
-    else phrase.push(part);
+  let plain = "";
+  const endPlain = (): void => {
+    const text = plain.trim();
+    if (plain.startsWith(" ") && phrase.length > 0) phrase.push(" ");
+    if (text !== "") phrase.push(code(text));
+    if (plain.endsWith(" ") && text !== "") phrase.push(" ");
+    plain = "";
+  };
+  for (const [token] of notation.matchAll(/\w+|\W+/g)) {
+    if (typeIn(model.all, token) !== undefined) {
+      endPlain();
+      phrase.push(codeLink(anchorOfType(token), token));
+    } else plain += token;
   }
+  endPlain();
   return phrase;
 }
 
-function isCode(inline: Inline | undefined): inline is CodeInline {
-  return typeof inline === "object" && inline.kind === "code";
+export function withoutOptional(step: Step): Step {
+  return step.kind === "optional" ? step.step : step;
 }
 
 /** The limits of a field's value: those of its type and its own. */
-export function fieldLimits(field: Field): Lines {
-  return checksOf(field.type, field.checks).flatMap((checks) => limitLines(checks));
+export function fieldLimits({ step }: Part, { model }: ManualSource): Lines {
+  return checksOf(withoutOptional(step), model.all).flatMap((checks) => limitLines(checks));
 }
 
 /** `1 to 36`, `at least 1 byte`. If only one side checks the limit, the line says which one. */
 export function limitLines(checks: Checks): Lines {
-  const { range, length, count, not, pattern, encodeOnly } = checks;
+  const { range, length, count, not = [], pattern, encodeOnly } = checks;
   const lines: Phrase[] = [];
   if (range !== undefined) lines.push([rangeText(range, undefined)]);
   if (length !== undefined) lines.push([rangeText(length, ["byte", "bytes"])]);
@@ -63,16 +73,16 @@ export function limitLines(checks: Checks): Lines {
 }
 
 /** The versions that have a field, and how other versions treat it. Empty if all versions of `owner` have it. */
-export function lifetimeLines(field: Field, owner: Lifetime, source: ManualSource): Lines {
+export function lifetimeLines(field: Part, owner: Lifetime, source: ManualSource): Lines {
   if (!isLacking(field, owner, source))
     return isEverywhere({ ...field, since: 0, removed: undefined }, source) ? [] : [[lifetimeText(field, source)]];
   return [[`in ${lifetimeText(field, source)}; elsewhere `, ...lackingPhrase(field)]];
 }
 
 /** How a decoder and an encoder treat a field that the frame's version lacks. */
-export function lackingPhrase(field: Field): Phrase {
+export function lackingPhrase(field: Part): Phrase {
   const read: Phrase = field.default === undefined ? ["absent"] : ["read as ", code(schemaValueText(field.default))];
-  if (field.ignorable) return [...read, ", and left out when writing"];
+  if (field.isIgnorable) return [...read, ", and left out when writing"];
   return [
     ...read,
     field.default === undefined ? ", and refused when writing" : ", and anything else is refused when writing",
@@ -80,17 +90,14 @@ export function lackingPhrase(field: Field): Phrase {
 }
 
 /** Whether some version has the owner of a field but not the field. */
-export function isLacking(field: Field, owner: Lifetime, { protocol }: ManualSource): boolean {
-  return protocol.versions.some((version) => isPresent(owner, version) && !isPresent(field, version));
+export function isLacking(field: Part, owner: Lifetime, { model }: ManualSource): boolean {
+  return model.versions.some((version) => isPresent(owner, version) && !isPresent(field, version));
 }
 
-/** A value in the notation of schemas. */
-export function schemaValueText(value: SchemaValue): string {
-  if (typeof value === "string") return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map((item: SchemaValue) => schemaValueText(item)).join(", ")}]`;
-  if (typeof value !== "object" || value === null) return String(value);
-  const entries = Object.entries(value).map(([key, item]) => `${key}: ${schemaValueText(item)}`);
-  return entries.length === 0 ? "{}" : `{ ${entries.join(", ")} }`;
+/** The doc of the type that a field has. */
+export function docOfType(step: Step, { model }: ManualSource): string {
+  const inner = withoutOptional(step);
+  return inner.kind === "named" ? typeNamed(inner.name, model.all).doc : "";
 }
 
 function rangeText({ min, max }: Range, units: readonly [string, string] | undefined): string {

@@ -1,16 +1,6 @@
-import { isPresent } from "../../model/layout.ts";
-import type {
-  AliasType,
-  EnumType,
-  Field,
-  NamedType,
-  Protocol,
-  StructType,
-  Type,
-  UnionCase,
-  UnionType,
-} from "../../model/protocol.ts";
-import { anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
+import { fieldsOf, numberRange } from "../../model/measure.ts";
+import type { ChoiceStep, Model, NamedType, NumberStep, Part, SequenceStep, Step } from "../../model/model.ts";
+import { anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
 import {
   type Block,
   badge,
@@ -25,24 +15,34 @@ import {
   section,
 } from "./block.ts";
 import { fieldTable, unitNames } from "./field-table.ts";
+import { headOf } from "./frame-head.ts";
+import { headGroups } from "./frame-section.ts";
 import { groupBy } from "./group-by.ts";
 import {
-  layoutGroups,
+  type Described,
+  describedIn,
+  hasVersions,
+  isVersioned,
   lifetimeBadges,
   lifetimeNumbers,
   type ManualSource,
+  messagesOf,
   messageTitle,
+  typeIn,
+  typeLayouts,
   versionsText,
 } from "./manual-source.ts";
 import { reservedParagraph } from "./message-sections.ts";
+import { numberName, schemaValueText } from "./notation.ts";
 import { proseBlocks, proseLines } from "./prose.ts";
 import { registryTable, reservedNames } from "./registry-table.ts";
-import { byteCount, partRuler } from "./ruler.ts";
-import { limitLines, schemaValueText, typePhrase } from "./type-facts.ts";
+import { caseRuler, structRuler } from "./ruler.ts";
+import { rulerSize } from "./ruler-size.ts";
+import { limitLines, typePhrase } from "./type-facts.ts";
 
 /** Describes every named type, in the order of the schema. */
 export function typesSection(source: ManualSource): Section {
-  const { types } = source.protocol;
+  const { types } = source.model.all;
   const none = types.length === 0 ? [paragraph("No type has a name of its own.")] : [];
   return section("types", "Types", [...none, ...types.map((type) => typeSection(type, source))]);
 }
@@ -62,157 +62,178 @@ function typeSection(type: NamedType, source: ManualSource): Section {
 const kindTexts = { alias: "named type", enum: "enum", union: "union", struct: "struct" } as const;
 
 function kindBlocks(type: NamedType, anchor: string, source: ManualSource): readonly Block[] {
-  switch (type.kind) {
-    case "alias":
-      return aliasBlocks(type, source);
-    case "enum":
-      return enumBlocks(type, anchor, source);
-    case "union":
-      return unionBlocks(type, anchor, source);
-    case "struct":
-      return [fieldTable(type.name, anchor, type, source), ...structRulers(type, source)];
-  }
+  const { kind, step } = type;
+  if (kind === "enum" && step.kind === "number") return enumBlocks(type, step, anchor, source);
+  if (kind === "union" && step.kind === "choice") return unionBlocks(type, step, anchor, source);
+  if (kind === "struct" && step.kind === "sequence") return structBlocks(type, step, anchor, source);
+  return aliasBlocks(type, source);
 }
 
-function aliasBlocks(type: AliasType, { document }: ManualSource): Block[] {
-  const { unit, as, checks, target, name } = type;
-  const example = document.types[name]?.example;
+function aliasBlocks({ unit, as, step, example }: NamedType, source: ManualSource): Block[] {
   const meaning = as === undefined ? "" : as === "instant" ? ", a moment" : ", a duration";
+  const limits = (step.checks ?? []).flatMap(limitLines);
   const items: Phrase[] = [
-    ["On the wire: ", ...typePhrase(target)],
-    ...(checks === undefined ? [] : limitLines(checks).map((line): Phrase => ["Limit: ", ...line])),
+    ["On the wire: ", ...typePhrase(step, source)],
+    ...(step.kind === "function" ? [["Read and written by the function ", code(step.name)]] : []),
+    ...(step.kind === "number" ? longerPhrases(step) : []),
+    ...limits.map((line): Phrase => ["Limit: ", ...line]),
     ...(unit === undefined ? [] : [[`Unit: ${unitNames[unit] ?? unit}${meaning}`]]),
     ...(example === undefined ? [] : [["Example: ", code(schemaValueText(example))]]),
   ];
   return [{ kind: "listing", items }];
 }
 
-function enumBlocks(type: EnumType, anchor: string, source: ManualSource): Block[] {
-  const reserved = reservedIn(type, source);
-  const taken = type.values.map((value) => ({
-    tag: value.tag,
+/** What the greatest numbers announce. */
+function longerPhrases({ bits, longer = [] }: NumberStep): Phrase[] {
+  const first = 2 ** bits - longer.length;
+  return longer.map((next, index) => {
+    const number = `${first + index} (0x${(first + index).toString(16)})`;
+    if (next === null) return [`${number} is refused`];
+    return [`${number} says that the number follows as `, code(numberName(next))];
+  });
+}
+
+function enumBlocks(type: NamedType, step: NumberStep, anchor: string, source: ManualSource): Block[] {
+  const { reserved = [] } = type;
+  const taken = (step.names ?? []).map((value) => ({
+    tag: value.number,
     name: [[code(value.name)]],
-    versions: lifetimeNumbers(value, source),
+    versions: hasVersions(source) ? lifetimeNumbers(value, source) : undefined,
     meaning: proseLines(value.doc),
     id: anchorWithin(anchor, value.name),
   }));
-  const unknown = type.keepsUnknown
+  const unknown = step.keepsUnknown
     ? "A decoder keeps the number of a value that is not listed."
     : "A decoder refuses what is not listed for its version.";
   return [
-    paragraph("On the wire: the tag as ", code(type.tag), `. ${unknown}`),
-    registryTable(`Values of ${type.name}`, taken, reserved, tagMaxima[type.tag]),
+    paragraph("On the wire: the tag as ", code(numberName(step)), `. ${unknown}`),
+    registryTable(`Values of ${type.name}`, taken, reserved, Number(numberRange({ ...step, value: "number" }).max)),
     ...reservedParagraph(reservedNames(reserved)),
   ];
 }
 
-function unionBlocks(type: UnionType, anchor: string, source: ManualSource): Block[] {
-  const reserved = reservedIn(type, source);
-  const taken = type.cases.map((unionCase) => ({
-    tag: unionCase.tag,
-    name: [
-      [
-        unionCase.fields.length === 0
-          ? code(unionCase.name)
-          : codeLink(anchorWithin(anchor, unionCase.name), unionCase.name),
-      ],
-    ],
-    versions: lifetimeNumbers(unionCase, source),
-    meaning: proseLines(unionCase.doc),
-    id: unionCase.fields.length === 0 ? anchorWithin(anchor, unionCase.name) : undefined,
-  }));
-  const text = ", then the fields of the case. A decoder refuses a tag that is not listed for its version.";
+function unionBlocks(type: NamedType, step: ChoiceStep, anchor: string, source: ManualSource): Block[] {
+  const { reserved = [] } = type;
+  const cases = describedIn(step);
+  const taken = cases.flatMap((one) =>
+    one.tags.map((tag) => ({
+      tag,
+      name: [[one.fields.length === 0 ? code(one.name) : codeLink(anchorWithin(anchor, one.name), one.name)]],
+      versions: hasVersions(source) ? lifetimeNumbers(one, source) : undefined,
+      meaning: proseLines(one.doc),
+      id: one.fields.length === 0 ? anchorWithin(anchor, one.name) : undefined,
+    })),
+  );
+  const tag = step.by.kind === "prefix" && step.by.tag.kind === "number" ? step.by.tag : undefined;
+  const size = step.size?.kind === "prefix" ? [", its length as ", code(numberName(step.size.number))] : [];
+  const unknown = step.keepsUnknown
+    ? "A decoder keeps a tag that is not listed, and the bytes behind it."
+    : "A decoder refuses a tag that is not listed for its version.";
   return [
-    paragraph("On the wire: the tag as ", code(type.tag), text),
-    registryTable(`Cases of ${type.name}`, taken, reserved, tagMaxima[type.tag]),
+    paragraph(
+      "On the wire: the tag as ",
+      code(tag === undefined ? "" : numberName(tag)),
+      ...size,
+      `, then the fields of the case. ${unknown}`,
+    ),
+    registryTable(
+      `Cases of ${type.name}`,
+      taken,
+      reserved,
+      tag === undefined ? undefined : Number(numberRange(tag).max),
+    ),
     ...reservedParagraph(reservedNames(reserved)),
-    ...type.cases
-      .filter(({ fields }) => fields.length > 0)
-      .map((unionCase) => caseSection(type, unionCase, anchor, source)),
+    ...cases.filter(({ fields }) => fields.length > 0).map((one) => caseSection(type, one, anchor, source)),
   ];
 }
 
-const tagMaxima = { u8: 0xff, u16: 0xffff, u32: 0xffff_ffff } as const;
-
-function reservedIn(type: EnumType | UnionType, { document }: ManualSource): readonly (number | string)[] {
-  const definition = document.types[type.name];
-  return definition !== undefined && "reserved" in definition ? (definition.reserved ?? []) : [];
-}
-
-function caseSection(union: UnionType, unionCase: UnionCase, owner: string, source: ManualSource): Section {
-  const anchor = anchorWithin(owner, unionCase.name);
-  const name = `${union.name}.${unionCase.name}`;
-  const rulers = layoutGroups(union, source).flatMap((versions): Block[] => {
+function caseSection(union: NamedType, one: Described, owner: string, source: ManualSource): Section {
+  const anchor = anchorWithin(owner, one.name);
+  const name = `${union.name}.${one.name}`;
+  const rulers = typeLayouts(union, source).flatMap((versions): Block[] => {
     const [first] = versions;
-    if (first === undefined || !isPresent(unionCase, first)) return [];
-    const ruler = partRuler(unionCase, union, first);
-    return [{ kind: "ruler", caption: `${name}${inVersions(versions, source)} (${sizeText(ruler)})`, ruler }];
+    const step = first === undefined ? undefined : typeIn(first, union.name);
+    if (first === undefined || step?.kind !== "choice") return [];
+    if (describedIn(step).every((other) => other.name !== one.name)) return [];
+    const ruler = caseRuler(step, one.name, first);
+    return [{ kind: "ruler", caption: `${name}${inVersions(versions, source)} (${rulerSize(ruler)})`, ruler }];
   });
-  const badges = [badge(`tag ${unionCase.tag}`), ...lifetimeBadges(unionCase, source)];
-  return namedSection(anchor, name, badges, [fieldTable(name, anchor, unionCase, source), ...rulers]);
+  const badges = [badge(`tag ${one.tags.join(", ")}`), ...lifetimeBadges(one, source)];
+  return namedSection(anchor, name, badges, [fieldTable(name, anchor, one, source), ...rulers]);
 }
 
-function structRulers(type: StructType, source: ManualSource): Block[] {
-  return layoutGroups(type, source).flatMap((versions) => {
+function structBlocks(type: NamedType, step: SequenceStep, anchor: string, source: ManualSource): Block[] {
+  const rulers = typeLayouts(type, source).flatMap((versions): Block[] => {
     const [first] = versions;
-    if (first === undefined) return [];
-    const ruler = partRuler(type, undefined, first);
-    return [{ kind: "ruler", caption: `${type.name}${inVersions(versions, source)} (${sizeText(ruler)})`, ruler }];
+    const inFirst = first === undefined ? undefined : typeIn(first, type.name);
+    if (first === undefined || inFirst?.kind !== "sequence") return [];
+    const ruler = structRuler(inFirst, first);
+    return [{ kind: "ruler", caption: `${type.name}${inVersions(versions, source)} (${rulerSize(ruler)})`, ruler }];
   });
+  return [fieldTable(type.name, anchor, { ...type, fields: fieldsOf(step) }, source), ...rulers];
 }
 
-function inVersions(versions: Parameters<typeof versionsText>[0], { document }: ManualSource): string {
-  return document.frame.version === undefined ? "" : ` in ${versionsText(versions)}`;
-}
-
-function sizeText({ segments, minimumBytes }: ReturnType<typeof partRuler>): string {
-  const isFixed = segments.every(({ bits, isConditional }) => bits !== undefined && !isConditional);
-  return isFixed ? byteCount(minimumBytes) : `${minimumBytes} or more bytes`;
+function inVersions(versions: Parameters<typeof versionsText>[0], source: ManualSource): string {
+  return isVersioned(source) ? ` in ${versionsText(versions)}` : "";
 }
 
 /** The fields and types that use a type directly, and not by another named type. */
-function usersOf(type: NamedType, source: ManualSource): readonly LinkInline[] {
-  let users = usersByType.get(source.protocol);
+function usersOf({ name }: NamedType, source: ManualSource): readonly LinkInline[] {
+  let users = usersByType.get(source.model);
   if (users === undefined) {
     users = groupBy(allUses(source), ({ used }) => used);
-    usersByType.set(source.protocol, users);
+    usersByType.set(source.model, users);
   }
-  return (users.get(type) ?? []).map(({ user }) => user);
+  return (users.get(name) ?? []).map(({ user }) => user);
 }
 
 interface Use {
-  readonly used: NamedType;
+  readonly used: string;
   readonly user: LinkInline;
 }
 
-const usersByType = new WeakMap<Protocol, ReadonlyMap<NamedType, readonly Use[]>>();
+const usersByType = new WeakMap<Model, ReadonlyMap<string, readonly Use[]>>();
 
 /** What uses types, in the order of the schema. */
 function allUses(source: ManualSource): Use[] {
-  const { protocol } = source;
-  const usesBy = (type: Type, user: LinkInline) => [...namedIn(type)].map((used) => ({ used, user }));
-  const usesByFields = (fields: readonly Field[], owner: string, anchor: string) =>
-    fields.flatMap(({ name, type }) => usesBy(type, codeLink(anchorWithin(anchor, name), `${owner}.${name}`)));
-  const messages = protocol.families.flatMap((family) =>
-    family.messages.flatMap((message) =>
+  const { families, types } = source.model.all;
+  const usesBy = (step: Step, user: LinkInline) => [...namedIn(step)].map((used) => ({ used, user }));
+  const usesByFields = (fields: readonly Part[], owner: string, anchor: string) =>
+    fields.flatMap(({ name = "", step }) => usesBy(step, codeLink(anchorWithin(anchor, name), `${owner}.${name}`)));
+  const heads = headGroups(source).flatMap(([family]) =>
+    family === undefined ? [] : usesByFields(headOf(family).shared, "frame", anchorOfHead(family.name)),
+  );
+  const messages = families.flatMap((family) =>
+    messagesOf(family).flatMap((message) =>
       usesByFields(message.fields, messageTitle(family, message, source), anchorOfMessage(family.name, message.name)),
     ),
   );
-  const types = protocol.types.flatMap((type) => {
-    const anchor = anchorOfType(type.name);
-    if (type.kind === "alias") return usesBy(type.target, codeLink(anchor, type.name));
-    if (type.kind === "struct") return usesByFields(type.fields, type.name, anchor);
-    if (type.kind === "enum") return [];
-    return type.cases.flatMap(({ name, fields }) =>
-      usesByFields(fields, `${type.name}.${name}`, anchorWithin(anchor, name)),
+  const inTypes = types.flatMap(({ name, kind, step }) => {
+    const anchor = anchorOfType(name);
+    if (kind === "alias") return usesBy(step, codeLink(anchor, name));
+    if (step.kind === "sequence") return usesByFields(fieldsOf(step), name, anchor);
+    return describedIn(step).flatMap((one) =>
+      usesByFields(one.fields, `${name}.${one.name}`, anchorWithin(anchor, one.name)),
     );
   });
-  return [...messages, ...types];
+  return [...heads, ...messages, ...inTypes];
 }
 
-/** The named types that a type expression uses directly. */
-function namedIn(expression: Type): ReadonlySet<NamedType> {
-  if (expression.kind === "list") return namedIn(expression.element);
-  if (expression.kind === "map") return new Set([...namedIn(expression.key), ...namedIn(expression.value)]);
-  return new Set("name" in expression && expression.kind !== "primitive" ? [expression] : []);
+/** The named types that a step uses directly. */
+function namedIn(step: Step): ReadonlySet<string> {
+  switch (step.kind) {
+    case "named":
+      return new Set([step.name]);
+    case "list":
+      return new Set([...(step.key === undefined ? [] : namedIn(step.key)), ...namedIn(step.item)]);
+    case "optional":
+    case "scope":
+      return namedIn(step.step);
+    case "choice": {
+      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+      return new Set(steps.flatMap((one) => [...namedIn(one)]));
+    }
+    default:
+      return new Set();
+  }
 }

@@ -1,4 +1,5 @@
-import type { Field, Lifetime, NamedType, Version } from "../../model/protocol.ts";
+import { fieldsOf } from "../../model/measure.ts";
+import type { Lifetime, NamedType, VersionModel } from "../../model/model.ts";
 import { anchorOfMessage, anchorOfType, anchorOfVersion, anchorWithin } from "./anchors.ts";
 import {
   codeLink,
@@ -10,12 +11,12 @@ import {
   type Section,
   section,
 } from "./block.ts";
-import { type ManualSource, messageLink, messageTitle } from "./manual-source.ts";
+import { describedIn, type ManualSource, messageLink, messagesOf, messageTitle } from "./manual-source.ts";
 
 /** Lists everything that this version adds, removes or deprecates. */
-export function changesSection(version: Version, source: ManualSource): Section {
+export function changesSection(version: VersionModel, source: ManualSource): Section {
   const { number, packing } = version;
-  const before = source.protocol.versions.filter((other) => other.number < number).at(-1);
+  const before = source.model.versions.filter((other) => other.number < number).at(-1);
   const things = thingsOf(source);
   const items = [
     ...(before?.packing === packing ? [] : [[`Flags are ${packing}s.`]]),
@@ -51,43 +52,37 @@ interface Thing {
  * listed again.
  */
 function thingsOf(source: ManualSource): readonly Thing[] {
-  const messages = source.protocol.families.flatMap((family) =>
-    family.messages.flatMap((message): Thing[] => {
+  const messages = source.model.all.families.flatMap((family) =>
+    messagesOf(family).flatMap((message): Thing[] => {
       const owner = { ...message, name: messageTitle(family, message, source) };
       const self = { kind: "messages", lifetime: message, link: messageLink(family, message, source) } as const;
       return [self, ...partsOf("fields", owner, anchorOfMessage(family.name, message.name), message.fields)];
     }),
   );
-  return [...messages, ...source.protocol.types.flatMap(typeThings)];
+  return [...messages, ...source.model.all.types.flatMap(typeThings)];
 }
 
 function typeThings(type: NamedType): Thing[] {
   const anchor = anchorOfType(type.name);
   const self = { kind: "types", lifetime: type, link: codeLink(anchor, type.name) } as const;
-  switch (type.kind) {
-    case "alias":
-      return [self];
-    case "struct":
-      return [self, ...partsOf("fields", type, anchor, type.fields)];
-    case "enum":
-      return [self, ...partsOf("values and cases", type, anchor, type.values)];
-    case "union": {
-      const fields = type.cases.flatMap((unionCase) => {
-        const owner = { ...unionCase, name: `${type.name}.${unionCase.name}` };
-        return partsOf("fields", owner, anchorWithin(anchor, unionCase.name), unionCase.fields);
-      });
-      return [self, ...partsOf("values and cases", type, anchor, type.cases), ...fields];
-    }
-  }
+  const { step } = type;
+  if (type.kind === "alias") return [self];
+  if (step.kind === "sequence") return [self, ...partsOf("fields", type, anchor, fieldsOf(step))];
+  if (step.kind === "number") return [self, ...partsOf("values and cases", type, anchor, step.names ?? [])];
+  const cases = describedIn(step);
+  const fields = cases.flatMap((one) => {
+    return partsOf("fields", { ...one, name: `${type.name}.${one.name}` }, anchorWithin(anchor, one.name), one.fields);
+  });
+  return [self, ...partsOf("values and cases", type, anchor, cases), ...fields];
 }
 
 function partsOf(
   kind: Thing["kind"],
   owner: Lifetime & { readonly name: string },
   anchor: string,
-  parts: readonly (Lifetime & Pick<Field, "name">)[],
+  parts: readonly (Lifetime & { readonly name?: string | undefined })[],
 ): Thing[] {
-  return parts.map(({ name, since, removed, deprecated }) => ({
+  return parts.map(({ name = "", since, removed, deprecated }) => ({
     kind,
     lifetime: {
       since: since === owner.since ? 0 : since,

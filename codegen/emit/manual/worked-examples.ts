@@ -1,40 +1,41 @@
-import { explainFrame } from "../../explain/explain-frame.ts";
-import type { Family, Message, Version } from "../../model/protocol.ts";
-import { encodeFrame } from "../vectors/encode-frame.ts";
-import { ExampleValues } from "../vectors/example-values.ts";
-import type { Block } from "./block.ts";
-import { layoutGroups, type ManualSource, versionsText } from "./manual-source.ts";
-import { byteCount } from "./ruler.ts";
+import { ExampleValues } from "../../interpret/example-values.ts";
+import { NotEncodable } from "../../interpret/number-form.ts";
+import { readFrame } from "../../interpret/read-frame.ts";
+import { writeFrame } from "../../interpret/write-frame.ts";
+import type { Family, VersionModel } from "../../model/model.ts";
+import { type Block, paragraph } from "./block.ts";
+import { type Described, isVersioned, type ManualSource, messageLayouts, versionsText } from "./manual-source.ts";
+import { byteCount } from "./sizes.ts";
 
 /** The examples of a schema as frames, with the meaning of each byte. */
 export class WorkedExamples {
   readonly #source: ManualSource;
-  readonly #valuesByVersion: ReadonlyMap<number, ExampleValues>;
 
   constructor(source: ManualSource) {
     this.#source = source;
-    const { document, protocol } = source;
-    this.#valuesByVersion = new Map(
-      protocol.versions.map((version) => [version.number, new ExampleValues(document, version)]),
-    );
   }
 
   /** One example for each layout of the message, in the first version with this layout; then the further examples. */
-  blocksOf(family: Family, message: Message): Block[] {
-    return layoutGroups(message, this.#source).flatMap((versions) => {
+  blocksOf(family: Family, message: Described): Block[] {
+    return messageLayouts(family, message, this.#source).flatMap((versions) => {
       const [first] = versions;
       return first === undefined ? [] : this.#inVersion(family, message, first, versions);
     });
   }
 
-  #inVersion(family: Family, message: Message, version: Version, alike: readonly Version[]): Block[] {
-    const { protocol } = this.#source;
-    const examples = this.#valuesByVersion.get(version.number)?.ofMessage(family, message) ?? [];
-    return examples.map(({ name, value }) => {
-      const { bytes } = encodeFrame(protocol, version, family, value);
+  #inVersion(family: Family, message: Described, version: VersionModel, alike: readonly VersionModel[]): Block[] {
+    const { model, functions } = this.#source;
+    return new ExampleValues(version).ofMessage(family.name, message.name).map(({ name, value }) => {
       const what = name === undefined ? `Example of ${message.name}` : `Example ${name}`;
+      let bytes: Uint8Array;
+      try {
+        ({ bytes } = writeFrame(version, family.name, value, functions));
+      } catch (error) {
+        if (!(error instanceof NotEncodable)) throw error;
+        return paragraph(`${what}: the examples of its fields give no frame, because ${message.name}${error.message}.`);
+      }
       const caption = `${what}${this.#where(version, alike)} (${byteCount(bytes.length)})`;
-      return { kind: "example", caption, frame: bytes, explanation: explainFrame(bytes, protocol, family) };
+      return { kind: "example", caption, frame: bytes, reading: readFrame(bytes, model, family.name, functions) };
     });
   }
 
@@ -42,8 +43,8 @@ export class WorkedExamples {
    * Names the versions of an example. Frames of the other versions with the same fields differ only in the version
    * number.
    */
-  #where(version: Version, alike: readonly Version[]): string {
-    if (this.#source.protocol.frame.version === undefined) return "";
+  #where(version: VersionModel, alike: readonly VersionModel[]): string {
+    if (!isVersioned(this.#source)) return "";
     const others = alike.filter((other) => other !== version);
     const same = others.length === 0 ? "" : `, only the number differs in ${versionsText(others)}`;
     return ` in version ${version.number}${same}`;

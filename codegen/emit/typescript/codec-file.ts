@@ -1,7 +1,9 @@
 import { CodeBlockWriter } from "ts-morph";
 import { commentText } from "../../model/documentation.ts";
-import type { Family, Protocol, Version } from "../../model/protocol.ts";
+import type { Family, Model, VersionModel } from "../../model/model.ts";
 import { familyCodecSuffix } from "./emit-payload-codecs.ts";
+import { findMessage } from "./frame-parts.ts";
+import { type Layout, layoutIn } from "./layouts.ts";
 import { usesOfUnused } from "./parameters.ts";
 import type { WireValue } from "./wire-value.ts";
 
@@ -15,13 +17,19 @@ export interface CodecFunction {
   readonly body: (writer: CodeBlockWriter) => void;
 }
 
+/** A function for a list, struct or union, and the earlier parts whose numbers it takes after its other parameters. */
+export interface CompositeFunction {
+  readonly name: string;
+  readonly outer: readonly string[];
+}
+
 /**
  * Functions that return the name of a function for an inner part of a message or type. They are passed with the codec
  * because the emitters depend on one another: those for types need those for fields, and the reverse.
  */
 export interface InnerFunctions {
-  readonly compositeReader: (surroundings: Surroundings, value: WireValue) => string;
-  readonly compositeWriter: (surroundings: Surroundings, value: WireValue) => string;
+  readonly compositeReader: (surroundings: Surroundings, value: WireValue) => CompositeFunction;
+  readonly compositeWriter: (surroundings: Surroundings, value: WireValue) => CompositeFunction;
   readonly messageReader: (surroundings: Surroundings) => string;
   readonly messageWriter: (surroundings: Surroundings) => string;
 }
@@ -33,7 +41,7 @@ export interface InnerFunctions {
  * bottom.
  */
 export class CodecFile {
-  readonly protocol: Protocol;
+  readonly model: Model;
   readonly inner: InnerFunctions;
   readonly #functions = new Map<string, string | undefined>();
   readonly #types = new Set<string>();
@@ -41,9 +49,11 @@ export class CodecFile {
   /** A family `read` has a `readMessageCodec`. A reader of a type `MessageCodec` must get another name. */
   readonly #takenNames = new Set([familyCodecSuffix]);
   #needsReadEnd = false;
+  #needsFunctions = false;
+  #needsMemory = false;
 
-  constructor(protocol: Protocol, inner: InnerFunctions) {
-    this.protocol = protocol;
+  constructor(model: Model, inner: InnerFunctions) {
+    this.model = model;
     this.inner = inner;
   }
 
@@ -76,6 +86,41 @@ export class CodecFile {
     return name;
   }
 
+  /** The layout of a named type in a version. */
+  typeLayout(name: string, version: VersionModel): Layout {
+    return layoutIn(this.model, version, ({ types }) => types.find((type) => type.name === name)?.step);
+  }
+
+  /** The layout of a message in a version. */
+  messageLayout(family: Family, name: string, version: VersionModel): Layout {
+    return layoutIn(this.model, version, (candidate) => findMessage(candidate, family, name));
+  }
+
+  /** A type of the schema's own module. */
+  ownFunction(name: string): string {
+    this.#needsFunctions = true;
+    return `functions.${name}`;
+  }
+
+  /** The function that computes a checksum: that of the wire runtime, or one of the schema's own module. */
+  checksum(name: string): string {
+    return name === "crc32" ? "wire.crc32" : this.ownFunction(name);
+  }
+
+  /** Declares the variable with what the schema's own functions know about the frame that is being written. */
+  frameMemory(): string {
+    this.#needsMemory = true;
+    return "writtenFrame";
+  }
+
+  get needsMemory(): boolean {
+    return this.#needsMemory;
+  }
+
+  get needsFunctions(): boolean {
+    return this.#needsFunctions;
+  }
+
   /** Declares the variable in which a reader stores the end of the value that it returns. */
   readEnd(): string {
     this.#needsReadEnd = true;
@@ -93,18 +138,6 @@ export class CodecFile {
   /** The functions as text, with a blank line before each. */
   get functions(): string[] {
     return [...this.#functions.values()].filter((built) => built !== undefined);
-  }
-
-  /** Suffix of the multi-byte functions of the wire runtime. */
-  get byteOrderSuffix(): "" | "Le" {
-    return this.protocol.frame.byteOrder === "little" ? "Le" : "";
-  }
-
-  /** Returns the wire runtime's function for a number: `wire.readU16Le`. */
-  wire(verb: "read" | "write" | "set", type: string): string {
-    const isOneByte = type === "u8" || type === "i8";
-    const name = type.charAt(0).toUpperCase() + type.slice(1);
-    return `wire.${verb}${name}${isOneByte || type === "uuid" || type === "bool" ? "" : this.byteOrderSuffix}`;
   }
 }
 
@@ -130,7 +163,7 @@ function functionText(name: string, { isExported, doc, parameters, returns, body
 /** The context in which readers and writers of a message or type are emitted. */
 export interface Surroundings {
   readonly file: CodecFile;
-  readonly version: Version;
+  readonly version: VersionModel;
   /** The message's family; `undefined` in types, which cannot hold messages. */
   readonly family: Family | undefined;
 }
@@ -147,7 +180,8 @@ export function after({ base, delta }: Place, size: number): Place {
 
 /** `start + 8` */
 export function placeText({ base, delta }: Place): string {
-  return delta === 0 ? base : `${base} + ${delta}`;
+  if (delta === 0) return base;
+  return delta > 0 ? `${base} + ${delta}` : `${base} - ${-delta}`;
 }
 
 /** The distance from a place to the value of an expression: `end - start - 8` */
@@ -174,13 +208,16 @@ const takenNames: ReadonlySet<string> = new Set(
   this throw true try typeof undefined value var void while wire with yield`.split(/\s+/),
 );
 
+/** Names that only functions of the codec have. */
+const functionName = /^(?:read|write|sizeMax|tagOf|close|after|setLength)[A-Z]\w*(?<!Field\d*)$/;
+
 /** Gives the local variables of one generated function unique names. */
 export class NameScope {
   readonly #taken = new Set(takenNames);
 
   declare(wanted: string): string {
     let name = wanted;
-    for (let number = 2; this.#taken.has(name); number++)
+    for (let number = 2; this.#taken.has(name) || functionName.test(name); number++)
       name = `${wanted}${number === 2 ? "Field" : `Field${number}`}`;
     this.#taken.add(name);
     return name;

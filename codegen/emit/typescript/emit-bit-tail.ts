@@ -1,11 +1,14 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseType, checksOf, isBool, isSigned, prefixMax, prefixSize, scalarSize } from "../../model/layout.ts";
-import type { Field } from "../../model/protocol.ts";
-import { typeText } from "../../model/type-text.ts";
+import { baseOf, checksOf } from "../../model/measure.ts";
+import type { Part, Step } from "../../model/model.ts";
 import { after, type NameScope, type Place, placeText, type Surroundings, throwIf } from "./codec-file.ts";
 import { emitChecks } from "./emit-checks.ts";
-import { readEnumName, tagOfEnumName } from "./emit-enums.ts";
-import { isSized, type SizedType, type WireValue } from "./wire-value.ts";
+import { enumNameOf, readEnumName } from "./emit-enums.ts";
+import { scalarWrite } from "./emit-scalars.ts";
+import { catchBeginning } from "./emit-try.ts";
+import { greatest, setFunction, wireFunction } from "./number-functions.ts";
+import { isBigint, typeText } from "./value-type.ts";
+import { isSized, prefixSize, type SizedStep, scalarSize, type WireValue } from "./wire-value.ts";
 
 const explanation =
   "// From here on flags are single bits, and what follows them is not moved up to the next byte: see bit-packing.ts.";
@@ -57,16 +60,15 @@ export class BitTailReader {
    * Emits code that reads a field, and returns the variable that holds it. The end of the value is computed only if
    * something follows.
    */
-  field(field: Field, value: WireValue, isFollowed: boolean): string {
+  field(part: Part, value: WireValue, isFollowed: boolean): string {
     const local = this.#scope.declare(value.name);
-    if (!field.optional) {
+    if (part.step.kind !== "optional") {
       this.#value(value, local, `const ${local} = `);
       return local;
     }
-    const { file, family } = this.#surroundings;
     const writer = this.#writer;
     const next = this.#next;
-    const type = typeText(value.type, family, (name) => file.type(name));
+    const type = typeText(value.step, this.#surroundings);
     const flag = `wire.readBit(bytes, ${next.text}, end, ${value.path})`;
     next.skipBit();
     writer.writeLine(`let ${local}: ${type} | undefined;`);
@@ -89,7 +91,7 @@ export class BitTailReader {
     const { file, version } = this.#surroundings;
     const writer = this.#writer;
     const next = this.#next;
-    const base = baseType(value.type);
+    const base = baseOf(value.step, version);
     const at = placeText(next.place);
     if (isBool(base)) {
       writer.writeLine(`${declaration}wire.readBit(bytes, ${next.text}, end, ${value.path});`);
@@ -97,49 +99,55 @@ export class BitTailReader {
       return;
     }
     let size: string | undefined;
-    const scalar = (type: string) =>
-      `wire.readPacked(bytes, ${next.text}, ${scalarSize(base)}, end, ${value.path}, ${file.wire("read", type)})`;
+    const bytes = scalarSize(base, version);
     if (isSized(base)) {
       size = this.#sized(value, base, declaration);
-    } else if (base.kind === "fixedBytes") {
+    } else if (base.kind === "bytes" && base.extent.kind === "fixed" && base.form === "bytes") {
       writer.writeLine(
-        `${declaration}wire.readPackedBytes(bytes, ${next.text}, ${base.byteCount}, end, ${value.path}, ${at});`,
+        `${declaration}wire.readPackedBytes(bytes, ${next.text}, ${base.extent.count}, end, ${value.path}, ${at});`,
       );
-    } else if (base.kind === "enum") {
-      writer.writeLine(
-        `${declaration}${readEnumName(file, base, version)}(${scalar(base.tag)}, ${value.path}, ${at});`,
-      );
-    } else if (base.kind === "primitive") {
-      writer.writeLine(`${declaration}${scalar(base.name)};`);
+    } else if (base.kind === "number" || base.kind === "float" || base.kind === "bytes") {
+      const read = base.kind === "bytes" ? "wire.readUuid" : wireFunction("read", base);
+      const scalar = `wire.readPacked(bytes, ${next.text}, ${bytes}, end, ${value.path}, ${read})`;
+      const name = enumNameOf(value.step, version);
+      const whole =
+        name === undefined ? scalar : `${readEnumName(file, name, version)}(${scalar}, ${value.path}, ${at})`;
+      writer.writeLine(`${declaration}${whole};`);
     } else {
       throw notInTail(value);
     }
-    if (size === undefined) next.place = after(next.place, scalarSize(base) ?? 0);
-    const checks = checksOf(value.type, value.checks);
-    emitChecks(writer, "read", checks, { type: value.type, value: local, size, path: value.path, at });
+    if (size === undefined) next.place = after(next.place, scalarSize(base, version) ?? 0);
+    const checks = checksOf(value.step, version);
+    emitChecks(writer, "read", checks, {
+      isBigint: isBigint(value.step, version),
+      value: local,
+      size,
+      path: value.path,
+      at,
+    });
   }
 
   /** Returns the constant that holds the length. */
-  #sized(value: WireValue, base: SizedType, declaration: string): string {
-    if (base.kind === "message") throw notInTail(value);
-    const { file } = this.#surroundings;
+  #sized(value: WireValue, base: SizedStep, declaration: string): string {
+    if (base.kind !== "bytes") throw notInTail(value);
+    const { number } = base.extent;
     const writer = this.#writer;
     const next = this.#next;
     const at = placeText(next.place);
     const size = this.#scope.declare(`${value.name}Length`);
-    const prefix = prefixSize(base.length);
+    const prefix = prefixSize(base.extent);
     const place = `bytes, ${next.text}`;
     const read =
-      file.wire("read", base.length) === "wire.readU16"
+      wireFunction("read", number) === "wire.readU16"
         ? `wire.readPackedU16(${place}, end, ${value.path})`
-        : `${file.wire("read", base.length)}(wire.unpack(${place}, ${prefix}, end, ${value.path}), 0)`;
+        : `${wireFunction("read", number)}(wire.unpack(${place}, ${prefix}, end, ${value.path}), 0)`;
     writer.writeLine(`const ${size} = ${read};`);
-    if (isSigned(base.length)) {
+    if (number.isSigned) {
       const error = `wire.lengthOutOfRange(${value.path}, ${at}, ${size}, "the smallest is 0")`;
       throwIf(writer, `${size} < 0`, error);
     }
     const start = after(next.place, prefix);
-    const verb = base.kind === "string" ? "readPackedString" : "readPackedBytes";
+    const verb = base.form === "utf8" ? "readPackedString" : "readPackedBytes";
     writer.writeLine(
       `${declaration}wire.${verb}(bytes, ${placeText(start)}, ${next.used}, ${size}, end, ${value.path}, ${at});`,
     );
@@ -169,8 +177,8 @@ export class BitTailWriter {
   }
 
   /** Emits code that writes a field. `expression` gives its value. */
-  field(field: Field, value: WireValue, expression: string): void {
-    if (!field.optional) {
+  field(part: Part, value: WireValue, expression: string): void {
+    if (part.step.kind !== "optional") {
       this.#value(value, expression);
       return;
     }
@@ -188,10 +196,10 @@ export class BitTailWriter {
   }
 
   #value(value: WireValue, expression: string): void {
-    const { file, version } = this.#surroundings;
+    const { version } = this.#surroundings;
     const writer = this.#writer;
     const next = this.#next;
-    const base = baseType(value.type);
+    const base = baseOf(value.step, version);
     const at = placeText(next.place);
     if (isBool(base)) {
       writer.writeLine(`wire.setBit(target, ${next.text}, wire.checkBool(${expression}, ${value.path}, ${at}));`);
@@ -200,43 +208,44 @@ export class BitTailWriter {
     }
     const start = placeText(next.nextWhole);
     let size: string | undefined;
-    let end = placeText(after(next.nextWhole, scalarSize(base) ?? 0));
+    let end = placeText(after(next.nextWhole, scalarSize(base, version) ?? 0));
     if (isSized(base)) {
       ({ size, end } = this.#sized(value, base, expression));
-    } else if (base.kind === "fixedBytes") {
-      writer.writeLine(
-        `wire.writeFixedBytes(target, ${start}, ${expression}, ${base.byteCount}, ${value.path}, ${at});`,
-      );
-    } else if (base.kind === "enum") {
-      const tag = `${tagOfEnumName(file, base, version)}(${expression}, ${value.path}, ${at})`;
-      writer.writeLine(`${file.wire("set", base.tag)}(target, ${start}, ${tag});`);
-    } else if (base.kind === "primitive") {
-      writer.writeLine(`${file.wire("write", base.name)}(target, ${start}, ${expression}, ${value.path});`);
+    } else if (base.kind === "number" || base.kind === "float" || base.kind === "bytes") {
+      const write = () => writer.writeLine(scalarWrite(value, this.#surroundings, expression, start));
+      if (start === at) write();
+      else catchBeginning(writer, at, write);
     } else {
       throw notInTail(value);
     }
-    const checks = checksOf(value.type, value.checks);
-    emitChecks(writer, "write", checks, { type: value.type, value: expression, size, path: value.path, at });
+    const checks = checksOf(value.step, version);
+    emitChecks(writer, "write", checks, {
+      isBigint: isBigint(value.step, version),
+      value: expression,
+      size,
+      path: value.path,
+      at,
+    });
     this.#join(value, end);
   }
 
   /** Returns the constants that hold the length and the end of the whole bytes. */
-  #sized(value: WireValue, base: SizedType, expression: string): { readonly size: string; readonly end: string } {
-    if (base.kind === "message") throw notInTail(value);
-    const { file } = this.#surroundings;
+  #sized(value: WireValue, base: SizedStep, expression: string): { readonly size: string; readonly end: string } {
+    if (base.kind !== "bytes") throw notInTail(value);
+    const { number } = base.extent;
     const writer = this.#writer;
     const at = placeText(this.#next.place);
     const start = this.#next.nextWhole;
-    const prefix = prefixSize(base.length);
+    const prefix = prefixSize(base.extent);
     const content = placeText(after(start, prefix));
     const end = this.#scope.declare(`${value.name}WholeEnd`);
     const size = this.#scope.declare(`${value.name}Length`);
-    const write = base.kind === "string" ? "writeString" : "writeBytes";
+    const write = base.form === "utf8" ? "writeString" : "writeBytes";
     writer.writeLine(`const ${end} = wire.${write}(target, ${content}, ${expression}, ${value.path}, ${at});`);
     writer.writeLine(`const ${size} = ${end} - (${content});`);
-    const max = prefixMax(base.length);
+    const max = greatest(number);
     throwIf(writer, `${size} > ${max}`, `wire.tooLarge(${value.path}, ${at}, ${size}, "bytes", ${max})`);
-    writer.writeLine(`${file.wire("set", `u${prefix * 8}`)}(target, ${placeText(start)}, ${size});`);
+    writer.writeLine(`${setFunction(number)}(target, ${placeText(start)}, ${size});`);
     return { size, end };
   }
 
@@ -251,6 +260,10 @@ export class BitTailWriter {
     this.#writer.writeLine(`const ${packed} = wire.pack(target, ${next.text}, ${wholeEnd});`);
     next.place = { base: packed, delta: 0 };
   }
+}
+
+function isBool(step: Step): boolean {
+  return step.kind === "number" && step.value === "boolean";
 }
 
 function notInTail({ functionName }: WireValue): Error {

@@ -1,11 +1,10 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseType } from "../../model/layout.ts";
-import type { Checks, Range, Type } from "../../model/protocol.ts";
+import type { Checks, Range } from "../../model/model.ts";
 import { throwIf } from "./codec-file.ts";
 
 /** The names of a value in the surrounding code. Every member is an expression. */
 export interface CheckedValue {
-  readonly type: Type;
+  readonly isBigint?: boolean;
   readonly value: string;
   /** The length of a string or bytes, or the count of a list or map. */
   readonly size: string | undefined;
@@ -24,11 +23,11 @@ export function emitChecks(
   for (const { range, length, count, not, pattern, encodeOnly } of checks) {
     if (side === "read" && encodeOnly) continue;
     const { value, size = "", path, at } = subject;
-    const literal = isBigint(subject.type) ? (bound: bigint) => `${bound}n` : String;
+    const literal = subject.isBigint ? (bound: bigint) => `${bound}n` : String;
     emitRange(writer, range, value, literal, (limit) => `wire.outOfRange(${path}, ${at}, ${value}, "${limit}")`);
     emitRange(writer, length, size, String, (limit) => `wire.lengthOutOfRange(${path}, ${at}, ${size}, "${limit}")`);
     emitRange(writer, count, size, String, (limit) => `wire.countOutOfRange(${path}, ${at}, ${size}, "${limit}")`);
-    for (const refused of not) {
+    for (const refused of not ?? []) {
       const text = typeof refused === "string" ? JSON.stringify(refused) : literal(BigInt(refused));
       throwIf(writer, `${value} === ${text}`, `wire.outOfRange(${path}, ${at}, ${value}, "which is not allowed")`);
     }
@@ -51,11 +50,6 @@ export function looksAtLength(checks: readonly Checks[], side: "read" | "write")
     checks.filter(({ length }) => length !== undefined),
     side,
   );
-}
-
-export function isBigint(type: Type): boolean {
-  const base = baseType(type);
-  return base.kind === "primitive" && (base.name === "u64" || base.name === "i64");
 }
 
 function emitRange(

@@ -1,39 +1,48 @@
 import type { CodeBlockWriter } from "ts-morph";
 import { commentText } from "../../model/documentation.ts";
-import { prefixSize } from "../../model/layout.ts";
-import type { Family, Protocol, Version } from "../../model/protocol.ts";
+import type { Family, Model, VersionModel } from "../../model/model.ts";
+import { pascalCase } from "../../model/naming.ts";
 import type { GenerateOptions } from "../generated-file.ts";
 import { CodecFile, throwIf } from "./codec-file.ts";
+import { magicPieces } from "./constant-bytes.ts";
+import { emitFrameLengths } from "./emit-frame-length.ts";
 import { payloadCodecs } from "./emit-payload-codecs.ts";
 import { innerMessageReader, messageReader } from "./emit-read-messages.ts";
 import { compositeReader } from "./emit-read-types.ts";
 import { messageSizer } from "./emit-size.ts";
 import { innerMessageWriter, messageWriter } from "./emit-write-messages.ts";
 import { compositeWriter } from "./emit-write-types.ts";
+import { headerOf, wireNumberOf } from "./frame-header.ts";
+import { isVersioned } from "./frame-parts.ts";
+import { functionsModule } from "./functions-module.ts";
+import { setFunction, wireFunction } from "./number-functions.ts";
 import { printSourceFile, type Statement } from "./source-file.ts";
 
 /**
  * Emits the text of `codec.ts`: `encodeClientMessage`, `decodeClientMessage` and so on, the same functions as objects,
  * and the functions that they call.
  */
-export function emitCodec(protocol: Protocol, options: GenerateOptions): string {
-  const file = new CodecFile(protocol, {
+export function emitCodec(model: Model, options: GenerateOptions): string {
+  const file = new CodecFile(model, {
     compositeReader,
     compositeWriter,
     messageReader: innerMessageReader,
     messageWriter: innerMessageWriter,
   });
-  for (const family of protocol.families) {
+  for (const family of model.all.families) {
     emitEncode(file, family);
     emitDecode(file, family);
   }
+  emitFrameLengths(file);
   const messages = `./messages${options.importExtension}`;
   const statements: Statement[] = [
     `import * as wire from ${JSON.stringify(options.wireImport)};`,
+    ...(file.needsFunctions ? [`import * as functions from ${JSON.stringify(functionsModule(model, options))};`] : []),
     `import type {\n${file.types.map((name) => `  ${name},`).join("\n")}\n} from ${JSON.stringify(messages)};`,
-    ...(protocol.frame.version === undefined ? [] : [versionType(protocol), ...protocol.families.map(decodedType)]),
-    ...payloadCodecs(protocol),
+    ...(isVersioned(model) ? [versionType(model), ...model.all.families.map(decodedType)] : []),
+    ...payloadCodecs(model),
     ...(file.needsReadEnd ? [READ_END] : []),
+    ...(file.needsMemory ? [WRITTEN_FRAME] : []),
     ...file.functions,
   ];
   return printSourceFile(statements, options);
@@ -43,8 +52,12 @@ const READ_END = `
 ${commentText("Where the list, map, struct or union ends that was read last.")}
 let readEnd = 0;`;
 
-function versionType(protocol: Protocol): string {
-  const numbers = protocol.versions.map(({ number }) => number);
+const WRITTEN_FRAME = `
+${commentText("What the schema's own functions know about the frame that is being written.")}
+const writtenFrame = new wire.FrameMemory();`;
+
+function versionType({ versions }: Model): string {
+  const numbers = versions.map(({ number }) => number);
   return `\n${commentText("Versions of the protocol that this codec speaks.")}\nexport type ProtocolVersion = ${numbers.join(" | ")};`;
 }
 
@@ -62,7 +75,7 @@ function emitEncode(file: CodecFile, family: Family): void {
   const { typeName } = family;
   const parameters = [
     `message: ${file.type(typeName)}`,
-    ...(file.protocol.frame.version === undefined ? [] : ["version: ProtocolVersion"]),
+    ...(isVersioned(file.model) ? ["version: ProtocolVersion"] : []),
   ];
   file.function(`encode${typeName}`, () => ({
     isExported: true,
@@ -75,7 +88,7 @@ function emitEncode(file: CodecFile, family: Family): void {
     body: (writer) => {
       writer.writeLine(`const slab = wire.reserve(${sizeMaxText(file, family)});`);
       writer.writeLine("const start = slab.used;");
-      emitFrameWrite(writer, "start", `slab.take(${frameWriteText(file, family, "slab", "start")})`);
+      emitFrameWrite(writer, file, "start", `slab.take(${frameWriteText(file, family, "slab", "start")})`);
     },
   }));
   file.function(`encode${typeName}Into`, () => ({
@@ -91,7 +104,7 @@ function emitEncode(file: CodecFile, family: Family): void {
       const args = parameters.map((parameter) => parameter.split(":")[0]).join(", ");
       writer.indent(() => writer.writeLine(`return wire.copyInto(encode${typeName}(${args}), target, offset);`));
       writer.writeLine("}");
-      emitFrameWrite(writer, "offset", frameWriteText(file, family, "wire.targetOf(target)", "offset"));
+      emitFrameWrite(writer, file, "offset", frameWriteText(file, family, "wire.targetOf(target)", "offset"));
     },
   }));
   file.function(`byteLengthOf${typeName}`, () => ({
@@ -102,13 +115,14 @@ function emitEncode(file: CodecFile, family: Family): void {
     body: (writer) => {
       writer.writeLine(`const slab = wire.reserve(${sizeMaxText(file, family)});`);
       writer.writeLine("const start = slab.used;");
-      emitFrameWrite(writer, "start", `${frameWriteText(file, family, "slab", "start")} - start`);
+      emitFrameWrite(writer, file, "start", `${frameWriteText(file, family, "slab", "start")} - start`);
     },
   }));
 }
 
 /** Emits `return`, and counts the offsets of errors from the start of the frame. */
-function emitFrameWrite(writer: CodeBlockWriter, start: string, result: string): void {
+function emitFrameWrite(writer: CodeBlockWriter, file: CodecFile, start: string, result: string): void {
+  if (file.needsMemory) writer.writeLine(`writtenFrame.begin(${start});`);
   writer
     .write("try ")
     .inlineBlock(() => writer.writeLine(`return ${result};`))
@@ -116,20 +130,20 @@ function emitFrameWrite(writer: CodeBlockWriter, start: string, result: string):
     .block(() => writer.writeLine(`throw wire.fromFrameStart(error, ${start});`));
 }
 
-function inVersion({ protocol: { frame } }: CodecFile): string {
-  return frame.version === undefined ? "" : ", as a version writes it";
+function inVersion({ model }: CodecFile): string {
+  return isVersioned(model) ? ", as a version writes it" : "";
 }
 
 /** An upper bound on the bytes of the frame. */
 function sizeMaxText(file: CodecFile, family: Family): string {
-  const [only, ...others] = file.protocol.versions;
+  const [only, ...others] = file.model.versions;
   if (only !== undefined && others.length === 0) return frameSizeText(file, family, only);
   return `${frameSizer(file, family)}(message, version)`;
 }
 
-function frameSizeText(file: CodecFile, family: Family, version: Version): string {
+function frameSizeText(file: CodecFile, family: Family, version: VersionModel): string {
   const size = `${messageSizer(file, family, version)}(message)`;
-  const header = headerSize(file);
+  const header = headerOf(file).size;
   return header === 0 ? size : `${header} + ${size}`;
 }
 
@@ -138,40 +152,40 @@ function frameSizeText(file: CodecFile, family: Family, version: Version): strin
  * the header.
  */
 function frameSizer(file: CodecFile, family: Family): string {
-  return file.function(`sizeMax${family.typePrefix}Frame`, () => ({
+  return file.function(`sizeMax${pascalCase(family.name)}Frame`, () => ({
     parameters: [`message: ${file.type(family.typeName)}`, "version: ProtocolVersion"],
     returns: "number",
     body: (writer) => {
       writer.write("switch (version)").block(() => {
-        for (const version of file.protocol.versions) {
+        for (const version of file.model.versions) {
           const size = frameSizeText(file, family, version);
           writer.writeLine(`case ${version.number}:`).indent(() => writer.writeLine(`return ${size};`));
         }
-        writer.writeLine("default:").indent(() => writer.writeLine(`return ${headerSize(file)};`));
+        writer.writeLine("default:").indent(() => writer.writeLine(`return ${headerOf(file).size};`));
       });
     },
   }));
 }
 
 function frameWriteText(file: CodecFile, family: Family, target: string, start: string): string {
-  const version = file.protocol.frame.version === undefined ? "" : ", version";
+  const version = isVersioned(file.model) ? ", version" : "";
   return `${frameWriter(file, family)}(${target}, ${start}, message${version})`;
 }
 
 function frameWriter(file: CodecFile, family: Family): string {
-  const { frame, versions } = file.protocol;
-  if (frame.version === undefined && frame.magic.length === 0)
-    return messageWriter(file, family, newestVersion(versions));
-  return file.function(`write${family.typePrefix}Frame`, () => ({
+  const { versions } = file.model;
+  const { magic, version: number, size } = headerOf(file);
+  if (size === 0) return messageWriter(file, family, newestVersion(versions));
+  return file.function(`write${pascalCase(family.name)}Frame`, () => ({
     parameters: [
       "target: wire.Target",
       "start: number",
       `message: ${file.type(family.typeName)}`,
-      ...(frame.version === undefined ? [] : ["version: ProtocolVersion"]),
+      ...(number === undefined ? [] : ["version: ProtocolVersion"]),
     ],
     returns: "number",
     body: (writer) => {
-      for (const { bits, at, value } of pieces(frame.magic)) {
+      for (const { bits, at, value } of magicPieces(magic)) {
         writer.writeLine(`wire.setU${bits}(target, start${at === 0 ? "" : ` + ${at}`}, ${value});`);
       }
       emitVersions(
@@ -179,11 +193,11 @@ function frameWriter(file: CodecFile, family: Family): string {
         file,
         (version) => {
           const write = messageWriter(file, family, version);
-          if (frame.version !== undefined) {
-            const at = frame.magic.length === 0 ? "start" : `start + ${frame.magic.length}`;
-            writer.writeLine(`${file.wire("set", frame.version)}(target, ${at}, ${version.number});`);
+          if (number !== undefined) {
+            const at = magic.length === 0 ? "start" : `start + ${magic.length}`;
+            writer.writeLine(`${setFunction(number)}(target, ${at}, ${wireNumberOf(version)});`);
           }
-          writer.writeLine(`return ${write}(target, start + ${headerSize(file)}, message);`);
+          writer.writeLine(`return ${write}(target, start + ${size}, message);`);
         },
         `wire.unsupportedVersion("version", start, version, "${numbersText(versions)}")`,
       );
@@ -192,8 +206,8 @@ function frameWriter(file: CodecFile, family: Family): string {
 }
 
 function emitDecode(file: CodecFile, family: Family): void {
-  const { frame } = file.protocol;
-  const hasVersion = frame.version !== undefined;
+  const { magic, version: number, size } = headerOf(file);
+  const hasVersion = number !== undefined;
   file.function(`decode${family.typeName}`, () => ({
     isExported: true,
     doc: [
@@ -210,10 +224,11 @@ function emitDecode(file: CodecFile, family: Family): void {
         writer,
         file,
         (version) => {
-          const read = `${messageReader(file, family, version)}(frame, ${headerSize(file)}, frame.length)`;
+          const read = `${messageReader(file, family, version)}(frame, ${size}, frame.length)`;
           writer.writeLine(hasVersion ? `return { version: ${version.number}, message: ${read} };` : `return ${read};`);
         },
-        `wire.unsupportedVersion("frame.version", ${frame.magic.length}, version, "${numbersText(file.protocol.versions)}")`,
+        `wire.unsupportedVersion("frame.version", ${magic.length}, version, "${numbersText(file.model.versions, wireNumberOf)}")`,
+        wireNumberOf,
       );
     },
   }));
@@ -223,77 +238,63 @@ const NOT_BYTES = 'wire.invalidValue("frame", 0, frame, "a Uint8Array")';
 
 /** Returns the name of the function that reads the header before the tag. It is the same for all families. */
 function headerReader(file: CodecFile): string | undefined {
-  const { frame } = file.protocol;
-  const { length } = frame.magic;
-  if (headerSize(file) === 0) return undefined;
-  return file.function(frame.version === undefined ? "requireSignature" : "readVersion", () => ({
-    doc: [frame.version === undefined ? "Refuses what is no frame." : "The version of a frame."],
+  const { magic, version, size: headerSize } = headerOf(file);
+  const { length } = magic;
+  if (headerSize === 0) return undefined;
+  return file.function(version === undefined ? "requireSignature" : "readVersion", () => ({
+    doc: [version === undefined ? "Refuses what is no frame." : "The version of a frame."],
     parameters: ["frame: Uint8Array"],
-    returns: frame.version === undefined ? "void" : "number",
+    returns: version === undefined ? "void" : "number",
     body: (writer) => {
       throwIf(writer, "!wire.isBytes(frame)", NOT_BYTES);
       writer.writeLine("const end = frame.length;");
-      if (length > 0) emitSignatureCheck(writer, frame.magic);
-      if (frame.version === undefined) return;
-      const size = prefixSize(frame.version);
+      if (length > 0) emitSignatureCheck(writer, magic);
+      if (version === undefined) return;
+      const size = version.bits / 8;
       throwIf(writer, `end < ${length + size}`, `wire.truncatedValue("frame.version", ${length}, end, ${size})`);
-      writer.writeLine(`return ${file.wire("read", frame.version)}(frame, ${length});`);
+      writer.writeLine(`return ${wireFunction("read", version)}(frame, ${length});`);
     },
   }));
 }
 
 function emitSignatureCheck(writer: CodeBlockWriter, magic: readonly number[]): void {
   throwIf(writer, `end < ${magic.length}`, `wire.truncatedValue("frame.signature", 0, end, ${magic.length})`);
-  const mismatch = pieces(magic).map(({ bits, at, value }) => `wire.readU${bits}(frame, ${at}) !== ${value}`);
+  const mismatch = magicPieces(magic).map(({ bits, at, value }) => `wire.readU${bits}(frame, ${at}) !== ${value}`);
   const expected = magic.map((byte) => byte.toString(16).padStart(2, "0")).join(" ");
   throwIf(writer, mismatch.join(" || "), `wire.badSignature(frame.subarray(0, ${magic.length}), "${expected}")`);
-}
-
-/** Splits the bytes into big-endian numbers of four, two and one bytes. */
-function pieces(bytes: readonly number[]): { readonly bits: number; readonly at: number; readonly value: string }[] {
-  const found = [];
-  for (let at = 0; at < bytes.length; ) {
-    const left = bytes.length - at;
-    const size = left >= 4 ? 4 : left >= 2 ? 2 : 1;
-    const digits = bytes.slice(at, at + size).map((byte) => byte.toString(16).padStart(2, "0"));
-    found.push({ bits: size * 8, at, value: `0x${digits.join("")}` });
-    at += size;
-  }
-  return found;
 }
 
 /** Emits the code for each version, and the refusal of every other version. */
 function emitVersions(
   writer: CodeBlockWriter,
-  { protocol }: CodecFile,
-  body: (version: Version) => void,
+  { model }: CodecFile,
+  body: (version: VersionModel) => void,
   refusal: string,
+  numberOf: (version: VersionModel) => number = ({ number }) => number,
 ): void {
-  const [only, ...others] = protocol.versions;
+  const [only, ...others] = model.versions;
   if (only !== undefined && others.length === 0) {
-    if (protocol.frame.version !== undefined) throwIf(writer, `version !== ${only.number}`, refusal);
+    if (isVersioned(model)) throwIf(writer, `version !== ${numberOf(only)}`, refusal);
     body(only);
     return;
   }
   writer.write("switch (version)").block(() => {
-    for (const version of protocol.versions) {
-      writer.writeLine(`case ${version.number}:`).indent(() => body(version));
+    for (const version of model.versions) {
+      writer.writeLine(`case ${numberOf(version)}:`).indent(() => body(version));
     }
     writer.writeLine("default:").indent(() => writer.writeLine(`throw ${refusal};`));
   });
 }
 
-/** Number of bytes before the tag. */
-function headerSize({ protocol: { frame } }: CodecFile): number {
-  return frame.magic.length + (frame.version === undefined ? 0 : prefixSize(frame.version));
-}
-
-function newestVersion(versions: readonly Version[]): Version {
+function newestVersion(versions: readonly VersionModel[]): VersionModel {
   const newest = versions.at(-1);
   if (newest === undefined) throw new Error("a schema has at least one version");
   return newest;
 }
 
-function numbersText(versions: readonly Version[]): string {
-  return versions.map(({ number }) => number).join(", ");
+function numbersText(
+  versions: readonly VersionModel[],
+  numberOf: (version: VersionModel) => number = ({ number }) => number,
+): string {
+  return versions.map(numberOf).join(", ");
 }

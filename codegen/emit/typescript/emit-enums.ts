@@ -1,50 +1,54 @@
-import { isPresent, layoutIn, prefixMax } from "../../model/layout.ts";
-import type { EnumType, Version } from "../../model/protocol.ts";
+import { typeNamed } from "../../model/measure.ts";
+import type { NumberStep, Step, VersionModel } from "../../model/model.ts";
 import { type CodecFile, type CodecFunction, throwIf } from "./codec-file.ts";
+import { greatest } from "./number-functions.ts";
 
 /**
  * Returns the name of the function that finds the name for a number on the wire: `readRejectionReason(tag, path,
  * offset)`.
  */
-export function readEnumName(file: CodecFile, type: EnumType, version: Version): string {
-  const layout = layoutIn(type, version, file.protocol);
-  return file.function(`read${enumName(file, type, layout.suffix)}`, () => enumReader(file, type, layout.version));
+export function readEnumName(file: CodecFile, name: string, version: VersionModel): string {
+  const layout = file.typeLayout(name, version);
+  return file.function(`read${enumName(file, name, layout.suffix)}`, () => enumReader(file, name, layout.version));
 }
 
 /** Returns the name of the function that finds the number for a name: `tagOfRejectionReason(value, path, offset)`. */
-export function tagOfEnumName(file: CodecFile, type: EnumType, version: Version): string {
-  const layout = layoutIn(type, version, file.protocol);
-  return file.function(`tagOf${enumName(file, type, layout.suffix)}`, () => enumWriter(file, type, layout.version));
+export function tagOfEnumName(file: CodecFile, name: string, version: VersionModel): string {
+  const layout = file.typeLayout(name, version);
+  return file.function(`tagOf${enumName(file, name, layout.suffix)}`, () => enumWriter(file, name, layout.version));
 }
 
-function enumName(file: CodecFile, type: EnumType, suffix: string): string {
-  return file.nameFor(type.name + suffix, `type ${type.name} ${suffix}`);
+function enumName(file: CodecFile, name: string, suffix: string): string {
+  return file.nameFor(name + suffix, `type ${name} ${suffix}`);
 }
 
-function enumReader(file: CodecFile, type: EnumType, version: Version): CodecFunction {
+function enumReader(file: CodecFile, name: string, version: VersionModel): CodecFunction {
+  const { names = [], keepsUnknown } = enumStep(name, version);
   return {
     parameters: ["tag: number", "path: string", "offset: number"],
-    returns: file.type(type.name),
+    returns: file.type(name),
     body: (writer) =>
       writer.write("switch (tag)").block(() => {
-        for (const value of type.values.filter((candidate) => isPresent(candidate, version))) {
-          writer.writeLine(`case ${value.tag}:`).indent(() => writer.writeLine(`return "${value.name}";`));
+        for (const value of names) {
+          writer.writeLine(`case ${value.number}:`).indent(() => writer.writeLine(`return "${value.name}";`));
         }
         writer.writeLine("default:").indent(() => {
-          if (type.keepsUnknown) writer.writeLine("return { unknown: tag };");
-          else writer.writeLine(`throw wire.unknownDiscriminator(path, offset, tag, "${type.name}");`);
+          if (keepsUnknown) writer.writeLine("return { unknown: tag };");
+          else writer.writeLine(`throw wire.unknownDiscriminator(path, offset, tag, "${name}");`);
         });
       }),
   };
 }
 
-function enumWriter(file: CodecFile, type: EnumType, version: Version): CodecFunction {
+function enumWriter(file: CodecFile, name: string, version: VersionModel): CodecFunction {
+  const step = enumStep(name, version);
+  const numbers = new Map(step.names?.map((value) => [value.name, value.number]));
   return {
-    parameters: [`value: ${file.type(type.name)}`, "path: string", "offset: number"],
+    parameters: [`value: ${file.type(name)}`, "path: string", "offset: number"],
     returns: "number",
     body: (writer) => {
-      if (type.keepsUnknown) {
-        const max = prefixMax(type.tag);
+      if (step.keepsUnknown) {
+        const max = greatest(step);
         writer.write("if (wire.isUnknownTag(value))").block(() => {
           throwIf(
             writer,
@@ -55,16 +59,30 @@ function enumWriter(file: CodecFile, type: EnumType, version: Version): CodecFun
         });
       }
       writer.write("switch (value)").block(() => {
-        for (const value of type.values) {
+        for (const value of enumStep(name, file.model.all).names ?? []) {
+          const number = numbers.get(value.name);
           writer.writeLine(`case "${value.name}":`).indent(() => {
-            if (isPresent(value, version)) writer.writeLine(`return ${value.tag};`);
+            if (number !== undefined) writer.writeLine(`return ${number};`);
             else writer.writeLine(`throw wire.notInVersion(path, offset, value, ${version.number});`);
           });
         }
         writer.writeLine("default:").indent(() => {
-          writer.writeLine(`throw wire.invalidValue(path, offset, value, "a value of ${type.name}");`);
+          writer.writeLine(`throw wire.invalidValue(path, offset, value, "a value of ${name}");`);
         });
       });
     },
   };
+}
+
+function enumStep(name: string, version: VersionModel): NumberStep {
+  const { step } = typeNamed(name, version);
+  if (step.kind !== "number") throw new Error(`${name} is no enum`);
+  return step;
+}
+
+/** The name of the enum that a step refers to, if it is one. */
+export function enumNameOf(step: Step, version: VersionModel): string | undefined {
+  if (step.kind !== "named") return undefined;
+  const type = typeNamed(step.name, version);
+  return type.kind === "enum" ? type.name : enumNameOf(type.step, version);
 }

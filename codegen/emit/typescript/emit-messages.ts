@@ -10,138 +10,187 @@ import {
   describeChecks,
   describeLifetime,
   describeTag,
-  describeType,
   wireLine,
 } from "../../model/documentation.ts";
-import { camelCase } from "../../model/naming.ts";
 import type {
-  AliasType,
-  EnumType,
+  ChoiceStep,
   Family,
-  Field,
   Lifetime,
-  Message,
+  Model,
   NamedType,
-  Protocol,
-  StructType,
-  UnionCase,
-  UnionType,
-} from "../../model/protocol.ts";
-import { typeText } from "../../model/type-text.ts";
+  NumberStep,
+  Part,
+  Plain,
+  SequenceStep,
+  Step,
+  VersionModel,
+} from "../../model/model.ts";
+import { camelCase } from "../../model/naming.ts";
 import type { GenerateOptions } from "../generated-file.ts";
+import { choiceOf, type MessageStep, messagesIn, messagesOf } from "./frame-parts.ts";
+import { frameOwner, isTag } from "./framed-messages.ts";
+import { functionsModule } from "./functions-module.ts";
+import { propertiesOf } from "./properties.ts";
 import { printSourceFile, type Statement } from "./source-file.ts";
+import { valueType } from "./value-type.ts";
 
 /** Emits the text of `messages.ts`: readonly types for everything in the schema, with its docs. */
-export function emitMessages(protocol: Protocol, options: GenerateOptions): string {
-  const families = protocol.families.flatMap(familyStatements);
-  return printSourceFile([...protocol.types.flatMap(typeStatements), ...families], options);
+export function emitMessages(model: Model, options: GenerateOptions): string {
+  const { all } = model;
+  const statements = [
+    ...all.types.flatMap(typeStatements),
+    ...all.families.flatMap((family) => familyStatements(all, family)),
+  ];
+  return printSourceFile([...imports(model, options), ...statements], options);
+}
+
+/** What the values of the schema's own functions need. */
+function imports(model: Model, options: GenerateOptions): readonly string[] {
+  if (!usesFunctions(model)) return [];
+  return [
+    `import type { OwnValue } from ${JSON.stringify(options.wireImport)};`,
+    `import type * as functions from ${JSON.stringify(functionsModule(model, options))};`,
+  ];
+}
+
+function usesFunctions({ all }: Model): boolean {
+  return JSON.stringify([all.types, all.families], (_, value) => (typeof value === "bigint" ? null : value)).includes(
+    '"kind":"function"',
+  );
 }
 
 function typeStatements(type: NamedType): Statement[] {
-  switch (type.kind) {
-    case "alias":
-      return [aliasStatement(type)];
-    case "enum":
-      return enumStatements(type);
-    case "union":
-      return unionStatements(type);
-    case "struct":
-      return [structStatement(type)];
-  }
+  const { step } = type;
+  if (type.kind === "enum" && step.kind === "number") return enumStatements(type, step);
+  if (type.kind === "union" && step.kind === "choice") return unionStatements(type, step);
+  if (type.kind === "struct" && step.kind === "sequence") return [structStatement(type, step)];
+  return [aliasStatement(type)];
 }
 
-function aliasStatement(type: AliasType): string {
-  const unit = type.unit === undefined ? undefined : `unit ${type.unit}`;
-  const docs = commentText(type.doc, wireLine(describeType(type.target), unit, describeChecks(type.checks)));
+function aliasStatement({ name, doc, step, unit }: NamedType): string {
+  const docs = commentText(doc, wireLine(...wireParts(step, unit)));
   // The members of `message<L>` depend on the family, which is only known for the field that uses the type.
-  return typeStatement(type.name, [typeText(type.target, undefined)], docs);
+  return typeStatement(name, [typeOf(step, undefined)], docs);
 }
 
-function enumStatements(type: EnumType): string[] {
-  const names = type.values.map((value) => JSON.stringify(value.name));
-  const unknown = type.keepsUnknown ? ["{ readonly unknown: number }"] : [];
-  const values = type.values.map((value) => {
-    return `- \`${value.name}\`: ${value.doc} ${wireLine(describeTag(value.tag), describeLifetime(value))}`;
+function enumStatements({ name, doc }: NamedType, step: NumberStep): string[] {
+  const { names = [], keepsUnknown, notation } = step;
+  const unknown = keepsUnknown ? ["{ readonly unknown: number }"] : [];
+  const values = names.map((value) => {
+    return `- \`${value.name}\`: ${value.doc} ${wireLine(describeTag(value.number), describeLifetime(value))}`;
   });
-  const docs = commentText(type.doc, "", ...values, "", wireLine(type.tag));
-  const key = type.keepsUnknown ? `Extract<${type.name}, string>` : type.name;
+  const docs = commentText(doc, "", ...values, "", wireLine(notation));
+  const key = keepsUnknown ? `Extract<${name}, string>` : name;
   const tags = [
-    `\n${commentText(`The number on the wire of each ${type.name}.`)}`,
-    `export const ${camelCase(type.name)}Tags: Readonly<Record<${key}, number>> = {`,
-    ...type.values.map((value) => `  ${value.name}: ${value.tag},`),
+    `\n${commentText(`The number on the wire of each ${name}.`)}`,
+    `export const ${camelCase(name)}Tags: Readonly<Record<${key}, number>> = {`,
+    ...names.map((value) => `  ${value.name}: ${value.number},`),
     "};",
   ];
-  return [typeStatement(type.name, [...names, ...unknown], docs), tags.join("\n")];
-}
-
-function unionStatements(type: UnionType): Statement[] {
-  const docs = commentText(type.doc, wireLine(`${type.tag} tag, then the fields of the case`));
-  const names = type.cases.map((unionCase) => unionCase.typeName);
   return [
-    typeStatement(type.name, names, docs),
-    ...type.cases.map((unionCase) => taggedInterface(unionCase, undefined)),
+    typeStatement(name, [...names.map((value) => JSON.stringify(value.name)), ...unknown], docs),
+    tags.join("\n"),
   ];
 }
 
-function structStatement(type: StructType): InterfaceDeclarationStructure {
+function unionStatements({ name, doc }: NamedType, choice: ChoiceStep): Statement[] {
+  const tag = choice.by.kind === "prefix" ? choice.by.tag.notation : undefined;
+  const docs = commentText(doc, wireLine(`${tag} tag, then the fields of the case`));
+  const cases = messagesOf(choice);
+  const unknown = choice.keepsUnknown
+    ? ["{ readonly type?: never; readonly unknown: number; readonly bytes: Uint8Array }"]
+    : [];
+  return [
+    typeStatement(name, [...cases.map(({ type }) => type.typeName), ...unknown], docs),
+    ...cases.map((unionCase, index) => taggedInterface(unionCase, choice.cases[index]?.is, undefined)),
+  ];
+}
+
+function structStatement(type: NamedType, step: SequenceStep): InterfaceDeclarationStructure {
   return {
     kind: StructureKind.Interface,
     isExported: true,
     name: type.name,
     docs: comment(type.doc),
-    properties: type.fields.map((field) => fieldProperty(field, type, undefined)),
+    properties: propertiesOf(step).map((part) => partProperty(part, type, undefined)),
   };
 }
 
-function familyStatements(family: Family): Statement[] {
+function familyStatements(all: VersionModel, family: Family): Statement[] {
   const docs = commentText(`Every message of the family \`${family.name}\`.`);
-  const names = family.messages.map((message) => message.typeName);
+  const choice = choiceOf(family.frame);
+  const messages = messagesIn(all, family);
   return [
-    ...family.messages.map((message) => taggedInterface(message, family)),
-    typeStatement(family.typeName, names, docs),
+    ...messages.map((message, index) => {
+      const { parts } = frameOwner(all, family, message.type.name, "");
+      return taggedInterface({ ...message, parts }, choice?.cases[index]?.is, family);
+    }),
+    typeStatement(
+      family.typeName,
+      messages.map(({ type }) => type.typeName),
+      docs,
+    ),
   ];
 }
 
 /** The interface of a message or of a union's case, identified by `type`. */
-function taggedInterface(owner: Message | UnionCase, family: Family | undefined): InterfaceDeclarationStructure {
+function taggedInterface(
+  step: MessageStep,
+  tags: readonly Plain[] = [],
+  family: Family | undefined,
+): InterfaceDeclarationStructure {
+  const { type } = step;
   return {
     kind: StructureKind.Interface,
     isExported: true,
-    name: owner.typeName,
-    docs: comment(owner.doc, wireLine(describeTag(owner.tag), describeLifetime(owner))),
+    name: type.typeName,
+    docs: comment(type.doc, wireLine(...tags.map(describeTag), describeLifetime(type))),
     properties: [
-      { name: "type", isReadonly: true, type: JSON.stringify(owner.name) },
-      ...owner.fields.map((field) => fieldProperty(field, owner, family)),
+      { name: "type", isReadonly: true, type: JSON.stringify(type.name) },
+      ...propertiesOf(step).map((part) => partProperty(part, type, family, tags)),
     ],
   };
 }
 
-function fieldProperty(
-  field: Field,
+function partProperty(
+  part: Part,
   owner: Lifetime,
   family: Family | undefined,
+  tags: readonly Plain[] = [],
 ): OptionalKind<PropertySignatureStructure> {
-  const type = typeText(field.type, family);
+  const hasQuestionToken = part.step.kind === "optional";
+  if (isTag(part)) {
+    const type = tags.map((plain) => JSON.stringify(plain)).join(" | ");
+    return { name: part.name ?? "", isReadonly: true, type, docs: comment("The tag of the message.") };
+  }
   return {
-    name: field.name,
+    name: part.name ?? "",
     isReadonly: true,
-    hasQuestionToken: field.optional,
-    type: field.optional ? `${type} | undefined` : type,
-    docs: comment(field.doc, fieldWireLine(field, owner)),
+    hasQuestionToken,
+    type: typeOf(part.step, family),
+    docs: comment(part.doc, partWireLine(part, owner)),
   };
 }
 
 /** Describes a field's bytes as far as the comments of its type and its owner do not. */
-function fieldWireLine(field: Field, owner: Lifetime): string | undefined {
-  const isNamed = "doc" in field.type;
-  const isYounger = field.since !== owner.since || field.removed !== undefined || field.deprecated !== undefined;
+function partWireLine(part: Part, owner: Lifetime): string | undefined {
+  const step = part.step.kind === "optional" ? part.step.step : part.step;
+  const isYounger = part.since !== owner.since || part.removed !== undefined || part.deprecated !== undefined;
   const parts = [
-    ...(isNamed ? [] : [describeType(field.type)]),
-    ...(field.unit === undefined ? [] : [`unit ${field.unit}`]),
-    ...(field.checks === undefined ? [] : [describeChecks(field.checks)]),
-    ...(isYounger ? [describeLifetime(field)] : []),
+    ...(step.kind === "named" ? wireParts({ ...step, notation: undefined }, part.unit) : wireParts(step, part.unit)),
+    ...(isYounger ? [describeLifetime(part)] : []),
   ];
   return parts.length === 0 ? undefined : wireLine(...parts);
+}
+
+/** The type in the notation of schemas, its unit and its own constraints. */
+function wireParts({ notation, checks = [] }: Step, unit: string | undefined): string[] {
+  const limits = checks.flatMap((one) => describeChecks(one) ?? []);
+  return [...(notation === undefined ? [] : [notation]), ...(unit === undefined ? [] : [`unit ${unit}`]), ...limits];
+}
+
+function typeOf(step: Step, family: Family | undefined): string {
+  return valueType(step, { family, use: String });
 }
 
 /**

@@ -1,6 +1,7 @@
 import { commentText } from "../../model/documentation.ts";
+import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
-import type { Family, Protocol } from "../../model/protocol.ts";
+import { isVersioned } from "./frame-parts.ts";
 
 /**
  * Codecs as objects, for `connect` of hawser/client and `typed` of hawser/server: `commandMessageCodec` for each
@@ -9,22 +10,22 @@ import type { Family, Protocol } from "../../model/protocol.ts";
  * The declarations have no side effects, and each side gets only the directions that it needs. So a bundler can remove
  * unused ones.
  */
-export function payloadCodecs(protocol: Protocol): readonly string[] {
-  const isVersioned = protocol.frame.version !== undefined;
-  const families = protocol.families.map((family) =>
+export function payloadCodecs(model: Model): readonly string[] {
+  const hasVersion = isVersioned(model);
+  const families = model.all.families.map((family) =>
     declaration(
       codecName(family),
       `Encodes and decodes the messages of the family \`${family.name}\`.`,
-      [encodeMember(family, isVersioned), decodeMember(family, isVersioned)],
-      isVersioned,
+      [encodeMember(family, hasVersion), decodeMember(family, hasVersion)],
+      hasVersion,
     ),
   );
   const sessions = sides.flatMap(({ name, doc, parts }) => {
-    const members = protocol.families.flatMap((family) => {
+    const members = model.all.families.flatMap((family) => {
       const part = parts[family.name];
-      return part === undefined ? [] : [partMember(family, part, isVersioned)];
+      return part === undefined ? [] : [partMember(family, part, hasVersion)];
     });
-    return members.length === 0 ? [] : [declaration(name, doc, members, isVersioned)];
+    return members.length === 0 ? [] : [declaration(name, doc, members, hasVersion)];
   });
   return [...families, ...sessions];
 }
@@ -43,32 +44,32 @@ interface Member {
   readonly value: string;
 }
 
-function encodeMember({ typeName }: Family, isVersioned: boolean): Member {
-  const value = isVersioned ? `(message) => encode${typeName}(message, version)` : `encode${typeName}`;
+function encodeMember({ typeName }: Family, hasVersion: boolean): Member {
+  const value = hasVersion ? `(message) => encode${typeName}(message, version)` : `encode${typeName}`;
   return { name: "encode", type: `(message: ${typeName}) => Uint8Array`, value };
 }
 
-function decodeMember({ typeName }: Family, isVersioned: boolean): Member {
-  const value = isVersioned ? `(frame) => decode${typeName}(frame).message` : `decode${typeName}`;
+function decodeMember({ typeName }: Family, hasVersion: boolean): Member {
+  const value = hasVersion ? `(frame) => decode${typeName}(frame).message` : `decode${typeName}`;
   return { name: "decode", type: `(frame: Uint8Array) => ${typeName}`, value };
 }
 
 /** A member that is a codec itself. */
-function partMember(family: Family, part: Part, isVersioned: boolean): Member {
+function partMember(family: Family, part: Part, hasVersion: boolean): Member {
   if (part === "both") {
     const name = codecName(family);
-    const type = isVersioned ? `ReturnType<typeof ${name}>` : `typeof ${name}`;
-    return { name: family.name, type, value: isVersioned ? `${name}(version)` : name };
+    const type = hasVersion ? `ReturnType<typeof ${name}>` : `typeof ${name}`;
+    return { name: family.name, type, value: hasVersion ? `${name}(version)` : name };
   }
-  const { name, type, value } = (part === "encode" ? encodeMember : decodeMember)(family, isVersioned);
+  const { name, type, value } = (part === "encode" ? encodeMember : decodeMember)(family, hasVersion);
   return { name: family.name, type: `{ readonly ${name}: ${type} }`, value: `{ ${name}: ${value} }` };
 }
 
 /** Declares a constant. If frames carry their version, declares a function whose argument is the version to write. */
-function declaration(name: string, doc: string, members: readonly Member[], isVersioned: boolean): string {
+function declaration(name: string, doc: string, members: readonly Member[], hasVersion: boolean): string {
   const type = ["{", ...members.map((member) => `  readonly ${member.name}: ${member.type};`), "}"].join("\n");
   const values = members.map((member) => `${member.name}: ${member.value},`);
-  if (!isVersioned) {
+  if (!hasVersion) {
     return `\n${commentText(doc)}\nexport const ${name}: ${type} = {\n${indented(values, "  ")}\n};`;
   }
   const docs = commentText(doc, "Writes them in the given version, and reads them in every one.");

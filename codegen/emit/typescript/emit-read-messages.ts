@@ -1,30 +1,69 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { holdsMessages, isPresent, layoutIn, prefixSize } from "../../model/layout.ts";
-import type { Family, Message, Version } from "../../model/protocol.ts";
-import { type CodecFile, type CodecFunction, placeText, type Surroundings, throwIf } from "./codec-file.ts";
-import { emitFieldReads } from "./emit-read.ts";
-import { catchWithin } from "./emit-read-types.ts";
+import type { BytesStep, ChoiceStep, Family, NumberStep, Part, VersionModel } from "../../model/model.ts";
+import { type CodecFile, type Surroundings, throwIf } from "./codec-file.ts";
+import { fieldsReader } from "./emit-read-fields.ts";
+import { emitFrame } from "./emit-read-frames.ts";
+import { catchWithin } from "./emit-try.ts";
+import { bodyIn, choiceOf, familyIn, type MessageStep, messagesOf } from "./frame-parts.ts";
+import { isSpread, wireFunction } from "./number-functions.ts";
+import { isCovered } from "./references.ts";
 
 /**
- * Returns the name of the function that reads a message of a family from its tag on: `readClientMessage(bytes, start,
+ * Returns the name of the function that reads a message of a family behind magic and version: `readClientMessage(bytes, start,
  * end)`.
  */
-export function messageReader(file: CodecFile, family: Family, version: Version): string {
-  const suffix = file.protocol.versions.length === 1 ? "" : `V${version.number}`;
-  return file.function(`read${file.nameFor(family.typeName + suffix, `family ${family.name} ${suffix}`)}`, () => ({
-    doc: ["Reads a message from its tag on."],
-    parameters: ["bytes: Uint8Array", "start: number", "end: number"],
-    returns: file.type(family.typeName),
-    body: (writer) => emitDispatch(writer, { file, family, version }, family, '"frame.tag"', family.messages),
-  }));
+export function messageReader(file: CodecFile, family: Family, version: VersionModel): string {
+  const surroundings = { file, family, version };
+  const choice = choiceOf(bodyIn(version, family));
+  if (choice === undefined) {
+    const [only] = messagesOf(bodyIn(version, family));
+    if (only === undefined) throw new Error(`the family ${family.name} has no message`);
+    return fieldsReader(surroundings, only);
+  }
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
+  return file.function(`read${file.nameFor(family.typeName + suffix, `family ${family.name} ${suffix}`)}`, () => {
+    const isPlain = hasPlainTag(bodyIn(version, family).parts, choice);
+    return {
+      doc: [isPlain ? "Reads a message from its tag on." : "Reads a message from the head of its frame on."],
+      parameters: ["bytes: Uint8Array", "start: number", "end: number"],
+      returns: file.type(family.typeName),
+      body: (writer) => {
+        if (isPlain) emitDispatch(writer, surroundings, '"frame.tag"', choice, "");
+        else emitFrame(writer, surroundings, choice);
+      },
+    };
+  });
 }
+
+/**
+ * Whether a frame begins with a tag that fills whole bytes, and each message has one. The tag is then written and read apart from the
+ * fields.
+ */
+export function hasPlainTag(parts: readonly Part[], choice: ChoiceStep): boolean {
+  const { by, cases } = choice;
+  if (parts.length > 1 || by.kind === "part" || by.name !== "tag") return false;
+  if (by.tag.kind === "number" ? by.tag.bits % 8 !== 0 || isSpread(by.tag) : by.tag.extent.kind !== "prefix")
+    return false;
+  let isOneEach = oneTagEach.get(choice);
+  if (isOneEach === undefined) {
+    isOneEach = cases.every(
+      ({ is, step }) => is.length <= 1 && !(step.kind === "sequence" && isCovered("tag", step.parts)),
+    );
+    oneTagEach.set(choice, isOneEach);
+  }
+  return isOneEach;
+}
+
+/** Whether each message has one tag, which no checksum covers. Every message asks, and the answer takes a look at all of them. */
+const oneTagEach = new WeakMap<ChoiceStep, boolean>();
 
 /** Returns the name of the function that reads a message inside another one. */
 export function innerMessageReader(surroundings: Surroundings): string {
   const { file, version, family } = surroundings;
   if (family === undefined) throw new Error("only the field of a message can hold a message");
-  const suffix = file.protocol.versions.length === 1 ? "" : `V${version.number}`;
-  const messages = family.messages.filter((message) => !holdsMessages(message));
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
+  const { held } = familyIn(version, family.name);
+  if (held === undefined) throw new Error(`no message of ${family.name} holds others`);
   return file.function(
     `read${file.nameFor(`Inner${family.typeName}${suffix}`, `inner ${family.name} ${suffix}`)}`,
     () => ({
@@ -34,41 +73,43 @@ export function innerMessageReader(surroundings: Surroundings): string {
       parameters: ["bytes: Uint8Array", "start: number", "end: number", "path: string"],
       returns: file.type(family.typeName),
       body: (writer) =>
-        catchWithin(writer, "path", () => emitDispatch(writer, surroundings, family, '".tag"', messages)),
+        catchWithin(writer, "path", () =>
+          emitDispatch(writer, { ...surroundings, family }, '".tag"', held, " that another can hold"),
+        ),
     }),
   );
 }
 
 function emitDispatch(
   writer: CodeBlockWriter,
-  surroundings: Surroundings,
-  family: Family,
+  surroundings: Surroundings & { readonly family: Family },
   path: string,
-  messages: readonly Message[],
+  choice: ChoiceStep,
+  where: string,
 ): void {
-  const { file, version } = surroundings;
-  const fieldsStart = emitTag(writer, file, path);
+  const fieldsStart = emitTag(writer, choice, path);
   writer.write("switch (tag)").block(() => {
-    for (const message of messages.filter((candidate) => isPresent(candidate, version))) {
-      writer.writeLine(`case ${JSON.stringify(message.tag)}:`).indent(() => {
-        if (message.fields.length === 0) emitEmptyMessage(writer, file, message, fieldsStart);
+    for (const [index, message] of messagesOf(choice).entries()) {
+      writer.writeLine(`case ${JSON.stringify(choice.cases[index]?.is[0])}:`).indent(() => {
+        if (message.parts.length === 0) emitEmptyMessage(writer, surroundings, message, fieldsStart);
         else writer.writeLine(`return ${fieldsReader(surroundings, message)}(bytes, ${fieldsStart}, end);`);
       });
     }
     writer.writeLine("default:").indent(() => {
-      const where = messages.length === family.messages.length ? "" : " that another can hold";
-      writer.writeLine(`throw wire.unknownDiscriminator(${path}, start, tag, "${family.typeName}${where}");`);
+      writer.writeLine(
+        `throw wire.unknownDiscriminator(${path}, start, tag, "${surroundings.family.typeName}${where}");`,
+      );
     });
   });
 }
 
 /** Emits `const tag`, and returns the expression for the start of the fields. */
-function emitTag(writer: CodeBlockWriter, file: CodecFile, path: string): string {
-  const { tag } = file.protocol.frame;
-  const size = tag === "string<u8>" ? 1 : prefixSize(tag);
+function emitTag(writer: CodeBlockWriter, choice: ChoiceStep, path: string): string {
+  const tag = tagStep(choice);
+  const size = tag.kind === "number" ? tag.bits / 8 : 1;
   throwIf(writer, `end - start < ${size}`, `wire.truncatedValue(${path}, start, end, ${size})`);
-  if (tag !== "string<u8>") {
-    writer.writeLine(`const tag = ${file.wire("read", tag)}(bytes, start);`);
+  if (tag.kind === "number") {
+    writer.writeLine(`const tag = ${wireFunction("read", tag)}(bytes, start);`);
     return `start + ${size}`;
   }
   writer.writeLine("const tagEnd = start + 1 + wire.readU8(bytes, start);");
@@ -77,46 +118,20 @@ function emitTag(writer: CodeBlockWriter, file: CodecFile, path: string): string
   return "tagEnd";
 }
 
+/** The tag that tells messages apart. */
+export function tagStep({ by }: ChoiceStep): NumberStep | BytesStep {
+  if (by.kind === "part") throw new Error("messages have a tag of their own");
+  return by.tag;
+}
+
 function emitEmptyMessage(
   writer: CodeBlockWriter,
-  { protocol }: CodecFile,
-  message: Message,
+  { version }: Surroundings,
+  { type }: MessageStep,
   fieldsStart: string,
 ): void {
-  if (protocol.frame.trailing === "reject") {
-    throwIf(writer, `${fieldsStart} !== end`, `wire.trailingBytes("${message.name}", ${fieldsStart}, end)`);
+  if (version.trailing === "refuse") {
+    throwIf(writer, `${fieldsStart} !== end`, `wire.trailingBytes("${type.name}", ${fieldsStart}, end)`);
   }
-  writer.writeLine(`return { type: "${message.name}" };`);
-}
-
-/** The function that reads the fields of a message: `readCreateSession(bytes, start, end)`. */
-function fieldsReader(surroundings: Surroundings, message: Message): string {
-  const { file, version } = surroundings;
-  const layout = layoutIn(message, version, file.protocol);
-  const name = file.nameFor(message.typeName + layout.suffix, `message ${message.typeName} ${layout.suffix}`);
-  return file.function(`read${name}`, () =>
-    messageFunction({ ...surroundings, version: layout.version }, message, name),
-  );
-}
-
-function messageFunction(surroundings: Surroundings, message: Message, functionName: string): CodecFunction {
-  const { file } = surroundings;
-  return {
-    parameters: ["bytes: Uint8Array", "start: number", "end: number"],
-    returns: file.type(message.typeName),
-    body: (writer) => {
-      const owner = { pathPrefix: message.name, functionName, fields: message.fields };
-      const isWhole = file.protocol.frame.trailing === "reject";
-      const start = { base: "start", delta: 0 };
-      const { properties, end, bits } = emitFieldReads(writer, surroundings, owner, start, isWhole);
-      if (isWhole) {
-        const place = placeText(end);
-        if (bits) bits.requireEnd(message.name);
-        // A last field that takes the rest of the frame leaves no bytes to refuse.
-        else if (place !== "end")
-          throwIf(writer, `${place} !== end`, `wire.trailingBytes("${message.name}", ${place}, end)`);
-      }
-      writer.writeLine(`return { ${[`type: "${message.name}"`, ...properties].join(", ")} };`);
-    },
-  };
+  writer.writeLine(`return { type: "${type.name}" };`);
 }

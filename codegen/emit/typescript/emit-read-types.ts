@@ -1,29 +1,25 @@
 import type { CodeBlockWriter } from "ts-morph";
-import {
-  baseType,
-  checksOf,
-  isPresent,
-  isSigned,
-  layoutIn,
-  minimumSize,
-  prefixSize,
-  scalarSize,
-} from "../../model/layout.ts";
-import type { Checks, Field, ListType, MapType, StructType, Type, UnionCase, UnionType } from "../../model/protocol.ts";
-import type { LengthType } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-text.ts";
+import { baseOf, layoutKey, typeNamed } from "../../model/measure.ts";
+import type { ChoiceStep, NumberStep, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 import {
   type CodecFile,
   type CodecFunction,
+  type CompositeFunction,
   NameScope,
-  type Place,
   placeText,
   type Surroundings,
   throwIf,
 } from "./codec-file.ts";
-import { emitChecks } from "./emit-checks.ts";
-import { emitFieldReads, ValueReader } from "./emit-read.ts";
-import { anonymousValue, type WireValue } from "./wire-value.ts";
+import type { Numbers } from "./earlier-parts.ts";
+import { emitFieldReads } from "./emit-read.ts";
+import { listFunction } from "./emit-read-lists.ts";
+import { emitCaseSize } from "./emit-read-size.ts";
+import { catchWithin } from "./emit-try.ts";
+import { type MessageStep, messagesOf } from "./frame-parts.ts";
+import { numberRead, numberSize } from "./number-functions.ts";
+import { referencesOf } from "./references.ts";
+import { typeText } from "./value-type.ts";
+import type { WireValue } from "./wire-value.ts";
 
 const readerParameters = ["bytes: Uint8Array", "start: number", "end: number", "path: string"];
 
@@ -31,25 +27,31 @@ const readerParameters = ["bytes: Uint8Array", "start: number", "end: number", "
  * Returns the name of the function that reads a list, map, struct or union: `readCapabilities(bytes, start, end,
  * path)`. The function stores the end of the value in `readEnd`, and adds `path` to the path of every error inside.
  */
-export function compositeReader(surroundings: Surroundings, value: WireValue): string {
-  const base = baseType(value.type);
+export function compositeReader(surroundings: Surroundings, value: WireValue): CompositeFunction {
+  const base = baseOf(value.step, surroundings.version);
   const name = compositeName(surroundings, value);
-  switch (base.kind) {
-    case "struct":
-      return surroundings.file.function(`read${name}`, () => structReader(surroundings, base, name));
-    case "union":
-      return surroundings.file.function(`read${name}`, () => unionReader(surroundings, base, name));
-    case "list":
-      return surroundings.file.function(`read${name}`, () =>
-        base.length === "rest"
-          ? restReader(surroundings, value, base, name)
-          : listReader(surroundings, value, base, base.length, name),
-      );
-    case "map":
-      return surroundings.file.function(`read${name}`, () => mapReader(surroundings, value, base, name));
-    default:
-      throw new Error(`${base.kind} is read where it stands`);
-  }
+  const outer = [...referencesOf(value.step)];
+  const numbers = outerNumbers(outer);
+  const parameters = [...readerParameters, ...[...numbers.values()].map((part) => `${part.value}: number`)];
+  const read = surroundings.file.function(`read${name}`, () => {
+    switch (base.kind) {
+      case "sequence":
+        return structReader(surroundings, value, base, name, numbers, parameters);
+      case "choice":
+        return unionReader(surroundings, value, base, name);
+      case "list":
+        return listFunction({ surroundings, value, list: base, name, numbers }, parameters);
+      default:
+        throw new Error(`${base.kind} is read where it stands`);
+    }
+  });
+  return { name: read, outer };
+}
+
+/** Earlier parts as parameters of a function. */
+export function outerNumbers(names: readonly string[]): Numbers {
+  const scope = new NameScope();
+  return new Map(names.map((name) => [name, { value: scope.declare(name) }]));
 }
 
 /**
@@ -57,49 +59,78 @@ export function compositeReader(surroundings: Surroundings, value: WireValue): s
  * field. It ends with the suffix of the layout.
  */
 export function compositeName({ file, version }: Surroundings, value: WireValue): string {
-  const { type } = value;
-  const named = type.kind === "alias" && (baseType(type).kind === "struct" || baseType(type).kind === "union");
-  const owner = named ? baseType(type) : type;
-  if ("doc" in owner && value.checks === undefined) {
-    const { suffix } = layoutIn(owner, version, file.protocol);
-    return file.nameFor(owner.name + suffix, `type ${owner.name} ${suffix}`);
+  const name = ownerName(value.step, version);
+  if (name !== undefined && value.step.checks === undefined) {
+    const { suffix } = file.typeLayout(name, version);
+    return file.nameFor(name + suffix, `type ${name} ${suffix}`);
   }
-  return file.nameFor(value.functionName, `field ${value.functionName} ${value.path}`);
+  // The cases of a field have its name and path, and bytes of their own.
+  return file.nameFor(
+    value.functionName,
+    `field ${value.functionName} ${value.path} ${layoutKey(value.step, version)}`,
+  );
+}
+
+/** The name of the type that determines the bytes: that of a struct or union itself, not of other names for it. */
+export function ownerName(step: Step, version: VersionModel): string | undefined {
+  if (step.kind !== "named") return undefined;
+  const { kind } = baseOf(step, version);
+  const inner =
+    kind === "sequence" || kind === "choice" ? ownerName(typeNamed(step.name, version).step, version) : undefined;
+  return inner ?? step.name;
 }
 
 /** The base name of the functions for a case of a union. */
-export function caseName(file: CodecFile, unionName: string, unionCase: UnionCase): string {
-  return file.nameFor(unionName + unionCase.name, `case ${unionName} ${unionCase.name}`);
+export function caseName(file: CodecFile, unionName: string, { type }: MessageStep): string {
+  return file.nameFor(unionName + type.name, `case ${unionName} ${type.name}`);
 }
 
-function structReader(surroundings: Surroundings, type: StructType, name: string): CodecFunction {
-  const { file } = surroundings;
+function structReader(
+  surroundings: Surroundings,
+  value: WireValue,
+  { parts }: SequenceStep,
+  name: string,
+  numbers: Numbers,
+  parameters: readonly string[],
+): CodecFunction {
   return {
-    parameters: readerParameters,
-    returns: file.type(type.name),
-    body: (writer) => catchWithin(writer, "path", () => emitObject(writer, surroundings, type.fields, name, undefined)),
+    parameters,
+    returns: baseTypeText(surroundings, value),
+    body: (writer) =>
+      catchWithin(writer, "path", () => emitObject(writer, surroundings, parts, name, undefined, numbers)),
   };
 }
 
-function unionReader(surroundings: Surroundings, type: UnionType, name: string): CodecFunction {
-  const { file, version } = surroundings;
-  const tagSize = prefixSize(type.tag);
-  const cases = type.cases.filter((unionCase) => isPresent(unionCase, version));
+function unionReader(surroundings: Surroundings, value: WireValue, step: ChoiceStep, name: string): CodecFunction {
+  const tag = tagOf(step);
+  const tagSize = numberSize(tag);
+  const type = baseTypeText(surroundings, value);
   return {
     parameters: readerParameters,
-    returns: file.type(type.name),
+    returns: type,
     body: (writer) => {
       throwIf(writer, `end - start < ${tagSize}`, `wire.truncatedValue(path, start, end, ${tagSize})`);
-      writer.writeLine(`const tag = ${file.wire("read", type.tag)}(bytes, start);`);
+      writer.writeLine(`const tag = ${numberRead(tag, "start", "path")};`);
       catchWithin(writer, "path", () => {
+        if (step.size !== undefined || step.keepsUnknown) {
+          emitSizedCases(writer, surroundings, step, name, type);
+          return;
+        }
         writer.write("switch (tag)").block(() => {
-          for (const unionCase of cases) {
-            writer
-              .writeLine(`case ${unionCase.tag}:`)
-              .indent(() => emitCase(writer, surroundings, unionCase, name, tagSize));
+          for (const [index, unionCase] of messagesOf(step).entries()) {
+            writer.writeLine(`case ${step.cases[index]?.is[0]}:`).indent(() => {
+              if (unionCase.parts.length > 0) {
+                writer.writeLine(
+                  `return ${caseReader(surroundings, unionCase, name)}(bytes, start + ${tagSize}, end);`,
+                );
+                return;
+              }
+              writer.writeLine(`${surroundings.file.readEnd()} = start + ${tagSize};`);
+              writer.writeLine(`return { type: "${unionCase.type.name}" };`);
+            });
           }
           writer.writeLine("default:").indent(() => {
-            writer.writeLine(`throw wire.unknownDiscriminator("", start, tag, "${type.name}");`);
+            writer.writeLine(`throw wire.unknownDiscriminator("", start, tag, "${type}");`);
           });
         });
       });
@@ -107,184 +138,79 @@ function unionReader(surroundings: Surroundings, type: UnionType, name: string):
   };
 }
 
-function emitCase(
+/** Emits the cases of a union that has a size, or keeps what it does not know. */
+function emitSizedCases(
   writer: CodeBlockWriter,
   surroundings: Surroundings,
-  unionCase: UnionCase,
-  unionName: string,
-  tagSize: number,
+  step: ChoiceStep,
+  name: string,
+  type: string,
 ): void {
-  if (unionCase.fields.length === 0) {
-    writer.writeLine(`${surroundings.file.readEnd()} = start + ${tagSize};`);
-    writer.writeLine(`return { type: "${unionCase.name}" };`);
-    return;
-  }
+  const { file } = surroundings;
+  const { start, end } = emitCaseSize(writer, surroundings, step);
+  writer.writeLine(`let value: ${type};`);
+  writer.write("switch (tag)").block(() => {
+    for (const [index, unionCase] of messagesOf(step).entries()) {
+      writer.writeLine(`case ${step.cases[index]?.is[0]}:`).indent(() => {
+        if (unionCase.parts.length > 0) {
+          writer.writeLine(`value = ${caseReader(surroundings, unionCase, name)}(bytes, ${start}, ${end});`);
+        } else {
+          writer.writeLine(`${file.readEnd()} = ${start};`);
+          writer.writeLine(`value = { type: "${unionCase.type.name}" };`);
+        }
+        writer.writeLine("break;");
+      });
+    }
+    writer.writeLine("default:").indent(() => {
+      if (!step.keepsUnknown) {
+        writer.writeLine(`throw wire.unknownDiscriminator("", start, tag, "${type}");`);
+        return;
+      }
+      writer.writeLine(`${file.readEnd()} = ${end};`);
+      writer.writeLine(`value = { unknown: tag, bytes: wire.readBytes(bytes, ${start}, ${end}) };`);
+    });
+  });
+  if (step.size !== undefined)
+    throwIf(writer, `${file.readEnd()} !== ${end}`, `wire.trailingBytes("", ${file.readEnd()}, ${end})`);
+  writer.writeLine("return value;");
+}
+
+/** The function that reads the fields of a case. */
+function caseReader(surroundings: Surroundings, unionCase: MessageStep, unionName: string): string {
   const { file } = surroundings;
   const name = caseName(file, unionName, unionCase);
-  const read = file.function(`read${name}`, () => ({
+  return file.function(`read${name}`, () => ({
     parameters: readerParameters.slice(0, 3),
-    returns: file.type(unionCase.typeName),
-    body: (body) => emitObject(body, surroundings, unionCase.fields, name, unionCase.name),
+    returns: file.type(unionCase.type.typeName),
+    body: (body) => emitObject(body, surroundings, unionCase.parts, name, unionCase.type.name),
   }));
-  writer.writeLine(`return ${read}(bytes, start + ${tagSize}, end);`);
 }
 
 /** Emits code that reads the fields of a struct or case, and that makes an object of them. */
 function emitObject(
   writer: CodeBlockWriter,
   surroundings: Surroundings,
-  fields: readonly Field[],
+  parts: readonly Part[],
   functionName: string,
   discriminator: string | undefined,
+  numbers: Numbers = new Map(),
 ): void {
-  const owner = { pathPrefix: "", functionName, fields };
-  const { properties, end } = emitFieldReads(writer, surroundings, owner, { base: "start", delta: 0 });
+  const owner = { pathPrefix: "", functionName, parts };
+  const start = { base: "start", delta: 0 };
+  const { properties, values } = emitFieldReads(writer, surroundings, owner, start, true, { numbers });
   const type = discriminator === undefined ? [] : [`type: "${discriminator}"`];
-  writer.writeLine(`${surroundings.file.readEnd()} = ${placeText(end)};`);
+  writer.writeLine(`${surroundings.file.readEnd()} = ${placeText(values.place)};`);
   writer.writeLine(`return { ${[...type, ...properties].join(", ")} };`);
 }
 
-function listReader(
-  surroundings: Surroundings,
-  value: WireValue,
-  list: ListType,
-  prefix: LengthType,
-  name: string,
-): CodecFunction {
-  const { file, family } = surroundings;
-  const element = typeText(list.element, family, (type) => file.type(type));
-  return {
-    parameters: readerParameters,
-    returns: typeText(value.type, family, (type) => file.type(type)),
-    body: (writer) => {
-      const elementSize = scalarSize(list.element);
-      emitCount(writer, surroundings, prefix, value, sizeOf(list.element, surroundings));
-      writer.writeLine(`const items: ${list.element.kind === "map" ? `(${element})` : element}[] = [];`);
-      writer.writeLine(`let offset = start + ${prefixSize(prefix)};`);
-      writer.writeLine("let index = 0;");
-      catchWithin(writer, "`${path}[${index}]`", () => {
-        writer.write("for (; index < count; index++)").block(() => {
-          // The count was compared with the rest of the frame, so elements of fixed size are known to be complete.
-          const reader = elementReader(writer, surroundings, elementSize);
-          const item = reader.value(anonymousValue(list.element, "item", `${name}Element`));
-          writer.writeLine(`items.push(${item});`);
-          writer.writeLine(advance(reader.place));
-        });
-      });
-      emitEnd(writer, surroundings, "items");
-    },
-  };
+/** The tag of a union. */
+export function tagOf({ by }: ChoiceStep): NumberStep {
+  if (by.kind !== "prefix" || by.tag.kind !== "number") throw new Error("a union has a number as its tag");
+  return by.tag;
 }
 
-/**
- * Reader for a list that has no count. Its elements always reach to the end of the frame, so its end is not reported.
- */
-function restReader(surroundings: Surroundings, value: WireValue, list: ListType, name: string): CodecFunction {
-  const { file, family } = surroundings;
-  const element = typeText(list.element, family, (type) => file.type(type));
-  return {
-    parameters: readerParameters,
-    returns: typeText(value.type, family, (type) => file.type(type)),
-    body: (writer) => {
-      writer.writeLine(`const items: ${list.element.kind === "map" ? `(${element})` : element}[] = [];`);
-      writer.writeLine("let offset = start;");
-      catchWithin(writer, "`${path}[${items.length}]`", () => {
-        writer.write("while (offset < end)").block(() => {
-          // The loop condition has checked that there is a first byte.
-          const reader = elementReader(writer, surroundings, 1);
-          const item = reader.value(anonymousValue(list.element, "item", `${name}Element`));
-          writer.writeLine(`items.push(${item});`);
-          writer.writeLine(advance(reader.place));
-        });
-      });
-      const checks = checksOf(value.type, value.checks);
-      const subject = { type: value.type, value: "items", size: "items.length", path: "path", at: "start" };
-      emitChecks(writer, "read", checks, subject);
-      writer.writeLine("return items;");
-    },
-  };
-}
-
-function mapReader(surroundings: Surroundings, value: WireValue, map: MapType, name: string): CodecFunction {
-  const { file, family } = surroundings;
-  const entry = typeText(map.value, family, (type) => file.type(type));
-  return {
-    parameters: readerParameters,
-    returns: typeText(value.type, family, (type) => file.type(type)),
-    body: (writer) => {
-      emitCount(
-        writer,
-        surroundings,
-        map.length,
-        value,
-        sizeOf(map.key, surroundings) + sizeOf(map.value, surroundings),
-      );
-      writer.writeLine(`const entries: Record<string, ${entry}> = {};`);
-      writer.writeLine(`let offset = start + ${prefixSize(map.length)};`);
-      writer.writeLine("let index = 0;");
-      writer.writeLine("let key: string | undefined;");
-      catchWithin(writer, "wire.entryPath(path, key, index)", () => {
-        writer.write("for (; index < count; index++)").block(() => {
-          writer.writeLine("key = undefined;");
-          const scope = new NameScope();
-          const start = { base: "offset", delta: 0 };
-          const keyReader = new ValueReader(writer, surroundings, scope, "", start);
-          const key = { ...anonymousValue(map.key, "entryKey", `${name}Key`), isKey: true };
-          const keyLocal = keyReader.value(key);
-          writer.writeLine(`key = ${keyLocal};`);
-          const valueReader = new ValueReader(writer, surroundings, scope, "", keyReader.place);
-          const valueLocal = valueReader.value(anonymousValue(map.value, "entryValue", `${name}Value`));
-          writer.writeLine(`wire.setEntry(entries, ${keyLocal}, ${valueLocal});`);
-          writer.writeLine(advance(valueReader.place));
-        });
-      });
-      emitEnd(writer, surroundings, "entries");
-    },
-  };
-}
-
-/** Emits `const count`, and a check that the frame is long enough for this many entries. */
-function emitCount(
-  writer: CodeBlockWriter,
-  surroundings: Surroundings,
-  prefix: LengthType,
-  value: { readonly type: Type; readonly checks: Checks | undefined },
-  entrySize: number,
-): void {
-  const size = prefixSize(prefix);
-  throwIf(writer, `end - start < ${size}`, `wire.truncatedValue(path, start, end, ${size})`);
-  writer.writeLine(`const count = ${surroundings.file.wire("read", prefix)}(bytes, start);`);
-  if (isSigned(prefix)) throwIf(writer, "count < 0", `wire.countOutOfRange(path, start, count, "the smallest is 0")`);
-  const checks = checksOf(value.type, value.checks);
-  emitChecks(writer, "read", checks, { type: value.type, value: "count", size: "count", path: "path", at: "start" });
-  const room = `(end - start - ${size})${entrySize === 1 ? "" : ` / ${entrySize}`}`;
-  writer.writeLine(`const countMax = ${entrySize === 1 ? room.slice(1, -1) : room};`);
-  throwIf(writer, "count > countMax", "wire.truncatedEntries(path, start, count, countMax)");
-}
-
-/** Reads an element of a list. `size` is the number of bytes that were already checked. */
-function elementReader(writer: CodeBlockWriter, surroundings: Surroundings, size: number | undefined): ValueReader {
-  return new ValueReader(writer, surroundings, new NameScope(), "", { base: "offset", delta: 0 }, size);
-}
-
-function emitEnd(writer: CodeBlockWriter, { file }: Surroundings, result: string): void {
-  writer.writeLine(`${file.readEnd()} = offset;`);
-  writer.writeLine(`return ${result};`);
-}
-
-function advance(place: Place): string {
-  return place.base === "offset" ? `offset += ${place.delta};` : `offset = ${placeText(place)};`;
-}
-
-function sizeOf(type: Type, { version }: Surroundings): number {
-  return minimumSize(type, version);
-}
-
-/** Emits a block that adds `path` to the errors within it. */
-export function catchWithin(writer: CodeBlockWriter, path: string, body: () => void): void {
-  writer
-    .write("try ")
-    .inlineBlock(body)
-    .write(" catch (error)")
-    .block(() => writer.writeLine(`throw wire.within(error, ${path});`));
+/** The type of a struct or union, not another name for it. */
+export function baseTypeText(surroundings: Surroundings, { step }: WireValue): string {
+  const name = ownerName(step, surroundings.version);
+  return name === undefined ? typeText(step, surroundings) : surroundings.file.type(name);
 }

@@ -1,28 +1,49 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseType, checksOf, isBool, isPresent, isSigned, prefixSize, scalarSize } from "../../model/layout.ts";
-import type { Field, Type } from "../../model/protocol.ts";
-import { typeText } from "../../model/type-text.ts";
-import { after, distanceText, NameScope, type Place, placeText, type Surroundings, throwIf } from "./codec-file.ts";
+import { baseOf, fieldsOf, isProperty } from "../../model/measure.ts";
+import type { Part, Role, Step, VersionModel } from "../../model/model.ts";
+import { bitGroupAt, packedTailAt, sharesByte } from "./bit-groups.ts";
+import { NameScope, type Place, placeText, type Surroundings, throwIf } from "./codec-file.ts";
+import type { Numbers } from "./earlier-parts.ts";
 import { BitTailReader } from "./emit-bit-tail.ts";
-import { emitChecks, looksAtLength, looksAtValue } from "./emit-checks.ts";
-import { readEnumName } from "./emit-enums.ts";
-import { literal } from "./emit-literals.ts";
-import {
-  type FieldOwner,
-  fieldValue,
-  isRest,
-  isSized,
-  leadingStretches,
-  type RestType,
-  type SizedType,
-  type Stretch,
-  throwsOnRead,
-  type WireValue,
-} from "./wire-value.ts";
+import { emitBitReads } from "./emit-read-bits.ts";
+import { emitChecksum, emitConstant, emitConstantBytes } from "./emit-read-roles.ts";
+import { ValueReader } from "./emit-read-value.ts";
+import { referencesWithin } from "./references.ts";
+import { literalOf } from "./schema-literals.ts";
+import { type FieldOwner, fieldValue, isThere, leadingStretches, type WireValue } from "./wire-value.ts";
+
+/** What was read into local constants. */
+export interface ReadFields {
+  /** The properties of the resulting object. */
+  readonly properties: string[];
+  /** Has read the fields, and can read what follows. Its end is `end`, or what a length in the fields says. */
+  readonly values: ValueReader;
+  readonly bits: BitTailReader | undefined;
+  /** The variables that hold the parts. */
+  readonly locals: ReadonlyMap<Part, string>;
+  /** Where the parts begin, by name. */
+  readonly starts: ReadonlyMap<string, string>;
+  /** Emit the checksums of all that follows, innermost first. An opening leaves them to the code that knows the end. */
+  readonly atEnd: readonly ((end: string) => void)[];
+  /** Bits of the byte at the end that the fields have used. */
+  readonly usedBits: number;
+}
+
+/** What the code has before it reads the fields. */
+export interface ReadBefore {
+  /** Parts that were read before, as expressions. */
+  readonly numbers?: Numbers;
+  /** The variables with the places of earlier parts that a checksum covers. */
+  readonly starts?: ReadonlyMap<string, string>;
+  /** Bits of the first byte that were read before. */
+  readonly skippedBits?: number;
+  /** The parts that follow the head of a frame. They can use its numbers, and lie within its length. */
+  readonly following?: readonly Part[];
+}
 
 /**
  * Emits code that reads the fields of a message, struct or case in one version into local constants, from `start` to
- * `end`. Returns the properties of the resulting object.
+ * `end`.
  */
 export function emitFieldReads(
   writer: CodeBlockWriter,
@@ -30,246 +51,168 @@ export function emitFieldReads(
   owner: FieldOwner,
   start: Place,
   endIsUsed = true,
-): { readonly properties: string[]; readonly end: Place; readonly bits: BitTailReader | undefined } {
-  const { version } = surroundings;
-  const scope = new NameScope();
-  const reader = new ValueReader(writer, surroundings, scope, owner.pathPrefix, start);
-  const present = owner.fields.filter((field) => isPresent(field, version));
-  const firstFlag = version.packing === "bit" ? present.findIndex((field) => field.optional || isBool(field.type)) : -1;
-  const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
-
-  const locals = new Map<string, string>();
-  const values = whole.map((field) => ({ field, value: fieldValue(field, owner) }));
-  for (const [index, { field, value }] of values.entries()) {
-    const behind = leadingStretches(values.slice(index + 1));
-    const isFollowed = endIsUsed || firstFlag !== -1 || index < values.length - 1;
-    locals.set(
-      field.name,
-      field.optional ? reader.optional(value, isFollowed) : reader.value(value, behind, { isFollowed }),
-    );
-  }
-
-  const bits = firstFlag === -1 ? undefined : new BitTailReader(writer, surroundings, scope, reader.place);
-  const packed = bits === undefined ? [] : present.slice(firstFlag);
-  for (const [index, field] of packed.entries()) {
-    const isFollowed = endIsUsed || index < packed.length - 1;
-    locals.set(field.name, bits?.field(field, fieldValue(field, owner), isFollowed) ?? "undefined");
-  }
-  const properties = owner.fields.map((field) => property(field, locals.get(field.name)));
-  return { properties, end: reader.place, bits };
+  before: ReadBefore = {},
+): ReadFields {
+  const reader = new PartsReader(writer, surroundings, owner, start, before);
+  reader.parts(owner.parts, endIsUsed);
+  if (before.following === undefined) reader.finish();
+  const fields = fieldsOf({ kind: "sequence", parts: owner.parts }).filter(isProperty);
+  return {
+    properties: fields.map((part) => property(part, reader.locals.get(part), surroundings.file.model.all)),
+    values: reader.values,
+    bits: reader.bits,
+    locals: reader.locals,
+    starts: reader.starts,
+    atEnd: reader.atEnd,
+    usedBits: reader.usedBits,
+  };
 }
 
 /** `payload`, `bytes: bytesField`, or the default of a field that the version lacks. */
-function property(field: Field, local: string | undefined): string {
-  if (local === field.name) return field.name;
-  if (local !== undefined) return `${field.name}: ${local}`;
-  return `${field.name}: ${field.default === undefined ? "undefined" : literal(field.default, field.type)}`;
+function property(part: Part, local: string | undefined, all: VersionModel): string {
+  if (local !== undefined) return local === part.name ? local : `${part.name}: ${local}`;
+  return `${part.name}: ${part.default === undefined ? "undefined" : literalOf(part.default, part.step, all)}`;
 }
 
-/** Emits code that reads values that follow one another in whole bytes. */
-export class ValueReader {
+/** Emits code that reads the parts of a sequence, one after the other. */
+class PartsReader {
+  /** The variables that hold the parts. */
+  readonly locals = new Map<Part, string>();
+  readonly values: ValueReader;
+  bits: BitTailReader | undefined;
   readonly #writer: CodeBlockWriter;
   readonly #surroundings: Surroundings;
-  readonly #scope: NameScope;
-  readonly #pathPrefix: string;
-  #place: Place;
-  /** Number of bytes after `#place` whose presence emitted code has already checked. */
-  #checked = 0;
+  readonly #owner: FieldOwner;
+  readonly #scope = new NameScope();
+  readonly atEnd: ((end: string) => void)[] = [];
+  /** Where the parts begin, by name. */
+  readonly starts = new Map<string, string>();
+  /** Bits of the next byte that are used already. */
+  usedBits: number;
 
   constructor(
     writer: CodeBlockWriter,
     surroundings: Surroundings,
-    scope: NameScope,
-    pathPrefix: string,
+    owner: FieldOwner,
     start: Place,
-    checkedBytes = 0,
+    { numbers, starts = new Map(), skippedBits = 0, following = [] }: ReadBefore,
   ) {
     this.#writer = writer;
     this.#surroundings = surroundings;
-    this.#scope = scope;
-    this.#pathPrefix = pathPrefix;
-    this.#place = start;
-    this.#checked = checkedBytes;
+    this.#owner = owner;
+    this.usedBits = skippedBits;
+    for (const { value } of numbers?.values() ?? []) this.#scope.declare(value);
+    for (const [name, variable] of starts) this.starts.set(name, this.#scope.declare(variable));
+    const referenced = referencesWithin([...owner.parts, ...following]);
+    const readerStart = numbers === undefined ? { referenced } : { referenced, numbers };
+    this.values = new ValueReader(writer, surroundings, this.#scope, owner.pathPrefix, start, readerStart);
   }
 
-  /** The place after the last value. */
-  get place(): Place {
-    return this.#place;
-  }
-
-  /**
-   * Emits code that reads a value, and returns the constant that holds it. `behind` are the stretches that follow the
-   * value. `target` is an existing variable to use. The end of the value is computed only if something follows.
-   */
-  value(
-    value: WireValue,
-    behind: readonly Stretch[] = [],
-    { target, isFollowed = true }: { readonly target?: string; readonly isFollowed?: boolean } = {},
-  ): string {
-    const local = target ?? this.#scope.declare(value.name);
-    const declaration = target === undefined ? `const ${local} = ` : `${local} = `;
-    const base = baseType(value.type);
-    if (isSized(base)) this.#sized(value, base, local, declaration, behind);
-    else if (isRest(base)) this.#rest(value, base, local, declaration);
-    else if (scalarSize(base) === undefined) this.#composite(value, declaration, isFollowed);
-    else this.#scalar(value, local, declaration, behind);
-    return local;
-  }
-
-  /**
-   * Emits code that reads a presence flag and, if it is set, the value. The end is computed only if something follows.
-   */
-  optional(value: WireValue, isFollowed: boolean): string {
-    const local = this.#scope.declare(value.name);
-    this.#require([{ value, size: 1 }]);
-    const flag = `wire.readBool(bytes, ${placeText(this.#place)}, ${value.path})`;
-    this.#skip(1);
-    const end = isFollowed ? this.#scope.declare(`${value.name}End`) : undefined;
-    this.#writer.writeLine(`let ${local}: ${this.#typeText(value.type)} | undefined;`);
-    if (end !== undefined) this.#writer.writeLine(`let ${end} = ${placeText(this.#place)};`);
-    this.#writer.write(`if (${flag})`).block(() => {
-      const inner = new ValueReader(this.#writer, this.#surroundings, this.#scope, this.#pathPrefix, this.#place);
-      inner.value(value, [], { target: local, isFollowed });
-      if (end !== undefined) this.#writer.writeLine(`${end} = ${placeText(inner.place)};`);
-    });
-    if (end !== undefined) this.#moveTo(end);
-    return local;
-  }
-
-  #scalar(value: WireValue, local: string, declaration: string, behind: readonly Stretch[]): void {
-    const size = scalarSize(value.type) ?? 0;
-    this.#require([{ value, size }, ...behind]);
-    const at = placeText(this.#place);
-    this.#writer.writeLine(`${declaration}${scalarRead(value, this.#surroundings, this.#place)};`);
-    this.#checks(value, local, undefined, at);
-    this.#skip(size);
-  }
-
-  #sized(value: WireValue, base: SizedType, local: string, declaration: string, behind: readonly Stretch[]): void {
-    const writer = this.#writer;
-    const prefix = prefixSize(base.length);
-    const at = placeText(this.#place);
-    this.#require([{ value, size: prefix }]);
-    const length = this.#scope.declare(`${value.name}Length`);
-    const end = this.#scope.declare(`${value.name}End`);
-    const content = after(this.#place, prefix);
-    writer.writeLine(`const ${length} = ${this.#surroundings.file.wire("read", base.length)}(bytes, ${at});`);
-    if (isSigned(base.length)) {
-      const error = `wire.lengthOutOfRange(${value.path}, ${at}, ${length}, "the smallest is 0")`;
-      throwIf(writer, `${length} < 0`, error);
+  parts(parts: readonly Part[], endIsUsed: boolean): void {
+    const { version } = this.#surroundings;
+    const present = parts.filter(isThere);
+    const firstFlag = packedTailAt(present, version);
+    const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
+    const firstShared = whole.findIndex((part) => sharesByte(part, version));
+    const merged = firstShared === -1 ? whole : whole.slice(0, firstShared);
+    for (let index = 0; index < whole.length; index++) {
+      const part = whole[index] as Part;
+      const isFollowed = endIsUsed || firstFlag !== -1 || index < whole.length - 1;
+      if (part.name === undefined) {
+        this.#inline(part.step);
+        continue;
+      }
+      this.starts.set(part.name, placeText(this.values.place));
+      const count = this.#group(whole, index);
+      if (count > 0) {
+        index += count - 1;
+        continue;
+      }
+      const isLength = part.role?.kind === "length";
+      const behind = isLength ? [] : leadingStretches(merged.slice(index + 1), this.#owner, version);
+      this.#part(part, behind, isFollowed);
     }
-    writer.writeLine(`const ${end} = ${placeText(content)} + ${length};`);
-    this.#requireUpTo(value, at, { end, size: `${prefix} + ${length}` }, behind);
-
-    const start = placeText(content);
-    if (base.kind === "string") {
-      const read = value.isKey === true ? "readKey" : "readString";
-      writer.writeLine(`${declaration}wire.${read}(bytes, ${start}, ${end}, ${value.path}, ${at});`);
-    } else if (base.kind === "bytes") {
-      writer.writeLine(`${declaration}wire.readBytes(bytes, ${start}, ${end});`);
-    } else {
-      const read = this.#surroundings.file.inner.messageReader(this.#surroundings);
-      writer.writeLine(`${declaration}${read}(bytes, ${start}, ${end}, ${value.path});`);
-    }
-    this.#checks(value, local, length, at);
+    if (firstFlag !== -1) this.#packed(present.slice(firstFlag), endIsUsed);
   }
 
-  /** Reads a value that reaches to the end of the frame. */
-  #rest(value: WireValue, base: RestType, local: string, declaration: string): void {
-    if (base.kind === "list") {
-      this.#composite(value, declaration, false);
-      this.#moveTo("end");
+  /** Emits the checks of what is known only now: the fields fill their length, and their checksums are right. */
+  finish(): void {
+    const place = placeText(this.values.place);
+    const { end } = this.values;
+    const mayStop = this.#owner.isMessage === true && this.#surroundings.version.trailing === "skip";
+    if (end !== "end" && end !== place && !mayStop) {
+      const path = JSON.stringify(this.#owner.pathPrefix);
+      throwIf(this.#writer, `${place} !== ${end}`, `wire.trailingBytes(${path}, ${place}, ${end})`);
+    }
+    for (const emit of this.atEnd) emit(place);
+  }
+
+  #part(part: Part, behind: ReturnType<typeof leadingStretches>, isFollowed: boolean): void {
+    const value = fieldValue(part, this.#owner);
+    const { role, step } = part;
+    const base = baseOf(step, this.#surroundings.version);
+    const at = this.values.place;
+    if (base.kind === "padding") {
+      this.values.padding(value, base.to);
       return;
     }
-    const at = placeText(this.#place);
-    let length: string | undefined;
-    if (looksAtLength(checksOf(value.type, value.checks), "read")) {
-      length = this.#scope.declare(`${value.name}Length`);
-      this.#writer.writeLine(`const ${length} = ${distanceText("end", this.#place)};`);
+    if (step.kind === "optional") {
+      this.locals.set(part, this.values.optional(value, step.by, isFollowed));
+      return;
     }
-    const read =
-      base.kind === "string" ? `readString(bytes, ${at}, end, ${value.path}, ${at})` : `readBytes(bytes, ${at}, end)`;
-    this.#writer.writeLine(`${declaration}wire.${read};`);
-    this.#checks(value, local, length, at);
-    this.#moveTo("end");
+    if (role?.kind === "constant" && base.kind === "bytes" && base.form === "bytes" && base.extent.kind === "fixed") {
+      emitConstantBytes(this.#writer, this.values, value, role.value, base.extent.count);
+      return;
+    }
+    const local = this.values.value(value, behind, { isFollowed });
+    this.locals.set(part, local);
+    if (role !== undefined) this.#role(role, value, local, at);
   }
 
-  #composite(value: WireValue, declaration: string, isFollowed: boolean): void {
-    const read = this.#surroundings.file.inner.compositeReader(this.#surroundings, value);
-    this.#writer.writeLine(`${declaration}${read}(bytes, ${placeText(this.#place)}, end, ${value.path});`);
-    if (!isFollowed) return;
-    const end = this.#scope.declare(`${value.name}End`);
-    this.#writer.writeLine(`const ${end} = ${this.#surroundings.file.readEnd()};`);
-    this.#moveTo(end);
+  #role(role: Role, value: WireValue, local: string, at: Place): void {
+    const place = placeText(at);
+    if (role.kind === "constant") emitConstant(this.#writer, this.#surroundings, value, role.value, local, place);
+    if (role.kind === "length") {
+      const base = baseOf(value.step, this.#surroundings.version);
+      this.values.bound(value, place, local, role.scale, base.kind === "number" && base.isSigned);
+    }
+    if (role.kind === "check") {
+      const from = role.from === undefined ? undefined : this.starts.get(role.from);
+      const start = placeText(this.values.place);
+      const emit = (first: string, end: string) =>
+        emitChecksum(this.#writer, this.#surroundings, value, role.function, local, place, [first, end]);
+      if (from === undefined) this.atEnd.unshift((end) => emit(start, end));
+      else emit(from, place);
+    }
   }
 
-  #checks(value: WireValue, local: string, size: string | undefined, at: string): void {
-    const checks = checksOf(value.type, value.checks);
-    if (!looksAtValue(checks, "read")) return;
-    emitChecks(this.#writer, "read", checks, { type: value.type, value: local, size, path: value.path, at });
+  /** Emits code that reads numbers that share bytes. Returns how many there are. */
+  #group(parts: readonly Part[], index: number): number {
+    const group = bitGroupAt(parts, index, this.#surroundings.version, this.usedBits);
+    if (group === undefined) return 0;
+    const owner = { owner: this.#owner, scope: this.#scope, values: this.values };
+    for (const [part, local] of emitBitReads(this.#writer, this.#surroundings, group, owner))
+      this.locals.set(part, local);
+    this.usedBits = group.rest;
+    return group.members.length;
   }
 
-  /** Emits a check that the frame has the next stretches, unless the first one was already checked. */
-  #require(stretches: readonly Stretch[]): void {
-    const [next] = stretches;
-    if (next === undefined || next.size <= this.#checked) return;
-    const size = stretches.reduce((sum, stretch) => sum + stretch.size, 0);
-    const error = this.#truncated(placeText(this.#place), undefined, stretches);
-    throwIf(this.#writer, `${distanceText("end", this.#place)} < ${size}`, error);
-    this.#checked = size;
+  /** Emits code that reads a part without a name, whose fields belong to this sequence. */
+  #inline(step: Step): void {
+    if (step.kind === "sequence") this.parts(step.parts, true);
+    else if (step.kind === "scope") {
+      const path = JSON.stringify(this.#owner.pathPrefix);
+      const body = { field: undefined, name: "body", path, step, functionName: this.#owner.functionName };
+      this.values.within(body, step.extent, () => this.#inline(step.step));
+    } else throw new Error(`a ${step.kind} has no fields`);
   }
 
-  /** Emits a check that the frame has a value of known length and the stretches after it. */
-  #requireUpTo(
-    value: WireValue,
-    at: string,
-    whole: { readonly end: string; readonly size: string },
-    behind: readonly Stretch[],
-  ): void {
-    const size = behind.reduce((sum, stretch) => sum + stretch.size, 0);
-    const condition = size === 0 ? `${whole.end} > end` : `end - ${whole.end} < ${size}`;
-    throwIf(this.#writer, condition, this.#truncated(at, { value, size: whole.size }, behind));
-    this.#moveTo(whole.end);
-    this.#checked = size;
+  /** Emits code that reads the end of a message from the first flag on, where flags are bits. */
+  #packed(parts: readonly Part[], endIsUsed: boolean): void {
+    this.bits = new BitTailReader(this.#writer, this.#surroundings, this.#scope, this.values.place);
+    for (const [index, part] of parts.entries()) {
+      const isFollowed = endIsUsed || index < parts.length - 1;
+      this.locals.set(part, this.bits.field(part, fieldValue(part, this.#owner), isFollowed));
+    }
   }
-
-  #truncated(at: string, sized: { value: WireValue; size: string } | undefined, stretches: readonly Stretch[]): string {
-    const parts = [...(sized === undefined ? [] : [sized]), ...stretches];
-    const [only] = parts;
-    if (only === undefined) throw new Error("a check for no bytes at all");
-    if (only.value.field === undefined) return `wire.truncatedValue(${only.value.path}, ${at}, end, ${only.size})`;
-    const sizes = parts.map(({ value, size }) => `${value.field}: ${size}`).join(", ");
-    return `wire.truncated(${JSON.stringify(this.#pathPrefix)}, ${at}, end, { ${sizes} })`;
-  }
-
-  #skip(size: number): void {
-    this.#place = after(this.#place, size);
-    this.#checked -= size;
-  }
-
-  #moveTo(variable: string): void {
-    this.#place = { base: variable, delta: 0 };
-    this.#checked = 0;
-  }
-
-  #typeText(type: Type): string {
-    const { file, family } = this.#surroundings;
-    return typeText(type, family, (name) => file.type(name));
-  }
-}
-
-/** The expression that reads a value of `scalarSize`. Its bytes must be known to exist. */
-function scalarRead(value: WireValue, surroundings: Surroundings, place: Place): string {
-  const { file, version } = surroundings;
-  const base = baseType(value.type);
-  const at = placeText(place);
-  if (base.kind === "fixedBytes") {
-    return `wire.readBytes(bytes, ${at}, ${placeText({ ...place, delta: place.delta + base.byteCount })})`;
-  }
-  if (base.kind === "enum") {
-    const tag = `${file.wire("read", base.tag)}(bytes, ${at})`;
-    return `${readEnumName(file, base, version)}(${tag}, ${value.path}, ${at})`;
-  }
-  if (base.kind !== "primitive") throw new Error(`${base.kind} is read by a function of its own`);
-  return `${file.wire("read", base.name)}(bytes, ${at}${throwsOnRead(base.name) ? `, ${value.path}` : ""})`;
 }

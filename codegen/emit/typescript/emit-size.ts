@@ -1,34 +1,74 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseType, holdsMessages, isPresent, layoutIn, prefixSize, scalarSize, tagSize } from "../../model/layout.ts";
-import type { Family, Field, Message, Type, Version } from "../../model/protocol.ts";
-import { typeText } from "../../model/type-text.ts";
+import { baseOf, fieldsOf, typeNamed } from "../../model/measure.ts";
+import type { ChoiceStep, Extent, Family, ListStep, Part, Step, VersionModel } from "../../model/model.ts";
 import { type CodecFile, lineLengthMax, type Surroundings } from "./codec-file.ts";
-import { caseName, compositeName } from "./emit-read-types.ts";
-import { anonymousValue, type FieldOwner, fieldValue, type WireValue } from "./wire-value.ts";
+import { enumNameOf } from "./emit-enums.ts";
+import { ownSizer } from "./emit-own.ts";
+import { hasPlainTag } from "./emit-read-messages.ts";
+import { caseName, compositeName, tagOf } from "./emit-read-types.ts";
+import { numberSizeMax } from "./emit-spread.ts";
+import { tagSize } from "./emit-write-messages.ts";
+import { bodyIn, choiceOf, familyIn, type MessageStep, messagesIn, messagesOf } from "./frame-parts.ts";
+import { frameOwner } from "./framed-messages.ts";
+import { literalOf } from "./schema-literals.ts";
+import { typeText } from "./value-type.ts";
+import {
+  anonymousValue,
+  type FieldOwner,
+  fieldValue,
+  isNullable,
+  isThere,
+  scalarSize,
+  type WireValue,
+} from "./wire-value.ts";
 
 /**
- * Returns the name of the function that gives an upper bound for the bytes of a message in one version, from its tag
- * on. The function counts nothing for a value that the writer will refuse.
+ * Returns the name of the function that gives an upper bound for the bytes of a message in one version, behind magic and version. The
+ * function counts nothing for a value that the writer will refuse.
  */
-export function messageSizer(file: CodecFile, family: Family, version: Version): string {
-  const suffix = file.protocol.versions.length === 1 ? "" : `V${version.number}`;
+export function messageSizer(file: CodecFile, family: Family, version: VersionModel): string {
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
   const name = file.nameFor(family.typeName + suffix, `family ${family.name} ${suffix}`);
-  return sizerOf({ file, family, version }, family, `sizeMax${name}`, family.messages);
+  const surroundings = { file, family, version };
+  const body = bodyIn(version, family);
+  const choice = choiceOf(body);
+  if (choice !== undefined && hasPlainTag(body.parts, choice))
+    return sizerOf(surroundings, family, `sizeMax${name}`, plainMessages(surroundings, family, choice));
+  const messages = messagesIn(version, family).map(({ type }): SizedMessage => {
+    const { functionName } = messageOwner(surroundings, family, { kind: "sequence", type, parts: [] });
+    return { name: type.name, owner: frameOwner(version, family, type.name, functionName), tagSize: 0 };
+  });
+  return sizerOf(surroundings, family, `sizeMax${name}`, messages);
+}
+
+/** Parts that are measured together, with the bytes before them. */
+interface SizedMessage {
+  readonly name: string;
+  readonly owner: FieldOwner;
+  readonly tagSize: number;
 }
 
 function innerMessageSizer(surroundings: Surroundings): string {
   const { file, family, version } = surroundings;
   if (family === undefined) throw new Error("only the field of a message can hold a message");
-  const messages = family.messages.filter((message) => !holdsMessages(message));
-  const suffix = file.protocol.versions.length === 1 ? "" : `V${version.number}`;
+  const { held } = familyIn(version, family.name);
+  if (held === undefined) throw new Error(`no message of ${family.name} holds others`);
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
   const name = file.nameFor(`Inner${family.typeName}${suffix}`, `inner ${family.name} ${suffix}`);
-  return sizerOf(surroundings, family, `sizeMax${name}`, messages);
+  return sizerOf(surroundings, family, `sizeMax${name}`, plainMessages(surroundings, family, held));
 }
 
-function sizerOf(surroundings: Surroundings, family: Family, name: string, messages: readonly Message[]): string {
-  const { file, version } = surroundings;
-  const { frame } = file.protocol;
-  const present = messages.filter((message) => isPresent(message, version));
+/** Messages whose tags are written apart from their fields. */
+function plainMessages(surroundings: Surroundings, family: Family, choice: ChoiceStep): readonly SizedMessage[] {
+  return messagesOf(choice).map((message, index) => ({
+    name: message.type.name,
+    owner: messageOwner(surroundings, family, message),
+    tagSize: tagSize(choice, choice.cases[index]?.is[0]),
+  }));
+}
+
+function sizerOf(surroundings: Surroundings, family: Family, name: string, messages: readonly SizedMessage[]): string {
+  const { file } = surroundings;
   return file.function(name, () => ({
     doc: ["An upper bound on the bytes of a message from its tag on."],
     parameters: [`message: ${file.type(family.typeName)}`],
@@ -36,13 +76,8 @@ function sizerOf(surroundings: Surroundings, family: Family, name: string, messa
     body: (writer) => {
       writer.writeLine("if (!wire.isObject(message)) return 0;");
       writer.write("switch (message.type)").block(() => {
-        for (const message of present) {
-          const size = fieldsSize(
-            surroundings,
-            messageOwner(surroundings, message),
-            "message",
-            tagSize(message, frame),
-          );
+        for (const message of messages) {
+          const size = fieldsSize(surroundings, message.owner, "message", message.tagSize);
           writer.writeLine(`case "${message.name}":`).indent(() => returnSum(writer, size));
         }
         writer.writeLine("default:").indent(() => writer.writeLine("return 0;"));
@@ -52,10 +87,10 @@ function sizerOf(surroundings: Surroundings, family: Family, name: string, messa
 }
 
 /** Uses the same names as the functions that read and write the message. */
-function messageOwner({ file, version }: Surroundings, message: Message): FieldOwner {
-  const { suffix } = layoutIn(message, version, file.protocol);
-  const functionName = file.nameFor(message.typeName + suffix, `message ${message.typeName} ${suffix}`);
-  return { pathPrefix: message.name, functionName, fields: message.fields };
+function messageOwner({ file, version }: Surroundings, family: Family, { type, parts }: MessageStep): FieldOwner {
+  const { suffix } = file.messageLayout(family, type.name, version);
+  const functionName = file.nameFor(type.typeName + suffix, `message ${type.typeName} ${suffix}`);
+  return { pathPrefix: type.name, functionName, parts };
 }
 
 /** `return 31 + wire.bytesSize(message.payload);`, with one term on each line if it is too long. */
@@ -70,22 +105,56 @@ function returnSum(writer: CodeBlockWriter, terms: readonly string[]): void {
 
 /** `31` and `wire.bytesSize(message.payload)`: the terms of the sum. */
 function fieldsSize(surroundings: Surroundings, owner: FieldOwner, source: string, sizeBefore: number): string[] {
-  let constant = sizeBefore;
-  const terms: string[] = [];
-  const { version } = surroundings;
-  for (const field of owner.fields.filter((each) => isPresent(each, version))) {
-    const value = fieldValue(field, owner);
-    const expression = `${source}.${field.name}`;
-    const size = valueSize(surroundings, value, expression);
-    constant += size.constant + (field.optional ? 1 : 0);
-    if (size.term !== undefined) terms.push(optionalTerm(field, expression, size.term));
-  }
+  const { constant, terms } = partsSize(surroundings, owner, owner.parts, source);
   // In a bit-packed version values are written as whole bytes and then shifted, which needs one more byte.
-  return [String(constant + (version.packing === "bit" ? 1 : 0)), ...terms];
+  const spare = surroundings.version.packing === "bit" ? 1 : 0;
+  return [String(Math.ceil(constant) + sizeBefore + spare), ...terms];
 }
 
-function optionalTerm(field: Field, expression: string, term: string): string {
-  return field.optional ? `(${expression} === undefined ? 0 : ${term})` : term;
+/** The greatest size of what does not depend on the value, in bytes and parts of them, and expressions for what does. */
+interface PartsSize {
+  readonly constant: number;
+  readonly terms: readonly string[];
+}
+
+function partsSize(surroundings: Surroundings, owner: FieldOwner, parts: readonly Part[], source: string): PartsSize {
+  const isPacked = surroundings.version.packing === "bit";
+  const sizes = parts.filter(isThere).map((part): PartsSize => {
+    if (part.name === undefined) return unnamedSize(surroundings, owner, part.step, source);
+    const value = fieldValue(part, owner);
+    const expression =
+      part.role?.kind === "constant"
+        ? literalOf(part.role.value, part.step, surroundings.version)
+        : `${source}.${part.name}`;
+    const { constant, term } = valueSize(surroundings, value, expression, { owner, source });
+    const flag = part.step.kind === "optional" && part.step.by.kind === "prefix" ? 1 : 0;
+    return {
+      constant: (isPacked ? Math.ceil(constant) : constant) + flag,
+      terms: term === undefined ? [] : [optionalTerm(part, expression, term)],
+    };
+  });
+  return {
+    constant: sizes.reduce((sum, { constant }) => sum + constant, 0),
+    terms: sizes.flatMap(({ terms }) => terms),
+  };
+}
+
+/** The size of a part whose fields belong to the sequence around it. */
+function unnamedSize(surroundings: Surroundings, owner: FieldOwner, step: Step, source: string): PartsSize {
+  if (step.kind === "sequence") return partsSize(surroundings, owner, step.parts, source);
+  if (step.kind !== "scope") throw new Error(`a ${step.kind} has no fields`);
+  const { constant, terms } = unnamedSize(surroundings, owner, step.step, source);
+  return { constant: constant + extentSize(step.extent), terms };
+}
+
+function optionalTerm({ step }: Part, expression: string, term: string): string {
+  return step.kind === "optional" ? `(${expression} === undefined ? 0 : ${term})` : term;
+}
+
+/** The fields around a value. */
+interface Around {
+  readonly owner: FieldOwner;
+  readonly source: string;
 }
 
 /** The greatest size of the part that does not depend on the value, and an expression for the part that does. */
@@ -93,85 +162,182 @@ function valueSize(
   surroundings: Surroundings,
   value: WireValue,
   expression: string,
+  around?: Around,
 ): { readonly constant: number; readonly term: string | undefined } {
-  const base = baseType(value.type);
-  const size = scalarSize(base);
+  const { version, file } = surroundings;
+  const base = baseOf(value.step, version);
+  const size = scalarSize(base, version);
   if (size !== undefined) return { constant: size, term: undefined };
   switch (base.kind) {
-    case "string":
-      return { constant: prefixSize(base.length), term: `wire.stringSizeMax(${expression})` };
-    case "bytes":
-      return { constant: prefixSize(base.length), term: `wire.bytesSize(${expression})` };
-    case "message":
-      return { constant: prefixSize(base.length), term: `${innerMessageSizer(surroundings)}(${expression})` };
+    case "number":
+      return { constant: numberSizeMax(base), term: undefined };
+    case "padding":
+      return { constant: base.to - 1, term: undefined };
+    case "bytes": {
+      const measure = base.form === "utf8" ? "stringSizeMax" : "bytesSize";
+      return { constant: extentSize(base.extent), term: `wire.${measure}(${expression})` };
+    }
+    case "scope": {
+      if (base.step.kind === "held")
+        return { constant: extentSize(base.extent), term: `${innerMessageSizer(surroundings)}(${expression})` };
+      const inner = valueSize(surroundings, { ...value, step: base.step }, expression, around);
+      const term =
+        isNullable(base) && inner.term !== undefined ? `(${expression} === null ? 0 : ${inner.term})` : inner.term;
+      return { constant: extentSize(base.extent) + inner.constant, term };
+    }
+    case "function":
+      return { constant: 0, term: `${ownSizer(file, base.name)}(${expression})` };
+    case "choice":
+      if (base.by.kind === "part")
+        return { constant: 0, term: chosenSize(surroundings, value, base, base.by.part, expression, around) };
+      return { constant: 0, term: `${compositeSizer(surroundings, value)}(${expression})` };
     default:
       return { constant: 0, term: `${compositeSizer(surroundings, value)}(${expression})` };
   }
 }
 
-function compositeSizer(surroundings: Surroundings, value: WireValue): string {
-  const { file, family } = surroundings;
-  const name = compositeName(surroundings, value);
-  return file.function(`sizeMax${name}`, () => ({
-    parameters: [`value: ${typeText(value.type, family, (type) => file.type(type))}`],
+/** The most bytes of what says where a value ends. */
+function extentSize(extent: Extent): number {
+  if (extent.kind === "stop") return 1;
+  return extent.kind === "prefix" ? numberSizeMax(extent.number) : 0;
+}
+
+/** The size of a value whose type an earlier field decides: a call of a function that looks at both. */
+function chosenSize(
+  surroundings: Surroundings,
+  value: WireValue,
+  choice: ChoiceStep,
+  part: string,
+  expression: string,
+  around: Around | undefined,
+): string {
+  const { file, version } = surroundings;
+  const decider = fieldsOf({ kind: "sequence", parts: around?.owner.parts ?? [] }).find(({ name }) => name === part);
+  if (decider === undefined) throw new Error(`${value.name}: ${part} is no field beside it`);
+  const name = file.nameFor(value.functionName, `field ${value.functionName} ${value.path}`);
+  const enumName = enumNameOf(decider.step, version);
+  const step = enumName === undefined ? undefined : typeNamed(enumName, version).step;
+  const names = step?.kind === "number" ? (step.names ?? []) : [];
+  const keepsUnknown = step?.kind === "number" && step.keepsUnknown === true;
+  const sizer = file.function(`sizeMax${name}`, () => ({
+    parameters: [`${part}: ${typeText(decider.step, surroundings)}`, `value: ${typeText(value.step, surroundings)}`],
     returns: "number",
-    body: (writer) => emitCompositeSize(writer, surroundings, baseType(value.type), name),
+    body: (writer) => {
+      const tag = keepsUnknown ? `wire.isUnknownTag(${part}) ? ${part}.unknown : ${part}` : part;
+      const branch = (one: Step) => {
+        const type = typeText(one, surroundings);
+        const { constant, term } = valueSize(surroundings, { ...value, step: one }, `(value as ${type})`);
+        returnSum(writer, [String(constant), ...(term === undefined ? [] : [term])]);
+      };
+      writer.write(`switch (${tag})`).block(() => {
+        for (const { is, step: one } of choice.cases) {
+          const named = names.filter(({ number }) => is.includes(number)).map((found) => JSON.stringify(found.name));
+          const plain = enumName === undefined || keepsUnknown ? is.map((tagOfCase) => JSON.stringify(tagOfCase)) : [];
+          for (const label of [...named, ...plain]) writer.writeLine(`case ${label}:`);
+          writer.indent(() => branch(one));
+        }
+        writer.writeLine("default:").indent(() => {
+          if (choice.otherwise === undefined) writer.writeLine("return 0;");
+          else branch(choice.otherwise);
+        });
+      });
+    },
+  }));
+  return `${sizer}(${around?.source}.${part}, ${expression})`;
+}
+
+function compositeSizer(surroundings: Surroundings, value: WireValue): string {
+  const name = compositeName(surroundings, value);
+  return surroundings.file.function(`sizeMax${name}`, () => ({
+    parameters: [`value: ${typeText(value.step, surroundings)}`],
+    returns: "number",
+    body: (writer) => emitCompositeSize(writer, surroundings, baseOf(value.step, surroundings.version), name),
   }));
 }
 
-function emitCompositeSize(writer: CodeBlockWriter, surroundings: Surroundings, type: Type, name: string): void {
-  switch (type.kind) {
-    case "struct": {
-      const owner = { pathPrefix: "", functionName: name, fields: type.fields };
+function emitCompositeSize(writer: CodeBlockWriter, surroundings: Surroundings, step: Step, name: string): void {
+  switch (step.kind) {
+    case "sequence": {
+      const owner = { pathPrefix: "", functionName: name, parts: step.parts };
       writer.writeLine("if (!wire.isObject(value)) return 0;");
       returnSum(writer, fieldsSize(surroundings, owner, "value", 0));
       return;
     }
-    case "union":
+    case "choice":
       writer.writeLine("if (!wire.isObject(value)) return 0;");
+      if (step.keepsUnknown) emitUnknownSize(writer, step);
       writer.write("switch (value.type)").block(() => {
-        for (const unionCase of type.cases.filter((each) => isPresent(each, surroundings.version))) {
+        for (const unionCase of messagesOf(step)) {
           const owner = {
             pathPrefix: "",
             functionName: caseName(surroundings.file, name, unionCase),
-            fields: unionCase.fields,
+            parts: unionCase.parts,
           };
-          const size = fieldsSize(surroundings, owner, "value", prefixSize(type.tag));
-          writer.writeLine(`case "${unionCase.name}":`).indent(() => returnSum(writer, size));
+          const size = fieldsSize(
+            surroundings,
+            owner,
+            "value",
+            numberSizeMax(tagOf(step)) + (step.size === undefined ? 0 : extentSize(step.size)),
+          );
+          writer.writeLine(`case "${unionCase.type.name}":`).indent(() => returnSum(writer, size));
         }
         writer.writeLine("default:").indent(() => writer.writeLine("return 0;"));
       });
       return;
-    case "list": {
-      const size = valueSize(surroundings, anonymousValue(type.element, "item", `${name}Element`), "item");
-      writer.writeLine("if (!wire.isList(value)) return 0;");
-      const elements = size.constant === 0 ? [] : [`value.length * ${size.constant}`];
-      const prefix = type.length === "rest" ? [] : [String(prefixSize(type.length))];
-      const fixed = [...prefix, ...elements].join(" + ") || "0";
-      if (size.term === undefined) {
-        writer.writeLine(`return ${fixed};`);
-        return;
-      }
-      writer.writeLine(`let size = ${fixed};`);
-      writer.writeLine(`for (const item of value) size += ${size.term};`);
-      writer.writeLine("return size;");
+    case "list":
+      if (step.key === undefined) emitListSize(writer, surroundings, step, name);
+      else emitMapSize(writer, surroundings, { ...step, key: step.key }, name);
       return;
-    }
-    case "map": {
-      const key = valueSize(surroundings, anonymousValue(type.key, "key", `${name}Key`), "key");
-      const entryType = typeText(type.value, surroundings.family, (used) => surroundings.file.type(used));
-      const entryValue = anonymousValue(type.value, "entry", `${name}Value`);
-      const entry = valueSize(surroundings, entryValue, `value[key] as ${entryType}`);
-      const terms = [String(key.constant + entry.constant), key.term, entry.term].filter((term) => term !== undefined);
-      writer.writeLine("if (!wire.isRecord(value)) return 0;");
-      writer.writeLine(`let size = ${prefixSize(type.length)};`);
-      // Inherited properties are counted too. That keeps the upper bound correct, and leaving them out would take
-      // longer.
-      writer.writeLine(`for (const key in value) size += ${terms.join(" + ")};`);
-      writer.writeLine("return size;");
-      return;
-    }
     default:
-      throw new Error(`${type.kind} is measured where it stands`);
+      throw new Error(`${step.kind} is measured where it stands`);
   }
+}
+
+/** The size of a list that is null, if it can be. Other values are refused. */
+function nullSize({ extent }: ListStep): number {
+  return extent.kind === "prefix" && extent.null !== undefined ? extentSize(extent) : 0;
+}
+
+/** Narrows the type of a list that can be null. */
+function isNullText({ extent }: ListStep): string {
+  return extent.kind === "prefix" && extent.null !== undefined ? "value === null || " : "";
+}
+
+function emitListSize(writer: CodeBlockWriter, surroundings: Surroundings, list: ListStep, name: string): void {
+  const size = valueSize(surroundings, anonymousValue(list.item, "item", `${name}Element`), "item");
+  writer.writeLine(`if (${isNullText(list)}!wire.isList(value)) return ${nullSize(list)};`);
+  const elements = size.constant === 0 ? [] : [`value.length * ${size.constant}`];
+  const extent = extentSize(list.extent);
+  const prefix = extent === 0 ? [] : [String(extent)];
+  const fixed = [...prefix, ...elements].join(" + ") || "0";
+  if (size.term === undefined) {
+    writer.writeLine(`return ${fixed};`);
+    return;
+  }
+  writer.writeLine(`let size = ${fixed};`);
+  writer.writeLine(`for (const item of value) size += ${size.term};`);
+  writer.writeLine("return size;");
+}
+
+function emitMapSize(
+  writer: CodeBlockWriter,
+  surroundings: Surroundings,
+  map: ListStep & { readonly key: Step },
+  name: string,
+): void {
+  const key = valueSize(surroundings, anonymousValue(map.key, "key", `${name}Key`), "key");
+  const entryValue = anonymousValue(map.item, "entry", `${name}Value`);
+  const entry = valueSize(surroundings, entryValue, `value[key] as ${typeText(map.item, surroundings)}`);
+  const terms = [String(key.constant + entry.constant), key.term, entry.term].filter((term) => term !== undefined);
+  writer.writeLine(`if (${isNullText(map)}!wire.isRecord(value)) return ${nullSize(map)};`);
+  writer.writeLine(`let size = ${extentSize(map.extent)};`);
+  // Inherited properties are counted too. That keeps the upper bound correct, and leaving them out would take
+  // longer.
+  writer.writeLine(`for (const key in value) size += ${terms.join(" + ")};`);
+  writer.writeLine("return size;");
+}
+
+function emitUnknownSize(writer: CodeBlockWriter, step: ChoiceStep): void {
+  const before = numberSizeMax(tagOf(step)) + (step.size === undefined ? 0 : extentSize(step.size));
+  writer.writeLine(`if (wire.isUnknownTag(value)) return ${before} + wire.bytesSize(value.bytes);`);
 }

@@ -1,30 +1,101 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { holdsMessages, isPresent, layoutIn, tagSize } from "../../model/layout.ts";
-import type { Family, Message, Version } from "../../model/protocol.ts";
-import { type CodecFile, type CodecFunction, type Surroundings, throwIf } from "./codec-file.ts";
-import { catchWithin } from "./emit-read-types.ts";
+import { fixedBits } from "../../model/measure.ts";
+import type { ChoiceStep, Family, Plain, VersionModel } from "../../model/model.ts";
+import { type CodecFile, type CodecFunction, placeText, type Surroundings, throwIf } from "./codec-file.ts";
+import type { FamilySurroundings } from "./emit-read-fields.ts";
+import { hasPlainTag, tagStep } from "./emit-read-messages.ts";
+import { catchWithin } from "./emit-try.ts";
 import { emitFieldWrites } from "./emit-write.ts";
+import { bodyIn, choiceOf, familyIn, type MessageStep, messageIn, messagesIn, messagesOf } from "./frame-parts.ts";
+import { frameOwner, tagsOf } from "./framed-messages.ts";
+import { setFunction } from "./number-functions.ts";
 
 /**
- * Returns the name of the function that writes a message of a family from its tag on and returns its end:
+ * Returns the name of the function that writes a message of a family behind magic and version, and returns its end:
  * `writeClientMessage(target, start, message)`.
  */
-export function messageWriter(file: CodecFile, family: Family, version: Version): string {
-  const suffix = file.protocol.versions.length === 1 ? "" : `V${version.number}`;
+export function messageWriter(file: CodecFile, family: Family, version: VersionModel): string {
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
+  const surroundings = { file, family, version };
+  const body = bodyIn(version, family);
+  const choice = choiceOf(body);
+  const isPlain = choice !== undefined && hasPlainTag(body.parts, choice);
   return file.function(`write${file.nameFor(family.typeName + suffix, `family ${family.name} ${suffix}`)}`, () => ({
-    doc: ["Writes a message from its tag on, and returns where it ends."],
+    doc: [`Writes a message from ${isPlain ? "its tag" : "the head of its frame"} on, and returns where it ends.`],
     parameters: ["target: wire.Target", "start: number", `message: ${file.type(family.typeName)}`],
     returns: "number",
-    body: (writer) => emitDispatch(writer, { file, family, version }, family, "message", family.messages),
+    body: (writer) => {
+      const all = choiceOf(bodyIn(file.model.all, family));
+      if (isPlain && all !== undefined) emitDispatch(writer, surroundings, "message", choice, all);
+      else emitWholeFrames(writer, surroundings);
+    },
   }));
+}
+
+/** Emits the choice between functions that write a message with the head of its frame. */
+function emitWholeFrames(writer: CodeBlockWriter, surroundings: FamilySurroundings): void {
+  const { file, version, family } = surroundings;
+  throwIf(writer, "!wire.isObject(message)", `wire.invalidValue("message", start, message, "a ${family.typeName}")`);
+  const present = new Map(messagesIn(version, family).map((message) => [message.type.name, message]));
+  writer.write("switch (message.type)").block(() => {
+    for (const { type } of messagesIn(file.model.all, family)) {
+      const message = present.get(type.name);
+      writer.writeLine(`case "${type.name}":`).indent(() => {
+        if (message === undefined)
+          writer.writeLine(`throw wire.notInVersion("message.type", start, message.type, ${version.number});`);
+        else writer.writeLine(`return ${frameWriter(surroundings, message)}(target, start, message);`);
+      });
+    }
+    const error = `wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ${family.typeName}")`;
+    writer.writeLine("default:").indent(() => writer.writeLine(`throw ${error};`));
+  });
+}
+
+/** The function that writes a whole frame, as one sequence. */
+function frameWriter(surroundings: FamilySurroundings, { type }: MessageStep): string {
+  const { file, version, family } = surroundings;
+  const layout = file.messageLayout(family, type.name, version);
+  const name = file.nameFor(type.typeName + layout.suffix, `message ${type.typeName} ${layout.suffix}`);
+  return file.function(`write${name}`, () => {
+    const owner = frameOwner(layout.version, family, type.name, name);
+    return {
+      parameters: ["target: wire.Target", "start: number", `message: ${file.type(type.typeName)}`],
+      returns: "number",
+      body: (writer) => {
+        emitTagCheck(writer, layout.version, family, type.name);
+        const inner = { ...surroundings, version: layout.version };
+        const end = emitFieldWrites(writer, inner, owner, "message", { base: "start", delta: 0 });
+        writer.writeLine(`return ${end};`);
+      },
+    };
+  });
+}
+
+/** Emits a check that a message with several tags has one of its own. */
+function emitTagCheck(writer: CodeBlockWriter, version: VersionModel, family: Family, name: string): void {
+  const choice = choiceOf(bodyIn(version, family));
+  const is = choice === undefined ? [] : tagsOf(choice, name);
+  if (choice?.by.kind !== "prefix" || is.length < 2) return;
+  const tag = choice.by.name ?? "tag";
+  writer.write(`switch (message.${tag})`).block(() => {
+    for (const plain of is) writer.writeLine(`case ${JSON.stringify(plain)}:`);
+    writer.indent(() => writer.writeLine("break;"));
+    const head = bodyIn(version, family).parts.slice(0, -1);
+    const bits = fixedBits({ kind: "sequence", parts: head }, version) ?? 0;
+    const at = placeText({ base: "start", delta: Math.floor(bits / 8) });
+    const error = `wire.invalidValue("frame.${tag}", ${at}, Reflect.get(message, "${tag}"), "a tag of ${name}")`;
+    writer.writeLine("default:").indent(() => writer.writeLine(`throw ${error};`));
+  });
 }
 
 /** Returns the name of the function that writes a message inside another one. */
 export function innerMessageWriter(surroundings: Surroundings): string {
   const { file, version, family } = surroundings;
   if (family === undefined) throw new Error("only the field of a message can hold a message");
-  const suffix = file.protocol.versions.length === 1 ? "" : `V${version.number}`;
-  const messages = family.messages.filter((message) => !holdsMessages(message));
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
+  const { held } = familyIn(version, family.name);
+  const { held: all } = familyIn(file.model.all, family.name);
+  if (held === undefined || all === undefined) throw new Error(`no message of ${family.name} holds others`);
   return file.function(
     `write${file.nameFor(`Inner${family.typeName}${suffix}`, `inner ${family.name} ${suffix}`)}`,
     () => ({
@@ -33,7 +104,7 @@ export function innerMessageWriter(surroundings: Surroundings): string {
       ],
       parameters: ["target: wire.Target", "start: number", `message: ${file.type(family.typeName)}`, "path: string"],
       returns: "number",
-      body: (writer) => catchWithin(writer, "path", () => emitDispatch(writer, surroundings, family, "", messages)),
+      body: (writer) => catchWithin(writer, "path", () => emitDispatch(writer, surroundings, "", held, all)),
     }),
   );
 }
@@ -41,56 +112,70 @@ export function innerMessageWriter(surroundings: Surroundings): string {
 function emitDispatch(
   writer: CodeBlockWriter,
   surroundings: Surroundings,
-  family: Family,
   path: string,
-  messages: readonly Message[],
+  choice: ChoiceStep,
+  all: ChoiceStep,
 ): void {
-  const { file, version } = surroundings;
-  const { frame } = file.protocol;
-  const typePath = JSON.stringify(`${path}.type`);
-  throwIf(
-    writer,
-    "!wire.isObject(message)",
-    `wire.invalidValue(${JSON.stringify(path)}, start, message, "a ${family.typeName}")`,
+  const { version, family } = surroundings;
+  const type = `${family?.typeName}`;
+  const present = new Map(
+    messagesOf(choice).map((message, index) => [message.type.name, { message, tag: choice.cases[index]?.is[0] }]),
   );
+  const typePath = JSON.stringify(`${path}.type`);
+  throwIf(writer, "!wire.isObject(message)", `wire.invalidValue(${JSON.stringify(path)}, start, message, "a ${type}")`);
   writer.write("switch (message.type)").block(() => {
-    for (const message of messages) {
-      writer.writeLine(`case "${message.name}":`).indent(() => {
-        if (!isPresent(message, version)) {
+    for (const { type } of messagesOf(all)) {
+      const found = present.get(type.name);
+      writer.writeLine(`case "${type.name}":`).indent(() => {
+        if (found === undefined) {
           writer.writeLine(`throw wire.notInVersion(${typePath}, start, message.type, ${version.number});`);
           return;
         }
-        const setTag = frame.tag === "string<u8>" ? "wire.setTextTag" : file.wire("set", frame.tag);
-        const fieldsStart = `start + ${tagSize(message, frame)}`;
-        writer.writeLine(`${setTag}(target, start, ${JSON.stringify(message.tag)});`);
-        if (message.fields.length === 0) writer.writeLine(`return ${fieldsStart};`);
+        const { message, tag } = found;
+        const step = tagStep(choice);
+        const setTag = step.kind === "number" ? setFunction(step) : "wire.setTextTag";
+        const fieldsStart = `start + ${tagSize(choice, tag)}`;
+        writer.writeLine(`${setTag}(target, start, ${JSON.stringify(tag)});`);
+        if (message.parts.length === 0) writer.writeLine(`return ${fieldsStart};`);
         else writer.writeLine(`return ${fieldsWriter(surroundings, message)}(target, ${fieldsStart}, message);`);
       });
     }
-    const where = messages.length === family.messages.length ? "" : " that another can hold";
+    const where = path === "" ? " that another can hold" : "";
     writer.writeLine("default:").indent(() => {
-      const expected = JSON.stringify(`the type of a ${family.typeName}${where}`);
+      const expected = JSON.stringify(`the type of a ${type}${where}`);
       writer.writeLine(`throw wire.invalidValue(${typePath}, start, Reflect.get(message, "type"), ${expected});`);
     });
   });
 }
 
-/** The function that writes the fields of a message: `writeCreateSession(target, start, message)`. */
-function fieldsWriter(surroundings: Surroundings, message: Message): string {
-  const { file, version } = surroundings;
-  const layout = layoutIn(message, version, file.protocol);
-  const name = file.nameFor(message.typeName + layout.suffix, `message ${message.typeName} ${layout.suffix}`);
-  return file.function(`write${name}`, () => {
-    return messageFunction({ ...surroundings, version: layout.version }, message, name);
-  });
+/** Size in bytes of a message's tag. */
+export function tagSize(choice: ChoiceStep, tag: Plain | undefined): number {
+  const step = tagStep(choice);
+  return step.kind === "number" ? step.bits / 8 : 1 + String(tag).length;
 }
 
-function messageFunction(surroundings: Surroundings, message: Message, functionName: string): CodecFunction {
+/** The function that writes the fields of a message: `writeCreateSession(target, start, message)`. */
+function fieldsWriter(surroundings: Surroundings, { type }: MessageStep): string {
+  const { file, version, family } = surroundings;
+  if (family === undefined) throw new Error("a message belongs to a family");
+  const layout = file.messageLayout(family, type.name, version);
+  const name = file.nameFor(type.typeName + layout.suffix, `message ${type.typeName} ${layout.suffix}`);
+  const message = messageIn(layout.version, family, type.name);
+  return file.function(`write${name}`, () =>
+    messageFunction({ ...surroundings, version: layout.version }, message, name),
+  );
+}
+
+function messageFunction(
+  surroundings: Surroundings,
+  { type, parts }: MessageStep,
+  functionName: string,
+): CodecFunction {
   return {
-    parameters: ["target: wire.Target", "start: number", `message: ${surroundings.file.type(message.typeName)}`],
+    parameters: ["target: wire.Target", "start: number", `message: ${surroundings.file.type(type.typeName)}`],
     returns: "number",
     body: (writer) => {
-      const owner = { pathPrefix: message.name, functionName, fields: message.fields };
+      const owner = { pathPrefix: type.name, functionName, parts };
       const end = emitFieldWrites(writer, surroundings, owner, "message", { base: "start", delta: 0 });
       writer.writeLine(`return ${end};`);
     },

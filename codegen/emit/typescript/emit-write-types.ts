@@ -1,47 +1,52 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseType, checksOf, isPresent, prefixMax, prefixSize } from "../../model/layout.ts";
-import type { ListType, MapType, StructType, UnionCase, UnionType } from "../../model/protocol.ts";
-import type { Extent } from "../../model/type-expression.ts";
-import { typeText } from "../../model/type-text.ts";
-import { type CodecFunction, NameScope, type Place, placeText, type Surroundings, throwIf } from "./codec-file.ts";
-import { emitChecks } from "./emit-checks.ts";
-import { caseName, catchWithin, compositeName } from "./emit-read-types.ts";
-import { emitFieldWrites, ValueWriter } from "./emit-write.ts";
-import { anonymousValue, type WireValue } from "./wire-value.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { ChoiceStep, Plain, SequenceStep } from "../../model/model.ts";
+import { type CodecFunction, type CompositeFunction, type Surroundings, throwIf } from "./codec-file.ts";
+import { baseTypeText, caseName, compositeName, tagOf } from "./emit-read-types.ts";
+import { setSpreadLength } from "./emit-spread.ts";
+import { catchWithin } from "./emit-try.ts";
+import { emitFieldWrites } from "./emit-write.ts";
+import { listWriter } from "./emit-write-lists.ts";
+import { type MessageStep, messagesOf } from "./frame-parts.ts";
+import { emitNumber, emitNumberChecks } from "./later-numbers.ts";
+import { isSpread, numberSize, roomOf, setFunction, wireFunction } from "./number-functions.ts";
+import type { WireValue } from "./wire-value.ts";
 
 /**
  * Returns the name of the function that writes a list, map, struct or union and returns its end:
  * `writeCapabilities(target, start, value, path)`. The function adds `path` to the path of every error inside.
  */
-export function compositeWriter(surroundings: Surroundings, value: WireValue): string {
-  const base = baseType(value.type);
+export function compositeWriter(surroundings: Surroundings, value: WireValue): CompositeFunction {
+  const base = baseOf(value.step, surroundings.version);
   const name = compositeName(surroundings, value);
-  switch (base.kind) {
-    case "struct":
-      return surroundings.file.function(`write${name}`, () => structWriter(surroundings, base, name));
-    case "union":
-      return surroundings.file.function(`write${name}`, () => unionWriter(surroundings, base, name));
-    case "list":
-      return surroundings.file.function(`write${name}`, () => listWriter(surroundings, value, base, name));
-    case "map":
-      return surroundings.file.function(`write${name}`, () => mapWriter(surroundings, value, base, name));
-    default:
-      throw new Error(`${base.kind} is written where it stands`);
-  }
+  const write = surroundings.file.function(`write${name}`, () => {
+    switch (base.kind) {
+      case "sequence":
+        return structWriter(surroundings, value, base, name);
+      case "choice":
+        return unionWriter(surroundings, value, base, name);
+      case "list":
+        return listWriter(surroundings, value, base, name);
+      default:
+        throw new Error(`${base.kind} is written where it stands`);
+    }
+  });
+  return { name: write, outer: [] };
 }
 
 function parameters(type: string): string[] {
   return ["target: wire.Target", "start: number", `value: ${type}`, "path: string"];
 }
 
-function structWriter(surroundings: Surroundings, type: StructType, name: string): CodecFunction {
+function structWriter(surroundings: Surroundings, value: WireValue, step: SequenceStep, name: string): CodecFunction {
+  const type = baseTypeText(surroundings, value);
   return {
-    parameters: parameters(surroundings.file.type(type.name)),
+    parameters: parameters(type),
     returns: "number",
     body: (writer) => {
-      throwIf(writer, "!wire.isObject(value)", `wire.invalidValue(path, start, value, "a ${type.name}")`);
+      throwIf(writer, "!wire.isObject(value)", `wire.invalidValue(path, start, value, "a ${type}")`);
       catchWithin(writer, "path", () => {
-        const owner = { pathPrefix: "", functionName: name, fields: type.fields };
+        const owner = { pathPrefix: "", functionName: name, parts: step.parts };
         const end = emitFieldWrites(writer, surroundings, owner, "value", { base: "start", delta: 0 });
         writer.writeLine(`return ${end};`);
       });
@@ -49,24 +54,29 @@ function structWriter(surroundings: Surroundings, type: StructType, name: string
   };
 }
 
-function unionWriter(surroundings: Surroundings, type: UnionType, name: string): CodecFunction {
+function unionWriter(surroundings: Surroundings, value: WireValue, step: ChoiceStep, name: string): CodecFunction {
   const { file, version } = surroundings;
+  const type = baseTypeText(surroundings, value);
+  const all = baseOf(value.step, file.model.all);
+  const cases = new Map(messagesOf(step).map((one, index) => [one.type.name, { one, tag: step.cases[index]?.is[0] }]));
   return {
-    parameters: parameters(file.type(type.name)),
+    parameters: parameters(type),
     returns: "number",
     body: (writer) => {
-      throwIf(writer, "!wire.isObject(value)", `wire.invalidValue(path, start, value, "a ${type.name}")`);
+      throwIf(writer, "!wire.isObject(value)", `wire.invalidValue(path, start, value, "a ${type}")`);
       catchWithin(writer, "path", () => {
+        if (step.keepsUnknown) emitUnknownCase(writer, surroundings, step, name);
         writer.write("switch (value.type)").block(() => {
-          for (const unionCase of type.cases) {
-            writer.writeLine(`case "${unionCase.name}":`).indent(() => {
-              if (isPresent(unionCase, version)) emitCase(writer, surroundings, type, unionCase, name);
+          for (const caseName of all.kind === "choice" ? messagesOf(all).map((one) => one.type.name) : []) {
+            const found = cases.get(caseName);
+            writer.writeLine(`case "${caseName}":`).indent(() => {
+              if (found !== undefined) emitCase(writer, surroundings, step, found, name);
               else writer.writeLine(`throw wire.notInVersion(".type", start, value.type, ${version.number});`);
             });
           }
           writer.writeLine("default:").indent(() => {
             writer.writeLine(
-              `throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of ${type.name}");`,
+              `throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of ${type}");`,
             );
           });
         });
@@ -78,105 +88,69 @@ function unionWriter(surroundings: Surroundings, type: UnionType, name: string):
 function emitCase(
   writer: CodeBlockWriter,
   surroundings: Surroundings,
-  type: UnionType,
-  unionCase: UnionCase,
+  step: ChoiceStep,
+  { one, tag }: { readonly one: MessageStep; readonly tag: Plain | undefined },
   unionName: string,
 ): void {
   const { file } = surroundings;
-  const tagSize = prefixSize(type.tag);
-  writer.writeLine(`${file.wire("set", type.tag)}(target, start, ${unionCase.tag});`);
-  if (unionCase.fields.length === 0) {
-    writer.writeLine(`return start + ${tagSize};`);
+  const number = tagOf(step);
+  const start = `start + ${caseOffset(step)}`;
+  writer.writeLine(`${setFunction(number)}(target, start, ${tag});`);
+  if (one.parts.length === 0) {
+    writer.writeLine(`return ${closed(surroundings, step, unionName, start)};`);
     return;
   }
-  const name = caseName(file, unionName, unionCase);
+  const name = caseName(file, unionName, one);
   const write = file.function(`write${name}`, () => ({
-    parameters: parameters(file.type(unionCase.typeName)).slice(0, 3),
+    parameters: parameters(file.type(one.type.typeName)).slice(0, 3),
     returns: "number",
     body: (body) => {
-      const owner = { pathPrefix: "", functionName: name, fields: unionCase.fields };
+      const owner = { pathPrefix: "", functionName: name, parts: one.parts };
       const end = emitFieldWrites(body, surroundings, owner, "value", { base: "start", delta: 0 });
       body.writeLine(`return ${end};`);
     },
   }));
-  writer.writeLine(`return ${write}(target, start + ${tagSize}, value);`);
+  writer.writeLine(`return ${closed(surroundings, step, unionName, `${write}(target, ${start}, value)`)};`);
 }
 
-function listWriter(surroundings: Surroundings, value: WireValue, list: ListType, name: string): CodecFunction {
-  const { file, family } = surroundings;
-  return {
-    parameters: parameters(typeText(value.type, family, (type) => file.type(type))),
+/** Emits code that writes a case that the union does not know. */
+function emitUnknownCase(writer: CodeBlockWriter, surroundings: Surroundings, step: ChoiceStep, name: string): void {
+  const tag = tagOf(step);
+  writer.write("if (wire.isUnknownTag(value))").block(() => {
+    writer.writeLine(`${wireFunction("write", tag)}(target, start, value.unknown, ".unknown");`);
+    const end = `wire.writeBytes(target, start + ${caseOffset(step)}, value.bytes, ".bytes", start)`;
+    writer.writeLine(`return ${closed(surroundings, step, name, end)};`);
+  });
+}
+
+/** The bytes before the fields of a case: the tag, and the size if there is one. */
+function caseOffset(step: ChoiceStep): number {
+  const { size } = step;
+  const sizeBytes = size?.kind === "prefix" ? roomOf(size.number) : 0;
+  return numberSize(tagOf(step)) + sizeBytes;
+}
+
+/** The end of a case, whose size is written when the end is known. */
+function closed({ file }: Surroundings, step: ChoiceStep, name: string, end: string): string {
+  const { size } = step;
+  if (size === undefined) return end;
+  if (size.kind !== "prefix") throw new Error("the size of a case stands before it");
+  const at = `start + ${numberSize(tagOf(step))}`;
+  const close = file.function(`close${name}`, () => ({
+    doc: ["Writes the size of a case, and returns where it ends."],
+    parameters: ["target: wire.Target", "start: number", "end: number"],
     returns: "number",
     body: (writer) => {
-      throwIf(writer, "!wire.isList(value)", 'wire.invalidValue(path, start, value, "an array")');
-      emitCount(writer, surroundings, value, list.length);
-      writer.writeLine("let index = 0;");
-      catchWithin(writer, "`${path}[${index}]`", () => {
-        writer.write("for (; index < count; index++)").block(() => {
-          const element = typeText(list.element, family, (type) => file.type(type));
-          writer.writeLine(`const item = value[index] as ${element};`);
-          const values = new ValueWriter(writer, surroundings, new NameScope(), { base: "offset", delta: 0 });
-          values.value(anonymousValue(list.element, "element", `${name}Element`), "item");
-          writer.writeLine(advance(values.place));
-        });
-      });
-      writer.writeLine("return offset;");
+      writer.writeLine(`const length = end - (start + ${caseOffset(step)});`);
+      const counted = { path: '""', at: "start", length: "length", unit: "bytes" } as const;
+      if (isSpread(size.number)) {
+        emitNumberChecks(writer, size.number, size.scale, counted);
+        writer.writeLine(`return ${setSpreadLength(file, size.number, at, "end", size.scale)};`);
+        return;
+      }
+      emitNumber(writer, size.number, size.scale, counted, at);
+      writer.writeLine("return end;");
     },
-  };
-}
-
-function mapWriter(surroundings: Surroundings, value: WireValue, map: MapType, name: string): CodecFunction {
-  const { file, family } = surroundings;
-  return {
-    parameters: parameters(typeText(value.type, family, (type) => file.type(type))),
-    returns: "number",
-    body: (writer) => {
-      throwIf(writer, "!wire.isRecord(value)", 'wire.invalidValue(path, start, value, "an object with entries")');
-      const size = prefixSize(map.length);
-      writer.writeLine(`let offset = start + ${size};`);
-      writer.writeLine("let count = 0;");
-      writer.writeLine("let key: string | undefined;");
-      catchWithin(writer, "wire.entryPath(path, key, count)", () => {
-        writer.write("for (const entryKey in value)").block(() => {
-          const scope = new NameScope();
-          const entry = typeText(map.value, family, (type) => file.type(type));
-          writer.writeLine("if (!wire.hasOwn(value, entryKey)) continue;");
-          writer.writeLine(`const entryValue = value[entryKey] as ${entry};`);
-          const values = new ValueWriter(writer, surroundings, scope, { base: "offset", delta: 0 });
-          writer.writeLine("key = entryKey;");
-          values.value(anonymousValue(map.key, "entryKey", `${name}Key`), "entryKey");
-          values.value(anonymousValue(map.value, "entryValue", `${name}Value`), "entryValue");
-          writer.writeLine(advance(values.place));
-          writer.writeLine("count++;");
-        });
-      });
-      emitCountChecks(writer, value, map.length);
-      writer.writeLine(`${file.wire("set", `u${size * 8}`)}(target, start, count);`);
-      writer.writeLine("return offset;");
-    },
-  };
-}
-
-/** Emits the count of a list, and `offset`, the start of its first entry. */
-function emitCount(writer: CodeBlockWriter, { file }: Surroundings, value: WireValue, prefix: Extent): void {
-  writer.writeLine("const count = value.length;");
-  emitCountChecks(writer, value, prefix);
-  const size = prefixSize(prefix);
-  if (size === 0) {
-    writer.writeLine("let offset = start;");
-    return;
-  }
-  writer.writeLine(`${file.wire("set", `u${size * 8}`)}(target, start, count);`);
-  writer.writeLine(`let offset = start + ${size};`);
-}
-
-function emitCountChecks(writer: CodeBlockWriter, value: WireValue, prefix: Extent): void {
-  const max = prefix === "rest" ? undefined : prefixMax(prefix);
-  if (max !== undefined) throwIf(writer, `count > ${max}`, `wire.tooLarge(path, start, count, "entries", ${max})`);
-  const checks = checksOf(value.type, value.checks);
-  emitChecks(writer, "write", checks, { type: value.type, value: "value", size: "count", path: "path", at: "start" });
-}
-
-function advance(place: Place): string {
-  return place.base === "offset" ? `offset += ${place.delta};` : `offset = ${placeText(place)};`;
+  }));
+  return `${close}(target, start, ${end})`;
 }

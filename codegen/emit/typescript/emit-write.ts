@@ -1,20 +1,20 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseType, checksOf, isBool, isPresent, prefixMax, prefixSize, scalarSize } from "../../model/layout.ts";
-import type { Field } from "../../model/protocol.ts";
+import { unusedNumber } from "../../interpret/later-numbers.ts";
+import { baseOf, fieldsOf } from "../../model/measure.ts";
+import type { NumberStep, Part, Scale, Step } from "../../model/model.ts";
+import { bitGroupAt, packedTailAt } from "./bit-groups.ts";
 import { after, NameScope, type Place, placeText, type Surroundings, throwIf } from "./codec-file.ts";
 import { BitTailWriter } from "./emit-bit-tail.ts";
-import { emitChecks, looksAtLength, looksAtValue } from "./emit-checks.ts";
-import { tagOfEnumName } from "./emit-enums.ts";
-import { differsFrom } from "./emit-literals.ts";
-import {
-  type FieldOwner,
-  fieldValue,
-  isRest,
-  isSized,
-  type RestType,
-  type SizedType,
-  type WireValue,
-} from "./wire-value.ts";
+import { setSpreadLength } from "./emit-spread.ts";
+import { emitBitWrites } from "./emit-write-bits.ts";
+import { emitConstantWrite, emitSum } from "./emit-write-roles.ts";
+import { ValueWriter } from "./emit-write-value.ts";
+import { type Counted, emitNumber, emitNumberChecks, LaterNumbers } from "./later-numbers.ts";
+import { LaterSums } from "./later-sums.ts";
+import { isSpread, roomOf, setFunction } from "./number-functions.ts";
+import { referencesWithin, usesOf } from "./references.ts";
+import { differsFromValue } from "./schema-literals.ts";
+import { type FieldOwner, fieldValue, isThere, scalarSize } from "./wire-value.ts";
 
 /**
  * Emits code that writes the fields of a message, struct or case from `start` on. The variable `source` holds the
@@ -27,170 +27,229 @@ export function emitFieldWrites(
   source: string,
   start: Place,
 ): string {
-  const { version } = surroundings;
-  const scope = new NameScope();
   emitLostFields(writer, surroundings, owner, source, start);
-  const present = owner.fields.filter((field) => isPresent(field, version));
-  const firstFlag = version.packing === "bit" ? present.findIndex((field) => field.optional || isBool(field.type)) : -1;
-  const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
-  const values = new ValueWriter(writer, surroundings, scope, start);
-  for (const field of whole) {
-    const value = fieldValue(field, owner);
-    const local = declareLocal(writer, scope, field, source);
-    if (field.optional) values.optional(value, local);
-    else values.value(value, local);
-  }
-  if (firstFlag === -1) return placeText(values.place);
-
-  const bits = new BitTailWriter(writer, surroundings, scope, values.place);
-  for (const field of present.slice(firstFlag)) {
-    bits.field(field, fieldValue(field, owner), declareLocal(writer, scope, field, source));
-  }
-  return placeText(bits.end);
-}
-
-function declareLocal(writer: CodeBlockWriter, scope: NameScope, field: Field, source: string): string {
-  const local = scope.declare(field.name);
-  writer.writeLine(`const ${local} = ${source}.${field.name};`);
-  return local;
+  const parts = new PartsWriter(writer, surroundings, owner, source, start);
+  parts.parts(owner.parts);
+  return placeText(parts.finish());
 }
 
 /** Emits a check for each field that the version lacks: its value may be dropped only if the schema says so. */
 function emitLostFields(
   writer: CodeBlockWriter,
-  { version }: Surroundings,
+  { file, version }: Surroundings,
   owner: FieldOwner,
   source: string,
   start: Place,
 ): void {
-  for (const field of owner.fields) {
-    if (isPresent(field, version) || field.ignorable) continue;
-    const expression = `${source}.${field.name}`;
+  for (const part of owner.parts) {
+    if (isThere(part) || part.isIgnorable) continue;
+    const expression = `${source}.${part.name}`;
     const isSet = `${expression} !== undefined`;
-    const { path } = fieldValue(field, owner);
+    const { path } = fieldValue(part, owner);
     const error = `wire.notInVersion(${path}, ${placeText(start)}, ${expression}, ${version.number})`;
-    if (field.default === undefined || field.default === null) {
+    if (part.default === undefined || part.default === null) {
       throwIf(writer, isSet, error);
       continue;
     }
-    throwIf(writer, `${isSet} && ${differsFrom(expression, field.default, field.type)}`, error);
+    throwIf(writer, `${isSet} && ${differsFromValue(expression, part.default, part.step, file.model.all)}`, error);
   }
 }
 
-/** Emits code that writes values that follow one another in whole bytes. */
-export class ValueWriter {
+/** Emits code that writes the parts of a sequence, one after the other. */
+class PartsWriter {
   readonly #writer: CodeBlockWriter;
   readonly #surroundings: Surroundings;
-  readonly #scope: NameScope;
-  #place: Place;
+  readonly #owner: FieldOwner;
+  readonly #source: string;
+  readonly #scope = new NameScope();
+  readonly #values: ValueWriter;
+  readonly #later: LaterNumbers;
+  readonly #fields: readonly Part[];
+  /** The variables that hold the fields of the value. */
+  readonly #locals = new Map<Part, string>();
+  readonly #starts = new Map<string, string>();
+  /** Emit numbers that follow from all that stands behind them: lengths, then checksums, then lengths that can move bytes. */
+  readonly #lengths: (() => void)[] = [];
+  readonly #sums = new LaterSums();
+  readonly #moves: (() => void)[] = [];
+  #packedEnd: Place | undefined;
 
-  constructor(writer: CodeBlockWriter, surroundings: Surroundings, scope: NameScope, start: Place) {
+  constructor(writer: CodeBlockWriter, surroundings: Surroundings, owner: FieldOwner, source: string, start: Place) {
     this.#writer = writer;
     this.#surroundings = surroundings;
-    this.#scope = scope;
-    this.#place = start;
+    this.#owner = owner;
+    this.#source = source;
+    this.#later = new LaterNumbers(writer);
+    this.#fields = fieldsOf({ kind: "sequence", parts: owner.parts });
+    const values = { later: this.#later, referenced: referencesWithin(owner.parts) };
+    this.#values = new ValueWriter(writer, surroundings, this.#scope, start, values);
   }
 
-  /** The place after the last value. */
-  get place(): Place {
-    return this.#place;
-  }
-
-  /** Emits code that writes the value of the variable `local`. */
-  value(value: WireValue, local: string): void {
-    const base = baseType(value.type);
-    if (isSized(base)) this.#sized(value, base, local);
-    else if (isRest(base)) this.#rest(value, base, local);
-    else if (scalarSize(base) === undefined) this.#composite(value, local);
-    else this.#scalar(value, local);
-  }
-
-  /** Emits code that writes a presence flag and, if there is a value, the value. */
-  optional(value: WireValue, local: string): void {
-    const end = this.#scope.declare(`${value.name}End`);
-    const content = after(this.#place, 1);
-    this.#writer.writeLine(`wire.setU8(target, ${placeText(this.#place)}, ${local} === undefined ? 0 : 1);`);
-    this.#writer.writeLine(`let ${end} = ${placeText(content)};`);
-    this.#writer.write(`if (${local} !== undefined)`).block(() => {
-      const inner = new ValueWriter(this.#writer, this.#surroundings, this.#scope, content);
-      inner.value(value, local);
-      this.#writer.writeLine(`${end} = ${placeText(inner.place)};`);
-    });
-    this.#place = { base: end, delta: 0 };
-  }
-
-  #scalar(value: WireValue, local: string): void {
-    const { file, version } = this.#surroundings;
-    const base = baseType(value.type);
-    const at = placeText(this.#place);
-    if (base.kind === "fixedBytes") {
-      this.#writer.writeLine(`wire.writeFixedBytes(target, ${at}, ${local}, ${base.byteCount}, ${value.path}, ${at});`);
-    } else if (base.kind === "enum") {
-      const tag = `${tagOfEnumName(file, base, version)}(${local}, ${value.path}, ${at})`;
-      this.#writer.writeLine(`${file.wire("set", base.tag)}(target, ${at}, ${tag});`);
-    } else if (base.kind === "primitive") {
-      this.#writer.writeLine(`${file.wire("write", base.name)}(target, ${at}, ${local}, ${value.path});`);
+  parts(parts: readonly Part[]): void {
+    const { version } = this.#surroundings;
+    const present = parts.filter(isThere);
+    const firstFlag = packedTailAt(present, version);
+    const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
+    for (let index = 0; index < whole.length; index++) {
+      const part = whole[index] as Part;
+      if (part.name === undefined) {
+        this.#inline(part.step);
+        continue;
+      }
+      this.#starts.set(part.name, placeText(this.#values.place));
+      const group = bitGroupAt(whole, index, version);
+      if (group === undefined) this.#part(part);
+      else {
+        this.#values.goTo(
+          emitBitWrites(this.#writer, this.#surroundings, group, {
+            owner: this.#owner,
+            start: this.#values.place,
+            values: this.#values,
+            local: (member) => this.#localOf(member),
+            plan: (member, step, set) => this.#planOf(member, step, set),
+          }),
+        );
+        index += group.members.length - 1;
+      }
     }
-    this.#checks(value, local, undefined, at);
-    this.#place = after(this.#place, scalarSize(base) ?? 0);
+    if (firstFlag !== -1) this.#packed(present.slice(firstFlag));
   }
 
-  #sized(value: WireValue, base: SizedType, local: string): void {
-    const { file } = this.#surroundings;
-    const writer = this.#writer;
-    const prefix = prefixSize(base.length);
-    const at = placeText(this.#place);
-    const content = placeText(after(this.#place, prefix));
-    const end = this.#scope.declare(`${value.name}End`);
-    const length = this.#scope.declare(`${value.name}Length`);
-    if (base.kind === "message") {
-      const write = this.#surroundings.file.inner.messageWriter(this.#surroundings);
-      writer.writeLine(`const ${end} = ${write}(target, ${content}, ${local}, ${value.path});`);
-    } else {
-      const write = base.kind === "string" ? "wire.writeString" : "wire.writeBytes";
-      writer.writeLine(`const ${end} = ${write}(target, ${content}, ${local}, ${value.path}, ${at});`);
-    }
-    writer.writeLine(`const ${length} = ${end} - ${lengthBase(after(this.#place, prefix))};`);
-    const max = prefixMax(base.length);
-    throwIf(writer, `${length} > ${max}`, `wire.tooLarge(${value.path}, ${at}, ${length}, "bytes", ${max})`);
-    writer.writeLine(`${file.wire("set", `u${prefix * 8}`)}(target, ${at}, ${length});`);
-    this.#checks(value, local, length, at);
-    this.#place = { base: end, delta: 0 };
+  /** Emits the numbers that are known only now. Returns the end. */
+  finish(): Place {
+    if (this.#packedEnd !== undefined) return this.#packedEnd;
+    for (const emit of [...this.#lengths, () => this.#sums.emit(), ...this.#moves]) emit();
+    return this.#values.place;
   }
 
-  /** Writes a value that reaches to the end of the frame, without a length. */
-  #rest(value: WireValue, base: RestType, local: string): void {
-    if (base.kind === "list") {
-      this.#composite(value, local);
+  #part(part: Part): void {
+    const value = fieldValue(part, this.#owner);
+    const { role, step } = part;
+    const { version } = this.#surroundings;
+    const base = baseOf(step, version);
+    if (base.kind === "padding") {
+      const end = this.#scope.declare(`${value.name}End`);
+      const start = `${placeText(this.#values.place)}, ${this.#surroundings.file.frameMemory()}.start, ${base.to}`;
+      this.#writer.writeLine(`const ${end} = wire.writePadding(target, ${start});`);
+      this.#values.goTo({ base: end, delta: 0 });
       return;
     }
-    const at = placeText(this.#place);
-    const end = this.#scope.declare(`${value.name}End`);
-    const write = base.kind === "string" ? "wire.writeString" : "wire.writeBytes";
-    this.#writer.writeLine(`const ${end} = ${write}(target, ${at}, ${local}, ${value.path}, ${at});`);
-    let length: string | undefined;
-    if (looksAtLength(checksOf(value.type, value.checks), "write")) {
-      length = this.#scope.declare(`${value.name}Length`);
-      this.#writer.writeLine(`const ${length} = ${end} - ${lengthBase(this.#place)};`);
+    if (role === undefined) {
+      const local = this.#localOf(part);
+      if (step.kind === "optional") this.#values.optional(value, step, local);
+      else this.#values.value(value, local);
+      return;
     }
-    this.#checks(value, local, length, at);
-    this.#place = { base: end, delta: 0 };
+    if (role.kind === "constant") {
+      emitConstantWrite(this.#writer, this.#surroundings, this.#values, value, role.value);
+      return;
+    }
+    if (role.kind === "length" && base.kind === "number") this.#length(part, base, role.scale);
+    else if (role.kind === "used" && base.kind === "number") this.#used(part, base);
+    else if (role.kind === "check") this.#sum(part, role.function, role.from);
+    else throw new Error(`${value.name}: a ${base.kind} cannot be ${role.kind}`);
   }
 
-  #composite(value: WireValue, local: string): void {
-    const end = this.#scope.declare(`${value.name}End`);
-    const write = this.#surroundings.file.inner.compositeWriter(this.#surroundings, value);
-    this.#writer.writeLine(`const ${end} = ${write}(target, ${placeText(this.#place)}, ${local}, ${value.path});`);
-    this.#place = { base: end, delta: 0 };
+  /** A length of all that follows. */
+  #length(part: Part, base: NumberStep, scale: Scale): void {
+    const value = fieldValue(part, this.#owner);
+    const start = this.#values.place;
+    const at = placeText(start);
+    const content = after(start, roomOf(base));
+    this.#values.goTo(content);
+    const counted = (): Counted => {
+      const length = this.#scope.declare(`${value.name}Value`);
+      const from = content.delta === 0 ? content.base : `(${placeText(content)})`;
+      this.#writer.writeLine(`const ${length} = ${placeText(this.#values.place)} - ${from};`);
+      return { path: value.path, at, length, unit: "bytes" };
+    };
+    if (!isSpread(base)) {
+      this.#lengths.push(() => emitNumber(this.#writer, base, scale, counted(), at));
+      return;
+    }
+    this.#moves.push(() => {
+      emitNumberChecks(this.#writer, base, scale, counted());
+      const end = this.#scope.declare("end");
+      const set = setSpreadLength(this.#surroundings.file, base, at, placeText(this.#values.place), scale);
+      this.#writer.writeLine(`const ${end} = ${set};`);
+      this.#values.goTo({ base: end, delta: 0 });
+    });
   }
 
-  #checks(value: WireValue, local: string, size: string | undefined, at: string): void {
-    const checks = checksOf(value.type, value.checks);
-    if (!looksAtValue(checks, "write")) return;
-    emitChecks(this.#writer, "write", checks, { type: value.type, value: local, size, path: value.path, at });
+  /** A number that others use behind it, and set when they know it. */
+  #used(part: Part, base: NumberStep): void {
+    const at = placeText(this.#values.place);
+    if (scalarSize(base, this.#surroundings.version) === undefined)
+      throw new Error(`${part.name} has no fixed size, and what it counts is written behind it`);
+    const initial = this.#planOf(part, base, (number) => `${setFunction(base)}(target, ${at}, ${number});`);
+    if (initial !== undefined) this.#writer.writeLine(`${setFunction(base)}(target, ${at}, ${initial});`);
+    this.#values.goTo(after(this.#values.place, base.bits / 8));
   }
-}
 
-function lengthBase({ base, delta }: Place): string {
-  return delta === 0 ? base : `(${base} + ${delta})`;
+  /**
+   * Prepares a number that others use. `set` is the statement that sets it later. Returns what it is until then, if it may stay so.
+   */
+  #planOf(part: Part, step: NumberStep, set: (number: string) => string): string | undefined {
+    const { name = "" } = part;
+    if (step.value === "boolean") {
+      const first = this.#fields.find(
+        (field) => field.step.kind === "optional" && field.step.by.kind === "part" && field.step.by.part === name,
+      );
+      if (first === undefined) throw new Error(`no field says what the flag ${name} is`);
+      const local = this.#localOf(first);
+      this.#later.addFlag(name, local);
+      return `${local} === undefined ? 0 : 1`;
+    }
+    const { count, isConditional, isInElements } = usesOf(name, this.#owner.parts);
+    const initial = unusedNumber(name, this.#owner.parts, this.#surroundings.version);
+    if (isInElements && initial === 0n) throw new Error(`${name} is the length of elements that have none in common`);
+    let said: string | undefined;
+    if (count > 1) {
+      said = this.#scope.declare(`${name}Said`);
+      this.#writer.writeLine(`let ${said} = -1;`);
+    }
+    this.#later.add(name, { step, set, said });
+    return count === 1 && !isConditional ? undefined : String(initial);
+  }
+
+  #sum(part: Part, name: string, from: string | undefined): void {
+    const value = fieldValue(part, this.#owner);
+    const start = this.#values.place;
+    const size = scalarSize(value.step, this.#surroundings.version) ?? 0;
+    const content = after(start, size);
+    this.#values.goTo(content);
+    const first = from === undefined ? placeText(content) : (this.#starts.get(from) ?? "start");
+    this.#sums.add(from, () => {
+      const end = placeText(from === undefined ? this.#values.place : start);
+      emitSum(this.#writer, this.#surroundings, value, name, placeText(start), `${first}, ${end}`);
+    });
+  }
+
+  /** Emits code that writes a part without a name, whose fields belong to this sequence. */
+  #inline(step: Step): void {
+    if (step.kind === "sequence") this.parts(step.parts);
+    else if (step.kind === "scope") {
+      const path = JSON.stringify(this.#owner.pathPrefix);
+      const body = { field: undefined, name: "body", path, step, functionName: this.#owner.functionName };
+      this.#values.within(body, step.extent, () => this.#inline(step.step));
+    } else throw new Error(`a ${step.kind} has no fields`);
+  }
+
+  /** Emits code that writes the end of a message from the first flag on, where flags are bits. */
+  #packed(parts: readonly Part[]): void {
+    const bits = new BitTailWriter(this.#writer, this.#surroundings, this.#scope, this.#values.place);
+    for (const part of parts) bits.field(part, fieldValue(part, this.#owner), this.#localOf(part));
+    this.#packedEnd = bits.end;
+  }
+
+  /** The variable that holds a field of the value. It is declared at its first use. */
+  #localOf(part: Part): string {
+    const known = this.#locals.get(part);
+    if (known !== undefined) return known;
+    const { name = "" } = part;
+    const local = this.#scope.declare(name);
+    this.#writer.writeLine(`const ${local} = ${this.#source}.${name};`);
+    this.#locals.set(part, local);
+    return local;
+  }
 }

@@ -1,6 +1,5 @@
-import { baseType, prefixSize, scalarSize } from "../../model/layout.ts";
-import type { BytesType, Checks, Field, ListType, MessageType, StringType, Type } from "../../model/protocol.ts";
-import type { LengthType } from "../../model/type-expression.ts";
+import { baseOf, fixedBits } from "../../model/measure.ts";
+import type { BytesStep, Extent, Part, ScopeStep, Step, VersionModel } from "../../model/model.ts";
 
 /** A value in a frame for which code is emitted: a field, or an entry of a list or map. */
 export interface WireValue {
@@ -10,8 +9,7 @@ export interface WireValue {
   readonly name: string;
   /** Literal of the value's path: `"Query.payload"`, or `".payload"` and `""` within a type. */
   readonly path: string;
-  readonly type: Type;
-  readonly checks: Checks | undefined;
+  readonly step: Step;
   /** The base name of functions that only this value needs: `QueryPayload`. */
   readonly functionName: string;
   /** Whether the value is the key of a map. Keys are often repeated, so their texts are cached. */
@@ -30,58 +28,94 @@ export interface FieldOwner {
   readonly pathPrefix: string;
   /** `Query` or `LogRecordCommand`, with the suffix of the layout. */
   readonly functionName: string;
-  readonly fields: readonly Field[];
+  readonly parts: readonly Part[];
+  /** Decoders can pass over bytes behind the fields of a message. */
+  readonly isMessage?: boolean;
+  /** Parts of the head of the frame, if they are written with the fields. */
+  readonly head?: ReadonlySet<Part>;
+  /** The tag, which is read apart. */
+  readonly tag?: Part;
 }
 
-/** A field as a value on the wire. */
-export function fieldValue(field: Field, owner: FieldOwner): WireValue {
+/** A field as a value on the wire, without the flag of an optional one. */
+export function fieldValue(part: Part, owner: FieldOwner): WireValue {
+  const { name = "", step } = part;
   return {
-    field: field.name,
-    name: field.name,
-    path: JSON.stringify(`${owner.pathPrefix}.${field.name}`),
-    type: field.type,
-    checks: field.checks,
-    functionName: owner.functionName + field.name.charAt(0).toUpperCase() + field.name.slice(1),
+    field: name,
+    name,
+    path: JSON.stringify(`${owner.head?.has(part) ? "frame" : owner.pathPrefix}.${name}`),
+    step: step.kind === "optional" ? step.step : step,
+    functionName: owner.functionName + name.charAt(0).toUpperCase() + name.slice(1),
   };
 }
 
 /** An entry of a list or map. Its path is empty, because the reader of the list or map adds the rest. */
-export function anonymousValue(type: Type, name: string, functionName: string): WireValue {
-  return { field: undefined, name, path: '""', type, checks: undefined, functionName };
+export function anonymousValue(step: Step, name: string, functionName: string): WireValue {
+  return { field: undefined, name, path: '""', step, functionName };
+}
+
+/** Whether a version has a part. */
+export function isThere({ step }: Part): boolean {
+  return step.kind !== "lacking";
+}
+
+/** Whether a part is a flag, or begins with one. */
+export function isFlag({ step }: Part, version: VersionModel): boolean {
+  if (step.kind === "optional") return true;
+  const base = baseOf(step, version);
+  return base.kind === "number" && base.value === "boolean";
+}
+
+/** Size in bytes of a value that always has the same and needs no function of its own; else `undefined`. */
+export function scalarSize(step: Step, version: VersionModel): number | undefined {
+  const base = baseOf(step, version);
+  const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
+  const bits = isScalar ? fixedBits(base) : undefined;
+  return bits === undefined ? undefined : bits / 8;
 }
 
 /** The stretches from the first field on, up to the first stretch of unknown length. */
-export function leadingStretches(fields: readonly { readonly field: Field; readonly value: WireValue }[]): Stretch[] {
+export function leadingStretches(parts: readonly Part[], owner: FieldOwner, version: VersionModel): Stretch[] {
   const stretches: Stretch[] = [];
-  for (const { field, value } of fields) {
-    const base = baseType(value.type);
-    const size = scalarSize(base);
-    if (!field.optional && size !== undefined) {
+  for (const part of parts) {
+    if (part.name === undefined || part === owner.tag) break;
+    const value = fieldValue(part, owner);
+    const isOptional = part.step.kind === "optional";
+    const size = scalarSize(value.step, version);
+    if (!isOptional && size !== undefined) {
       stretches.push({ value, size });
+      // What follows a length must be looked for within it.
+      if (part.role?.kind === "length") break;
       continue;
     }
-    if (field.optional) stretches.push({ value, size: 1 });
-    else if (isSized(base)) stretches.push({ value, size: prefixSize(base.length) });
+    const base = baseOf(value.step, version);
+    if (part.step.kind === "optional") {
+      if (part.step.by.kind === "prefix") stretches.push({ value, size: 1 });
+    } else if (isSized(base) && fixedBits(base.extent.number) !== undefined) {
+      stretches.push({ value, size: prefixSize(base.extent) });
+    }
     break;
   }
   return stretches;
 }
 
-/** A type that is written as a length and its content. */
-export type SizedType = (StringType | BytesType | MessageType) & { readonly length: LengthType };
+type Prefix = Extract<Extent, { readonly kind: "prefix" }>;
 
-export function isSized(type: Type): type is SizedType {
-  return (type.kind === "string" || type.kind === "bytes" || type.kind === "message") && type.length !== "rest";
+/** A value that is written as a length and its content. */
+export type SizedStep = (BytesStep | ScopeStep) & { readonly extent: Prefix };
+
+export function isSized(step: Step): step is SizedStep {
+  return (step.kind === "bytes" || step.kind === "scope") && step.extent.kind === "prefix";
 }
 
-/** A type whose value reaches to the end of the frame. */
-export type RestType = (StringType | BytesType | ListType) & { readonly length: "rest" };
+/** A value whose length can stand for null. */
+export type NullableStep = SizedStep & { readonly extent: { readonly null: number } };
 
-export function isRest(type: Type): type is RestType {
-  return (type.kind === "string" || type.kind === "bytes" || type.kind === "list") && type.length === "rest";
+export function isNullable(step: Step): step is NullableStep {
+  return isSized(step) && step.extent.null !== undefined;
 }
 
-/** Whether some bytes are not a valid value of the primitive. Its reader then needs the path for the error. */
-export function throwsOnRead(primitive: string): boolean {
-  return primitive === "i53" || primitive === "u53" || primitive === "bool";
+/** Size in bytes of a length or count; 0 for a value that reaches to the end of the frame. */
+export function prefixSize(extent: Extent): number {
+  return extent.kind === "prefix" ? extent.number.bits / 8 : 0;
 }

@@ -1,30 +1,40 @@
-import { type AcceptedValues, acceptedBySide } from "../../evolution/accepted-values.ts";
-import { baseType, isPresent } from "../../model/layout.ts";
-import type { Type, Version } from "../../model/protocol.ts";
-import { integerRangeOf, lengthRangeOf } from "../../schema/rules/integer-range.ts";
+import { isList, isRecord, type Value } from "../../interpret/value.ts";
+import { type AcceptedValues, acceptedValues } from "../../model/accepted-values.ts";
+import type { Step } from "../../model/model.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
 import { bytesOfSize, isAcceptedText, matches, sampleSizeMax, textOfSize } from "./sample-values.ts";
 import { unusedTag } from "./unused-tag.ts";
-import { isList, isRecord, type Value } from "./value.ts";
 import type { ValueSite, Variation } from "./variations.ts";
+import { contentOf, numberIn, typeNameOf, type VectorSource } from "./vector-source.ts";
 
 /** A value that breaks exactly one rule. */
 export type BrokenValue = Variation<RefusalRule>;
 
 /** The values that a decoder refuses at one place. */
-export function refusedValues(site: ValueSite, version: Version): readonly BrokenValue[] {
-  const { decode } = acceptedBySide(site.type, site.checks);
+export function refusedValues(site: ValueSite, source: VectorSource): readonly BrokenValue[] {
+  const { decode, natural } = acceptedBySide(site, source);
+  const base = contentOf(site.step, source.version);
   return [
-    ...outside(site, decode, { extent: extentOf(site.type), not: [], patterns: [] }),
-    ...unsafeIntegers(site.type),
-    ...unlisted(site.type, version),
+    ...outside(site, base, decode, natural),
+    ...unsafeIntegers(base),
+    ...unlisted(base, typeNameOf(site.step, source.version) ?? ""),
   ];
 }
 
 /** The values that an encoder refuses and a decoder accepts at one place, because of `check: encode`. */
-export function leniencies(site: ValueSite): readonly BrokenValue[] {
-  const { encode, decode } = acceptedBySide(site.type, site.checks);
-  return outside(site, encode, decode);
+export function leniencies(site: ValueSite, source: VectorSource): readonly BrokenValue[] {
+  const { encode, decode } = acceptedBySide(site, source);
+  return outside(site, contentOf(site.step, source.version), encode, decode);
+}
+
+/** The values that each side accepts, and those that the type carries without constraints. */
+function acceptedBySide(
+  { step, checks, parts }: ValueSite,
+  { version }: VectorSource,
+): Readonly<Record<"decode" | "encode" | "natural", AcceptedValues>> {
+  const left = (own: typeof checks) => acceptedValues(contentOf(step, version), version, numberIn(parts, version), own);
+  const decode = left(checks.filter(({ encodeOnly }) => encodeOnly !== true));
+  return { decode, encode: left(checks), natural: left([]) };
 }
 
 export function brokenValue(name: string, kind: RefusalRule, value: Value, note: string): BrokenValue {
@@ -32,19 +42,18 @@ export function brokenValue(name: string, kind: RefusalRule, value: Value, note:
 }
 
 /** Values of a type that `outer` accepts and `inner` refuses for exactly one reason. */
-function outside(site: ValueSite, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {
-  const base = baseType(site.type);
+function outside(site: ValueSite, base: Step, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {
   switch (base.kind) {
-    case "primitive":
-      return outsideIntegers(base.name === "u64" || base.name === "i64" ? (value) => value : Number, inner, outer);
-    case "string":
-      return outsideTexts(String(site.value), inner, outer);
+    case "number":
+      if (base.value !== "number" && base.value !== "bigint") return [];
+      return outsideIntegers(base.value === "bigint" ? (value) => value : Number, inner, outer);
     case "bytes":
+      if (base.form === "utf8") return outsideTexts(String(site.value), inner, outer);
+      if (base.form !== "bytes" || base.extent.kind === "fixed") return [];
       return outsideSizes(inner, outer).map(({ end, size, note }) => {
         return brokenValue(`length-${end}`, "length", bytesOfSize(size), note);
       });
     case "list":
-    case "map":
       return outsideSizes(inner, outer).flatMap(({ end, size, note }) => {
         const value = ofCount(site.value, size);
         return value === undefined ? [] : [brokenValue(`count-${end}`, "count", value, note)];
@@ -128,28 +137,19 @@ function ofCount(value: Value, count: number): Value | undefined {
 }
 
 /** 64-bit integers outside JavaScript's safe range. */
-function unsafeIntegers(type: Type): readonly BrokenValue[] {
-  const base = baseType(type);
-  if (base.kind !== "primitive" || (base.name !== "u53" && base.name !== "i53")) return [];
+function unsafeIntegers(base: Step): readonly BrokenValue[] {
+  if (base.kind !== "number" || base.bits !== 64 || base.value !== "number" || base.coding !== "fixed") return [];
   const above = brokenValue("safe-above", "safe", 2n ** 53n, `The largest is ${Number.MAX_SAFE_INTEGER}.`);
   const below = brokenValue("safe-below", "safe", -(2n ** 53n), `The smallest is ${Number.MIN_SAFE_INTEGER}.`);
-  return base.name === "u53" ? [above] : [below, above];
+  return base.isSigned ? [below, above] : [above];
 }
 
 /** A number that no value of an enum has. */
-function unlisted(type: Type, version: Version): readonly BrokenValue[] {
-  const base = baseType(type);
-  if (base.kind !== "enum" || base.keepsUnknown) return [];
-  const tags = base.values.filter((value) => isPresent(value, version)).map(({ tag }) => tag);
-  const unknown = unusedTag(tags, base.tag);
-  return unknown === undefined
-    ? []
-    : [brokenValue("enum", "enum", { unknown }, `No ${base.name} has the tag ${unknown}.`)];
-}
-
-function extentOf(type: Type): AcceptedValues["extent"] {
-  const base = baseType(type);
-  if (base.kind === "primitive") return integerRangeOf(base);
-  const isSized = base.kind === "string" || base.kind === "bytes" || base.kind === "list" || base.kind === "map";
-  return isSized ? lengthRangeOf(base.length) : undefined;
+function unlisted(base: Step, name: string): readonly BrokenValue[] {
+  if (base.kind !== "number" || base.value !== "name" || base.keepsUnknown === true) return [];
+  const unknown = unusedTag(
+    (base.names ?? []).map(({ number }) => number),
+    base,
+  );
+  return unknown === undefined ? [] : [brokenValue("enum", "enum", { unknown }, `No ${name} has the tag ${unknown}.`)];
 }

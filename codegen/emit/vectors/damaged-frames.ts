@@ -1,10 +1,11 @@
-import { baseType, isPresent, isSigned, prefixMax, prefixSize } from "../../model/layout.ts";
-import type { Protocol, Version } from "../../model/protocol.ts";
-import type { LengthType } from "../../model/type-expression.ts";
-import { type EncodedFrame, type EncodedPart, entrySize, isFlag } from "./encode-frame.ts";
-import { integerBytes } from "./integer-bytes.ts";
+import { BitWriter } from "../../interpret/bits.ts";
+import type { WrittenPart } from "../../interpret/frame-recorder.ts";
+import type { WrittenFrame } from "../../interpret/write-frame.ts";
+import { baseOf, fixedBits, leastBits } from "../../model/measure.ts";
+import type { NumberStep, Step, VersionModel } from "../../model/model.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
-import { unusedTag } from "./unused-tag.ts";
+import { greatest, unusedTag } from "./unused-tag.ts";
+import { contentOf } from "./vector-source.ts";
 
 /** A frame with one fault, and the place of the fault. */
 export interface DamagedFrame {
@@ -16,17 +17,12 @@ export interface DamagedFrame {
 }
 
 /** Every fault that a part of a frame can have on its own. */
-export function damagedFrames(
-  frame: EncodedFrame,
-  part: EncodedPart,
-  protocol: Protocol,
-  version: Version,
-): readonly DamagedFrame[] {
-  return [...cut(frame, part), ...overwritten(frame, part, protocol, version)];
+export function damagedFrames(frame: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
+  return [...cut(frame, part), ...overwritten(frame, part, version)];
 }
 
 /** The frame without the part's last byte and everything after it. */
-function cut({ bytes }: EncodedFrame, part: EncodedPart): readonly DamagedFrame[] {
+function cut({ bytes }: WrittenFrame, part: WrittenPart): readonly DamagedFrame[] {
   if (part.kind === "padding") return [];
   const end = Math.ceil((part.bit + part.bitCount) / 8);
   const what = partNames[part.kind];
@@ -46,42 +42,71 @@ const partNames = {
   count: "count",
   content: "content",
   padding: "padding",
+  constant: "constant",
+  used: "number",
+  check: "checksum",
+  align: "padding",
 } as const;
 
-function overwritten(
-  frame: EncodedFrame,
-  part: EncodedPart,
-  protocol: Protocol,
-  version: Version,
-): readonly DamagedFrame[] {
-  const damage = (name: string, rule: RefusalRule, value: readonly number[], note: string): DamagedFrame => {
-    return { id: `${part.id}/${name}`, rule, bytes: withBytes(frame.bytes, part.bit, value), note };
+function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
+  const damage = (name: string, rule: RefusalRule, bytes: Uint8Array, note: string): DamagedFrame => {
+    return { id: `${part.id}/${name}`, rule, bytes, note };
   };
-  if (isFlag(part)) {
-    if (version.packing === "bit") return [];
+  const content = part.step && contentOf(part.step, version);
+  const isFlag = content?.kind === "number" && content.value === "boolean";
+  if (part.kind === "presence" || (part.kind === "scalar" && isFlag)) {
+    if (part.bitCount < 8) return [];
     const rule = part.kind === "presence" ? "presence" : "bool";
-    return [damage(rule, rule, [2], "A flag is 0 or 1.")];
+    return [damage(rule, rule, withBytes(frame.bytes, part.bit, [2]), "A flag is 0 or 1.")];
   }
   switch (part.kind) {
-    case "padding": {
-      const bytes = withPadding(frame, part);
-      return [{ id: `${part.id}/padding`, rule: "padding", bytes, note: "A bit behind the last field is set." }];
-    }
+    case "padding":
+      return [damage("padding", "padding", withPadding(frame, part), "A bit behind the last field is set.")];
     case "case": {
-      const tag = unknownCase(part, version);
-      const bytes = tag === undefined ? undefined : integerBytes(part.bitCount / 8, tag, protocol);
-      return bytes === undefined ? [] : [damage("case", "case", bytes, `No case has the tag ${tag}.`)];
+      const number = content?.kind === "choice" && content.by.kind === "prefix" ? content.by.tag : undefined;
+      if (content?.kind !== "choice" || number?.kind !== "number") return [];
+      const tag = unusedTag(
+        content.cases.map(({ is }) => Number(is[0])),
+        number,
+      );
+      if (tag === undefined) return [];
+      return [damage("case", "case", withNumber(frame, part, number, tag), `No case has the tag ${tag}.`)];
     }
     case "length":
-    case "count":
-      return sizes(frame, part, version).map(({ name, rule, size, note }) => {
-        return damage(name, rule, integerBytes(part.bitCount / 8, size, protocol), note);
+    case "count": {
+      const number = part.step && numberBefore(part.step, version);
+      if (number === undefined) return [];
+      return sizes(frame, part, number, version).map(({ name, rule, size, note }) => {
+        return damage(name, rule, withNumber(frame, part, number, size), note);
       });
+    }
     case "content":
-      return texts(part).map(({ name, bytes, note }) => damage(name, "utf8", bytes, note));
+      return texts(part, version).map(({ name, bytes, note }) => {
+        return damage(name, "utf8", withBytes(frame.bytes, part.bit, bytes), note);
+      });
+    case "constant":
+    case "check": {
+      const note = part.kind === "constant" ? "Its last bit is another." : "The last bit of the checksum is another.";
+      const isLowFirst = content?.kind === "number" && content.order === "little" && content.bits % 8 !== 0;
+      return [damage(part.kind, part.kind, withLastBit(frame, part, isLowFirst), note)];
+    }
     default:
       return [];
   }
+}
+
+/** The number that stands right before a value, and says its length or count. */
+function numberBefore(step: Step, version: VersionModel): NumberStep | undefined {
+  const base = baseOf(step, version);
+  if (base.kind === "optional") return numberBefore(base.step, version);
+  if (base.kind === "number") return isPlain(base) ? base : undefined;
+  if (base.kind !== "bytes" && base.kind !== "list" && base.kind !== "scope") return undefined;
+  return base.extent.kind === "prefix" && isPlain(base.extent.number) ? base.extent.number : undefined;
+}
+
+/** Whether a number always takes the same bits. */
+function isPlain(step: NumberStep): boolean {
+  return fixedBits(step) !== undefined;
 }
 
 interface DamagedSize {
@@ -91,24 +116,37 @@ interface DamagedSize {
   readonly note: string;
 }
 
-function sizes(frame: EncodedFrame, part: EncodedPart, version: Version): readonly DamagedSize[] {
-  const base = part.type && baseType(part.type);
-  if (base === undefined || !("length" in base) || base.length === "rest") return [];
-  const prefix: LengthType = base.length;
+function sizes(
+  frame: WrittenFrame,
+  part: WrittenPart,
+  number: NumberStep,
+  version: VersionModel,
+): readonly DamagedSize[] {
   const kind = part.kind === "length" ? "length" : "count";
-  const left = frame.bytes.length - Math.ceil(part.bit / 8) - prefixSize(prefix);
-  const least = Math.floor(left / entrySize(base, version)) + 1;
-  const max = prefixMax(prefix);
+  const left = frame.bytes.length - Math.ceil(part.bit / 8) - number.bits / 8;
+  const least = Math.floor(left / entrySize(part, version)) + 1;
+  const max = greatest(number);
   const note = (size: number) => `The ${kind} is ${size}, and ${left} bytes are left.`;
   const beyond = { name: `${kind}-beyond`, rule: `${kind}-beyond`, size: least, note: note(least) } as const;
   const huge = { name: `${kind}-huge`, rule: `${kind}-beyond`, size: max, note: note(max) } as const;
   const negativeNote = "The smallest is 0.";
   const negative = { name: `${kind}-negative`, rule: `${kind}-negative`, size: -1, note: negativeNote } as const;
-  return [...(least < max ? [beyond] : []), ...(least <= max ? [huge] : []), ...(isSigned(prefix) ? [negative] : [])];
+  return [...(least < max ? [beyond] : []), ...(least <= max ? [huge] : []), ...(number.isSigned ? [negative] : [])];
 }
 
-function texts(part: EncodedPart): readonly { name: string; bytes: readonly number[]; note: string }[] {
-  if (part.type === undefined || baseType(part.type).kind !== "string") return [];
+/** The fewest bytes of an entry of a list or map. */
+function entrySize({ step }: WrittenPart, version: VersionModel): number {
+  const base = step && contentOf(step, version);
+  if (base?.kind !== "list") return 1;
+  return (leastBits(base.item, version) + (base.key === undefined ? 0 : leastBits(base.key, version))) / 8;
+}
+
+function texts(
+  part: WrittenPart,
+  version: VersionModel,
+): readonly { name: string; bytes: readonly number[]; note: string }[] {
+  const base = part.step && contentOf(part.step, version);
+  if (base?.kind !== "bytes" || base.form !== "utf8") return [];
   return [
     { name: "utf8", bytes: [0xff], note: "No character begins with ff." },
     { name: "utf8-overlong", bytes: [0xc0, 0x80], note: "A zero in two bytes." },
@@ -117,15 +155,8 @@ function texts(part: EncodedPart): readonly { name: string; bytes: readonly numb
   ].filter(({ bytes }) => bytes.length * 8 <= part.bitCount);
 }
 
-function unknownCase({ type }: EncodedPart, version: Version): number | undefined {
-  const base = type && baseType(type);
-  if (base?.kind !== "union") return undefined;
-  const tags = base.cases.filter((unionCase) => isPresent(unionCase, version)).map(({ tag }) => tag);
-  return unusedTag(tags, base.tag);
-}
-
 /** A copy in which the last padding bit is set. */
-export function withPadding(frame: EncodedFrame, { bit }: EncodedPart): Uint8Array {
+export function withPadding(frame: WrittenFrame, { bit }: WrittenPart): Uint8Array {
   const copy = frame.bytes.slice();
   copy[bit >> 3] = (copy[bit >> 3] ?? 0) | 1;
   return copy;
@@ -140,6 +171,36 @@ function withBytes(frame: Uint8Array, bit: number, bytes: readonly number[]): Ui
     copy[at] = ((copy[at] ?? 0) & ~(0xff >> used)) | (byte >> used);
     if (used > 0 && at + 1 < copy.length)
       copy[at + 1] = ((copy[at + 1] ?? 0) & (0xff >> used)) | ((byte << (8 - used)) & 0xff);
+  }
+  return copy;
+}
+
+/** A copy in which the last bit of a part is another. */
+function withLastBit({ bytes }: WrittenFrame, { bit, bitCount }: WrittenPart, isLowFirst: boolean): Uint8Array {
+  const copy = bytes.slice();
+  const last = bit + bitCount - 1;
+  copy[last >> 3] = (copy[last >> 3] ?? 0) ^ (isLowFirst ? 1 << (last & 7) : 0x80 >> (last & 7));
+  return copy;
+}
+
+/** A copy with another number in place of a part. */
+export function withNumber(
+  { bytes }: WrittenFrame,
+  { bit }: WrittenPart,
+  { bits, order }: NumberStep,
+  number: number,
+): Uint8Array {
+  if (bits % 8 === 0) {
+    const writer = new BitWriter();
+    writer.integer(BigInt(number), bits, order);
+    return withBytes(bytes, bit, [...writer.bytes()]);
+  }
+  const copy = bytes.slice();
+  for (let index = 0; index < bits; index++) {
+    const at = bit + index;
+    const mask = order === "little" ? 1 << (at & 7) : 0x80 >> (at & 7);
+    const isSet = Math.floor(number / 2 ** (order === "little" ? index : bits - 1 - index)) % 2 === 1;
+    copy[at >> 3] = isSet ? (copy[at >> 3] ?? 0) | mask : (copy[at >> 3] ?? 0) & ~mask;
   }
   return copy;
 }

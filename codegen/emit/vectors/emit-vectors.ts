@@ -1,30 +1,25 @@
-import type { Protocol, Version } from "../../model/protocol.ts";
-import type { SchemaDocument } from "../../schema/document.ts";
+import type { Model, VersionModel } from "../../model/model.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { goldenVectors } from "./golden-vectors.ts";
 import { refusedVectors } from "./refused-vectors.ts";
 
 /** Emits two files for each version: valid messages with their bytes, and invalid frames with their errors. */
-export function emitVectors(
-  protocol: Protocol,
-  options: GenerateOptions,
-  document: SchemaDocument,
-): readonly GeneratedFile[] {
-  return protocol.versions.flatMap((version) => {
-    const name = `vectors/${protocol.name}-v${version.number}`;
-    const file = (vectors: readonly object[]) => vectorsFile(protocol, version, options, vectors);
+export function emitVectors(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
+  return model.versions.flatMap((version) => {
+    const name = `vectors/${model.protocol}-v${version.number}`;
+    const file = (vectors: readonly object[]) => vectorsFile(model, version, options, vectors);
     return [
-      { name: `${name}.json`, text: file(goldenVectors(protocol, version, document)) },
-      { name: `${name}-refused.json`, text: file(refusedVectors(protocol, version, document)) },
+      { name: `${name}.json`, text: file(goldenVectors(model, version, options.functions)) },
+      { name: `${name}-refused.json`, text: file(refusedVectors(model, version, options.functions)) },
     ];
   });
 }
 
 /** Puts each vector on a line of its own, so that changes are easy to see. */
 function vectorsFile(
-  protocol: Protocol,
-  version: Version,
+  model: Model,
+  version: VersionModel,
   { sourceName }: GenerateOptions,
   vectors: readonly object[],
 ): string {
@@ -32,7 +27,7 @@ function vectorsFile(
   return [
     "{",
     `  "$comment": ${JSON.stringify(generatedHeader(sourceName))},`,
-    `  "protocol": ${JSON.stringify(protocol.name)},`,
+    `  "protocol": ${JSON.stringify(model.protocol)},`,
     `  "version": ${version.number},`,
     lines.length === 0 ? '  "vectors": []' : `  "vectors": [\n${lines.join(",\n")}\n  ]`,
     "}",

@@ -1,17 +1,8 @@
-import { baseType, isPresent, minimumSize, prefixSize } from "../../model/layout.ts";
-import type {
-  BytesType,
-  EnumType,
-  ListType,
-  MapType,
-  StringType,
-  Type,
-  UnionType,
-  Version,
-} from "../../model/protocol.ts";
-import type { ExampleValues } from "./example-values.ts";
+import { isList, isRecord, type Value } from "../../interpret/value.ts";
+import { type AcceptedValues, acceptedValues } from "../../model/accepted-values.ts";
+import { baseOf, leastBits } from "../../model/measure.ts";
+import type { BytesStep, ChoiceStep, Extent, ListStep, NumberStep, Step } from "../../model/model.ts";
 import {
-  acceptedValues,
   bytesOfSize,
   bytesSamples,
   floatSamples,
@@ -24,79 +15,87 @@ import {
   textSamples,
 } from "./sample-values.ts";
 import { unusedTag } from "./unused-tag.ts";
-import { isList, isRecord, type Value } from "./value.ts";
 import type { ValueSite, ValuesHere, Variation } from "./variations.ts";
+import { contentOf, numberIn, type VectorSource } from "./vector-source.ts";
 
 /** Valid values of one place, besides its example, with which implementations should be tested. */
-export function goldenValues(version: Version, examples: ExampleValues): ValuesHere<"golden"> {
-  const values = new GoldenValues(version, examples);
+export function goldenValues(source: VectorSource): ValuesHere<"golden"> {
+  const values = new GoldenValues(source);
   return (site) => values.at(site);
 }
 
 type Golden = Variation<"golden">;
 
 class GoldenValues {
-  readonly #version: Version;
-  readonly #examples: ExampleValues;
+  readonly #source: VectorSource;
   /** The types for which the longest value of a two-byte prefix was already used. */
   readonly #longest = new Set<"string" | "bytes">();
 
-  constructor(version: Version, examples: ExampleValues) {
-    this.#version = version;
-    this.#examples = examples;
+  constructor(source: VectorSource) {
+    this.#source = source;
   }
 
   at(site: ValueSite): readonly Golden[] {
     const absent = site.isOptional ? [golden("absent", undefined, "Absent.")] : [];
-    return [...absent, ...this.#present(site)];
+    const base = contentOf(site.step, this.#source.version);
+    const isNullable = base.kind === "number" ? base.null !== undefined : canBeNull(site.step, this.#source);
+    return [...absent, ...(isNullable ? [golden("null", null, "Null.")] : []), ...this.#present(site)];
   }
 
   #present(site: ValueSite): readonly Golden[] {
-    const base = baseType(site.type);
-    const accepted = acceptedValues(site.type, site.checks);
+    const base = contentOf(site.step, this.#source.version);
     switch (base.kind) {
-      case "primitive":
-        if (base.name === "bool") return [golden("true", true, "Set."), golden("false", false, "Not set.")];
-        if (base.name === "f32" || base.name === "f64") return floatSamples(base.name).map(ofSample);
-        if (base.name === "uuid") return uuids;
-        return integerSamples(base.name, accepted).map(ofSample);
-      case "string":
-        return [
-          ...textSamples(accepted, String(site.value), prefixSize(base.length)).map(ofSample),
-          ...this.#atPrefixEnd(base, site),
-        ];
+      case "number":
+        if (base.value === "boolean") return [golden("true", true, "Set."), golden("false", false, "Not set.")];
+        if (base.value === "name") return this.#enumValues(base);
+        return integerSamples(base.value === "bigint", this.#accepted(site)).map(ofSample);
+      case "float":
+        return floatSamples(base.bits).map(ofSample);
       case "bytes":
-        return [...bytesSamples(accepted, prefixSize(base.length)).map(ofSample), ...this.#atPrefixEnd(base, site)];
-      case "fixedBytes":
-        return [
-          golden("zeros", new Uint8Array(base.byteCount), "Zeros."),
-          golden("ones", new Uint8Array(base.byteCount).fill(0xff), "Every bit is set."),
-        ];
-      case "enum":
-        return this.#enumValues(base);
-      case "union":
+        return this.#bytes(base, site);
+      case "choice":
         return this.#cases(base, site);
       case "list":
-        return this.#lists(base, site);
-      case "map":
-        return this.#maps(base, site);
-      case "message":
-        return this.#examples.heldMessages(site.family).map((message) => {
+        return base.key === undefined ? this.#lists(base, site) : this.#maps(base.key, site);
+      case "held":
+        return this.#source.examples.heldMessages(site.message.family).map((message) => {
           return golden(String(message["type"]), message, `${String(message["type"])} inside.`);
         });
-      case "struct":
+      default:
         return [];
     }
+  }
+
+  #accepted({ step, checks, parts }: ValueSite): AcceptedValues {
+    const { version } = this.#source;
+    return acceptedValues(contentOf(step, version), version, numberIn(parts, version), checks);
+  }
+
+  #bytes(base: BytesStep, site: ValueSite): readonly Golden[] {
+    const { form, extent, fill } = base;
+    if (form !== "bytes" && form !== "utf8") return addresses[form];
+    if (form === "bytes" && extent.kind === "fixed" && fill === undefined) {
+      return [
+        golden("zeros", new Uint8Array(extent.count), "Zeros."),
+        golden("ones", new Uint8Array(extent.count).fill(0xff), "Every bit is set."),
+      ];
+    }
+    const accepted = this.#accepted(site);
+    const samples =
+      form === "utf8"
+        ? textSamples(accepted, String(site.value), prefixSize(extent))
+        : bytesSamples(accepted, prefixSize(extent));
+    return [...samples.map(ofSample), ...this.#atPrefixEnd(base, site, accepted)];
   }
 
   /**
    * The longest value that a two-byte length allows. It is used once in a version, because it would make the files too
    * large.
    */
-  #atPrefixEnd({ kind, length }: StringType | BytesType, site: ValueSite): readonly Golden[] {
-    const accepted = acceptedValues(site.type, site.checks);
+  #atPrefixEnd({ form, extent }: BytesStep, site: ValueSite, accepted: AcceptedValues): readonly Golden[] {
+    const kind = form === "bytes" ? "bytes" : "string";
     const isReachable = accepted.extent !== undefined && accepted.extent.max === BigInt(longestSampleSize);
-    if (length === "rest" || prefixSize(length) !== 2 || !isReachable || this.#longest.has(kind)) return [];
+    if (prefixSize(extent) !== 2 || !isReachable || this.#longest.has(kind)) return [];
     const value =
       kind === "bytes"
         ? bytesOfSize(longestSampleSize)
@@ -106,38 +105,43 @@ class GoldenValues {
     return [golden("longest", value, `The longest, ${longestSampleSize}: every bit of the length is set.`)];
   }
 
-  #enumValues(type: EnumType): readonly Golden[] {
-    const present = type.values.filter((value) => isPresent(value, this.#version));
-    const named = present.map(({ name }) => golden(name, name, `The value ${name}.`));
-    const unknown = type.keepsUnknown
-      ? unusedTag(
-          present.map(({ tag }) => tag),
-          type.tag,
-        )
-      : undefined;
+  #enumValues(step: NumberStep): readonly Golden[] {
+    const names = step.names ?? [];
+    const named = names.map(({ name }) => golden(name, name, `The value ${name}.`));
+    const numbers = names.map(({ number }) => number);
+    const unknown = step.keepsUnknown === true ? unusedTag(numbers, step) : undefined;
     if (unknown === undefined) return named;
     return [...named, golden("unknown", { unknown }, "A value that is not listed is kept.")];
   }
 
-  #cases(union: UnionType, { family }: ValueSite): readonly Golden[] {
-    return union.cases
-      .filter((unionCase) => isPresent(unionCase, this.#version))
-      .flatMap((unionCase) => {
-        const value = this.#examples.ofCase(union, unionCase, family);
-        return value === undefined ? [] : [golden(unionCase.name, value, `The case ${unionCase.name}.`)];
-      });
+  #cases(union: ChoiceStep, { message }: ValueSite): readonly Golden[] {
+    const cases = union.cases.flatMap(({ step }) => {
+      const name = step.kind === "sequence" ? step.type?.name : undefined;
+      const value = name === undefined ? undefined : this.#source.examples.ofCase(union, name, message.family);
+      return name === undefined || value === undefined ? [] : [golden(name, value, `The case ${name}.`)];
+    });
+    if (union.keepsUnknown !== true || union.by.kind !== "prefix" || union.by.tag.kind !== "number") return cases;
+    const unknown = unusedTag(
+      union.cases.map(({ is }) => Number(is[0])),
+      union.by.tag,
+    );
+    if (unknown === undefined) return cases;
+    const value = { unknown, bytes: Uint8Array.of(1, 2, 3) };
+    return [...cases, golden("unknown", value, "A case that is not listed is kept.")];
   }
 
-  #lists({ length, element }: ListType, site: ValueSite): readonly Golden[] {
-    const { extent } = acceptedValues(site.type, site.checks);
+  #lists({ extent: end, item }: ListStep, site: ValueSite): readonly Golden[] {
+    const { extent } = this.#accepted(site);
     if (extent === undefined) return [];
-    const elements = this.#elements(element, site);
+    const elements = this.#elements(item, site);
     const ofCount = (count: number) =>
       Array.from({ length: count }, (_, index) => elements[index % elements.length] ?? 0);
     const several = Math.max(3, elements.length);
     const isSeveral = extent.min <= several && extent.max >= several;
-    const counts = sizeSamples(extent, prefixSize(length)).filter(({ value: count }) => {
-      return count === 0 || (elements.length > 0 && count * minimumSize(element, this.#version) <= sampleSizeMax);
+    const counts = sizeSamples(extent, prefixSize(end)).filter(({ value: count }) => {
+      return (
+        count === 0 || (elements.length > 0 && (count * leastBits(item, this.#source.version)) / 8 <= sampleSizeMax)
+      );
     });
     return [
       ...counts.map((sample) => golden(sample.name, ofCount(sample.value), sample.note)),
@@ -146,19 +150,21 @@ class GoldenValues {
   }
 
   /** Different elements for a list. The first one is that of the example. */
-  #elements(type: Type, list: ValueSite): readonly Value[] {
-    const base = baseType(type);
-    if (base.kind === "message") return this.#examples.heldMessages(list.family);
+  #elements(step: Step, list: ValueSite): readonly Value[] {
+    const base = contentOf(step, this.#source.version);
+    if (base.kind === "held") return this.#source.examples.heldMessages(list.message.family);
     const given = isList(list.value) ? list.value : [];
-    const first = given[0] ?? this.#examples.ofType(type, list.family);
+    const first = given[0] ?? this.#source.examples.ofStep(step, list.message.family);
     if (first === undefined) return [];
-    if (base.kind !== "enum" && base.kind !== "union") return given.length === 0 ? [first] : given;
-    const others = this.#present({ ...list, type, checks: undefined, value: first });
+    const isNamed = (base.kind === "number" && base.value === "name") || base.kind === "choice";
+    if (!isNamed) return given.length === 0 ? [first] : given;
+    const others = this.#present({ ...list, step, checks: [], value: first });
     return [first, ...others.flatMap(({ value }) => value ?? [])];
   }
 
-  #maps(map: MapType, { type, checks, value }: ValueSite): readonly Golden[] {
-    const { extent } = acceptedValues(type, checks);
+  #maps(keyStep: Step, site: ValueSite): readonly Golden[] {
+    const { value } = site;
+    const { extent } = this.#accepted(site);
     const entries = isRecord(value) ? Object.entries(value) : [];
     const [first] = entries;
     if (extent === undefined) return [];
@@ -166,7 +172,8 @@ class GoldenValues {
     if (first === undefined) return empty;
     const [key, item] = first;
     const one = extent.min <= 1n ? [golden("one", Object.fromEntries([first]), "One entry.")] : [];
-    const keyType = acceptedValues(map.key, undefined);
+    const { version } = this.#source;
+    const keyType = acceptedValues(keyStep, version, () => undefined);
     const keys = ["b", "a", "C", key + key].filter(
       (candidate) => candidate !== key && isAcceptedText(candidate, keyType),
     );
@@ -185,8 +192,33 @@ function golden(name: string, value: Value | undefined, note: string): Golden {
   return { id: `/${name}`, value, note, kind: "golden" };
 }
 
-const uuids: readonly Golden[] = [
-  golden("zeros", "00000000-0000-0000-0000-000000000000", "Every bit is clear."),
-  golden("ones", "ffffffff-ffff-ffff-ffff-ffffffffffff", "Every bit is set."),
-  golden("order", "00010203-0405-0607-0809-0a0b0c0d0e0f", "The bytes stand as they are written."),
-];
+/** Whether the number before a value can stand for null. */
+function canBeNull(step: Step, source: VectorSource): boolean {
+  const base = baseOf(step, source.version);
+  if (base.kind === "optional") return canBeNull(base.step, source);
+  if (base.kind !== "bytes" && base.kind !== "list" && base.kind !== "scope") return false;
+  return base.extent.kind === "prefix" && base.extent.null !== undefined;
+}
+
+/** The size of the number before a text, bytes or a list; 0 if there is none. */
+function prefixSize(extent: Extent): number {
+  return extent.kind === "prefix" ? extent.number.bits / 8 : 0;
+}
+
+function written(zeros: string, ones: string, order: string): readonly Golden[] {
+  return [
+    golden("zeros", zeros, "Every bit is clear."),
+    golden("ones", ones, "Every bit is set."),
+    golden("order", order, "The bytes stand as they are written."),
+  ];
+}
+
+const addresses = {
+  uuid: written(
+    "00000000-0000-0000-0000-000000000000",
+    "ffffffff-ffff-ffff-ffff-ffffffffffff",
+    "00010203-0405-0607-0809-0a0b0c0d0e0f",
+  ),
+  ipv4: written("0.0.0.0", "255.255.255.255", "1.2.3.4"),
+  ipv6: written("::", "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff", "1:203:405:607:809:a0b:c0d:e0f"),
+};

@@ -1,53 +1,64 @@
-import { baseType, holdsMessages, isPresent } from "../../model/layout.ts";
-import type { Family, Message, Protocol, Version } from "../../model/protocol.ts";
+import { BitWriter } from "../../interpret/bits.ts";
+import { isRecord, type ValueRecord, WrittenMessage } from "../../interpret/value.ts";
+import { writeHeld } from "../../interpret/write-frame.ts";
+import type { BytesStep, NumberStep, Step, VersionModel } from "../../model/model.ts";
 import { type BrokenValue, brokenValue } from "./broken-values.ts";
-import { encodeHeld } from "./encode-frame.ts";
-import type { ExampleValues } from "./example-values.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
-import { unusedTag } from "./unused-tag.ts";
-import { isRecord, type ValueRecord, WrittenMessage } from "./value.ts";
+import { unusedPlain } from "./unused-tag.ts";
 import type { ValueSite } from "./variations.ts";
+import { contentOf, encoded, isField, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
 /** Messages inside a message, each with one fault, as bytes. */
 export class HeldMessages {
-  readonly #protocol: Protocol;
-  readonly #version: Version;
-  readonly #examples: ExampleValues;
+  readonly #source: VectorSource;
 
-  constructor(protocol: Protocol, version: Version, examples: ExampleValues) {
-    this.#protocol = protocol;
-    this.#version = version;
-    this.#examples = examples;
+  constructor(source: VectorSource) {
+    this.#source = source;
   }
 
-  refused({ type, value, family }: ValueSite): readonly BrokenValue[] {
-    if (baseType(type).kind !== "message" || !isRecord(value)) return [];
-    const bytes = encodeHeld(this.#protocol, this.#version, family, value);
+  refused({ step, value, message }: ValueSite): readonly BrokenValue[] {
+    if (contentOf(step, this.#source.version).kind !== "held" || !isRecord(value)) return [];
+    const bytes = this.#written(message.family, value);
     return [
-      ...this.#wrongTags(family, value, bytes),
+      ...this.#wrongTags(message.family, value, bytes),
       broken("held-truncated", value, bytes.slice(0, -1), "The message inside lacks its last byte."),
-      ...(this.#protocol.frame.trailing === "ignore"
+      ...(this.#source.version.trailing === "skip"
         ? []
         : [followed(value, bytes, "A byte behind the message inside.")]),
     ];
   }
 
   /** Variations with extra bytes after the inner message, if the frame allows them. */
-  lenient({ type, value, family }: ValueSite): readonly BrokenValue[] {
-    if (this.#protocol.frame.trailing === "reject" || baseType(type).kind !== "message" || !isRecord(value)) return [];
-    const bytes = encodeHeld(this.#protocol, this.#version, family, value);
-    const message = family.messages.find(({ name }) => name === value["type"]);
+  lenient({ step, value, message }: ValueSite): readonly BrokenValue[] {
+    const { version, families } = this.#source;
+    if (version.trailing === "refuse" || contentOf(step, version).kind !== "held" || !isRecord(value)) return [];
+    const bytes = this.#written(message.family, value);
+    const inner = families.get(message.family)?.find(({ name }) => name === value["type"]);
     // If the last field is a `rest`, the extra bytes belong to it and make another message.
-    if (message !== undefined && endsInRest(message, this.#version)) return [];
+    if (inner !== undefined && endsInRest(inner, version)) return [];
     return [followed(value, bytes, "A byte behind the message inside is ignored.")];
   }
 
-  #wrongTags(family: Family, value: ValueRecord, bytes: Uint8Array): readonly BrokenValue[] {
-    const present = family.messages.filter((message) => isPresent(message, this.#version));
-    const holder = present.find(holdsMessages);
-    const example = holder && this.#examples.ofMessage(family, holder)[0]?.value;
-    const nested = example && encodeHeld(this.#protocol, this.#version, family, example);
-    const tag = unknownTag(this.#protocol, present);
+  #written(family: string, value: ValueRecord): Uint8Array {
+    return writeHeld(this.#source.version, family, value, this.#source.functions);
+  }
+
+  /** A message as it would stand inside another one, even if it cannot. */
+  #asHeld(family: string, value: ValueRecord): Uint8Array | undefined {
+    const frame = encoded(this.#source, family, value);
+    const tag = frame?.parts.find(({ kind }) => kind === "tag");
+    return tag === undefined ? undefined : frame?.bytes.slice(tag.bit / 8);
+  }
+
+  #wrongTags(family: string, value: ValueRecord, bytes: Uint8Array): readonly BrokenValue[] {
+    const { version, families, examples } = this.#source;
+    const messages = families.get(family) ?? [];
+    const found = version.families.find(({ name }) => name === family);
+    const by = found?.held?.by;
+    const holder = messages.find(({ parts }) => parts.some(({ step }) => holdsMessages(step, version)));
+    const example = holder && examples.ofMessage(family, holder.name)[0]?.value;
+    const nested = example && this.#asHeld(family, example);
+    const tag = by?.kind === "prefix" ? unusedTagBytes(by.tag, messages) : undefined;
     const none = "A tag that no message has.";
     const holds = "A message that holds messages cannot be inside of one.";
     return [
@@ -65,25 +76,33 @@ function followed(message: ValueRecord, bytes: Uint8Array, note: string): Broken
   return broken("held-trailing", message, Uint8Array.from([...bytes, 0]), note);
 }
 
+function holdsMessages(step: Step, version: VersionModel): boolean {
+  const base = contentOf(step, version);
+  return base.kind === "held" || (base.kind === "list" && holdsMessages(base.item, version));
+}
+
 /** Whether bytes after a message would belong to its last field. */
-export function endsInRest(message: Message, version: Version): boolean {
-  const last = message.fields.findLast((field) => isPresent(field, version));
-  const base = last && baseType(last.type);
-  return base !== undefined && "length" in base && base.length === "rest";
+export function endsInRest({ parts }: VectorMessage, version: VersionModel): boolean {
+  const last = parts.findLast(isField);
+  const base = last && contentOf(last.step, version);
+  return (base?.kind === "bytes" || base?.kind === "list") && base.extent.kind === "end";
 }
 
 /** The bytes of a tag that no message has. */
-export function unknownTag({ frame }: Protocol, messages: readonly Message[]): Uint8Array | undefined {
-  if (frame.tag === "string<u8>") {
-    const taken = new Set(messages.map(({ tag }) => String(tag)));
-    const [text = ""] = ["NONE", "NONE2", "?"].filter((candidate) => !taken.has(candidate));
-    return Uint8Array.from([text.length, ...Buffer.from(text, "latin1")]);
-  }
-  const tag = unusedTag(
-    messages.map((message) => Number(message.tag)),
-    frame.tag,
-  );
+export function unusedTagBytes(
+  step: NumberStep | BytesStep,
+  messages: readonly VectorMessage[],
+): Uint8Array | undefined {
+  const tags = messages.map(({ tag }) => tag);
+  const tag = unusedPlain(tags, step);
   if (tag === undefined) return undefined;
-  const bytes = frame.tag === "u8" ? [tag] : [tag >> 8, tag & 0xff];
-  return Uint8Array.from(frame.byteOrder === "little" ? bytes.reverse() : bytes);
+  const writer = new BitWriter();
+  if (step.kind === "number") writer.integer(BigInt(tag), step.bits, step.order);
+  else {
+    const text = Buffer.from(String(tag), "latin1");
+    if (step.extent.kind === "prefix") writer.integer(BigInt(text.length), step.extent.number.bits, "big");
+    writer.put(text);
+    if (step.extent.kind === "fixed") writer.put(new Uint8Array(step.extent.count - text.length).fill(step.fill ?? 0));
+  }
+  return writer.bytes();
 }

@@ -1,19 +1,18 @@
-import { explainFrame } from "../../explain/explain-frame.ts";
-import { baseType, isPresent, prefixMax } from "../../model/layout.ts";
-import type { Family, Message, Protocol, Version } from "../../model/protocol.ts";
-import type { SchemaDocument } from "../../schema/document.ts";
-import { type BrokenValue, refusedValues } from "./broken-values.ts";
-import { type DamagedFrame, damagedFrames } from "./damaged-frames.ts";
-import type { EncodedFrame, EncodedPart } from "./encode-frame.ts";
-import { ExampleValues } from "./example-values.ts";
-import { encodedFrame } from "./golden-vectors.ts";
-import { HeldMessages, unknownTag } from "./held-messages.ts";
-import { integerBytes } from "./integer-bytes.ts";
+import type { WrittenPart } from "../../interpret/frame-recorder.ts";
+import type { OwnFunctions } from "../../interpret/functions.ts";
+import { readFrame, wireNumber } from "../../interpret/read-frame.ts";
+import { hexOf } from "../../interpret/value.ts";
+import type { WrittenFrame } from "../../interpret/write-frame.ts";
+import type { BytesStep, Model, NumberStep, VersionModel } from "../../model/model.ts";
+import { refusedValues } from "./broken-values.ts";
+import { type DamagedFrame, damagedFrames, withNumber } from "./damaged-frames.ts";
+import { HeldMessages, unusedTagBytes } from "./held-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
 import { sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
-import { hexOf, type ValueRecord } from "./value.ts";
+import { greatest, unusedTag } from "./unused-tag.ts";
 import { Variations } from "./variations.ts";
+import { byTag, contentOf, encoded, type VectorMessage, type VectorSource, vectorSource } from "./vector-source.ts";
 
 /** An invalid frame, and the error of a decoder. */
 export interface RefusedVector {
@@ -31,46 +30,42 @@ export interface RefusedVector {
 
 /** Frames of one version that break exactly one rule each, as far as possible. */
 export function refusedVectors(
-  protocol: Protocol,
-  version: Version,
-  document: SchemaDocument,
+  model: Model,
+  version: VersionModel,
+  functions: OwnFunctions = {},
 ): readonly RefusedVector[] {
-  const maker = new RefusedVectors(protocol, version, document);
-  return protocol.families.flatMap((family) => maker.ofFamily(family));
+  const source = vectorSource(model, version, functions);
+  const maker = new RefusedVectors(source);
+  return version.families.flatMap(({ name }) => maker.ofFamily(name));
 }
 
 class RefusedVectors {
-  readonly #protocol: Protocol;
-  readonly #version: Version;
-  readonly #examples: ExampleValues;
+  readonly #source: VectorSource;
   readonly #homes: TypeHomes;
   readonly #broken: Variations<RefusalRule>;
   readonly #cases: Variations<"case">;
 
-  constructor(protocol: Protocol, version: Version, document: SchemaDocument) {
-    this.#protocol = protocol;
-    this.#version = version;
-    this.#examples = new ExampleValues(document, version);
-    this.#homes = new TypeHomes(protocol, version);
-    const held = new HeldMessages(protocol, version, this.#examples);
-    this.#broken = new Variations<RefusalRule>(version, this.#examples, this.#homes, (site): readonly BrokenValue[] => [
-      ...refusedValues(site, version),
+  constructor(source: VectorSource) {
+    this.#source = source;
+    this.#homes = new TypeHomes(source);
+    const held = new HeldMessages(source);
+    this.#broken = new Variations<RefusalRule>(source, this.#homes, (site) => [
+      ...refusedValues(site, source),
       ...held.refused(site),
     ]);
-    this.#cases = new Variations<"case">(version, this.#examples, this.#homes, ({ type, family }) => {
-      const base = baseType(type);
-      if (base.kind !== "union") return [];
-      return base.cases
-        .filter((unionCase) => isPresent(unionCase, version))
-        .map((unionCase) => {
-          return { id: "", value: this.#examples.ofCase(base, unionCase, family), note: "", kind: "case" as const };
-        })
-        .filter(({ value }) => value !== undefined);
+    this.#cases = new Variations<"case">(source, this.#homes, ({ step, message }) => {
+      const base = contentOf(step, source.version);
+      if (base.kind !== "choice" || base.by.kind === "part") return [];
+      return base.cases.flatMap((one) => {
+        const name = one.step.kind === "sequence" ? (one.step.type?.name ?? "") : "";
+        const value = source.examples.ofCase(base, name, message.family);
+        return value === undefined ? [] : [{ id: "", value, note: "", kind: "case" as const }];
+      });
     });
   }
 
-  ofFamily(family: Family): readonly RefusedVector[] {
-    const messages = family.messages.filter((message) => isPresent(message, this.#version));
+  ofFamily(family: string): readonly RefusedVector[] {
+    const messages = this.#source.families.get(family) ?? [];
     const frames = [
       ...this.#headers(family, messages),
       ...messages.flatMap((message) => this.#bodies(family, message)),
@@ -85,69 +80,88 @@ class RefusedVectors {
   }
 
   /** Faults before the fields of a message. */
-  #headers(family: Family, messages: readonly Message[]): readonly DamagedFrame[] {
-    // Sorted by tag, because the order of the schema may change.
-    const byTag = messages.toSorted((a, b) => (a.tag < b.tag ? -1 : 1));
-    const [message] = byTag.flatMap((candidate) => this.#examples.ofMessage(family, candidate)[0] ?? []);
-    const frame = message && encodedFrame(this.#protocol, this.#version, family, message.value);
+  #headers(family: string, messages: readonly VectorMessage[]): readonly DamagedFrame[] {
+    const { examples, version } = this.#source;
+    const [example] = byTag(messages).flatMap(({ name }) => examples.ofMessage(family, name)[0] ?? []);
+    const frame = example && encoded(this.#source, family, example.value);
     if (frame === undefined) return [];
-    const parts = frame.parts.filter(isHeader);
-    const cut = parts.flatMap((part) => damagedFrames(frame, part, this.#protocol, this.#version));
+    const parts = frame.parts.slice(0, headerLength(frame));
+    const cut = parts.flatMap((part) => damagedFrames(frame, part, version));
     const empty = { id: "/empty", rule: "truncated" as const, bytes: new Uint8Array(0), note: "Nothing." };
-    return [...cut, empty, ...parts.flatMap((part) => this.#wrongHeader(frame, part, messages))];
+    return [...cut, empty, ...parts.flatMap((part) => this.#wrongHeader(frame, part, family, messages))];
   }
 
   #wrongHeader(
-    frame: EncodedFrame,
-    { kind, bit, bitCount }: EncodedPart,
-    messages: readonly Message[],
-  ): DamagedFrame[] {
+    frame: WrittenFrame,
+    part: WrittenPart,
+    family: string,
+    messages: readonly VectorMessage[],
+  ): readonly DamagedFrame[] {
+    const { kind, bit, bitCount } = part;
     const start = bit / 8;
     const end = start + bitCount / 8;
     const replace = (id: string, rule: RefusalRule, bytes: Iterable<number>, note: string): DamagedFrame => {
-      return {
-        id,
-        rule,
-        note,
-        bytes: Uint8Array.from([...frame.bytes.slice(0, start), ...bytes, ...frame.bytes.slice(end)]),
-      };
+      const all = [...frame.bytes.slice(0, start), ...bytes, ...frame.bytes.slice(end)];
+      return { id, rule, note, bytes: Uint8Array.from(all) };
     };
     if (kind === "magic") {
       const magic = frame.bytes.slice(start, end);
       magic[magic.length - 1] = (magic.at(-1) ?? 0) ^ 1;
       return [replace("/magic", "magic", magic, "The last byte of the magic is another.")];
     }
-    if (kind === "version") {
-      const type = this.#protocol.frame.version ?? "u8";
-      const known = new Set(this.#protocol.versions.map(({ number }) => number));
-      const oldest = Math.min(...known);
-      const retired = Array.from({ length: oldest - 1 }, (_, index) => index + 1);
-      return [0, ...retired, prefixMax(type)].map((number) => {
-        const note = retired.includes(number) ? "A version that is retired." : "A version that is none.";
-        return replace(`/version-${number}`, "version", integerBytes(bitCount / 8, number, this.#protocol), note);
-      });
+    if (kind === "version") return this.#wrongVersions(frame, part, family);
+    const step = kind === "tag" ? this.#tagStep(family) : undefined;
+    if (step === undefined) return [];
+    const note = "A tag that no message has.";
+    if (step.kind === "number" && step.bits % 8 !== 0) {
+      const tag = unusedTag(
+        messages.map((message) => Number(message.tag)),
+        step,
+      );
+      return tag === undefined ? [] : [{ id: "/tag", rule: "tag", bytes: withNumber(frame, part, step, tag), note }];
     }
-    const tag = unknownTag(this.#protocol, messages);
-    return tag === undefined ? [] : [replace("/tag", "tag", tag, "A tag that no message has.")];
+    const tag = unusedTagBytes(step, messages);
+    return tag === undefined ? [] : [replace("/tag", "tag", tag, note)];
   }
 
-  #bodies(family: Family, message: Message): readonly DamagedFrame[] {
-    const [example] = this.#examples.ofMessage(family, message);
-    const frame = example && this.#encode(family, example.value);
+  #wrongVersions(frame: WrittenFrame, part: WrittenPart, family: string): readonly DamagedFrame[] {
+    const { model, version } = this.#source;
+    const { frame: sequence } = version.families.find(({ name }) => name === family) ?? {};
+    const step = sequence?.parts.find(({ role }) => role?.kind === "version")?.step;
+    if (step?.kind !== "number") return [];
+    const oldest = Math.min(...model.versions.map((one) => wireNumber(one, family) ?? one.number));
+    const retired = Array.from({ length: oldest - 1 }, (_, index) => index + 1);
+    return [0, ...retired, greatest(step)].map((number) => {
+      const note = retired.includes(number) ? "A version that is retired." : "A version that is none.";
+      return { id: `/version-${number}`, rule: "version", bytes: withNumber(frame, part, step, number), note };
+    });
+  }
+
+  /** The tag that tells the messages of a family apart. */
+  #tagStep(family: string): NumberStep | BytesStep | undefined {
+    const found = this.#source.version.families.find(({ name }) => name === family);
+    const choice = found?.frame.parts.find(({ step }) => step.kind === "choice")?.step;
+    return choice?.kind === "choice" && choice.by.kind === "prefix" ? choice.by.tag : undefined;
+  }
+
+  #bodies(family: string, message: VectorMessage): readonly DamagedFrame[] {
+    const { examples, version } = this.#source;
+    const [example] = examples.ofMessage(family, message.name);
+    const frame = example && encoded(this.#source, family, example.value);
     if (example === undefined || frame === undefined) return [];
-    const cases = this.#cases.ofMessage(family, message, example.value);
-    const frames = [frame, ...cases.flatMap(({ value }) => this.#encode(family, value) ?? [])];
+    const cases = this.#cases.ofMessage(message, example.value);
+    const frames = [frame, ...cases.flatMap(({ value }) => encoded(this.#source, family, value) ?? [])];
     const seen = new Set<string>();
     const damaged = frames.flatMap((one) => {
-      return one.parts.flatMap((part) => {
+      return one.parts.slice(headerLength(one)).flatMap((part) => {
         const key = `${part.kind} ${part.id}`;
-        if (isHeader(part) || seen.has(key) || !this.#homes.isHome(message, part.owner)) return [];
+        if (seen.has(key) || !this.#homes.isHome(message, part.owner)) return [];
         seen.add(key);
-        return damagedFrames(one, part, this.#protocol, this.#version);
+        return damagedFrames(one, part, version);
       });
     });
-    const broken = this.#broken.ofMessage(family, message, example.value).flatMap(({ id, value, note, kind }) => {
-      const bytes = this.#encode(family, value)?.bytes;
+    const broken = this.#broken.ofMessage(message, example.value).flatMap(({ id, value, note, kind }) => {
+      const bytes = encoded(this.#source, family, value)?.bytes;
       const isLong = bytes === undefined || bytes.length > frame.bytes.length + sampleSizeMax;
       return isLong ? [] : [{ id, rule: kind, bytes, note }];
     });
@@ -164,22 +178,21 @@ class RefusedVectors {
     }));
   }
 
-  #encode(family: Family, value: ValueRecord): EncodedFrame | undefined {
-    return encodedFrame(this.#protocol, this.#version, family, value);
-  }
-
   /** Returns `undefined` if the frame is valid after all, or breaks another rule too. */
-  #vector(family: Family, { id, rule, bytes, note }: DamagedFrame): RefusedVector | undefined {
-    const { problem } = explainFrame(bytes, this.#protocol, family);
+  #vector(family: string, { id, rule, bytes, note }: DamagedFrame): RefusedVector | undefined {
+    const { model, functions, version } = this.#source;
+    const { problem } = readFrame(bytes, model, family, functions);
     if (problem?.code !== refusalRules[rule]) return undefined;
     const { code, path, offset } = problem;
-    const { number: version } = this.#version;
-    return { id: family.name + id, family: family.name, version, hex: hexOf(bytes), code, path, offset, rule, note };
+    const frame = { id: family + id, family, version: version.number, hex: hexOf(bytes) };
+    return { ...frame, code, path, offset, rule, note };
   }
 }
 
-function isHeader({ kind, id }: EncodedPart): boolean {
-  return id === "" && (kind === "magic" || kind === "version" || kind === "tag");
+/** The number of parts up to the tag, which belong to all messages; without a tag, of magic and version. */
+function headerLength({ parts }: WrittenFrame): number {
+  const tag = parts.findIndex(({ kind, id }) => kind === "tag" && id === "");
+  return tag === -1 ? parts.filter(({ kind }) => kind === "magic" || kind === "version").length : tag + 1;
 }
 
 /** Try one kind of invalid UTF-8 per string, and all kinds on one string per message. */

@@ -1,6 +1,4 @@
-import { type AcceptedValues, acceptedBySide } from "../../evolution/accepted-values.ts";
-import type { Checks, Type } from "../../model/protocol.ts";
-import type { PrimitiveType } from "../../model/type-expression.ts";
+import type { AcceptedValues } from "../../model/accepted-values.ts";
 
 /** A value, and its name in the id of a vector. */
 export interface NamedSample<Sample> {
@@ -15,14 +13,9 @@ export const sampleSizeMax = 4096;
 /** The greatest length that two bytes can announce. Only one text and one sequence of bytes are this long. */
 export const longestSampleSize = 0xffff;
 
-/** The values that the encoder accepts for a type with constraints. */
-export function acceptedValues(type: Type, checks: Checks | undefined): AcceptedValues {
-  return acceptedBySide(type, checks).encode;
-}
-
 /** Accepted integers that implementations often get wrong. */
 export function integerSamples(
-  name: PrimitiveType,
+  isBig: boolean,
   { extent, not }: AcceptedValues,
 ): readonly NamedSample<number | bigint>[] {
   if (extent === undefined) return [];
@@ -36,7 +29,6 @@ export function integerSamples(
   const between = telling
     .filter(([value]) => value !== min && value !== max && isTaken(value))
     .map(([value, note]) => ({ name: String(value), value, note }));
-  const isBig = name === "u64" || name === "i64";
   return [...ends, ...between].map((sample) => ({ ...sample, value: isBig ? sample.value : Number(sample.value) }));
 }
 
@@ -55,9 +47,9 @@ const telling: readonly (readonly [bigint, string])[] = [
   [9_007_199_254_740_993n, "No IEEE 754 double holds it."],
 ];
 
-export function floatSamples(name: "f32" | "f64"): readonly NamedSample<number>[] {
-  const [smallest, largest] = name === "f32" ? [2 ** -149, (2 - 2 ** -23) * 2 ** 127] : [5e-324, Number.MAX_VALUE];
-  const tenth = name === "f32" ? Math.fround(0.1) : 0.1;
+export function floatSamples(bits: 32 | 64): readonly NamedSample<number>[] {
+  const [smallest, largest] = bits === 32 ? [2 ** -149, (2 - 2 ** -23) * 2 ** 127] : [5e-324, Number.MAX_VALUE];
+  const tenth = bits === 32 ? Math.fround(0.1) : 0.1;
   return [
     { name: "0", value: 0, note: "Zero." },
     { name: "-0", value: -0, note: "Zero with a sign." },

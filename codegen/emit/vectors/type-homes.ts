@@ -1,5 +1,5 @@
-import { baseType, isPresent } from "../../model/layout.ts";
-import type { Family, Field, Message, Protocol, Type, Version } from "../../model/protocol.ts";
+import type { Part, Step, VersionModel } from "../../model/model.ts";
+import { byTag, contentOf, isField, typeNameOf, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
 /**
  * The one message of a version in which the inside of a struct or union is varied. It is the first one that uses the
@@ -7,41 +7,36 @@ import type { Family, Field, Message, Protocol, Type, Version } from "../../mode
  * of the type, or of each of its cases. Without this limit large schemas would give the same vectors hundreds of times.
  */
 export class TypeHomes {
-  readonly #version: Version;
-  readonly #homes = new Map<string, Message>();
+  readonly #version: VersionModel;
+  readonly #homes = new Map<string, VectorMessage>();
 
-  constructor({ families }: Protocol, version: Version) {
+  constructor({ families, version }: VectorSource) {
     this.#version = version;
-    for (const family of families.toSorted(byName)) {
-      for (const message of family.messages.toSorted(byTag)) {
-        if (isPresent(message, version)) this.#settle(message.fields, message);
-      }
+    for (const [, messages] of [...families].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
+      for (const message of byTag(messages)) this.#settle(message.parts, message);
     }
   }
 
-  isHome(message: Message, typeName: string | undefined): boolean {
+  isHome(message: VectorMessage, typeName: string | undefined): boolean {
     return typeName === undefined || this.#homes.get(typeName) === message;
   }
 
-  #settle(fields: readonly Field[], message: Message): void {
-    for (const field of fields) if (isPresent(field, this.#version)) this.#settleType(field.type, message);
+  #settle(parts: readonly Part[], message: VectorMessage): void {
+    for (const part of parts) if (isField(part)) this.#settleType(part.step, message);
   }
 
-  #settleType(type: Type, message: Message): void {
-    const base = baseType(type);
-    if (base.kind === "list") this.#settleType(base.element, message);
-    if (base.kind === "map") this.#settleType(base.value, message);
-    if ((base.kind !== "struct" && base.kind !== "union") || this.#homes.has(base.name)) return;
-    this.#homes.set(base.name, message);
-    const parts = base.kind === "struct" ? [base] : base.cases;
-    for (const { fields } of parts) this.#settle(fields, message);
+  #settleType(step: Step, message: VectorMessage): void {
+    const base = contentOf(step, this.#version);
+    if (base.kind === "list") this.#settleType(base.item, message);
+    if (base.kind === "choice" && base.by.kind === "part") {
+      for (const one of base.cases) this.#settleType(one.step, message);
+      if (base.otherwise !== undefined) this.#settleType(base.otherwise, message);
+      return;
+    }
+    const name = typeNameOf(step, this.#version);
+    if ((base.kind !== "sequence" && base.kind !== "choice") || name === undefined || this.#homes.has(name)) return;
+    this.#homes.set(name, message);
+    const groups = base.kind === "sequence" ? [base] : base.cases.map((one) => one.step);
+    for (const group of groups) if (group.kind === "sequence") this.#settle(group.parts, message);
   }
-}
-
-function byName(a: Family, b: Family): number {
-  return a.name < b.name ? -1 : 1;
-}
-
-function byTag(a: Message, b: Message): number {
-  return a.tag < b.tag ? -1 : 1;
 }

@@ -1,11 +1,24 @@
-import { prefixMax } from "../../model/layout.ts";
-import type { LengthType } from "../../model/type-expression.ts";
+import { numberRange } from "../../model/measure.ts";
+import type { BytesStep, NumberStep, Plain } from "../../model/model.ts";
 
 /** An unused tag: the one after the greatest if possible. Returns `undefined` if all tags are used. */
-export function unusedTag(used: readonly number[], type: LengthType): number | undefined {
+export function unusedTag(used: readonly number[], step: NumberStep): number | undefined {
   const taken = new Set(used);
+  const max = greatest(step);
   const next = Math.max(0, ...taken) + 1;
-  if (next <= prefixMax(type)) return next;
-  for (let tag = 0; tag < prefixMax(type); tag++) if (!taken.has(tag)) return tag;
+  if (next <= max) return next;
+  for (let tag = 0; tag < max; tag++) if (!taken.has(tag)) return tag;
   return undefined;
+}
+
+/** An unused tag of a message, which can be a text. */
+export function unusedPlain(used: readonly Plain[], step: NumberStep | BytesStep): Plain | undefined {
+  if (step.kind === "number") return unusedTag(used.map(Number), step);
+  const isFitting = (text: string) => step.extent.kind !== "fixed" || text.length <= step.extent.count;
+  return ["NONE", "NONE2", "?", "~"].find((text) => isFitting(text) && !used.includes(text));
+}
+
+/** The greatest number that the bits hold, whatever it means. */
+export function greatest(step: NumberStep): number {
+  return Number(numberRange({ ...step, value: step.bits > 53 ? "bigint" : "number" }).max);
 }

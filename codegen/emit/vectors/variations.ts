@@ -1,18 +1,8 @@
-import { baseType, isPresent } from "../../model/layout.ts";
-import type {
-  Checks,
-  Family,
-  Field,
-  ListType,
-  MapType,
-  Message,
-  Type,
-  UnionType,
-  Version,
-} from "../../model/protocol.ts";
-import type { ExampleValues } from "./example-values.ts";
+import { isList, isRecord, type Value, type ValueRecord } from "../../interpret/value.ts";
+import { baseOf, checksOf } from "../../model/measure.ts";
+import type { Checks, ChoiceStep, ListStep, Part, Step } from "../../model/model.ts";
 import type { TypeHomes } from "./type-homes.ts";
-import { isList, isRecord, type Value, type ValueRecord } from "./value.ts";
+import { chosenStep, contentOf, isField, typeNameOf, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
 /** A value that differs from an example in one place. */
 export interface Variation<Kind> {
@@ -31,13 +21,15 @@ export interface RecordVariation<Kind> extends Variation<Kind> {
 
 /** One place of an example. */
 export interface ValueSite {
-  readonly type: Type;
-  readonly checks: Checks | undefined;
+  /** The step of the value, without the presence of an optional one. */
+  readonly step: Step;
+  readonly checks: readonly Checks[];
   readonly isOptional: boolean;
   readonly value: Value;
-  readonly family: Family;
   /** The message that contains the place. */
-  readonly message: Message;
+  readonly message: VectorMessage;
+  /** The parts around the place, of which some can say its length. */
+  readonly parts: readonly Part[];
 }
 
 /** Returns the variations of one place, with their names. It does not look at the places inside. */
@@ -45,36 +37,37 @@ export type ValuesHere<Kind> = (site: ValueSite) => readonly Variation<Kind>[];
 
 /** Finds the variations of an example in all of its places. */
 export class Variations<Kind> {
-  readonly #version: Version;
-  readonly #examples: ExampleValues;
+  readonly #source: VectorSource;
   readonly #homes: TypeHomes;
   readonly #valuesHere: ValuesHere<Kind>;
 
-  constructor(version: Version, examples: ExampleValues, homes: TypeHomes, valuesHere: ValuesHere<Kind>) {
-    this.#version = version;
-    this.#examples = examples;
+  constructor(source: VectorSource, homes: TypeHomes, valuesHere: ValuesHere<Kind>) {
+    this.#source = source;
     this.#homes = homes;
     this.#valuesHere = valuesHere;
   }
 
-  ofMessage(family: Family, message: Message, value: ValueRecord): readonly RecordVariation<Kind>[] {
-    return this.#ofFields(message.fields, value, family, message);
+  ofMessage(message: VectorMessage, value: ValueRecord): readonly RecordVariation<Kind>[] {
+    return this.#ofFields(message.parts, value, message);
   }
 
-  #ofFields(
-    fields: readonly Field[],
-    value: ValueRecord,
-    family: Family,
-    message: Message,
-  ): readonly RecordVariation<Kind>[] {
-    return fields
-      .filter((field) => isPresent(field, this.#version))
-      .flatMap(({ name, type, checks, optional: isOptional }) => {
-        const part = value[name];
-        if (part === undefined) return [];
-        const variations = this.#of({ type, checks, isOptional, value: part, family, message });
-        return variations.map((one) => ({ ...one, id: `.${name}${one.id}`, value: { ...value, [name]: one.value } }));
-      });
+  #ofFields(parts: readonly Part[], value: ValueRecord, message: VectorMessage): readonly RecordVariation<Kind>[] {
+    const { version } = this.#source;
+    return parts.filter(isField).flatMap(({ name = "", step }) => {
+      const part = value[name];
+      const base = baseOf(step, version);
+      const inner = base.kind === "optional" ? base.step : step;
+      const isChosen = inner.kind === "choice" && inner.by.kind === "part";
+      const own = isChosen ? chosenStep(inner, value, parts, version) : inner;
+      if (part === undefined || own === undefined) return [];
+      const isOptional = base.kind === "optional";
+      const variations = this.#of({ ...this.#typed(own), isOptional, value: part, message, parts });
+      return variations.map((one) => ({ ...one, id: `.${name}${one.id}`, value: { ...value, [name]: one.value } }));
+    });
+  }
+
+  #typed(step: Step): Pick<ValueSite, "step" | "checks"> {
+    return { step, checks: checksOf(step, this.#source.version) };
   }
 
   #of(site: ValueSite): readonly Variation<Kind>[] {
@@ -82,61 +75,59 @@ export class Variations<Kind> {
   }
 
   #inside(site: ValueSite): readonly Variation<Kind>[] {
-    const { value, family, message } = site;
-    const base = baseType(site.type);
+    const { step, value, message } = site;
+    const { version } = this.#source;
+    const base = contentOf(step, version);
+    const isHome = this.#homes.isHome(message, typeNameOf(step, version));
     switch (base.kind) {
-      case "struct": {
-        const isVaried = isRecord(value) && this.#homes.isHome(message, base.name);
-        return isVaried ? this.#ofFields(base.fields, value, family, message) : [];
-      }
-      case "union":
-        return this.#homes.isHome(message, base.name) ? this.#inCases(base, site) : [];
+      case "sequence":
+        return isRecord(value) && isHome ? this.#ofFields(base.parts, value, message) : [];
+      case "choice":
+        return isHome && base.by.kind === "prefix" ? this.#inCases(base, site) : [];
       case "list":
-        return this.#inElement(base, site);
-      case "map":
-        return this.#inEntry(base, site);
+        return base.key === undefined ? this.#inElement(base, site) : this.#inEntry(base, base.key, site);
       default:
         return [];
     }
   }
 
-  #inCases(union: UnionType, { value, family, message }: ValueSite): readonly Variation<Kind>[] {
-    return union.cases
-      .filter((unionCase) => isPresent(unionCase, this.#version))
-      .flatMap((unionCase) => {
-        const isGiven = isRecord(value) && value["type"] === unionCase.name;
-        const example = isGiven ? value : this.#examples.ofCase(union, unionCase, family);
-        if (example === undefined) return [];
-        const variations = this.#ofFields(unionCase.fields, example, family, message);
-        return variations.map((one) => ({ ...one, id: `.${unionCase.name}${one.id}` }));
-      });
+  #inCases(union: ChoiceStep, { value, message }: ValueSite): readonly Variation<Kind>[] {
+    return union.cases.flatMap(({ step }) => {
+      if (step.kind !== "sequence" || step.type === undefined) return [];
+      const { name } = step.type;
+      const isGiven = isRecord(value) && value["type"] === name;
+      const example = isGiven ? value : this.#source.examples.ofCase(union, name, message.family);
+      if (example === undefined) return [];
+      const variations = this.#ofFields(step.parts, example, message);
+      return variations.map((one) => ({ ...one, id: `.${name}${one.id}` }));
+    });
   }
 
-  #inElement({ element }: ListType, site: ValueSite): readonly Variation<Kind>[] {
+  #inElement({ item }: ListStep, site: ValueSite): readonly Variation<Kind>[] {
     const [first, ...rest] = isList(site.value) ? site.value : [];
     if (first === undefined) return [];
-    return this.#part(site, element, first).flatMap((one) => {
+    return this.#part(site, item, first).flatMap((one) => {
       return one.value === undefined ? [] : [{ ...one, id: `[0]${one.id}`, value: [one.value, ...rest] }];
     });
   }
 
-  #inEntry(map: MapType, site: ValueSite): readonly Variation<Kind>[] {
+  #inEntry({ item }: ListStep, keyStep: Step, site: ValueSite): readonly Variation<Kind>[] {
     const [first, ...rest] = isRecord(site.value) ? Object.entries(site.value) : [];
-    const [key, item] = first ?? [];
-    if (key === undefined || item === undefined) return [];
+    const [key, value] = first ?? [];
+    if (key === undefined || value === undefined) return [];
     return [
-      ...this.#part(site, map.key, key).flatMap((one) => {
+      ...this.#part(site, keyStep, key).flatMap((one) => {
         if (typeof one.value !== "string" || rest.some(([other]) => other === one.value)) return [];
-        return [{ ...one, id: `.key${one.id}`, value: Object.fromEntries([[one.value, item], ...rest]) }];
+        return [{ ...one, id: `.key${one.id}`, value: Object.fromEntries([[one.value, value], ...rest]) }];
       }),
-      ...this.#part(site, map.value, item).map((one) => {
+      ...this.#part(site, item, value).map((one) => {
         return { ...one, id: `.value${one.id}`, value: Object.fromEntries([[key, one.value], ...rest]) };
       }),
     ];
   }
 
   /** The variations of an entry of a list or map. */
-  #part({ family, message }: ValueSite, type: Type, value: Value): readonly Variation<Kind>[] {
-    return this.#of({ type, checks: undefined, isOptional: false, value, family, message });
+  #part({ message, parts }: ValueSite, step: Step, value: Value): readonly Variation<Kind>[] {
+    return this.#of({ ...this.#typed(step), isOptional: false, value, message, parts });
   }
 }

@@ -9,7 +9,8 @@ export function definitionAt(path: SchemaPath): DefinitionKind | undefined {
   const [section = "", , third = ""] = path;
   switch (section) {
     case "frame":
-      return path.length === 1 ? "frame" : undefined;
+      if (path.length === 1) return "frame";
+      return path.length === (path[1] === "heads" ? 4 : 3) ? "field" : undefined;
     case "versions":
       return path.length === 2 ? "version" : undefined;
     case "flows":
@@ -51,10 +52,11 @@ const lifetime = ["since", "removed", "deprecated"];
 const constraints = ["range", "not", "length", "count", "pattern", "check"];
 
 const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
-  version: ["status", "packing", "doc"],
-  frame: ["magic", "version", "tag", "byteOrder", "maxSize", "trailing"],
+  version: ["status", "packing", "wire", "doc"],
+  frame: ["magic", "version", "tag", "byteOrder", "bitOrder", "maxSize", "trailing", "head", "heads", "tail"],
   type: [
     "type",
+    "longer",
     ...lifetime,
     "as",
     "unit",
@@ -63,13 +65,29 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "doc",
     "enum",
     "union",
+    "size",
     "struct",
     "unknown",
     "values",
     "cases",
     "reserved",
   ],
-  field: ["type", ...lifetime, "default", "ignorable", "unit", ...constraints, "example", "doc"],
+  field: [
+    "type",
+    "by",
+    "cases",
+    "inline",
+    "fill",
+    "value",
+    "when",
+    ...lifetime,
+    "default",
+    "ignorable",
+    "unit",
+    ...constraints,
+    "example",
+    "doc",
+  ],
   message: ["tag", ...lifetime, "doc", "fields", "examples"],
   case: ["tag", ...lifetime, "doc", "fields"],
   value: ["tag", ...lifetime, "doc"],

@@ -17,11 +17,14 @@ export interface Finding {
 export class LintContext {
   readonly schema: RuleContext;
   readonly findings: Finding[] = [];
+  /** Whether the schema describes a protocol that was there before: it has no versions of its own. */
+  readonly isGiven: boolean;
   /** The first version that may still change; infinite if there is none. */
   readonly #firstDraft: number;
 
   constructor(schema: RuleContext) {
     this.schema = schema;
+    this.isGiven = !schema.source.has("/versions");
     const drafts = Object.entries(schema.document.versions).filter(([, { status }]) => status === "draft");
     this.#firstDraft = Math.min(...drafts.map(([number]) => Number(number)));
   }
@@ -31,11 +34,11 @@ export class LintContext {
   }
 
   /**
-   * Whether something with this lifetime may still change. Advice about the bytes or limits of a frozen version would
-   * come too late.
+   * Whether something with this lifetime may still change. Advice about the bytes or limits of a frozen version, or of a
+   * protocol that exists, would come too late.
    */
   isOpen({ since }: Pick<ResolvedLifetime, "since">): boolean {
-    return since >= this.#firstDraft;
+    return !this.isGiven && since >= this.#firstDraft;
   }
 
   /** The lifetime of a named type. */
@@ -90,9 +93,11 @@ export interface DocumentedThing {
   readonly doc: string;
 }
 
-/** Every doc of the schema. */
+/** Every doc that the schema has. A version that it leaves out has none. */
 export function* documentedThings(context: LintContext): Generator<DocumentedThing> {
-  yield* docsWithin(context.document, "", []);
+  for (const thing of docsWithin(context.document, "", [])) {
+    if (context.schema.source.has(thing.pointer)) yield thing;
+  }
 }
 
 /** Docs stand in mappings whose keys are names. Examples and defaults contain no docs. */

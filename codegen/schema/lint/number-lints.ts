@@ -1,13 +1,15 @@
 import type { TypeExpression } from "../../model/type-expression.ts";
+import type { AliasDefinition } from "../document.ts";
 import { cutRange, integerRangeOf, parseRange } from "../rules/integer-range.ts";
 import { type LintContext, type TypedThing, typedThings } from "./lint-context.ts";
 
 /** L012, L014 for ranges, and L015: numbers have a unit and a type of suitable size. */
 export function lintNumbers(context: LintContext): void {
   for (const thing of typedThings(context)) {
-    const base = context.schema.baseOf(thing.site.type)?.type;
-    const carried = base === undefined ? undefined : integerRangeOf(base);
-    if (base === undefined || carried === undefined) continue;
+    const base = context.schema.baseOf(thing.site.type);
+    const { longer = base?.longer } = thing.definition as Pick<AliasDefinition, "longer">;
+    const carried = base && integerRangeOf(base.type, longer);
+    if (carried === undefined) continue;
     lintUnit(context, thing);
     lintSafety(context, thing);
     const { range } = thing.definition;

@@ -1,6 +1,8 @@
 import type { Extent, TypeExpression } from "../../model/type-expression.ts";
+import { extents } from "../../model/type-expression.ts";
+import { typeText } from "../../model/type-notation.ts";
 import { lengthRangeOf, parseRange } from "../rules/integer-range.ts";
-import { typeText, visitType } from "../rules/rule-context.ts";
+import { visitType } from "../rules/rule-context.ts";
 import { type LintContext, type TypedThing, typedThings } from "./lint-context.ts";
 
 /** L013, L014 for lengths and counts, L016 and L020: values of variable length have a limit and a compact type. */
@@ -64,8 +66,9 @@ function lintLimit(context: LintContext, { name, site, definition }: TypedThing,
   context.reportType("L013", site, part, message, hint);
 }
 
+/** Lengths with a scale, or in an earlier field, belong to protocols that exist. */
 function isSized(type: TypeExpression): type is SizedExpression {
-  return "length" in type;
+  return "length" in type && extents.some((extent) => extent === type.length);
 }
 
 function sizeWord({ kind }: SizedExpression): "length" | "count" {

@@ -1,4 +1,4 @@
-import type { ReservedEntry } from "../document.ts";
+import type { MessageDefinition, ReservedEntry } from "../document.ts";
 import { child } from "../schema-source.ts";
 import type { LintContext } from "./lint-context.ts";
 
@@ -33,11 +33,13 @@ export function lintTags(context: LintContext): void {
 function lintGaps(
   context: LintContext,
   pointer: string,
-  members: readonly { readonly tag: number | string }[],
+  members: readonly Pick<MessageDefinition, "tag">[],
   reserved: readonly ReservedEntry[] = [],
   advice: string,
 ): void {
-  const used = members.flatMap(({ tag }) => (typeof tag === "number" ? [tag] : []));
+  // The tags of a protocol that exists are not up to its schema.
+  if (context.isGiven) return;
+  const used = members.flatMap(({ tag = [] }) => [tag].flat().filter((one) => typeof one === "number"));
   const taken = [...used.map((tag) => [tag, tag] as const), ...reserved.flatMap(reservedRange)];
   const gaps = gapsBetween(taken.toSorted((a, b) => a[0] - b[0]));
   const count = gaps.reduce((sum, [first, last]) => sum + last - first + 1, 0);

@@ -1,12 +1,13 @@
 import type { TypeExpression } from "../../model/type-expression.ts";
-import type { Constraints, Unit } from "../document.ts";
+import { typeText } from "../../model/type-notation.ts";
+import type { AliasDefinition, Constraints, Unit } from "../document.ts";
 import { cutRange, type IntegerRange, integerRangeOf, lengthRangeOf, parseRange } from "./integer-range.ts";
-import { type RuleContext, typeText } from "./rule-context.ts";
+import type { BaseType, RuleContext } from "./rule-context.ts";
 
 /** An alias or field, which can have constraints. */
 interface ConstraintSite {
   readonly pointer: string;
-  readonly own: Constraints & { readonly unit?: Unit; readonly as?: string };
+  readonly own: Constraints & Pick<AliasDefinition, "longer"> & { readonly unit?: Unit; readonly as?: string };
   /** The type as written, before aliases are followed. */
   readonly type: TypeExpression;
 }
@@ -14,14 +15,23 @@ interface ConstraintSite {
 /** R001 to R007: constraints fit their types and leave some value. */
 export function checkConstraints(context: RuleContext): void {
   for (const site of constraintSitesOf(context)) {
-    const base = context.baseOf(site.type);
+    const base = contentOf(context, site.type);
     if (base === undefined) continue;
     const applicable = checkApplicable(context, site, base.type);
-    if (applicable) checkRanges(context, site, base.type, base.constraints);
+    const integers = integerRangeOf(base.type, site.own.longer ?? base.longer);
+    if (applicable) checkRanges(context, site, base, integers);
     checkPattern(context, site);
-    checkNot(context, site, base.type);
+    checkNot(context, site, base.type, integers);
     checkWithoutEffect(context, site, base.type);
   }
+}
+
+/** The type that constraints are about: what `null<n, T>` and `check<T, name>` hold. */
+function contentOf(context: RuleContext, type: TypeExpression): BaseType | undefined {
+  const base = context.baseOf(type);
+  if (base?.type.kind !== "null" && base?.type.kind !== "check") return base;
+  const content = contentOf(context, base.type.content);
+  return content && { ...content, constraints: [...content.constraints, ...base.constraints] };
 }
 
 function* constraintSitesOf(context: RuleContext): Generator<ConstraintSite> {
@@ -72,9 +82,11 @@ function checkApplicable(context: RuleContext, site: ConstraintSite, base: TypeE
 }
 
 /** The constraint that counts the values of a type (the number itself, the length, or the count), and its range. */
-function extentOf(base: TypeExpression): { key: "range" | "length" | "count"; range: IntegerRange } | undefined {
-  const integer = integerRangeOf(base);
-  if (integer !== undefined) return { key: "range", range: integer };
+function extentOf(
+  base: TypeExpression,
+  integers: IntegerRange | undefined,
+): { key: "range" | "length" | "count"; range: IntegerRange } | undefined {
+  if (integers !== undefined) return { key: "range", range: integers };
   if (base.kind === "string" || base.kind === "bytes") return { key: "length", range: lengthRangeOf(base.length) };
   if (base.kind === "list" || base.kind === "map") return { key: "count", range: lengthRangeOf(base.length) };
   return undefined;
@@ -83,10 +95,10 @@ function extentOf(base: TypeExpression): { key: "range" | "length" | "count"; ra
 function checkRanges(
   context: RuleContext,
   site: ConstraintSite,
-  base: TypeExpression,
-  inherited: readonly Constraints[],
+  { type: base, constraints: inherited }: BaseType,
+  integers: IntegerRange | undefined,
 ): void {
-  const extent = extentOf(base);
+  const extent = extentOf(base, integers);
   if (extent === undefined) return;
   const { key, range } = extent;
   const text = site.own[key];
@@ -162,8 +174,12 @@ function checkPattern(context: RuleContext, site: ConstraintSite): void {
   }
 }
 
-function checkNot(context: RuleContext, site: ConstraintSite, base: TypeExpression): void {
-  const range = integerRangeOf(base);
+function checkNot(
+  context: RuleContext,
+  site: ConstraintSite,
+  base: TypeExpression,
+  range: IntegerRange | undefined,
+): void {
   const seen = new Set<number | bigint | string>();
   for (const [index, value] of (site.own.not ?? []).entries()) {
     const pointer = `${site.pointer}/not/${index}`;

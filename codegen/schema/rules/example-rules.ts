@@ -1,8 +1,11 @@
 import type { TypeExpression } from "../../model/type-expression.ts";
+import { typeText } from "../../model/type-notation.ts";
 import type { SchemaValue } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { parseRange } from "./integer-range.ts";
-import { type Field, type FieldGroup, type RuleContext, typeText } from "./rule-context.ts";
+import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
+import { propertiesOf, valueFields } from "./value-fields.ts";
 import { fieldValueProblems, unknownField, type ValueProblem, valueProblems } from "./value-rules.ts";
 
 /** E001 to E005: examples and defaults belong to their types, and every field has an example. */
@@ -21,8 +24,8 @@ export function checkExamples(context: RuleContext): void {
   }
   for (const group of context.groups) {
     for (const field of group.fields) checkField(context, group, field);
-    if (group.kind === "message") checkMessageExamples(context, group);
   }
+  for (const sequence of fieldSequences(context)) checkMessageExamples(context, sequence);
 }
 
 function report(context: RuleContext, problems: readonly ValueProblem[]): void {
@@ -34,6 +37,11 @@ function report(context: RuleContext, problems: readonly ValueProblem[]): void {
 
 function checkField(context: RuleContext, group: FieldGroup, field: Field): void {
   const { definition, pointer, site } = field;
+  if (definition.value !== undefined) return;
+  if (!valueFields(context).has(field)) {
+    checkWithoutValue(context, field);
+    return;
+  }
   if (definition.default !== undefined) {
     report(context, fieldValueProblems(context, field, definition.default, child(pointer, "default")));
   }
@@ -41,6 +49,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     report(context, fieldValueProblems(context, field, definition.example, child(pointer, "example")));
     return;
   }
+  checkCases(context, field);
   const lacking = lackingExample(context, site.type, definition.count);
   if (lacking !== undefined) {
     const message = `"${field.name}" of ${group.name} can give no example: ${lacking}`;
@@ -48,6 +57,26 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     return;
   }
   checkInherited(context, field);
+}
+
+/** E006. A field of an inlined struct that nothing inlines is in no value either, and its type is reported as unused. */
+function checkWithoutValue(context: RuleContext, { name, pointer, definition }: Field): void {
+  const isKnown = fieldSequences(context).some(({ entries }) => entries.some(({ field }) => field.pointer === pointer));
+  for (const key of ["example", "default", "ignorable"] as const) {
+    if (definition[key] === undefined || !isKnown) continue;
+    const message = `"${name}" follows from the rest of the message, so no value has it`;
+    context.reportKey("E006", `${pointer}/${key}`, message, `remove ${key}`);
+  }
+}
+
+/** E004: without an example of the field, each type that an earlier field can choose has one. */
+function checkCases(context: RuleContext, { name, cases }: Field): void {
+  for (const site of cases) {
+    const lacking = lackingExample(context, site.type, undefined);
+    if (lacking === undefined) continue;
+    const message = `this type of "${name}" can give no example: ${lacking}`;
+    context.reportType("E004", site, site.type, message, "add example:, or give this type a name that has one");
+  }
 }
 
 /** Checks the inherited example of a field, because the field's own constraints may refuse it. */
@@ -71,7 +100,8 @@ function lackingExample(context: RuleContext, type: TypeExpression, count: strin
     case "named":
       return undefined;
     case "primitive":
-      return type.name === "bool" ? undefined : `nothing says what a typical ${type.name} is`;
+    case "simple":
+      return type.name === "bool" || type.name === "bit" ? undefined : `nothing says what a typical ${type.name} is`;
     case "string":
     case "bytes":
     case "fixedBytes":
@@ -83,20 +113,31 @@ function lackingExample(context: RuleContext, type: TypeExpression, count: strin
       if (min > 1n) return "one entry is not enough";
       return lackingExample(context, type.key, undefined) ?? lackingExample(context, type.value, undefined);
     }
+    case "sized":
+    case "null":
+      return lackingExample(context, type.content, undefined);
+    case "function":
+      return `nothing says what a typical value of ${type.name} is`;
     case "message":
+    case "tag":
+    case "length":
+    case "check":
+    case "align":
       return undefined;
   }
 }
 
-function checkMessageExamples(context: RuleContext, message: FieldGroup): void {
-  const definition = context.document.messages[message.family ?? ""]?.[message.name];
-  const names = Object.keys(definition?.fields ?? {});
-  for (const [exampleName, example] of Object.entries(definition?.examples ?? {})) {
-    const pointer = child(`${message.pointer}/examples`, exampleName);
+function checkMessageExamples(context: RuleContext, sequence: FieldSequence): void {
+  const { family = "", name: message, pointer: at } = sequence.owner;
+  const { examples = {} } = context.document.messages[family]?.[message] ?? {};
+  const fields = Object.keys(examples).length === 0 ? [] : propertiesOf(context, sequence);
+  const names = fields.map(({ name }) => name);
+  for (const [exampleName, example] of Object.entries(examples)) {
+    const pointer = child(`${at}/examples`, exampleName);
     for (const [name, value] of Object.entries<SchemaValue>(example)) {
-      const field = message.fields.find((one) => one.name === name);
+      const field = fields.find((one) => one.name === name);
       if (field !== undefined) report(context, fieldValueProblems(context, field, value, child(pointer, name)));
-      else if (!names.includes(name)) report(context, [unknownField(message.name, name, names, child(pointer, name))]);
+      else if (sequence.isComplete) report(context, [unknownField(message, name, names, child(pointer, name))]);
     }
   }
 }

@@ -9,40 +9,28 @@ export function foreignTypeHint(name: string): string | undefined {
   return missing.get(lower) ?? orderedHint(lower) ?? widthHint(lower);
 }
 
-/** `u16le` */
+/** `uint16le` */
 function orderedHint(name: string): string | undefined {
-  const [, type] = /^((?:[uif]|u?int|float)(?:16|32|64))_?(?:le|be)$/.exec(name) ?? [];
+  const [, type, order] = /^((?:[uif]|u?int|float)(?:16|24|32|64))_?(le|be)$/.exec(name) ?? [];
   if (type === undefined) return undefined;
-  return `write ${otherNames.get(type) ?? type}; frame.byteOrder says big or little for the whole protocol`;
+  return `write ${otherNames.get(type) ?? type.replace("uint", "u").replace("int", "i")}${order}`;
 }
 
-/** `u24`, `u4`, `f16` */
+/** `uint24`, `b4`, `u128`, `f16` */
 function widthHint(name: string): string | undefined {
-  const [, kind, digits] = /^(?:([uif])|u?int|float)(\d{1,4})$/.exec(name) ?? [];
-  if (digits === undefined) return undefined;
+  const [, kind, digits] = /^([uifb]|u?int|bits?|float)_?(\d{1,4})$/.exec(name) ?? [];
+  if (kind === undefined) return undefined;
   const bits = Number(digits);
-  const what = kind === "f" || name.startsWith("float") ? "floating-point numbers" : "integers";
-  if (bits > 8 && bits % 8 === 0)
-    return `there are no ${what} of ${bits} bits: ${bits / 8} bytes are bytes[${bits / 8}]`;
-  return noBits;
+  const isFloat = kind.startsWith("f");
+  if (!isFloat && bits >= 1 && bits <= 64) return `write ${/^i/.test(kind) ? "i" : "u"}${bits}`;
+  if (bits % 8 !== 0 || bits === 0) return isFloat ? "write f32 or f64" : "an integer has 1 to 64 bits: u4, u24, u64";
+  const what = isFloat ? "floating-point numbers" : "integers";
+  return `there are no ${what} of ${bits} bits: ${bits / 8} bytes are bytes[${bits / 8}]`;
 }
 
-const noBits = "there are no bit fields: describe the whole byte with u8, or single flags with bool";
-const noZeroEnd =
-  "no text ends with a zero byte here: it has its length before it (string<u16>), or fills the frame (string<rest>)";
-const noVarint = "no integer has a length that varies here: it takes 1, 2, 4 or 8 bytes (u8, u16, u32, u64)";
-
-/** Types without an equivalent. */
+/** Types that need more than another name. */
 const missing: ReadonlyMap<string, string> = new Map([
-  ["cstring", noZeroEnd],
-  ["cstr", noZeroEnd],
-  ["stringz", noZeroEnd],
-  ["varint", noVarint],
-  ["uvarint", noVarint],
-  ["leb128", noVarint],
-  ["zigzag", noVarint],
-  ["bit", noBits],
-  ["bits", noBits],
+  ["varint", "write v32 or v64, which have seven bits in a byte; z32 and z64 are those with zigzag"],
   ["char", "a byte is u8, a text is string<u16>"],
 ]);
 
@@ -50,6 +38,18 @@ const missing: ReadonlyMap<string, string> = new Map([
 const otherNames: ReadonlyMap<string, string> = new Map(
   Object.entries({
     boolean: "bool",
+    bits: "u2, u3 or another number of bits",
+    cstring: "string<zero>",
+    cstr: "string<zero>",
+    stringz: "string<zero>",
+    strz: "string<zero>",
+    uvarint: "v32 or v64",
+    leb128: "v32 or v64",
+    vlq: "v32 or v64",
+    zigzag: "z32 or z64",
+    sint32: "z32",
+    sint64: "z64",
+    ip: "ipv4 or ipv6",
     byte: "u8",
     octet: "u8",
     sbyte: "i8",

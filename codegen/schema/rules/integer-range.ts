@@ -1,4 +1,6 @@
-import { type Extent, fixedBytesMax, type PrimitiveType, type TypeExpression } from "../../model/type-expression.ts";
+import { numberStep } from "../../model/integers.ts";
+import { numberRange } from "../../model/measure.ts";
+import type { Length, TypeExpression } from "../../model/type-expression.ts";
 
 /** The integers from `min` to `max`, both included. */
 export interface IntegerRange {
@@ -6,37 +8,30 @@ export interface IntegerRange {
   readonly max: bigint;
 }
 
-/** The range of each integer type. `u53` and `i53` have the range of safe integers in TypeScript. */
-const integerRanges: Readonly<Partial<Record<PrimitiveType, IntegerRange>>> = {
-  u8: unsigned(8n),
-  u16: unsigned(16n),
-  u32: unsigned(32n),
-  u53: unsigned(53n),
-  u64: unsigned(64n),
-  i8: signed(8n),
-  i16: signed(16n),
-  i32: signed(32n),
-  i53: { min: -(2n ** 53n) + 1n, max: 2n ** 53n - 1n },
-  i64: signed(64n),
-};
+const orders = { bytes: "big", bits: "big" } as const;
 
-function unsigned(bits: bigint): IntegerRange {
-  return { min: 0n, max: 2n ** bits - 1n };
+/**
+ * The range of an integer type; `undefined` for other types. `longer`: the types that its greatest numbers announce. The last one has
+ * the greatest values.
+ */
+export function integerRangeOf(type: TypeExpression, longer: readonly string[] = []): IntegerRange | undefined {
+  if (type.kind === "tag" || type.kind === "check" || type.kind === "null") return integerRangeOf(type.content, longer);
+  if (type.kind !== "primitive" && type.kind !== "simple") return undefined;
+  const range = rangeOfNumber(type.name);
+  const longest = rangeOfNumber(longer.findLast((name) => name !== "none") ?? type.name);
+  return range && longest && { min: range.min, max: longest.max };
 }
 
-function signed(bits: bigint): IntegerRange {
-  return { min: -(2n ** (bits - 1n)), max: 2n ** (bits - 1n) - 1n };
+function rangeOfNumber(name: string): IntegerRange | undefined {
+  const step = numberStep(name, orders);
+  return step === undefined ? undefined : numberRange(step);
 }
 
-/** The range of an integer type; `undefined` for other types. */
-export function integerRangeOf(type: TypeExpression): IntegerRange | undefined {
-  return type.kind === "primitive" ? integerRanges[type.name] : undefined;
-}
-
-/** The lengths or counts that a prefix can announce. Negative ones are never sent. A `rest` has any length. */
-export function lengthRangeOf(length: Extent): IntegerRange {
-  if (length === "rest") return unsigned(53n);
-  return { min: 0n, max: integerRanges[length]?.max ?? BigInt(fixedBytesMax) };
+/** The lengths or counts that a type can announce. Negative ones are never sent. */
+export function lengthRangeOf(length: Length): IntegerRange {
+  if (typeof length === "number") return { min: BigInt(length), max: BigInt(length) };
+  const range = rangeOfNumber(typeof length === "object" ? length.name : length);
+  return { min: 0n, max: range?.max ?? 2n ** 53n - 1n };
 }
 
 /** Parses a text such as `1..36`, `0..` or `..1024`. A missing bound is `undefined`. */

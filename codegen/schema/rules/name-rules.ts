@@ -1,14 +1,15 @@
 import { pascalCase } from "../../model/naming.ts";
 import { child } from "../schema-source.ts";
-import type { RuleContext } from "./rule-context.ts";
+import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
+import type { Field, RuleContext } from "./rule-context.ts";
+import { valueFields } from "./value-fields.ts";
 
 /** N001 to N003: names give valid generated code, in TypeScript and in other languages. */
 export function checkNames(context: RuleContext): void {
   checkTypeNames(context);
   for (const { pointer, names } of namespacesOf(context)) checkCase(context, pointer, names);
-  for (const group of context.groups) {
-    for (const { name, pointer } of group.fields) checkFieldName(context, name, pointer);
-  }
+  for (const group of context.groups) for (const { name, pointer } of group.fields) checkWord(context, name, pointer);
+  for (const sequence of fieldSequences(context)) checkSequence(context, sequence);
   for (const family of Object.keys(context.document.messages)) {
     checkWord(context, family, child("/messages", family));
   }
@@ -79,10 +80,6 @@ function* namespacesOf(context: RuleContext): Generator<{ pointer: string; names
   for (const [family, members] of Object.entries(messages)) {
     yield { pointer: `/messages/${family}`, names: Object.keys(members) };
   }
-  for (const group of context.groups) {
-    const key = group.kind === "struct" ? "struct" : "fields";
-    yield { pointer: `${group.pointer}/${key}`, names: group.fields.map((field) => field.name) };
-  }
   yield { pointer: "/flows", names: Object.keys(flows) };
 }
 
@@ -98,12 +95,26 @@ function checkCase(context: RuleContext, pointer: string, names: readonly string
   }
 }
 
-function checkFieldName(context: RuleContext, name: string, pointer: string): void {
-  if (name === "type") {
-    const message = 'a field cannot be called "type": that is where generated code keeps the name of the message';
-    context.reportKey("N002", pointer, message, "say which type: kind, reason, contentType, ...");
-  } else {
-    checkWord(context, name, pointer);
+/** Fields of a head, a tail and inlined structs are properties of the same value as those of the message. */
+function checkSequence(context: RuleContext, { owner, entries }: FieldSequence): void {
+  const seen = new Map<string, Field>();
+  for (const { field, isScoped } of entries) {
+    const { name, pointer } = field;
+    const other = seen.get(name.toLowerCase());
+    seen.set(name.toLowerCase(), field);
+    // An inlined struct with a length has an entry of its own, whose name no value has.
+    if (field.definition.inline === true && !isScoped) continue;
+    if (name === "type" && owner.kind !== "struct" && valueFields(context).has(field)) {
+      const message = `a field of a ${owner.kind} cannot be called "type": that is where generated code keeps its name`;
+      context.reportKey("N002", pointer, message, "say which type: kind, reason, contentType, ...");
+    }
+    if (other === undefined || name === "type") continue;
+    const where = `"${other.name}" (line ${context.lineOf(other.pointer)})`;
+    const message =
+      other.name === name
+        ? `${owner.name} has the field ${where} already, which stands in another place of the schema`
+        : `"${name}" and ${where} differ only in case`;
+    context.reportKey("N003", pointer, message, "rename one of them");
   }
 }
 

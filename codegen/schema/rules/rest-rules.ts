@@ -1,60 +1,79 @@
 import { parameterizedTypes, type TypeExpression } from "../../model/type-expression.ts";
-import { type Field, type FieldGroup, type RuleContext, type TypeSite, typeText, visitType } from "./rule-context.ts";
+import { typeText } from "../../model/type-notation.ts";
+import { type FieldSequence, fieldSequences, type SequenceEntry } from "./field-sequences.ts";
+import { type Field, type RuleContext, type TypeSite, visitType } from "./rule-context.ts";
 
 /**
- * T005, and V004 for fields that were added after a `rest`: a value that reaches to the end of the frame comes last.
+ * T005, and V004 for fields that were added after a `rest`: a value that reaches to the end of the frame, or of a length around it,
+ * comes last.
  */
 export function checkRests(context: RuleContext): void {
   for (const site of context.sites) checkParts(context, site);
-  for (const group of context.groups) {
-    for (const [index, field] of group.fields.entries()) {
-      if (!isRest(context, field.site.type)) continue;
-      if (checkStanding(context, group, field)) checkFollowers(context, field, group.fields.slice(index + 1));
+  for (const sequence of fieldSequences(context)) {
+    for (const [index, entry] of sequence.entries.entries()) {
+      checkBehindLeft(context, sequence, index);
+      if (!entry.sites.some(({ type }) => isRest(context, type))) continue;
+      if (checkPresence(context, entry.field)) checkFollowers(context, sequence, index);
     }
   }
 }
 
-/** Whether a type reaches to the end of the frame, even by an alias. */
+/** Whether a type reaches to the end of what is around it, by an alias or by its last field too. */
 export function isRest(context: RuleContext, type: TypeExpression): boolean {
-  return restOf(context, type) !== undefined;
+  return restOf(context, type, new Set()) !== undefined;
 }
 
-type Rest = Extract<TypeExpression, { readonly kind: "string" | "bytes" | "list" }>;
-
-function restOf(context: RuleContext, type: TypeExpression): Rest | undefined {
+/** The type that reaches to the end. `seen` ends the search in a type that contains itself. */
+function restOf(context: RuleContext, type: TypeExpression, seen: Set<string>): TypeExpression | undefined {
   const base = context.baseOf(type)?.type;
-  const canBe = base?.kind === "string" || base?.kind === "bytes" || base?.kind === "list";
-  return canBe && base.length === "rest" ? base : undefined;
+  if (base?.kind === "string" || base?.kind === "bytes" || base?.kind === "list") {
+    return base.length === "rest" ? base : undefined;
+  }
+  if (base?.kind !== "named" || seen.has(base.name)) return undefined;
+  seen.add(base.name);
+  const definition = context.typeNamed(base.name);
+  if (definition === undefined || ("union" in definition && definition.size !== undefined)) return undefined;
+  for (const { fields } of context.groupsOf(base.name)) {
+    if (fields.some(({ site }) => site.type.kind === "length")) continue;
+    const last = fields.flatMap(({ site, cases }) => [site, ...cases]).map((site) => restOf(context, site.type, seen));
+    const rest = last.find((one) => one !== undefined);
+    if (rest !== undefined) return rest;
+  }
+  return undefined;
 }
 
+/** Elements follow one another, and so do the parts of a map. */
 function checkParts(context: RuleContext, site: TypeSite): void {
   visitType(site.type, (part) => {
-    const rest = part === site.type ? undefined : restOf(context, part);
-    if (rest === undefined) return;
-    const message = `${typeText(part)} reaches to the end of the frame, so it cannot be a part of another type`;
-    context.reportType("T005", site, part, message, sizedHint(rest));
+    const parts = part.kind === "list" ? [part.element] : part.kind === "map" ? [part.key, part.value] : [];
+    for (const one of parts) {
+      const rest = restOf(context, one, new Set());
+      if (rest === undefined) continue;
+      const message = `${typeText(one)} reaches to the end of the frame, so it cannot be a part of another type`;
+      context.reportType("T005", site, one, message, sizedHint(one, rest));
+    }
   });
 }
 
-function checkStanding(context: RuleContext, group: FieldGroup, field: Field): boolean {
-  const rest = restOf(context, field.site.type);
-  if (rest === undefined) return false;
-  if (group.kind !== "message") {
-    const message = `"${field.name}" reaches to the end of the frame, and only a message ends there, not a ${group.kind}`;
-    context.reportType("T005", field.site, field.site.type, message, sizedHint(rest));
-    return false;
-  }
-  if (!field.site.optional) return true;
-  const message = `"${field.name}" reaches to the end of the frame, so it is always there: without bytes it is empty`;
-  context.reportType("T005", field.site, field.site.type, message, "leave the ? out");
+function checkPresence(context: RuleContext, { name, site }: Field): boolean {
+  const base = context.baseOf(site.type)?.type;
+  if (!site.optional || base?.kind === "named") return true;
+  const message = `"${name}" reaches to the end of the frame, so it is always there: without bytes it is empty`;
+  context.reportType("T005", site, site.type, message, "leave the ? out");
   return false;
 }
 
-/** Only fields that share a version with the `rest` can follow it on the wire. */
-function checkFollowers(context: RuleContext, field: Field, followers: readonly Field[]): void {
-  const behind = followers.filter(
-    ({ lifetime }) => lifetime.since < field.lifetime.removed && field.lifetime.since < lifetime.removed,
-  );
+/** Only fields that share a version with the `rest` can follow it on the wire. The size of a tail is known. */
+function checkFollowers(context: RuleContext, { entries }: FieldSequence, index: number): void {
+  const entry = entries[index];
+  if (entry === undefined) return;
+  const { field, isScoped } = entry;
+  const ends = (other: SequenceEntry) => other.place === "tail" || (isScoped && !other.isScoped);
+  const behind = entries
+    .slice(index + 1)
+    .filter((other) => !ends(other))
+    .map((other) => other.field)
+    .filter(({ lifetime }) => lifetime.since < field.lifetime.removed && field.lifetime.since < lifetime.removed);
   for (const { name, pointer, lifetime } of behind) {
     if (lifetime.since <= field.lifetime.since) continue;
     const message = `"${name}" comes after "${field.name}", which reaches to the end of the frame`;
@@ -63,9 +82,21 @@ function checkFollowers(context: RuleContext, field: Field, followers: readonly 
   const last = behind.findLast(({ lifetime }) => lifetime.since <= field.lifetime.since);
   if (last === undefined) return;
   const message = `"${field.name}" reaches to the end of the frame, and "${last.name}" comes after it`;
-  context.reportType("T005", field.site, field.site.type, message, `move it behind "${last.name}"`);
+  const hint = `move it behind "${last.name}", or give it a length: ${parameterizedTypes.sized}`;
+  context.reportType("T005", field.site, field.site.type, message, hint);
 }
 
-function sizedHint({ kind }: Rest): string {
-  return `let it say where it ends: ${parameterizedTypes[kind]}`;
+/** `when: rest` says that the message can end here, so nothing behind it can be required. */
+function checkBehindLeft(context: RuleContext, { entries }: FieldSequence, index: number): void {
+  const [entry, next] = entries.slice(index);
+  if (entry?.field.definition.when !== "rest" || next === undefined || next.place === "tail") return;
+  if (next.field.definition.when === "rest" || next.sites.every(({ type }) => isRest(context, type))) return;
+  const message = `the message can end before "${entry.field.name}", so "${next.field.name}" cannot always follow`;
+  context.reportKey("T005", next.field.pointer, message, "write when: rest here too");
+}
+
+function sizedHint(part: TypeExpression, rest: TypeExpression): string {
+  if (part.kind === "named" || !(rest.kind in parameterizedTypes)) return "give it a length: sized<u16, T>";
+  const way = Object.entries(parameterizedTypes).find(([name]) => name === rest.kind)?.[1];
+  return `let it say where it ends: ${way}`;
 }

@@ -7,6 +7,7 @@ import {
 } from "../../model/type-expression.ts";
 import type { DiagnosticSink, Span } from "../diagnostics.ts";
 import {
+  type AliasDefinition,
   type Constraints,
   type FieldDefinition,
   type FieldDefinitions,
@@ -36,12 +37,14 @@ export interface Field {
   readonly pointer: string;
   readonly definition: FieldDefinition;
   readonly site: TypeSite;
+  /** The types that an earlier field chooses among, besides `site`. */
+  readonly cases: readonly TypeSite[];
   readonly lifetime: ResolvedLifetime;
 }
 
-/** A message, a struct or a case of a union. */
+/** A message, a struct, a case of a union, or the fields that frames begin or end with. */
 export interface FieldGroup {
-  readonly kind: "message" | "struct" | "case";
+  readonly kind: "message" | "struct" | "case" | "head" | "tail";
   readonly name: string;
   /** Pointer to the definition. */
   readonly pointer: string;
@@ -50,6 +53,8 @@ export interface FieldGroup {
   readonly typeName: string | undefined;
   readonly lifetime: ResolvedLifetime;
   readonly fields: readonly Field[];
+  /** Whether `fields` has all of them. */
+  readonly isComplete: boolean;
 }
 
 /** An alias of the schema, with its parsed type. */
@@ -57,7 +62,7 @@ export interface Alias {
   readonly name: string;
   readonly pointer: string;
   readonly site: TypeSite;
-  readonly constraints: Constraints;
+  readonly constraints: Constraints & Pick<AliasDefinition, "longer">;
 }
 
 /** The versions that have something: from `since` up to `removed`, which is not included. */
@@ -71,6 +76,8 @@ export interface BaseType {
   /** A built-in type, or the name of an enum, union or struct. */
   readonly type: TypeExpression;
   readonly constraints: readonly Constraints[];
+  /** The types of longer integers that its greatest numbers announce. */
+  readonly longer?: readonly string[] | undefined;
 }
 
 /** The input of the rules: the document with its parsed types, and methods to report problems. */
@@ -80,6 +87,9 @@ export class RuleContext {
   readonly groups: readonly FieldGroup[];
   readonly aliases: ReadonlyMap<string, Alias>;
   readonly source: SchemaSource;
+  /** The type expressions that are not well-formed. */
+  readonly unreadableTypes: string[] = [];
+  readonly #groupsByType: ReadonlyMap<string | undefined, readonly FieldGroup[]>;
   readonly #sink: DiagnosticSink;
   readonly #damaged: readonly string[];
 
@@ -93,12 +103,13 @@ export class RuleContext {
       .toSorted((a, b) => a - b);
     this.aliases = this.#readAliases();
     this.groups = this.#readGroups();
+    this.#groupsByType = groupedBy(this.groups, ({ typeName }) => typeName);
   }
 
   /** Every type expression of the schema. */
   get sites(): TypeSite[] {
     const aliases = [...this.aliases.values()].map((alias) => alias.site);
-    return [...aliases, ...this.groups.flatMap((group) => group.fields.map((field) => field.site))];
+    return [...aliases, ...this.groups.flatMap((group) => group.fields.flatMap(sitesOfField))];
   }
 
   /** Reports a problem of the key at a pointer. */
@@ -113,7 +124,7 @@ export class RuleContext {
 
   /** Reports a problem of a part of a type expression. */
   reportType(rule: RuleId, site: TypeSite, part: TypeExpression, message: string, hint?: string): void {
-    const { offset, length } = site.spans.get(part) ?? { offset: 0, length: 1 };
+    const { offset, length } = site.spans.get(part) ?? site.spans.get(site.type) ?? { offset: 0, length: 1 };
     this.#report(rule, site.pointer, this.source.part(site.pointer, offset, length), message, hint);
   }
 
@@ -127,10 +138,16 @@ export class RuleContext {
     return Object.hasOwn(this.document.types, name) ? this.document.types[name] : undefined;
   }
 
+  /** The fields of a struct, or those of each case of a union. */
+  groupsOf(typeName: string): readonly FieldGroup[] {
+    return this.#groupsByType.get(typeName) ?? [];
+  }
+
   /** Follows aliases. Returns `undefined` if they lead to nothing or form a circle. */
   baseOf(type: TypeExpression): BaseType | undefined {
     const constraints: Constraints[] = [];
     const seen = new Set<string>();
+    let longer: BaseType["longer"];
     let at = type;
     while (at.kind === "named") {
       const definition = this.typeNamed(at.name);
@@ -140,9 +157,10 @@ export class RuleContext {
       const alias = this.aliases.get(at.name);
       if (alias === undefined) return undefined;
       constraints.push(alias.constraints);
+      longer ??= alias.constraints.longer;
       at = alias.site.type;
     }
-    return { type: at, constraints };
+    return { type: at, constraints, longer };
   }
 
   #report(rule: RuleId, pointer: string, span: Span, message: string, hint: string | undefined): void {
@@ -164,37 +182,39 @@ export class RuleContext {
   #readGroups(): FieldGroup[] {
     const groups: FieldGroup[] = [];
     const add = (
-      group: Omit<FieldGroup, "fields" | "lifetime">,
-      fieldsKey: "struct" | "fields",
-      fields: FieldDefinitions | undefined,
-      lifetime: ResolvedLifetime,
+      group: Omit<FieldGroup, "fields" | "isComplete">,
+      pointer: string,
+      definitions: FieldDefinitions = {},
     ): void => {
-      const pointer = `${group.pointer}/${fieldsKey}`;
-      groups.push({ ...group, lifetime, fields: this.#readFields(fields ?? {}, pointer, group.family, lifetime) });
+      const fields = this.#readFields(definitions, pointer, group.family, group.lifetime);
+      groups.push({ ...group, fields, isComplete: fields.length === Object.keys(definitions).length });
     };
     for (const [typeName, type] of Object.entries(this.document.types)) {
       const pointer = child("/types", typeName);
-      const lifetime = lifetimeWithin(type, { since: 1, removed: Number.POSITIVE_INFINITY });
+      const lifetime = lifetimeWithin(type, always);
       if ("struct" in type) {
-        add({ kind: "struct", name: typeName, pointer, family: undefined, typeName }, "struct", type.struct, lifetime);
+        const group = { kind: "struct", name: typeName, pointer, family: undefined, typeName, lifetime } as const;
+        add(group, `${pointer}/struct`, type.struct);
       } else if ("union" in type) {
         for (const [name, definition] of Object.entries(type.cases)) {
-          const group = {
-            kind: "case",
-            name,
-            pointer: child(`${pointer}/cases`, name),
-            family: undefined,
-            typeName,
-          } as const;
-          add(group, "fields", definition.fields, lifetimeWithin(definition, lifetime));
+          const at = child(`${pointer}/cases`, name);
+          const group = { kind: "case", name, pointer: at, family: undefined, typeName } as const;
+          add({ ...group, lifetime: lifetimeWithin(definition, lifetime) }, `${at}/fields`, definition.fields);
         }
       }
     }
+    const { head, heads = {}, tail } = this.document.frame;
+    const frame = { pointer: "/frame", family: undefined, typeName: undefined, lifetime: always } as const;
+    if (head !== undefined) add({ ...frame, kind: "head", name: "the head" }, "/frame/head", head);
+    for (const [family, fields] of Object.entries(heads)) {
+      add({ ...frame, kind: "head", name: `the head of ${family}`, family }, child("/frame/heads", family), fields);
+    }
+    if (tail !== undefined) add({ ...frame, kind: "tail", name: "the tail" }, "/frame/tail", tail);
     for (const [family, messages] of Object.entries(this.document.messages)) {
       for (const [name, definition] of Object.entries(messages)) {
         const pointer = child(child("/messages", family), name);
-        const lifetime = lifetimeWithin(definition, { since: 1, removed: Number.POSITIVE_INFINITY });
-        add({ kind: "message", name, pointer, family, typeName: undefined }, "fields", definition.fields, lifetime);
+        const group = { kind: "message", name, pointer, family, typeName: undefined } as const;
+        add({ ...group, lifetime: lifetimeWithin(definition, always) }, `${pointer}/fields`, definition.fields);
       }
     }
     return groups;
@@ -211,7 +231,10 @@ export class RuleContext {
       const at = child(pointer, name);
       const site = this.#readType(typeof written === "string" ? at : `${at}/type`, definition.type, family);
       if (site === undefined) return [];
-      return [{ name, pointer: at, definition, site, lifetime: lifetimeWithin(definition, within) }];
+      const cases = Object.entries(definition.cases ?? {}).flatMap(([is, type]) => {
+        return this.#readType(child(`${at}/cases`, is), type, family) ?? [];
+      });
+      return [{ name, pointer: at, definition, site, cases, lifetime: lifetimeWithin(definition, within) }];
     });
   }
 
@@ -223,11 +246,25 @@ export class RuleContext {
     } catch (error) {
       if (!(error instanceof TypeSyntaxError)) throw error;
       const span = this.source.part(pointer, error.span.offset, error.span.length);
+      this.unreadableTypes.push(text);
       this.#report("T001", pointer, span, error.message, error.hint);
       return undefined;
     }
   }
 }
+
+function groupedBy<Key, Value>(values: readonly Value[], keyOf: (value: Value) => Key): Map<Key, Value[]> {
+  const groups = new Map<Key, Value[]>();
+  for (const value of values) {
+    const key = keyOf(value);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [value]);
+    else group.push(value);
+  }
+  return groups;
+}
+
+const always: ResolvedLifetime = { since: 1, removed: Number.POSITIVE_INFINITY };
 
 /** The lifetime of a definition, limited by that of its container. */
 function lifetimeWithin(definition: Lifetime, container: ResolvedLifetime): ResolvedLifetime {
@@ -237,31 +274,21 @@ function lifetimeWithin(definition: Lifetime, container: ResolvedLifetime): Reso
   };
 }
 
-/** Visits a type and its inner types, outer ones first. */
+/** All types that a field can have. */
+export function sitesOfField({ site, cases }: Field): readonly TypeSite[] {
+  return [site, ...cases];
+}
+
+/** Visits a type and its inner types, outer ones first. A named type that says how long something is counts too. */
 export function visitType(type: TypeExpression, visit: (part: TypeExpression) => void): void {
   visit(type);
+  if ("length" in type && typeof type.length === "object" && /^[A-Z]/.test(type.length.name)) {
+    visit({ kind: "named", name: type.length.name });
+  }
   if (type.kind === "list") visitType(type.element, visit);
+  if ("content" in type) visitType(type.content, visit);
   if (type.kind === "map") {
     visitType(type.key, visit);
     visitType(type.value, visit);
-  }
-}
-
-/** A type in the notation of schemas. */
-export function typeText(type: TypeExpression): string {
-  switch (type.kind) {
-    case "primitive":
-    case "named":
-      return type.name;
-    case "fixedBytes":
-      return `bytes[${type.byteCount}]`;
-    case "list":
-      return `list<${type.length}, ${typeText(type.element)}>`;
-    case "map":
-      return `map<${type.length}, ${typeText(type.key)}, ${typeText(type.value)}>`;
-    case "string":
-    case "bytes":
-    case "message":
-      return `${type.kind}<${type.length}>`;
   }
 }

@@ -1,6 +1,9 @@
+import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
-import type { ReservedEntry } from "../document.ts";
+import type { MessageDefinition, ReservedEntry } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { headOf, tagFieldOf } from "./field-sequences.ts";
+import { integerRangeOf } from "./integer-range.ts";
 import type { RuleContext } from "./rule-context.ts";
 
 type Tag = number | string;
@@ -9,9 +12,10 @@ type Tag = number | string;
 interface TagGroup {
   /** A description for "tag 9 is reserved in ...". */
   readonly label: string;
-  readonly tagType: "u8" | "u16" | "u32" | "string<u8>";
+  /** An unsigned integer type, or one for texts. */
+  readonly tagType: string;
   readonly pointer: string;
-  readonly members: Readonly<Record<string, { readonly tag: Tag }>>;
+  readonly members: Readonly<Record<string, Pick<MessageDefinition, "tag">>>;
   readonly reserved: readonly ReservedEntry[];
   readonly reservedPointer: string;
 }
@@ -23,6 +27,7 @@ export function checkTags(context: RuleContext): void {
     checkMembers(context, group);
   }
   const families = Object.keys(context.document.messages);
+  for (const family of families) checkTagless(context, family);
   for (const family of Object.keys(context.document.reserved ?? {})) {
     if (families.includes(family)) continue;
     const hint = didYouMean(family, families) ?? `families are ${families.join(", ")}`;
@@ -30,8 +35,25 @@ export function checkTags(context: RuleContext): void {
   }
 }
 
+/** U002: without tags in its frames a family has one message, and that has no tag. With tags every message has one. */
+function checkTagless(context: RuleContext, family: string): void {
+  const { messages } = context.document;
+  const members = Object.entries(messages[family] ?? {});
+  const hasTags = tagTypeOf(context, family) !== undefined;
+  for (const [index, [name, { tag }]] of members.entries()) {
+    const pointer = child(child("/messages", family), name);
+    if (hasTags && tag === undefined) {
+      context.reportKey("U002", pointer, `${name} has no tag, so nothing tells it apart`, "add tag: and a number");
+    } else if (!hasTags && (tag !== undefined || index > 0)) {
+      const message = `frames have no tag, so nothing tells ${tag === undefined ? "the messages apart" : `that this is ${name}`}`;
+      const hint = "add tag: u8 to the frame, or keep one message in the family, without a tag";
+      context.reportKey("U002", pointer, message, hint);
+    }
+  }
+}
+
 function* tagGroupsOf(context: RuleContext): Generator<TagGroup> {
-  const { types, messages, frame, reserved = {} } = context.document;
+  const { types, messages, reserved = {} } = context.document;
   const reservedOf = (family: string) => Object.entries(reserved).find(([name]) => name === family)?.[1] ?? [];
   for (const [name, type] of Object.entries(types)) {
     const pointer = child("/types", name);
@@ -45,9 +67,11 @@ function* tagGroupsOf(context: RuleContext): Generator<TagGroup> {
     }
   }
   for (const [family, members] of Object.entries(messages)) {
+    const tagType = tagTypeOf(context, family);
+    if (tagType === undefined) continue;
     yield {
       label: `family ${family}`,
-      tagType: frame.tag,
+      tagType,
       pointer: child("/messages", family),
       members,
       reserved: reservedOf(family),
@@ -56,12 +80,28 @@ function* tagGroupsOf(context: RuleContext): Generator<TagGroup> {
   }
 }
 
-const tagMax = { u8: 255, u16: 65_535, u32: 4_294_967_295 } as const;
+/** The type of a family's tags; `undefined` if its frames have none. */
+function tagTypeOf({ document, groups }: RuleContext, family: string): string | undefined {
+  const head = headOf(groups, family);
+  const type = tagFieldOf(head)?.site.type;
+  return type?.kind === "tag" ? typeText(type.content) : head === undefined ? document.frame.tag : undefined;
+}
+
+function isText(tagType: string): boolean {
+  return tagType.startsWith("string");
+}
+
+function tagMaxOf(tagType: string): number {
+  return Number(integerRangeOf({ kind: "simple", name: tagType })?.max ?? Number.POSITIVE_INFINITY);
+}
 
 function checkMembers(context: RuleContext, group: TagGroup): void {
   const owners = new Map<Tag, string>();
-  const used = new Set(Object.values(group.members).map((member) => member.tag));
-  for (const [name, { tag }] of Object.entries(group.members)) {
+  const members = Object.entries(group.members).flatMap(([name, { tag = [] }]) =>
+    [tag].flat().map((one) => [name, one] as const),
+  );
+  const used = new Set(members.map(([, tag]) => tag));
+  for (const [name, tag] of members) {
     const pointer = child(group.pointer, name);
     const owner = owners.get(tag);
     if (owner !== undefined) {
@@ -83,17 +123,23 @@ function checkMembers(context: RuleContext, group: TagGroup): void {
 
 /** U002, for the tag of a member or of a reserved entry. */
 function checkFit(context: RuleContext, { tagType }: TagGroup, pointer: string, tag: Tag, name: string): void {
-  if (tagType === "string<u8>") {
-    if (typeof tag === "string") return;
-    const message = `tag ${tag} is a number, and the tags of messages are texts here (string<u8>)`;
-    context.reportValue("U002", pointer, message, `write a text, such as ${name.toUpperCase()}`);
+  if (isText(tagType)) {
+    const size = Number(/\[([0-9]+)\]/.exec(tagType)?.[1] ?? 255);
+    if (typeof tag === "string") {
+      if (tag.length <= size) return;
+      const characters = size === 1 ? "1 character" : `${size} characters`;
+      context.reportValue("U002", pointer, `tag ${show(tag)} does not fit ${tagType}`, `the most is ${characters}`);
+      return;
+    }
+    const message = `tag ${tag} is a number, and the tags of messages are texts here (${tagType})`;
+    context.reportValue("U002", pointer, message, `write a text, such as ${name.toUpperCase().slice(0, size)}`);
   } else if (typeof tag === "string") {
     const message = `tag ${show(tag)} is a text, and the tags of messages are numbers here (${tagType})`;
     const hint = /^[0-9]+$/.test(tag) ? "leave the quotes out" : "write a number, or tag: string<u8> in the frame";
     context.reportValue("U002", pointer, message, hint);
-  } else if (tag > tagMax[tagType]) {
+  } else if (tag > tagMaxOf(tagType)) {
     const message = `tag ${tag} does not fit ${tagType}`;
-    context.reportValue("U002", pointer, message, `the greatest is ${tagMax[tagType]}`);
+    context.reportValue("U002", pointer, message, `the greatest is ${tagMaxOf(tagType)}`);
   }
 }
 
@@ -101,7 +147,7 @@ function checkReserved(context: RuleContext, group: TagGroup): void {
   for (const [index, entry] of group.reserved.entries()) {
     const pointer = child(group.reservedPointer, index);
     // If tags are texts, every reserved text can be a tag.
-    if (group.tagType === "string<u8>") {
+    if (isText(group.tagType)) {
       checkFit(context, group, pointer, entry, "OLD");
       continue;
     }
@@ -126,14 +172,14 @@ function reservedRange(entry: ReservedEntry): { first: number; last: number } | 
 }
 
 function reserves(group: TagGroup, entry: ReservedEntry, tag: Tag): boolean {
-  if (group.tagType === "string<u8>") return entry === tag;
+  if (isText(group.tagType)) return entry === tag;
   const ends = reservedRange(entry);
   return ends !== undefined && typeof tag === "number" && tag >= ends.first && tag <= ends.last;
 }
 
 function freeTagHint(group: TagGroup, used: ReadonlySet<Tag>): string | undefined {
-  if (group.tagType === "string<u8>") return "take another text";
-  const free = freeTag(group, tagMax[group.tagType], used);
+  if (isText(group.tagType)) return "take another text";
+  const free = freeTag(group, tagMaxOf(group.tagType), used);
   return free === undefined ? undefined : `${free} is free`;
 }
 

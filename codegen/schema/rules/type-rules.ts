@@ -1,8 +1,12 @@
-import { parameterizedTypes, primitiveTypes, type TypeExpression } from "../../model/type-expression.ts";
+import { type Length, parameterizedTypes, primitiveTypes, type TypeExpression } from "../../model/type-expression.ts";
+import { typeText } from "../../model/type-notation.ts";
 import { didYouMean, nearestName } from "../../nearest-name.ts";
 import { child } from "../schema-source.ts";
+import { headOf } from "./field-sequences.ts";
 import { foreignTypeHint } from "./foreign-types.ts";
-import { type RuleContext, type TypeSite, visitType } from "./rule-context.ts";
+import { integerRangeOf } from "./integer-range.ts";
+import { type RuleContext, sitesOfField, type TypeSite, visitType } from "./rule-context.ts";
+import { valueFields } from "./value-fields.ts";
 
 /** T001 (aliases), T002 to T004, L001 and L002: types exist, are used, and fit their use. */
 export function checkTypes(context: RuleContext): void {
@@ -30,13 +34,32 @@ function checkSite(context: RuleContext, site: TypeSite): void {
       }
     }
     if (part.kind === "message") checkMessagePart(context, site, part);
+    if ("length" in part) checkNamedLength(context, site, part);
   });
+}
+
+/** A named type can say how long something is if it is an integer. */
+function checkNamedLength(
+  context: RuleContext,
+  site: TypeSite,
+  part: TypeExpression & { readonly length: Length },
+): void {
+  if (typeof part.length !== "object" || context.typeNamed(part.length.name) === undefined) return;
+  const base = context.baseOf({ kind: "named", name: part.length.name });
+  if (base === undefined || integerRangeOf(base.type) !== undefined) return;
+  const message = `${part.length.name} is no integer, so it cannot say how long something is`;
+  context.reportType("T001", site, part, message, "write an integer type, such as u16");
 }
 
 function checkMessagePart(context: RuleContext, site: TypeSite, part: TypeExpression & { kind: "message" }): void {
   if (site.family === undefined) {
     const message = "a named type belongs to no family, so it is not clear which messages this holds";
-    context.reportType("T004", site, part, message, `write message<${part.length}> in the field of a message`);
+    context.reportType("T004", site, part, message, `write ${typeText(part)} in the field of a message`);
+    return;
+  }
+  if (headOf(context.groups, site.family) !== undefined) {
+    const message = "frames have a head, and it is not clear what a message inside another one has of it";
+    context.reportType("T004", site, part, message, "use sized<u32, T> with a union, or bytes<u32>");
     return;
   }
   const members = context.groups.filter((group) => group.kind === "message" && group.family === site.family);
@@ -68,6 +91,8 @@ function unknownType(context: RuleContext, name: string): { message: string; hin
 }
 
 function checkUse(context: RuleContext): void {
+  // An expression that cannot be read may use any type.
+  if (context.unreadableTypes.length > 0) return;
   const used = new Set<string>();
   const follow = (site: TypeSite): void => {
     visitType(site.type, (part) => {
@@ -77,7 +102,7 @@ function checkUse(context: RuleContext): void {
     });
   };
   for (const group of context.groups) {
-    if (group.kind === "message") for (const field of group.fields) follow(field.site);
+    if (group.typeName === undefined) for (const site of group.fields.flatMap(sitesOfField)) follow(site);
   }
   for (const name of Object.keys(context.document.types)) {
     if (used.has(name)) continue;
@@ -88,17 +113,19 @@ function checkUse(context: RuleContext): void {
 /** The type expressions within a named type. */
 export function sitesOfType(context: RuleContext, name: string): TypeSite[] {
   const alias = context.aliases.get(name);
-  const groups = context.groups.filter((group) => group.typeName === name);
   return [
     ...(alias === undefined ? [] : [alias.site]),
-    ...groups.flatMap((group) => group.fields.map((field) => field.site)),
+    ...context.groupsOf(name).flatMap((group) => group.fields.flatMap(sitesOfField)),
   ];
 }
 
+/** L002. What is in no value is explained by its role: a constant, a length, padding. */
 function checkDocs(context: RuleContext): void {
   for (const group of context.groups) {
-    for (const { name, pointer, definition, site } of group.fields) {
-      if (definition.doc !== undefined || site.type.kind === "named") continue;
+    for (const field of group.fields) {
+      const { name, pointer, definition, site } = field;
+      if (definition.doc !== undefined || definition.inline === true || site.type.kind === "named") continue;
+      if (!valueFields(context).has(field)) continue;
       const message = `"${name}" says only that it is ${definition.type}`;
       context.reportKey("L002", pointer, message, "add a doc, or give the type a name that has one");
     }

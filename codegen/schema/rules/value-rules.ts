@@ -1,10 +1,14 @@
+import { isIP } from "node:net";
 import type { TypeExpression } from "../../model/type-expression.ts";
+import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import type { Constraints, SchemaValue } from "../document.ts";
 import type { RuleId } from "../rules.ts";
 import { child } from "../schema-source.ts";
+import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { type IntegerRange, integerRangeOf, lengthRangeOf, parseRange } from "./integer-range.ts";
-import { type BaseType, type Field, type RuleContext, typeText } from "./rule-context.ts";
+import { type BaseType, type Field, type RuleContext, sitesOfField } from "./rule-context.ts";
+import { propertiesOf } from "./value-fields.ts";
 
 /** Why a value does not belong to its type. The pointer leads to a place within the value. */
 export interface ValueProblem {
@@ -30,7 +34,18 @@ export function valueProblems(
   const { kind } = base.type;
   switch (kind) {
     case "primitive":
+    case "simple":
       return primitiveProblems(at, value);
+    case "sized":
+    case "null":
+    case "tag":
+    case "check":
+      if (value === null && kind === "null") return [];
+      return valueProblems(context, base.type.content, at.base.constraints, value, pointer);
+    case "function":
+    case "length":
+    case "align":
+      return [];
     case "string":
       return typeof value === "string" ? textProblems(at, value) : [wrongKind(at, "a text", value)];
     case "bytes":
@@ -56,10 +71,15 @@ export function fieldValueProblems(
   value: SchemaValue,
   pointer: string,
 ): ValueProblem[] {
-  if (value !== null) return valueProblems(context, field.site.type, [field.definition], value, pointer);
-  if (field.site.optional) return [];
-  const message = `"${field.name}" is not optional, so it cannot be null`;
-  return [{ rule: "E002", pointer, message, hint: `give it a value of ${typeText(field.site.type)}` }];
+  const { site, definition } = field;
+  if (value === null) {
+    if (site.optional || definition.when !== undefined || site.type.kind === "null") return [];
+    const message = `"${field.name}" is not optional, so it cannot be null`;
+    return [{ rule: "E002", pointer, message, hint: `give it a value of ${typeText(site.type)}` }];
+  }
+  // An earlier field decides on the type, so that any of them can be meant.
+  const problems = sitesOfField(field).map((one) => valueProblems(context, one.type, [definition], value, pointer));
+  return problems.find(({ length }) => length === 0) ?? problems[0] ?? [];
 }
 
 interface ValueSite {
@@ -83,15 +103,18 @@ function wrongKind(at: ValueSite, expected: string, value: SchemaValue, hint?: s
 }
 
 function primitiveProblems(at: ValueSite, value: SchemaValue): ValueProblem[] {
-  const range = integerRangeOf(at.base.type);
+  const range = integerRangeOf(at.base.type, at.base.longer);
   if (range !== undefined) return integerProblems(at, range, value);
   const name = typeText(at.base.type);
-  if (name === "bool") return typeof value === "boolean" ? [] : [wrongKind(at, "true or false", value)];
+  if (name === "bool" || name === "bit")
+    return typeof value === "boolean" ? [] : [wrongKind(at, "true or false", value)];
   if (name === "uuid") {
     const isUuid = typeof value === "string" && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value);
     const hint = "lower-case hexadecimal: 0b9e2c64-5d0f-4c1a-9a37-6a5f1f0d7e21";
     return isUuid ? [] : [wrongKind(at, "a UUID", value, hint)];
   }
+  if (name === "ipv4" || name === "ipv6")
+    return isIP(String(value)) === Number(name.at(-1)) ? [] : [wrongKind(at, "an address", value)];
   return typeof value === "number" ? [] : [wrongKind(at, "a number", value)];
 }
 
@@ -244,16 +267,21 @@ function fieldsProblems(
   value: SchemaValue,
 ): ValueProblem[] {
   if (!isMapping(value)) return [wrongKind(at, "a mapping with its fields", value)];
-  const group = at.context.groups.find((one) => one.typeName === typeName && (caseName ?? typeName) === one.name);
-  if (group === undefined) return [];
+  const isMeant = ({ owner }: FieldSequence) => owner.typeName === typeName && (caseName ?? typeName) === owner.name;
+  const sequence = fieldSequences(at.context).find(isMeant);
+  if (sequence === undefined) return [];
+  const group = sequence.owner;
   const given = Object.keys(value).filter((key) => caseName === undefined || key !== "type");
-  const names = group.fields.map((field) => field.name);
-  const missing = group.fields.filter((field) => !field.site.optional && !given.includes(field.name));
+  const fields = propertiesOf(at.context, sequence);
+  const names = fields.map((field) => field.name);
+  const missing = fields.filter(
+    ({ name, site, definition }) => !site.optional && definition.when === undefined && !given.includes(name),
+  );
   const missingNames = missing.map((field) => `"${field.name}"`).join(", ");
   return [
     ...given.flatMap((key) => {
       const pointer = child(at.pointer, key);
-      const field = group.fields.find((one) => one.name === key);
+      const field = fields.find((one) => one.name === key);
       if (field !== undefined) return fieldValueProblems(at.context, field, value[key] ?? null, pointer);
       return isKnown(at.context, group.pointer, key) ? [] : [unknownField(group.name, key, names, pointer)];
     }),

@@ -25,21 +25,53 @@ function checkVersionList(context: RuleContext): void {
     if (version === index + 1) continue;
     const before = index === 0 ? "the first version is 1" : `version ${index} is the one before`;
     // Frames carry the number of the version, so another number gives other bytes.
-    const isOnWire = index === 0 && document.frame.version !== undefined;
-    const older = version === 2 ? "version 1" : `versions 1 to ${version - 1}`;
-    const way = isOnWire ? `; if frames carry the number ${version}, add ${older} with status: retired instead` : "";
+    const isOnWire = document.frame.version !== undefined && document.versions[String(version)]?.wire === undefined;
+    const way = isOnWire ? `, and add wire: ${version} if frames carry that number` : "";
     const message = `version ${version} leaves a gap: ${before}`;
     context.reportKey("V001", `/versions/${version}`, message, `number it ${index + 1}${way}`);
     break;
   }
   const second = versions[1];
-  if (document.frame.version === undefined && second !== undefined) {
+  const { version: type, head } = document.frame;
+  if (type === undefined && second !== undefined) {
     const message = "there is more than one version, and the frame does not carry it";
-    context.reportKey("V007", `/versions/${second}`, message, "add version: u8 to the frame, or keep one version");
+    const way = head === undefined ? "add version: u8 to the frame" : "write version: and tag: in place of the head";
+    context.reportKey("V007", `/versions/${second}`, message, `${way}, or keep one version`);
   }
-  const newest = versions.at(-1) ?? 1;
-  if (document.frame.version === "u8" && newest > 255) {
-    context.reportValue("V007", "/frame/version", `version ${newest} does not fit u8`, "write version: u16");
+  checkWireNumbers(context);
+}
+
+/** V007, for the numbers that frames carry. */
+function checkWireNumbers(context: RuleContext): void {
+  const { frame, versions } = context.document;
+  const owners = new Map<number, number>();
+  for (const version of context.versions) {
+    const wire = versions[String(version)]?.wire;
+    const number = wire ?? version;
+    const pointer = `/versions/${version}/wire`;
+    const owner = owners.get(number);
+    if (frame.version === undefined) {
+      if (wire === undefined) continue;
+      context.reportKey(
+        "V007",
+        pointer,
+        "no frame carries the version",
+        "add version: u8 to the frame, or remove wire",
+      );
+    } else if (number > (frame.version === "u8" ? 0xff : 0xffff)) {
+      const message = `version ${number} does not fit ${frame.version}`;
+      if (frame.version === "u8") context.reportValue("V007", "/frame/version", message, "write version: u16");
+      else context.reportValue("V007", pointer, message, "the greatest is 65535");
+    } else if (owner !== undefined) {
+      const at = wire === undefined ? `/versions/${owner}/wire` : pointer;
+      context.reportValue(
+        "V007",
+        at,
+        `versions ${owner} and ${version} are both ${number} on the wire`,
+        "number them apart",
+      );
+    }
+    owners.set(number, version);
   }
 }
 

@@ -46,6 +46,11 @@ export class Warehouse implements TypedStateMachine<typeof serverCodec> {
     for (const [item, count] of this.#counts) yield { type: "Entry", item, count };
   }
 
+  /** The same pieces, collected at once, so that commands can go on while the server stores them. */
+  snapshotView(): readonly SnapshotMessage[] {
+    return [...this.snapshot()];
+  }
+
   /** Replaces the state by the pieces that `snapshot` gave. */
   async restore(chunks: AsyncIterable<SnapshotMessage>): Promise<void> {
     this.#counts.clear();

@@ -8,7 +8,7 @@
 # 34 |   delete:
 #    |   ^^^^^^ take another name
 #
-# name-reserved.yaml:38:17 N002 reserved name: a field cannot be called "type": that is where generated code keeps the name of the message
+# name-reserved.yaml:38:17 N002 reserved name: a field of a message cannot be called "type": that is where generated code keeps its name
 #    |
 # 38 |       fields: { type: Record, class: Record, then: Record }
 #    |                 ^^^^ say which type: kind, reason, contentType, ...

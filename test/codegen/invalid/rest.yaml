@@ -1,32 +1,32 @@
-# rest.yaml:69:28 T005 rest: "first" reaches to the end of the frame, and only a message ends there, not a struct
+# rest.yaml:69:28 T005 rest: "first" reaches to the end of the frame, and "second" comes after it
 #    |
 # 69 |   Pair: { struct: { first: Tail, second: Tail }, doc: "Two of them." }
-#    |                            ^^^^ let it say where it ends: bytes<u32>
+#    |                            ^^^^ move it behind "second", or give it a length: sized<u16, T>
 #
-# rest.yaml:69:42 T005 rest: "second" reaches to the end of the frame, and only a message ends there, not a struct
-#    |
-# 69 |   Pair: { struct: { first: Tail, second: Tail }, doc: "Two of them." }
-#    |                                          ^^^^ let it say where it ends: bytes<u32>
-#
-# rest.yaml:74:68 T005 rest: "items" reaches to the end of the frame, and only a message ends there, not a case
+# rest.yaml:74:79 T005 rest: Pair reaches to the end of the frame, so it cannot be a part of another type
 #    |
 # 74 |       All: { tag: 1, doc: "Everything.", fields: { items: { type: "list<rest, Pair>", doc: "Pairs." } } }
-#    |                                                                    ^^^^^^^^^^^^^^^^ let it say where it ends: list<u16, T>
+#    |                                                                               ^^^^ give it a length: sized<u16, T>
 #
 # rest.yaml:81:34 T005 rest: Tail reaches to the end of the frame, so it cannot be a part of another type
 #    |
 # 81 |         tails: { type: "list<u8, Tail>", doc: "Ends." }
-#    |                                  ^^^^ let it say where it ends: bytes<u32>
+#    |                                  ^^^^ give it a length: sized<u16, T>
 #
 # rest.yaml:82:33 T005 rest: string<rest> reaches to the end of the frame, so it cannot be a part of another type
 #    |
 # 82 |         named: { type: "map<u8, string<rest>, Choice>", example: {}, doc: "Ends." }
 #    |                                 ^^^^^^^^^^^^ let it say where it ends: string<u16>
 #
+# rest.yaml:82:47 T005 rest: Choice reaches to the end of the frame, so it cannot be a part of another type
+#    |
+# 82 |         named: { type: "map<u8, string<rest>, Choice>", example: {}, doc: "Ends." }
+#    |                                               ^^^^^^ give it a length: sized<u16, T>
+#
 # rest.yaml:87:15 T005 rest: "tail" reaches to the end of the frame, and "number" comes after it
 #    |
 # 87 |         tail: Tail
-#    |               ^^^^ move it behind "number"
+#    |               ^^^^ move it behind "number", or give it a length: sized<u16, T>
 #
 # rest.yaml:89:32 T001 type: list takes a count and an element, with commas between
 #    |
@@ -48,12 +48,12 @@
 # 102 |         tail: Tail
 #     |         ^^^^ nothing can be added to a message that ends in Tail: write a new one
 #
-# rest.yaml:113:31 T001 type: the count of map is one of u8, u16, u32, i8, i16, i32, not rest
+# rest.yaml:113:31 T001 type: the count of map is an integer type such as u16, not rest
 #     |
 # 113 |         entries: { type: "map<rest, string<u8>, u8>", example: {}, doc: "Entries." }
 #     |                               ^^^^ the count comes first: map<u16, string<u16>, T>
 #
-# rest.yaml:114:32 T001 type: the length of message is one of u8, u16, u32, i8, i16, i32, not rest
+# rest.yaml:114:32 T001 type: the length of message is an integer type such as u16, not rest
 #     |
 # 114 |         inner: { type: message<rest>, doc: "A message." }
 #     |                                ^^^^ write message<u32>

@@ -1,7 +1,7 @@
-# tag-missing.yaml:9:1 S012 key: "frame" lacks "tag"
-#   |
-# 9 | frame: { version: u8 }
-#   | ^^^^^ one of u8, u16, string<u8>; where messages have no tag, the first byte that is always the same is one
+# tag-missing.yaml:13:5 U002 tag range: frames have no tag, so nothing tells that this is Zoom
+#    |
+# 13 |     Zoom:
+#    |     ^^^^ add tag: u8 to the frame, or keep one message in the family, without a tag
 protocol: s
 doc: S.
 versions:

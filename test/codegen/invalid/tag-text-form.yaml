@@ -1,41 +1,36 @@
-# tag-text-form.yaml:45:15 S013 choice: "tag" cannot be "string<u16>"
+# tag-text-form.yaml:40:15 S013 choice: "tag" cannot be "string<u16>"
 #    |
-# 45 | frame: { tag: string<u16> }
-#    |               ^^^^^^^^^^^ one of u8, u16, string<u8>
+# 40 | frame: { tag: string<u16> }
+#    |               ^^^^^^^^^^^ one of u8, u16, u32, string<u8>
 #
-# tag-text-form.yaml:49:25 S010 shape: "tag" must be a whole number, not the text "ON"
+# tag-text-form.yaml:44:25 S010 shape: "tag" must be a whole number, not the text "ON"
 #    |
-# 49 |     cases: { On: { tag: ON, doc: "On." }, Off: { tag: "2", doc: "Off." } }
+# 44 |     cases: { On: { tag: ON, doc: "On." }, Off: { tag: "2", doc: "Off." } }
 #    |                         ^^ the number on the wire
 #
-# tag-text-form.yaml:49:55 S010 shape: "tag" must be a whole number, not the text "2"
+# tag-text-form.yaml:44:55 S010 shape: "tag" must be a whole number, not the text "2"
 #    |
-# 49 |     cases: { On: { tag: ON, doc: "On." }, Off: { tag: "2", doc: "Off." } }
+# 44 |     cases: { On: { tag: ON, doc: "On." }, Off: { tag: "2", doc: "Off." } }
 #    |                                                       ^^^ leave the quotes out
 #
-# tag-text-form.yaml:53:18 S010 shape: "tag" cannot be ""
+# tag-text-form.yaml:48:18 S010 shape: "tag" cannot be ""
 #    |
-# 53 |     Ping: { tag: "", doc: "Are you there?", fields: { state: State } }
-#    |                  ^^ a whole number; with tag: string<u8> in the frame a text, of 1 to 255 printable ASCII characters
+# 48 |     Ping: { tag: "", doc: "Are you there?", fields: { state: State } }
+#    |                  ^^ what tells the message apart: a number, a text of printable ASCII characters where tags are texts, or a list where several mean it
 #
-# tag-text-form.yaml:54:18 S010 shape: "tag" cannot be "Zürich"
+# tag-text-form.yaml:49:18 S010 shape: "tag" cannot be "Zürich"
 #    |
-# 54 |     Pong: { tag: "Zürich", doc: "I am here." }
-#    |                  ^^^^^^^^ a whole number; with tag: string<u8> in the frame a text, of 1 to 255 printable ASCII characters
+# 49 |     Pong: { tag: "Zürich", doc: "I am here." }
+#    |                  ^^^^^^^^ what tells the message apart: a number, a text of printable ASCII characters where tags are texts, or a list where several mean it
 #
-# tag-text-form.yaml:55:18 S010 shape: "tag" must be a whole number or a text, not a list
+# tag-text-form.yaml:51:18 S010 shape: "tag" must be a whole number or a text or a list, not 1.5
 #    |
-# 55 |     Push: { tag: [PUSH], doc: "Here is something." }
-#    |                  ^^^^^^ a whole number; with tag: string<u8> in the frame a text, of 1 to 255 printable ASCII characters
+# 51 |     Pull: { tag: 1.5, doc: "Give me something." }
+#    |                  ^^^ what tells the message apart: a number, a text of printable ASCII characters where tags are texts, or a list where several mean it
 #
-# tag-text-form.yaml:56:18 S010 shape: "tag" must be a whole number or a text, not 1.5
+# tag-text-form.yaml:52:22 S010 shape: entry 1 of "client" cannot be ""
 #    |
-# 56 |     Pull: { tag: 1.5, doc: "Give me something." }
-#    |                  ^^^ a whole number; with tag: string<u8> in the frame a text, of 1 to 255 printable ASCII characters
-#
-# tag-text-form.yaml:57:22 S010 shape: entry 1 of "client" cannot be ""
-#    |
-# 57 | reserved: { client: [""] }
+# 52 | reserved: { client: [""] }
 #    |                      ^^ a tag, a range of tags such as 10..19, or a name
 
 protocol: bad

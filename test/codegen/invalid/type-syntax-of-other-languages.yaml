@@ -1,32 +1,42 @@
-# type-syntax-of-other-languages.yaml:42:27 T001 type: unexpected "<" after the type
+# type-syntax-of-other-languages.yaml:52:27 T001 type: unexpected "<" after the type
 #    |
-# 42 |         f0: { type: "strin<u8>", example: 1, doc: "L." }
+# 52 |         f0: { type: "strin<u8>", example: 1, doc: "L." }
 #    |                           ^ did you mean "string"?
 #
-# type-syntax-of-other-languages.yaml:43:28 T001 type: unexpected "<" after the type
+# type-syntax-of-other-languages.yaml:53:28 T001 type: unexpected "<" after the type
 #    |
-# 43 |         f1: { type: "vector<u8>", example: 1, doc: "L." }
-#    |                            ^ only string, bytes, list, map, message take < >
+# 53 |         f1: { type: "vector<u8>", example: 1, doc: "L." }
+#    |                            ^ only string, bytes, list, map, message, sized, null, function, tag, length, check, align take < >
 #
-# type-syntax-of-other-languages.yaml:44:36 T001 type: unexpected "<" after the type
+# type-syntax-of-other-languages.yaml:54:36 T001 type: unexpected "<" after the type
 #    |
-# 44 |         f2: { type: "list<u8, strin<u8>>", example: 1, doc: "L." }
+# 54 |         f2: { type: "list<u8, strin<u8>>", example: 1, doc: "L." }
 #    |                                    ^ did you mean "string"?
 #
-# type-syntax-of-other-languages.yaml:45:22 T001 type: string needs the type of its length
+# type-syntax-of-other-languages.yaml:55:43 E002 value: string[6] is a text, not 1
 #    |
-# 45 |         f3: { type: "string[6]", example: 1, doc: "L." }
-#    |                      ^^^^^^ a fixed number of bytes is bytes[6]
+# 55 |         f3: { type: "string[6]", example: 1, doc: "L." }
+#    |                                           ^ put it in quotes: "1"
 #
-# type-syntax-of-other-languages.yaml:46:29 T001 type: the length of string is one of u8, u16, u32, i8, i16, i32, rest, not cstring
+# type-syntax-of-other-languages.yaml:56:22 P001 earlier field: "cstring" is neither an integer type nor a field before this one
 #    |
-# 46 |         f4: { type: "string<cstring>", example: 1, doc: "L." }
-#    |                             ^^^^^^^ write string<u16>
+# 56 |         f4: { type: "string<cstring>", example: 1, doc: "L." }
+#    |                      ^^^^^^^^^^^^^^^ write string<zero>
 #
-# type-syntax-of-other-languages.yaml:47:28 T001 type: the length of bytes is one of u8, u16, u32, i8, i16, i32, rest, not varint
+# type-syntax-of-other-languages.yaml:56:49 E002 value: string<cstring> is a text, not 1
 #    |
-# 47 |         f5: { type: "bytes<varint>", example: 1, doc: "L." }
-#    |                            ^^^^^^ write bytes<u32>
+# 56 |         f4: { type: "string<cstring>", example: 1, doc: "L." }
+#    |                                                 ^ put it in quotes: "1"
+#
+# type-syntax-of-other-languages.yaml:57:22 P001 earlier field: "varint" is neither an integer type nor a field before this one
+#    |
+# 57 |         f5: { type: "bytes<varint>", example: 1, doc: "L." }
+#    |                      ^^^^^^^^^^^^^ write v32 or v64, which have seven bits in a byte; z32 and z64 are those with zigzag
+#
+# type-syntax-of-other-languages.yaml:57:47 E002 value: bytes<varint> is a text or { hex: ... }, not 1
+#    |
+# 57 |         f5: { type: "bytes<varint>", example: 1, doc: "L." }
+#    |                                               ^ as hello, or { hex: "00 ff" }
 protocol: s
 doc: S.
 versions:

@@ -13,15 +13,15 @@
 # 91 |         b: { type: string, example: x, doc: "A text." }
 #    |                    ^^^^^^ write string<u16>
 #
-# type-syntax.yaml:92:25 T001 type: the count of list is one of u8, u16, u32, i8, i16, i32, rest, not Maybe
+# type-syntax.yaml:92:30 T001 type: list takes a count and an element, with commas between
 #    |
 # 92 |         c: { type: list<Maybe>, doc: "A list." }
-#    |                         ^^^^^ the count comes first: list<u16, T>
+#    |                              ^ write list<u16, T>
 #
-# type-syntax.yaml:93:26 T001 type: the length of bytes is one of u8, u16, u32, i8, i16, i32, rest, not u64
+# type-syntax.yaml:93:20 P009 number: u64 is a bigint, and lengths, tags and conditions are safe integers
 #    |
 # 93 |         d: { type: bytes<u64>, example: x, doc: "Bytes." }
-#    |                          ^^^ write bytes<u32>
+#    |                    ^^^^^^^^^^ write u53: its numbers have the same bytes
 #
 # type-syntax.yaml:94:26 T001 type: bytes[n] needs a number of bytes from 1 to 65535
 #    |

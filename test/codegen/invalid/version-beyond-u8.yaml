@@ -1,7 +1,7 @@
 # version-beyond-u8.yaml:15:3 V001 version gap: version 256 leaves a gap: version 1 is the one before
 #    |
 # 15 |   256: { status: draft, packing: byte, doc: "v" }
-#    |   ^^^ number it 2
+#    |   ^^^ number it 2, and add wire: 256 if frames carry that number
 #
 # version-beyond-u8.yaml:16:19 V007 version on the wire: version 256 does not fit u8
 #    |

@@ -1,7 +1,7 @@
 # version-gap-before-the-first.yaml:8:3 V001 version gap: version 5 leaves a gap: the first version is 1
 #   |
 # 8 |   5: { status: draft, packing: byte, doc: "First." }
-#   |   ^ number it 1; if frames carry the number 5, add versions 1 to 4 with status: retired instead
+#   |   ^ number it 1, and add wire: 5 if frames carry that number
 protocol: small
 doc: A protocol.
 versions:

@@ -1,21 +1,16 @@
-# wrong-choice.yaml:24:16 S013 choice: "status" cannot be "final"
+# wrong-choice.yaml:19:16 S013 choice: "status" cannot be "final"
 #    |
-# 24 |   1: { status: final, packing: bits, doc: "First." }
+# 19 |   1: { status: final, packing: bits, doc: "First." }
 #    |                ^^^^^ one of draft, frozen, retired
 #
-# wrong-choice.yaml:24:32 S013 choice: "packing" cannot be "bits"
+# wrong-choice.yaml:19:32 S013 choice: "packing" cannot be "bits"
 #    |
-# 24 |   1: { status: final, packing: bits, doc: "First." }
+# 19 |   1: { status: final, packing: bits, doc: "First." }
 #    |                                ^^^^ one of bit, byte
 #
-# wrong-choice.yaml:25:15 S013 choice: "tag" cannot be "u32"
+# wrong-choice.yaml:20:31 S013 choice: "byteOrder" cannot be "bigg"
 #    |
-# 25 | frame: { tag: u32, byteOrder: bigg }
-#    |               ^^^ one of u8, u16, string<u8>
-#
-# wrong-choice.yaml:25:31 S013 choice: "byteOrder" cannot be "bigg"
-#    |
-# 25 | frame: { tag: u32, byteOrder: bigg }
+# 20 | frame: { tag: u32, byteOrder: bigg }
 #    |                               ^^^^ one of big, little
 
 protocol: bad

@@ -11,7 +11,7 @@
 # wrong-form.yaml:22:27 S010 shape: "range" cannot be "1-36"
 #    |
 # 22 |   Id: { type: u32, range: 1-36, example: 7, doc: "A number." }
-#    |                           ^^^^ least and greatest, both included, either left out: 0.., ..9, 1..9
+#    |                           ^^^^ least and greatest, both included, either left out: 0.., ..9, 1..9, 0x10..0xff
 
 protocol: bad
 doc: A protocol.

@@ -1,22 +1,22 @@
 # wrong-kind.yaml:42:27 S010 shape: "range" must be a text, not 5
 #    |
 # 42 |   Id: { type: u32, range: 5, example: 7, doc: "A number." }
-#    |                           ^ least and greatest, both included, either left out: 0.., ..9, 1..9
+#    |                           ^ least and greatest, both included, either left out: 0.., ..9, 1..9, 0x10..0xff
 #
-# wrong-kind.yaml:45:18 S010 shape: "tag" must be a whole number or a text, not true
+# wrong-kind.yaml:45:18 S010 shape: "tag" must be a whole number or a text or a list, not true
 #    |
 # 45 |     Ping: { tag: true, doc: 12 }
-#    |                  ^^^^ a whole number; with tag: string<u8> in the frame a text, of 1 to 255 printable ASCII characters
+#    |                  ^^^^ what tells the message apart: a number, a text of printable ASCII characters where tags are texts, or a list where several mean it
 #
 # wrong-kind.yaml:45:29 S010 shape: "doc" must be a text, not 12
 #    |
 # 45 |     Ping: { tag: true, doc: 12 }
 #    |                             ^^ a sentence or more, in Markdown; becomes a comment in generated code
 #
-# wrong-kind.yaml:46:18 S010 shape: "tag" must be a whole number or a text, not 1.5
+# wrong-kind.yaml:46:18 S010 shape: "tag" must be a whole number or a text or a list, not 1.5
 #    |
 # 46 |     Pong: { tag: 1.5, doc: [a] }
-#    |                  ^^^ a whole number; with tag: string<u8> in the frame a text, of 1 to 255 printable ASCII characters
+#    |                  ^^^ what tells the message apart: a number, a text of printable ASCII characters where tags are texts, or a list where several mean it
 #
 # wrong-kind.yaml:46:28 S010 shape: "doc" must be a text, not a list
 #    |

@@ -2,8 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { emitManual } from "../../../codegen/emit/manual/emit-manual.ts";
-import { resolveProtocol } from "../../../codegen/model/protocol.ts";
+import { generate } from "../../../codegen/generate.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
 import { describeWithBrowser, launchBrowser } from "../../support/browser.ts";
 
@@ -96,6 +95,6 @@ function manualOf(schema: string): string {
   const loaded = loadSchema(schema, "schema.yaml");
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
   const options = { emit: ["manual"], wireImport: "", importExtension: ".js", sourceName: "schema.yaml" } as const;
-  const files = emitManual(resolveProtocol(loaded.document), options, loaded.document);
+  const files = generate(loaded.document, options);
   return files.find(({ name }) => name === "manual.html")?.text ?? "";
 }

@@ -1,7 +1,7 @@
 import type { SchemaDocument } from "../../../codegen/schema/document.ts";
 
 /** The expected ids of everything with a name, derived directly from the schema. */
-export function anchorsOf({ types, messages, flows = {}, versions }: SchemaDocument): readonly string[] {
+export function anchorsOf({ frame, types, messages, flows = {}, versions }: SchemaDocument): readonly string[] {
   const named = (owner: string, things: object = {}): string[] => Object.keys(things).map((name) => `${owner}-${name}`);
   const ofTypes = Object.entries(types).flatMap(([name, type]) => {
     const anchor = `type-${name}`;
@@ -17,7 +17,9 @@ export function anchorsOf({ types, messages, flows = {}, versions }: SchemaDocum
       return [anchor, ...named(anchor, fields)];
     }),
   );
+  const ofHeads = Object.entries(frame.heads ?? {}).flatMap(([family, fields]) => named(`head-${family}`, fields));
   return [
+    ...ofHeads,
     ...ofTypes,
     ...ofMessages,
     ...named("family", messages),

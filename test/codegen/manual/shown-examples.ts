@@ -22,10 +22,11 @@ export function htmlExamples(element: HtmlElement, anchor = ""): readonly ShownE
   const { tag, attributes, children } = element;
   if (tag === "figure" && attributes["class"] === "example") {
     const [caption = "", dump = ""] = children.map(textOf);
-    const [hex = "", bits = ""] = dump.split("\n");
-    const tail = bits.split(" ").filter((byte) => byte !== "");
-    const tailHex = tail.map((byte) => Number.parseInt(byte, 2).toString(16).padStart(2, "0")).join("");
-    return [{ anchor, caption, hex: hex.replaceAll(" ", "") + tailHex }];
+    const bytes = dump.split(/\s+/).filter((byte) => byte !== "");
+    const hex = bytes.map((byte) =>
+      byte.length === 8 ? Number.parseInt(byte, 2).toString(16).padStart(2, "0") : byte,
+    );
+    return [{ anchor, caption, hex: hex.join("") }];
   }
   const here = tag === "section" ? (attributes["aria-labelledby"] ?? "") : anchor;
   return children.flatMap((child) => (typeof child === "string" ? [] : htmlExamples(child, here)));

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { decodeClientMessage, encodeClientMessage } from "../../../generated/protocol/codec.ts";
-import { newSharedSlab, reserve } from "../../../runtime/wire/slab.ts";
+import { reserve, Slab } from "../../../runtime/wire/slab.ts";
 
 const frameOf = (timestamp: number): Uint8Array => encodeClientMessage({ type: "KeepAlive", timestamp }, 2);
 
@@ -29,7 +29,7 @@ test("a copy of an encoded message can be transferred, and a long one as it is",
 });
 
 test("results of one slab lie beside each other", () => {
-  const slab = newSharedSlab();
+  const slab = new Slab(100);
   const [first, second] = [slab.take(3), slab.take(5)];
   expect([first.byteOffset, first.length, second.byteOffset, second.length]).toEqual([0, 3, 3, 2]);
   expect(reserve(100_000).free).toBeGreaterThanOrEqual(100_000);

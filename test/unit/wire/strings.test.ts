@@ -17,11 +17,25 @@ const texts = [
 ];
 
 describe("strings", () => {
-  test.each(texts.map((text) => [text.length, text]))("of %i characters are UTF-8", (_, text) => {
+  test.each(texts.map((text) => [text.length, text]))("are UTF-8 (%i characters)", (_, text) => {
     const target = new Uint8Array(wire.stringSizeMax(text) + 2);
     const end = wire.writeString(wire.targetOf(target), 2, text, "X.s", 0);
     expect(Buffer.from(target.subarray(2, end))).toEqual(Buffer.from(text, "utf8"));
     expect(wire.readString(target, 2, end, "X.s", 0)).toBe(text);
+  });
+
+  test("that a zero ends have the same bytes each time they are written", () => {
+    const all = ["a", "b", "é"].map((letter) => letter.repeat(50));
+    for (const text of [...all, ...all, ...all]) {
+      const target = new Uint8Array(wire.stringSizeMax(text) + 3).fill(0xee);
+      const end = wire.writeStoppedString(wire.targetOf(target), 2, text, 0, "X.s", 2);
+      expect(Buffer.from(target.subarray(2, end))).toEqual(Buffer.from(`${text}\0`, "utf8"));
+    }
+    const text = `${"a".repeat(50)}\0`;
+    for (let time = 1; time <= 3; time++) {
+      const target = wire.targetOf(new Uint8Array(wire.stringSizeMax(text) + 1));
+      expect(() => wire.writeStoppedString(target, 0, text, 0, "X.s", 0)).toThrow(wire.WireError);
+    }
   });
 
   test.each([["\ud800"], ["\udc00 first"], [`${"a".repeat(40)}\ud83d`], ["\ude00\ud83d"]])(
@@ -58,7 +72,7 @@ describe("bytes", () => {
     expect(payload[0]).toBe(0x50);
   });
 
-  test("of a fixed number have that number", () => {
+  test("have the fixed length of their type", () => {
     const target = new Uint8Array(4);
     expect(() => wire.writeFixedBytes(wire.targetOf(target), 0, new Uint8Array(3), 4, "X.b", 1)).toThrow(
       "X.b is bytes (3), expected a Uint8Array of 4 bytes",

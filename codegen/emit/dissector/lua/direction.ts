@@ -2,25 +2,25 @@
  * Lua code that finds out which side sent a frame, and to which request an answer belongs. A single frame does not say
  * this.
  */
-export const directionLua: string = `local framings = { zmtp = 0, u16 = 1, u32 = 2, datagram = 3 }
+export const directionLua: string = `local framings = { zmtp = 0, u16 = 1, u32 = 2, datagram = 3, own = 4 }
 local preferences = proto.prefs
 preferences.ports = Pref.range("Ports of servers", "", "Ports at which servers listen, such as 7000-7002,7100", 65535)
-preferences.framing = Pref.enum("Framing", framings.zmtp, "How frames travel: over TCP by ZMTP 3 or with a length of 2 "
-  .. "or 4 bytes before each, or one in each datagram of UDP", {
-    { 1, "zmtp", framings.zmtp }, { 2, "u16", framings.u16 },
-    { 3, "u32", framings.u32 }, { 4, "datagram", framings.datagram },
+preferences.framing = Pref.enum("Framing", has_length and framings.own or framings.zmtp, "How frames travel: over TCP by "
+  .. "ZMTP 3, with a length of 2 or 4 bytes before each, or by the length in each; or one in each datagram of UDP", {
+    { 1, "zmtp", framings.zmtp }, { 2, "u16", framings.u16 }, { 3, "u32", framings.u32 },
+    { 4, "datagram", framings.datagram }, { 5, "own", framings.own },
   })
 
 -- Without families of these names the first is what clients send, and the second what servers send.
 local function family_index(name, otherwise)
-  for index, family in ipairs(families) do
+  for index, family in ipairs(versions[1].families) do
     if family.name == name then return index end
   end
-  return families[otherwise] and otherwise or 1
+  return versions[1].families[otherwise] and otherwise or 1
 end
 
 local family_choices = {}
-for index, family in ipairs(families) do family_choices[index] = { index, family.name, index } end
+for index, family in ipairs(versions[1].families) do family_choices[index] = { index, family.name, index } end
 preferences.from_clients = Pref.enum("Sent by clients", family_index("client", 1), "Family of what goes to a server",
   family_choices)
 preferences.from_servers = Pref.enum("Sent by servers", family_index("server", 2), "Family of what comes from a server",
@@ -64,25 +64,7 @@ local function comes_from_server(pinfo)
 end
 
 local function family_of(pinfo)
-  return families[comes_from_server(pinfo) and preferences.from_servers or preferences.from_clients]
-end
-
--- What a message asks or answers, by its family and name. Flows name messages that exist in one family.
-for _, flow in ipairs(schema.flows) do
-  local function take_part(name, role)
-    for _, family in ipairs(families) do
-      local message = family.messages[name]
-      if message then
-        message.roles = message.roles or {}
-        table.insert(message.roles, { role = role, flow = flow })
-        for _, node in ipairs(message.nodes) do
-          if node.name == flow.match then node.matches = true end
-        end
-      end
-    end
-  end
-  take_part(flow.ask, "ask")
-  for _, name in ipairs(flow.answer) do take_part(name, "answer") end
+  return comes_from_server(pinfo) and preferences.from_servers or preferences.from_clients
 end
 
 local function add_generated(tree, field, value)
@@ -126,7 +108,7 @@ end
 -- Ties a message to the one that it answers, or that answers it, in the same conversation.
 local function link(pinfo, tree, message, matched)
   local answer_keys = {}
-  for _, part in ipairs(message.roles or {}) do
+  for _, part in ipairs(message.roles) do
     local value = matched[part.flow.match]
     if value then
       local key = conversation_of(pinfo) .. " " .. part.flow.ask .. " " .. value.key

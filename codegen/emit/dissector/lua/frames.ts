@@ -1,45 +1,18 @@
-/** Lua code that reads and shows a frame: the header, the message and its problems. */
-export const framesLua: string = `-- The tag at the walk's place; "messages" are those that it can stand for.
-local function read_tag(walk, tree, path, takes)
-  local at, tag, range = walk.at, nil, nil
-  if schema.tag == "string<u8>" then
-    local length = walk:take(1, path):byte()
-    tag = walk:take(length, path, at)
-    range = walk:covered(at)
-  else
-    local bytes
-    bytes, range = walk:take(integers[schema.tag].size, path)
-    tag = unsigned(bytes, is_little)
-  end
-  local message = walk.family.by_tag[tag]
-  if message and not (present(message, walk.version) and takes(message)) then message = nil end
-  local shown = type(tag) == "string" and shown_text(tag, is_utf8(tag)) or tag
-  walk:add(tree, own.tag, range, shown):append_text(message and " (" .. message.name .. ")" or "")
+/** Lua code that reads and shows a frame: what stands before the message, the message and its problems. */
+export const framesLua: string = `-- The message that the tag at the walk's place stands for.
+local function read_tag(walk, tree, choice, path)
+  local at = walk.at
+  local text, tag = read_value(walk, choice.tag, tree, path)
+  tag = type(tag) == "table" and as_number(tag) or tag
+  local message = choice.messages[tag]
+  walk.values[choice.name] = { text = text, value = tag }
   if not message then unknown(path, at, tag, "message of family " .. walk.family.name) end
+  walk.item:append_text(" (" .. message.name .. ")")
   return message
 end
 
--- Bits that fill the last byte, and bytes behind the last field.
-local function read_end(walk, tree, path)
-  local is_strict = schema.trailing == "reject"
-  local at = walk.at
-  local form = string.format("ends at byte %%.0f, the bytes go on to %.0f", walk.last)
-  if walk.bit > 0 then
-    local rest = walk:range(at, 1):uint() % 2 ^ (8 - walk.bit)
-    if is_strict and rest ~= 0 then problem("ERR_WIRE_TRAILING_BYTES", path, at, form:format(at)) end
-    walk.at, walk.bit = at + 1, 0
-  end
-  if walk.at == walk.last then return end
-  walk:add(tree, own.trailing, walk:range(walk.at, walk.last - walk.at))
-  if is_strict then problem("ERR_WIRE_TRAILING_BYTES", path, walk.at, form:format(walk.at)) end
-  walk.at = walk.last
-end
-
--- A message from its tag on, up to the end of the walk, in an item of its own: its name is known even where it goes
--- wrong.
-local function read_message(walk, tree, paths, takes)
-  local message = read_tag(walk, tree, paths.tag, takes)
-  local path = paths.fields .. message.name
+-- The fields of a message up to the end of the walk, in an item of its own: its name is known even where it goes wrong.
+local function read_message(walk, tree, message, path)
   local outer = walk.matched
   walk.matched = {}
   walk.names[#walk.names + 1] = message.name
@@ -47,61 +20,89 @@ local function read_message(walk, tree, paths, takes)
   local item = walk:add(tree, message.field, walk:range(at, walk.last - at))
   walk.owner = item
   item:add(own.message, message.name):set_generated()
-  walk:fields(message.nodes, item, path)
-  read_end(walk, item, path)
-  for _, part in ipairs(message.roles or {}) do
+  walk:parts(message.parts, item, path)
+  walk:finish(item, path, walk.version.trailing == "refuse")
+  for _, part in ipairs(message.roles) do
     local value = walk.matched[part.flow.match]
     if value and value.text and #value.text <= 40 then walk.names[#walk.names] = message.name .. " " .. value.text end
   end
-  link(walk.pinfo, item, message, walk.matched)
+  if not walk.is_measuring then link(walk.pinfo, item, message, walk.matched) end
   walk.matched = outer
 end
 
 -- A message inside of another one; it holds none itself.
-function Walk:inner_message(node, tree, path, length)
-  local last = self.last
-  self.last = self.at + length
-  local item = self:add(tree, node.field, self:range(self.at, length))
-  read_message(self, item, { tag = path .. ".tag", fields = path .. "." }, function(message)
-    return not message.holds_messages
+function Walk:held_message(node, tree, path)
+  local item = self:add(tree, node.field, self:range(self.at, self.last - self.at))
+  apart(self, function()
+    local message = read_tag(self, item, self.family.held, path .. ".tag")
+    read_message(self, item, message, path .. "." .. message.name)
   end)
-  self.last = last
 end
 
 local function hex(text)
   return (text:gsub(".", function(byte) return string.format("%02x ", byte:byte()) end):gsub(" $", ""))
 end
 
-local function known_versions()
-  local numbers = {}
-  for number in pairs(schema.versions) do numbers[#numbers + 1] = number end
-  table.sort(numbers)
-  return numbers
+local header = {}
+
+-- Bytes that open every frame.
+function header.magic(walk, part, tree)
+  local magic = part.role.value
+  local bytes, range = walk:take(#magic, "frame.signature")
+  walk:add(tree, own.signature, range, shown_text(bytes, is_utf8(bytes)))
+  if bytes ~= magic then
+    local text = "is " .. hex(bytes) .. ", expected " .. hex(magic)
+    problem("ERR_WIRE_BAD_SIGNATURE", "frame.signature", 0, text)
+  end
 end
 
--- What stands before a message: bytes that open every frame, and the version. A frame without one has the only one.
-local function read_header(walk, tree)
-  if #schema.magic > 0 then
-    local bytes, range = walk:take(#schema.magic, "frame.signature")
-    walk:add(tree, own.signature, range, shown_text(bytes, is_utf8(bytes)))
-    if bytes ~= schema.magic then
-      local text = "is " .. hex(bytes) .. ", expected " .. hex(schema.magic)
-      problem("ERR_WIRE_BAD_SIGNATURE", "frame.signature", 0, text)
+-- The frame of the version that has the number; what stood before it is the same in all.
+function header.version(walk, part, tree, index)
+  local at = walk.at
+  local number = walk:number(part.step, "frame.version")
+  walk:add(tree, own.version, walk:covered(at), number)
+  walk.version_read = number
+  local known = {}
+  for place, version in ipairs(versions) do
+    local family = version.families[walk.family_index]
+    known[place] = family.opening[index].role.value
+    if known[place] == number then
+      walk.version, walk.family = version, family
+      return
     end
   end
-  local versions = known_versions()
-  walk.version = versions[1]
-  if schema.version then
-    local at = walk.at
-    local bytes, range = walk:take(integers[schema.version].size, "frame.version")
-    walk.version = unsigned(bytes, is_little)
-    walk:add_number(tree, own.version, range)
-    if not schema.versions[walk.version] then
-      local text = string.format("is %.0f, expected %s", walk.version, table.concat(versions, ", "))
-      problem("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", at, text)
+  local text = string.format("is %.0f, expected %s", number, table.concat(known, ", "))
+  problem("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", at, text)
+end
+
+-- What stands before the message, then what "read" reads. After a length the rest has an end of its own.
+local function read_opening(walk, tree, read, first)
+  for index = first or 1, #walk.family.opening do
+    local part, at = walk.family.opening[index], walk.at
+    local role = part.role and part.role.kind
+    if header[role] then header[role](walk, part, tree, index)
+    else
+      local path = "frame." .. part.name
+      local value = walk:part(part, tree, path)
+      if role == "length" then
+        return walk:within(walk:length_of(part.role, value, path, at), path, at, function()
+          read_opening(walk, tree, read, index + 1)
+        end)
+      end
     end
   end
-  walk.packing = schema.versions[walk.version]
+  read()
+end
+
+local function read_frame(walk, tree)
+  read_opening(walk, tree, function()
+    local choice, message = walk.family.choice, walk.family.message
+    if choice then message = read_tag(walk, tree, choice, "frame." .. choice.name) end
+    walk.message = message.name
+    read_message(walk, tree, message, message.name)
+  end)
+  -- Behind what the length of the frame counts.
+  walk:finish(tree, walk.message, walk.version.trailing == "refuse")
 end
 
 -- Says at the place what is wrong, and what was not read because of it.
@@ -144,23 +145,19 @@ end
 
 -- Reads a frame of the protocol and shows it in the tree. Whatever its bytes are, this raises no error.
 local function dissect_frame(tvb, pinfo, root, start, length)
-  local family = family_of(pinfo)
-  local walk = new_walk(tvb, start, length, family)
-  walk.pinfo, walk.names, walk.matched, walk.frame_bytes = pinfo, {}, {}, length
+  local walk = new_walk(tvb, start, length, family_of(pinfo))
+  walk.pinfo, walk.frame_bytes = pinfo, length
   walk.item, walk.owner = root, root
-  root:add(own.family, family.name):set_generated()
-  local ok, found = pcall(function()
-    read_header(walk, root)
-    read_message(walk, root, { tag = "frame.tag", fields = "" }, function() return true end)
-  end)
+  root:add(own.family, walk.family.name):set_generated()
+  local ok, found = pcall(read_frame, walk, root)
   local what = list_text(walk.names)
-  if not ok then
+  if not ok and found ~= unread then
     show_problem(walk, root, found)
     what = what .. " (malformed)"
   end
   if walk.items > items_max then what = what .. " (shown in part)" end
-  local version = walk.version and schema.version and ", version " .. walk.version or ""
-  root:set_text(schema.name:upper() .. ": " .. what .. version .. ", family " .. family.name)
+  local version = walk.version_read and string.format(", version %.0f", walk.version_read) or ""
+  root:set_text(schema.name:upper() .. ": " .. what .. version .. ", family " .. walk.family.name)
   show_in_columns(pinfo, what)
 end
 `;

@@ -9,10 +9,6 @@ local function truncated(path, at, last, size)
   problem("ERR_WIRE_TRUNCATED", path, at, string.format("needs %.0f bytes, %.0f are left", size, left))
 end
 
-local function present(thing, version)
-  return (thing.since or 1) <= version and (not thing.removed or version < thing.removed)
-end
-
 -- Takes what is added to the tree when there is more of it than anybody reads, and more than Wireshark takes.
 local silent = {}
 for _, method in ipairs({ "add", "add_le", "append_text", "set_generated", "set_len", "set_text" }) do
@@ -22,12 +18,16 @@ end
 local items_max = 20000
 
 -- Reads a frame: "at" is the next byte and "bit" how much of it is used up; nothing is read from "last" on. Offsets
--- count from the start of the frame, which is at "start" in the buffer.
+-- count from the start of the frame, which is at "start" in the buffer. "values" has the numbers that later parts use,
+-- and "own_values" those of the message.
 local Walk = {}
 Walk.__index = Walk
 
-local function new_walk(tvb, start, length, family)
-  local walk = { tvb = tvb, start = start, at = 0, bit = 0, last = length, family = family, items = 0 }
+local function new_walk(tvb, start, length, family_index)
+  local walk = { tvb = tvb, start = start, at = 0, bit = 0, last = length, items = 0, family_index = family_index }
+  walk.version, walk.family = versions[1], versions[1].families[family_index]
+  walk.own_values, walk.names = {}, {}
+  walk.values = walk.own_values
   return setmetatable(walk, Walk)
 end
 
@@ -42,7 +42,7 @@ function Walk:need(size, path, at)
   if behind > self.last then truncated(path, at, self.last, behind - at) end
 end
 
--- Bytes as a string, moved up where they do not begin at a byte.
+-- Bytes as a string, put together where they do not begin at a byte.
 function Walk:bytes(at, bit, size)
   if size == 0 then return "" end
   if bit == 0 then return self:range(at, size):raw() end
@@ -50,7 +50,9 @@ function Walk:bytes(at, bit, size)
   local up, down = 2 ^ bit, 2 ^ (8 - bit)
   for index = 1, size do
     local first, second = raw:byte(index, index + 1)
-    parts[index] = string.char(math.floor((first * up) % 256 + math.floor(second / down)))
+    local value = self.lowest_first and math.floor(first / up) + (second * down) % 256
+      or (first * up) % 256 + math.floor(second / down)
+    parts[index] = string.char(math.floor(value))
   end
   return table.concat(parts)
 end
@@ -63,15 +65,74 @@ function Walk:take(size, path, at)
   return self:bytes(from, bit, size), self:range(from, size + (bit == 0 and 0 or 1))
 end
 
--- One bit.
-function Walk:flag(path)
+-- Up to 32 bits: the highest or the lowest of a byte first.
+function Walk:bits(count, lowest_first)
+  local value, place = 0, 1
+  self.lowest_first = lowest_first
+  while count > 0 do
+    local size = math.min(count, 8 - self.bit)
+    local down = 2 ^ (lowest_first and self.bit or 8 - self.bit - size)
+    local part = math.floor(self:range(self.at, 1):uint() / down) % 2 ^ size
+    if lowest_first then value = value + part * place else value = value * 2 ^ size + part end
+    place, count, self.bit = place * 2 ^ size, count - size, self.bit + size
+    if self.bit == 8 then self.at, self.bit = self.at + 1, 0 end
+  end
+  return math.floor(value)
+end
+
+-- Two halves of a number: of whole bytes, or of bits.
+function Walk:halves(step, path)
+  local bits, is_little = step.bits, step.is_little
+  if bits % 8 == 0 then
+    local bytes = self:take(bits / 8, path)
+    if is_little then bytes = bytes:reverse() end
+    return unsigned(bytes:sub(1, -5)), unsigned(bytes:sub(-4))
+  end
+  local size = math.ceil((self.bit + bits) / 8)
+  if self.at + size > self.last then truncated(path, self.at, self.last, size) end
+  if bits <= 32 then return 0, self:bits(bits, is_little) end
+  local first = self:bits(is_little and 32 or bits - 32, is_little)
+  local second = self:bits(is_little and bits - 32 or 32, is_little)
+  if is_little then return second, first end
+  return first, second
+end
+
+-- Two halves of a number that has seven bits in a byte, and an eighth one where another byte follows.
+function Walk:groups(step, path)
+  local at, high, low, shift = self.at, 0, 0, 0
+  local byte
+  repeat
+    byte = self:take(1, path, at):byte()
+    local group = byte % 128
+    if shift < 28 then low = low + group * 2 ^ shift
+    elseif shift == 28 then low, high = low + group % 16 * 2 ^ 28, math.floor(group / 16)
+    elseif shift < 64 then high = high + group * 2 ^ (shift - 32) end
+    local room = step.bits - shift
+    if room < 7 and group >= 2 ^ math.max(0, room) then
+      problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("has more than %.0f bits", step.bits))
+    end
+    shift = shift + 7
+  until byte < 128
+  if step.coding == "base128" then return math.floor(high), math.floor(low) end
+  -- The lowest bit is the sign.
+  local is_negative = low % 2 == 1
+  low, high = math.floor(low / 2) + high % 2 * 2 ^ 31, math.floor(high / 2)
+  if is_negative then high, low = two_to_32 - 1 - high, two_to_32 - 1 - low end
+  return math.floor(high), math.floor(low)
+end
+
+-- A number of the schema, before anything is demanded of it. The greatest ones can announce a longer one.
+function Walk:number(step, path)
   local at = self.at
-  if at >= self.last then truncated(path, at, self.last, 1) end
-  local range = self:range(at, 1)
-  local is_set = math.floor(range:uint() / 2 ^ (7 - self.bit)) % 2 == 1
-  self.bit = self.bit + 1
-  if self.bit == 8 then self.at, self.bit = at + 1, 0 end
-  return is_set, range
+  local high, low = (step.coding and self.groups or self.halves)(self, step, path)
+  local bits = step.coding and (step.bits > 32 and 64 or 32) or step.bits
+  local value = integer_of(high, low, bits, step.is_signed)
+  local index = step.longer and #step.longer - (2 ^ step.bits - 1 - value)
+  if not index or index < 1 then return value end
+  if not step.longer[index] then
+    problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("begins with %.0f, which no number does", value))
+  end
+  return self:number(step.longer[index], path)
 end
 
 -- Bytes of the buffer from an offset up to where the walk is.
@@ -88,13 +149,6 @@ end
 function Walk:add(tree, field, range, value)
   if not self:counted() then return silent end
   if value == nil then self.item = tree:add(field, range) else self.item = tree:add(field, range, value) end
-  return self.item
-end
-
--- Adds the number that the bytes of the range are, in the byte order of the schema.
-function Walk:add_number(tree, field, range)
-  if not self:counted() then return silent end
-  self.item = is_little and tree:add_le(field, range) or tree:add(field, range)
   return self.item
 end
 

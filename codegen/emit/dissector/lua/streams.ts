@@ -1,11 +1,10 @@
 /** Lua code that cuts streams into frames, and that selects the dissector by port, by "Decode As" or by the bytes. */
 export const streamsLua: string = String.raw`-- Frames with their length in some bytes before them.
-local function length_framing(prefix)
-  local size = integers[prefix].size
+local function length_framing(size)
   return {
     measure = function(tvb, offset, available)
       if available < size then return 0 end
-      local length = unsigned(tvb:range(offset, size):raw(), is_little)
+      local length = unsigned(tvb:range(offset, size):raw(), schema.is_little)
       if length > frame_bytes_max then return nil end
       return size + length
     end,
@@ -13,25 +12,42 @@ local function length_framing(prefix)
       local item = tree:add(proto, tvb:range(offset, length))
       dissect_frame(tvb, pinfo, item, offset + size, length - size)
     end,
-    header = size,
+    headers = { size },
   }
 end
 
+-- Frames that say themselves how long they are. One without such a length ends where it has been read.
+local own_framing = {
+  measure = function(tvb, offset, available, pinfo)
+    local walk = new_walk(tvb, offset, available, family_of(pinfo))
+    walk.is_measuring = true
+    local ok, found = pcall(read_frame, walk, silent)
+    if ok then return available end
+    if found.code == "ERR_WIRE_TRUNCATED" then return 0 end
+    return found.frame_bytes and found.frame_bytes <= frame_bytes_max and found.frame_bytes or nil
+  end,
+  dissect = function(tvb, pinfo, tree, offset, length)
+    dissect_frame(tvb, pinfo, tree:add(proto, tvb:range(offset, length)), offset, length)
+  end,
+  headers = { 0 },
+}
+
 local streams = {
-  [framings.zmtp] = { measure = measure_zmtp, dissect = dissect_zmtp },
-  [framings.u16] = length_framing("u16"),
-  [framings.u32] = length_framing("u32"),
+  [framings.zmtp] = { measure = measure_zmtp, dissect = dissect_zmtp, headers = { 2, 9 } },
+  [framings.u16] = length_framing(2),
+  [framings.u32] = length_framing(4),
+  [framings.own] = own_framing,
 }
 
 -- Where the next frame begins that has the bytes that open every frame.
-local function next_frame(stream, tvb, offset, available)
+local function next_frame(stream, tvb, offset, available, pinfo)
   if #schema.magic == 0 then return nil end
   local bytes = tvb:range(offset, available):raw()
   local found = bytes:find(schema.magic, 1, true)
   while found do
-    for _, header in ipairs({ 2, 9, stream.header }) do
+    for _, header in ipairs(stream.headers) do
       local start = found - 1 - header
-      local total = start > 0 and stream.measure(tvb, offset + start, available - start)
+      local total = start > 0 and stream.measure(tvb, offset + start, available - start, pinfo)
       if total and total > header + #schema.magic then return offset + start end
     end
     found = bytes:find(schema.magic, found + 1, true)
@@ -67,7 +83,7 @@ local function dissect_stream(stream, tvb, pinfo, tree)
   local offset, length = 0, tvb:len()
   while offset < length do
     local available = length - offset
-    local total = stream.measure(tvb, offset, available)
+    local total = stream.measure(tvb, offset, available, pinfo)
     if total and total > 0 and total <= available then
       stream.dissect(tvb, pinfo, tree, offset, total)
       offset = offset + total
@@ -75,7 +91,7 @@ local function dissect_stream(stream, tvb, pinfo, tree)
       if not wait_for(pinfo, offset, total - available) then show_cut(tvb, pinfo, tree, offset, available) end
       return length
     else
-      local found = next_frame(stream, tvb, offset, available) or length
+      local found = next_frame(stream, tvb, offset, available, pinfo) or length
       show_lost(tvb, pinfo, tree, offset, found - offset)
       offset = found
     end
@@ -94,12 +110,13 @@ function proto.dissector(tvb, pinfo, tree)
 end
 
 -- Whether the protocol is in the bytes, for ports that nobody has named. A greeting says nothing of what ZMTP carries.
-local function is_ours(tvb, at)
-  local magic = #schema.magic
-  local size = schema.version and integers[schema.version].size or 0
-  if tvb:len() < at + magic + size + 1 then return false end
-  if tvb:range(at, magic):raw() ~= schema.magic then return false end
-  return size == 0 or schema.versions[unsigned(tvb:range(at + magic, size):raw(), is_little)] ~= nil
+local function is_ours(tvb, at, pinfo)
+  local length = tvb:len() - at
+  if length <= #schema.magic or tvb:range(at, #schema.magic):raw() ~= schema.magic then return false end
+  local walk = new_walk(tvb, at, length, family_of(pinfo))
+  walk.is_measuring = true
+  local ok, found = pcall(read_opening, walk, silent, function() end)
+  return ok and walk.at < length or type(found) == "table" and found.frame_bytes ~= nil
 end
 
 -- Remembers which end is the server, should the conversation turn out to be ours.
@@ -120,7 +137,8 @@ local function claim_conversation(tvb, pinfo, tree)
 end
 
 -- Whether the first message among what ZMTP itself has to say is one of ours.
-local function guess_zmtp(tvb, pinfo, tree)
+local function guess_stream(tvb, pinfo, tree)
+  if preferences.framing == framings.own and is_ours(tvb, 0, pinfo) then return claim_conversation(tvb, pinfo, tree) end
   if preferences.framing ~= framings.zmtp then return false end
   local at, length = 0, tvb:len()
   while at < length do
@@ -128,7 +146,7 @@ local function guess_zmtp(tvb, pinfo, tree)
     if not total or total == 0 then return false end
     local first = tvb:range(at, 1):uint()
     if first < 4 then
-      if not is_ours(tvb, at + (first % 4 < 2 and 2 or 9)) then return false end
+      if not is_ours(tvb, at + (first % 4 < 2 and 2 or 9), pinfo) then return false end
       return claim_conversation(tvb, pinfo, tree)
     end
     if first < 8 then notice_handshake(tvb, pinfo) end
@@ -138,7 +156,7 @@ local function guess_zmtp(tvb, pinfo, tree)
 end
 
 local function guess_datagram(tvb, pinfo, tree)
-  if preferences.framing ~= framings.datagram or not is_ours(tvb, 0) then return false end
+  if preferences.framing ~= framings.datagram or not is_ours(tvb, 0, pinfo) then return false end
   return claim_conversation(tvb, pinfo, tree)
 end
 
@@ -166,7 +184,7 @@ function proto.prefs_changed()
 end
 
 if #schema.magic > 0 then
-  proto:register_heuristic("tcp", guess_zmtp)
+  proto:register_heuristic("tcp", guess_stream)
   proto:register_heuristic("udp", guess_datagram)
 end
 `;

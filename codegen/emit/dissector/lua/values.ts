@@ -1,4 +1,4 @@
-/** Lua code that reads and shows values of every type of the schema language. */
+/** Lua code that reads and shows what each kind of step reads. */
 export const valuesLua: string = String.raw`local function is_utf8(text)
   if not text:find("[\128-\255]") then return true end
   local at, length = 1, #text
@@ -50,52 +50,28 @@ end
 
 local function check_value(node, value, text, path, at)
   local function refuse(limit) problem("ERR_WIRE_OUT_OF_RANGE", path, at, "is " .. text(value) .. ", " .. limit) end
+  local function same_kind(limit) return node.is_wide and as_wide(limit) or limit end
   for _, checks in ipairs(node.checks) do
-    if checks.range then require_range(checks.range, value, refuse, text) end
+    local range = checks.range
+    if range then
+      range = { min = range.min and same_kind(range.min), max = range.max and same_kind(range.max) }
+      require_range(range, value, refuse, text)
+    end
     for _, refused in ipairs(checks.refused or {}) do
-      if value == refused then refuse("which is not allowed") end
+      if value == same_kind(refused) then refuse("which is not allowed") end
     end
   end
 end
 
--- The length or count before a value.
-local function read_prefix(walk, prefix, path, at, form)
-  local kind = integers[prefix]
-  local value = integer_of(walk:take(kind.size, path), kind, is_little)
-  if value < 0 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format(form, value)) end
-  return value
-end
-
-local function read_length(walk, node, path)
-  if node.length == "rest" then return walk.last - walk.at end
-  return read_prefix(walk, node.length, path, walk.at, "has a length of %.0f bytes, the smallest is 0")
-end
-
 local function unknown(path, at, tag, what)
-  local text = type(tag) == "string" and quoted(shown_text(tag, is_utf8(tag))) or string.format("%.0f", tag)
+  local text = type(tag) == "string" and quoted(shown_text(tag, is_utf8(tag))) or integer_text(tag)
   problem("ERR_WIRE_UNKNOWN_DISCRIMINATOR", path, at, "is " .. text .. ", which is no " .. what)
-end
-
-local function find_tag(values, tag, version)
-  for _, value in ipairs(values) do
-    if value.tag == tag and present(value, version) then return value end
-  end
-end
-
--- Adds an integer, and gives it: by its bytes, or by its value where these do not begin at a byte.
-local function read_integer(walk, node, tree, path)
-  local bit = walk.bit
-  local bytes, range = walk:take(node.integer.size, path)
-  local value = integer_of(bytes, node.integer, is_little)
-  if bit == 0 then return value, walk:add_number(tree, node.field, range) end
-  local given = type(value) == "table" and wide_object(value, node.integer.signed) or value
-  return value, walk:add(tree, node.field, range, given)
 end
 
 -- The date of an instant, what a number counts, or nothing.
 local function unit_text(node, value)
   local per_second = ({ s = 1, ms = 1000, us = 1000000, ns = 1000000000 })[node.unit]
-  local number = type(value) == "table" and value.high * two_to_32 + value.low or value
+  local number = as_number(value)
   local seconds = per_second and math.floor(number / per_second)
   if node.as == "instant" and seconds and seconds >= 0 and seconds < 253402300800 then
     local rest = string.format("%.0f", number % per_second)
@@ -108,91 +84,107 @@ end
 
 local readers = {}
 
--- Reads a value, adds it below the tree, and gives what it is where that is an integer or a text.
+-- Reads a value, adds it below the tree, and gives it as a text and as it is, where it is a number or a text.
 local function read_value(walk, node, tree, path)
   return readers[node.kind](walk, node, tree, path)
 end
 
-function readers.integer(walk, node, tree, path)
+local zero, safe_min, safe_max = wide(0, 0), wide(-2097152, 1), wide(2097151, 4294967295)
+
+-- Whether programs whose numbers have 53 bits can hold a number that they must hold.
+local function check_safe(node, value, text, path, at)
+  local least = node.is_signed and safe_min or zero
+  if least <= value and value <= safe_max then return end
+  local which, limit = "largest", safe_max
+  if value < least then which, limit = "smallest", least end
+  local form = "is %s, the %s safe integer is %s"
+  problem("ERR_WIRE_OUT_OF_RANGE", path, at, form:format(text(value), which, text(limit)))
+end
+
+function readers.number(walk, node, tree, path)
   local at = walk.at
-  local value, item = read_integer(walk, node, tree, path)
-  item:append_text(unit_text(node, value))
-  local function text(number) return integer_text(number, node.integer) end
-  if node.integer.min and (value < node.integer.min or node.integer.max < value) then
-    local which = value < node.integer.min and "smallest" or "largest"
-    local limit = text(value < node.integer.min and node.integer.min or node.integer.max)
-    local form = "is %s, the %s safe integer is %s"
-    problem("ERR_WIRE_OUT_OF_RANGE", path, at, form:format(text(value), which, limit))
+  local value = walk:number(node, path)
+  if node.is_wide then value = as_wide(value) end
+  local item = walk:add(tree, node.field, walk:covered(at), node.is_wide and wide_object(value, node.is_signed) or value)
+  local function text(number) return integer_text(number, node.is_signed) end
+  if node.null and as_number(value) == as_number(node.null) then
+    item:append_text(" (null)")
+  elseif node.value == "boolean" then
+    if value > 1 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, "is " .. text(value) .. ", a flag is 0 or 1") end
+  elseif node.value == "name" then
+    local name = node.names[as_number(value)]
+    if not name and not node.keeps_unknown then unknown(path, at, value, node.type_name) end
+    return name or text(value), value
+  else
+    item:append_text(unit_text(node, value))
+    if node.value == "number" and node.is_wide then check_safe(node, value, text, path, at) end
+    check_value(node, value, text, path, at)
   end
-  check_value(node, value, text, path, at)
-  return text(value)
+  return text(value), value
 end
 
-function readers.enum(walk, node, tree, path)
-  local at = walk.at
-  local tag = read_integer(walk, node, tree, path)
-  local value = find_tag(node.values, tag, walk.version)
-  if not value and not node.keeps_unknown then unknown(path, at, tag, node.type_name) end
-  return value and value.name or string.format("%.0f", tag)
-end
-
--- A byte that is 0 or 1.
-local function read_flag_byte(walk, field, tree, path)
-  local at = walk.at
-  local bytes, range = walk:take(1, path)
-  local value = bytes:byte()
-  walk:add(tree, field, range, value)
-  if value > 1 then
-    problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("is %.0f, a flag is 0 or 1", value))
-  end
-  return value == 1
-end
-
--- A flag of a message: in a bit-packed version a bit.
-local function read_flag(walk, field, tree, path)
-  if walk.packing ~= "bit" then return read_flag_byte(walk, field, tree, path) end
-  local is_set, range = walk:flag(path)
-  walk:add(tree, field, range, is_set and 1 or 0)
-  return is_set
-end
-
-function readers.bool(walk, node, tree, path)
-  read_flag_byte(walk, node.field, tree, path)
-end
-
--- Floating-point numbers, UUIDs and bytes of a fixed number.
-local function read_fixed(walk, node, tree, path)
+function readers.float(walk, node, tree, path)
   local bit = walk.bit
-  local bytes, range = walk:take(node.size, path)
+  local bytes, range = walk:take(node.bits / 8, path)
   range = walk:straight(range, bit, bytes, path)
-  if node.kind == "f32" or node.kind == "f64" then walk:add_number(tree, node.field, range)
-  else walk:add(tree, node.field, range) end
+  if not walk:counted() then return end
+  walk.item = node.is_little and tree:add_le(node.field, range) or tree:add(node.field, range)
 end
 
-readers.f32, readers.f64, readers.uuid, readers.fixed_bytes = read_fixed, read_fixed, read_fixed, read_fixed
+local size_form, count_form = "has a length of %.0f bytes, the smallest is 0", "has %.0f entries, the smallest is 0"
 
-function readers.string(walk, node, tree, path)
-  local at = walk.at
-  local length = read_length(walk, node, path)
-  local text = walk:take(length, path, at)
-  local is_valid = is_utf8(text)
-  walk:add(tree, node.field, walk:covered(at), shown_text(text, is_valid))
-  if not is_valid then problem("ERR_WIRE_INVALID_UTF8", path, at, "is not valid UTF-8") end
-  check_size(node, "length", length, path, at)
-  check_value(node, text, quoted, path, at)
-  return text
+-- What a number before a value, or an earlier one, says of it: how many bytes or entries, or that it is null.
+local function announced(walk, extent, path, at, form)
+  local number
+  if extent.kind == "part" then number = as_number(walk.values[extent.part].value)
+  else number = as_number(walk:number(extent.number, path)) end
+  if extent.null and number == extent.null then return nil end
+  local count = number * (extent.times or 1) - (extent.more or 0)
+  if count < 0 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, form:format(count)) end
+  return count
+end
+
+-- The bytes of a value, and how many follow that belong to it but say nothing; nothing for null.
+local function read_size(walk, extent, path, at)
+  if extent.kind == "fixed" then return extent.count, 0 end
+  if extent.kind == "end" then return math.max(0, walk.last - walk.at - extent.before), 0 end
+  if extent.kind ~= "stop" then return announced(walk, extent, path, at, size_form), 0 end
+  local rest = walk:range(walk.at, walk.last - walk.at):raw()
+  local found = rest:find(string.char(extent.byte), 1, true)
+  if not found then truncated(path, walk.at, walk.last, #rest + 1) end
+  return found - 1, 1
+end
+
+local function without_fill(bytes, fill)
+  local length = #bytes
+  while length > 0 and bytes:byte(length) == fill do length = length - 1 end
+  return bytes:sub(1, length)
 end
 
 function readers.bytes(walk, node, tree, path)
   local at = walk.at
-  local length = read_length(walk, node, path)
-  walk:need(length, path, at)
-  local from, bit = walk.at, walk.bit
-  walk.at = from + length
-  local range = bit == 0 and walk:range(from, length)
-    or walk:straight(walk:covered(from), bit, walk:bytes(from, bit, length), path)
-  walk:add(tree, node.field, range):append_text(string.format(" (%.0f bytes)", length))
-  check_size(node, "length", length, path, at)
+  local size, behind = read_size(walk, node.extent, path, at)
+  if not size then
+    walk:add(tree, node.field, walk:range(walk.at, 0)):append_text(" (null)")
+    return
+  end
+  local bit = walk.bit
+  local bytes, range = walk:take(size, path, at)
+  if node.fill then bytes = without_fill(bytes, node.fill) end
+  if node.form == "utf8" then
+    local is_valid = is_utf8(bytes)
+    walk:add(tree, node.field, walk:covered(at), shown_text(bytes, is_valid))
+    if not is_valid and not node.is_tag then problem("ERR_WIRE_INVALID_UTF8", path, at, "is not valid UTF-8") end
+  else
+    if node.fill and bit == 0 then range = range:range(0, #bytes) end
+    local item = walk:add(tree, node.field, walk:straight(range, bit, bytes, path))
+    if node.extent.kind ~= "fixed" then item:append_text(string.format(" (%.0f bytes)", size)) end
+  end
+  walk.at = walk.at + behind
+  check_size(node, "length", #bytes, path, at)
+  if node.form ~= "utf8" then return nil, bytes end
+  check_value(node, bytes, quoted, path, at)
+  return bytes, bytes
 end
 
 -- Below an item of its own, which covers in the end what was read below it.
@@ -203,27 +195,54 @@ local function nested(walk, node, tree, read)
   item:set_len(walk.at - at)
 end
 
-function readers.struct(walk, node, tree, path)
-  nested(walk, node, tree, function(item) walk:fields(node.fields, item, path) end)
+-- Names in a type are its own: numbers around it mean nothing in it.
+local function apart(walk, read)
+  local values = walk.values
+  walk.values = {}
+  read()
+  walk.values = values
 end
 
-function readers.union(walk, node, tree, path)
+function readers.sequence(walk, node, tree, path)
+  nested(walk, node, tree, function(item)
+    apart(walk, function() walk:parts(node.parts, item, path) end)
+  end)
+end
+
+-- The case of a value that an earlier number selects.
+local function read_selected(walk, node, tree, path)
+  local selected = walk.values[node.by.part]
+  local case = node.cases[as_number(selected.value)] or node.cases[selected.text] or node.otherwise
+  return read_value(walk, case, tree, path)
+end
+
+function readers.choice(walk, node, tree, path)
+  if node.by.part then return read_selected(walk, node, tree, path) end
   local at = walk.at
-  local tag, item = read_integer(walk, node, tree, path)
-  local case = find_tag(node.cases, tag, walk.version)
-  if not case then unknown(path, at, tag, node.type_name) end
-  walk:fields(case.fields, item, path)
+  local tag = walk:number(node.by.tag, path)
+  local item = walk:add(tree, node.field, walk:covered(at), tag)
+  local case = node.cases[tag]
+  if not case and not node.keeps_unknown then unknown(path, at, tag, node.type_name) end
+  local function read()
+    if case then return apart(walk, function() walk:parts(case.parts, item, path) end) end
+    local _, range = walk:take(walk.last - walk.at, path)
+    walk:add(item, node.unknown, range)
+  end
+  if node.size then walk:within((read_size(walk, node.size, path, at)), path, at, read) else read() end
   item:set_len(walk.at - at)
 end
 
--- Reads a count, and does not believe it before it is known that the rest can hold so many entries.
+-- Shows a count, and does not believe it before it is known that the rest can hold so many entries.
 local function read_count(walk, node, item, path)
-  local at = walk.at
-  local count = read_prefix(walk, node.length, path, at, "has %.0f entries, the smallest is 0")
-  walk:add(item, node.count, walk:covered(at), count)
+  local at, extent = walk.at, node.extent
+  if extent.kind == "fixed" then return extent.count end
+  if extent.kind ~= "prefix" and extent.kind ~= "part" then return nil end
+  local count = announced(walk, extent, path, at, count_form)
+  if not count then return 0, item:append_text(": null") end
+  if extent.kind == "prefix" then walk:add(item, node.count, walk:covered(at), count) end
   item:append_text(count == 1 and ": 1 entry" or string.format(": %.0f entries", count))
   check_size(node, "count", count, path, at)
-  local most = math.floor((walk.last - walk.at) / node.least[walk.version])
+  local most = math.floor((walk.last - walk.at) * 8 / node.least)
   if count > most then
     local text = string.format("has %.0f entries, the rest of the frame holds at most %.0f", count, most)
     problem("ERR_WIRE_TRUNCATED", path, at, text)
@@ -231,49 +250,174 @@ local function read_count(walk, node, item, path)
   return count
 end
 
+-- Whether another entry follows in a list that has no count.
+local function goes_on(walk, extent, path, at)
+  if extent.kind == "end" then return walk.at < walk.last - extent.before end
+  if walk.at >= walk.last then truncated(path, at, walk.last, walk.at - at + 1) end
+  if walk:range(walk.at, 1):uint() ~= extent.byte then return true end
+  walk.at = walk.at + 1
+  return false
+end
+
 function readers.list(walk, node, tree, path)
   nested(walk, node, tree, function(item)
     local at, index = walk.at, 0
-    local count = node.length ~= "rest" and read_count(walk, node, item, path) or nil
-    while count and index < count or not count and walk.at < walk.last do
-      read_value(walk, node.element, item, string.format("%s[%.0f]", path, index))
+    local count = read_count(walk, node, item, path)
+    while count and index < count or not count and goes_on(walk, node.extent, path, at) do
+      local place = string.format("%s[%.0f]", path, index)
+      if node.key then place = path .. "[" .. quoted(read_value(walk, node.key, item, place)) .. "]" end
+      read_value(walk, node.item, item, place)
       index = index + 1
     end
     if not count then check_size(node, "count", index, path, at) end
   end)
 end
 
-function readers.map(walk, node, tree, path)
-  nested(walk, node, tree, function(item)
-    for index = 0, read_count(walk, node, item, path) - 1 do
-      local key = read_value(walk, node.key, item, string.format("%s[%.0f]", path, index))
-      read_value(walk, node.value, item, path .. "[" .. quoted(key) .. "]")
-    end
-  end)
+-- Whether a value is there that no flag of its own speaks of, but an earlier number or the bytes that are left.
+local function is_selected(walk, by)
+  if by.rest then return walk.at < walk.last end
+  local found = walk.values[by.part]
+  if not by.is then return found ~= nil and (as_number(found.value) or 0) ~= 0 end
+  for _, one in ipairs(by.is) do
+    if one == as_number(found.value) or one == found.text then return not by.is_not end
+  end
+  return by.is_not == true
 end
 
-function readers.message(walk, node, tree, path)
+function readers.optional(walk, node, tree, path)
   local at = walk.at
-  local length = read_length(walk, node, path)
-  walk:need(length, path, at)
-  walk:inner_message(node, tree, path, length)
+  if not node.presence then
+    if is_selected(walk, node.by) then return read_value(walk, node.inner, tree, path) end
+    return
+  end
+  local flag = walk:number(node.by.number, path)
+  walk:add(tree, node.presence, walk:covered(at), flag)
+  if flag > 1 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("is %.0f, a flag is 0 or 1", flag)) end
+  if flag == 1 then return read_value(walk, node.inner, tree, path) end
 end
 
--- The fields of a message, struct or case that the version has.
-function Walk:fields(nodes, tree, path)
-  for _, node in ipairs(nodes) do
-    if present(node, self.version) then
-      local field_path = path .. "." .. node.name
-      local at, bit = self.at, self.bit
-      if node.kind == "bool" and not node.optional then
-        read_flag(self, node.field, tree, field_path)
-      elseif not node.optional or read_flag(self, node.presence, tree, field_path) then
-        local value = read_value(self, node, tree, field_path)
-        if node.matches and self.bit == bit then
-          self.matched[node.name] = { key = self:bytes(at, bit, self.at - at), text = value }
-        end
+function readers.scope(walk, node, tree, path)
+  local at = walk.at
+  local size = read_size(walk, node.extent, path, at)
+  if not size then return end
+  check_size(node, "length", size, path, at)
+  walk:within(size, path, at, function() read_value(walk, node.inner, tree, path) end)
+end
+
+function readers.padding(walk, node, tree, path)
+  local size = -walk.at % node.to
+  local _, range = walk:take(size, path)
+  if size > 0 then walk:add(tree, node.field, range) end
+end
+
+-- Ends the reading up to the next end that is known, without a fault of the frame.
+local unread = {}
+
+readers["function"] = function(walk, node, tree)
+  local item = walk:add(tree, node.field, walk:range(walk.at, walk.last - walk.at))
+  item:append_text(" (from here on written by the function " .. node.name .. ", which Wireshark does not have)")
+  walk.at, walk.bit = walk.last, 0
+  error(unread, 0)
+end
+
+function readers.held(walk, node, tree, path)
+  walk:held_message(node, tree, path)
+end
+
+-- Bits that fill the last byte, and bytes behind what was read. Behind a message some versions allow them.
+function Walk:finish(tree, path, is_strict)
+  local at = self.at
+  local form = string.format("ends at byte %%.0f, the bytes go on to %.0f", self.last)
+  if self.bit > 0 then
+    local rest = self:range(at, 1):uint()
+    if self.lowest_first then rest = math.floor(rest / 2 ^ self.bit) else rest = rest % 2 ^ (8 - self.bit) end
+    if is_strict and rest ~= 0 then problem("ERR_WIRE_TRAILING_BYTES", path, at, form:format(at)) end
+    self.at, self.bit = at + 1, 0
+  end
+  if self.at == self.last then return end
+  self:add(tree, own.trailing, self:range(self.at, self.last - self.at))
+  if is_strict then problem("ERR_WIRE_TRAILING_BYTES", path, self.at, form:format(self.at)) end
+  self.at = self.last
+end
+
+-- Reads what has an end of its own: so many bytes from here on. "at" is where the number stands that says so. What reads the
+-- end of a message itself leaves nothing behind it.
+function Walk:within(size, path, at, read)
+  self:need(size, path, at)
+  local last, values = self.last, self.values
+  self.last = self.at + size
+  local ok, found = pcall(read)
+  if not ok and found ~= unread then error(found, 0) end
+  self:finish(self.owner, path, true)
+  self.last, self.values = last, values
+end
+
+local function check_constant(role, text, value, path, at)
+  local expected = role.value
+  if type(expected) == "boolean" then expected = expected and 1 or 0 end
+  if text == expected or value == expected then return end
+  if type(expected) ~= "string" and as_wide(value) == as_wide(expected) then return end
+  local shown = type(expected) == "string" and shown_text(expected, is_utf8(expected)) or integer_text(expected)
+  text = text or shown_text(value, is_utf8(value))
+  problem("ERR_WIRE_INVALID_VALUE", path, at, string.format("is %s, expected %s", text, shown))
+end
+
+-- Reads a part with a name; gives its value, and keeps it for the parts that use it.
+function Walk:part(part, tree, path)
+  local at, bit = self.at, self.bit
+  local text, value = read_value(self, part.node, tree, path)
+  self.values[part.name] = { text = text, value = value }
+  if part.role and part.role.kind == "constant" then check_constant(part.role, text, value, path, at) end
+  if part.role and part.role.kind == "check" then
+    self.item:append_text(" (by the function " .. part.role.name .. ", not checked here)")
+  end
+  if part.matches and value ~= nil and self.bit == bit then
+    self.matched[part.name] = { key = self:bytes(at, bit, self.at - at), text = text }
+  end
+  return value
+end
+
+-- Whether nothing may follow the last part here. Some versions let messages grow.
+function Walk:is_strict()
+  return self.values ~= self.own_values or self.version.trailing == "refuse"
+end
+
+-- The bytes that follow a number which says how many do. Of a frame in a stream that may be all that is asked for.
+function Walk:length_of(role, value, path, at)
+  local size = as_number(value) * (role.times or 1) - (role.more or 0)
+  if size < 0 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, size_form:format(size)) end
+  if self.is_measuring and self.values == self.own_values then error({ frame_bytes = self.at + size }, 0) end
+  return size
+end
+
+-- The parts of a message, struct or case. After a length the others have an end of their own.
+function Walk:parts(parts, tree, path, first)
+  for index = first or 1, #parts do
+    local part, at = parts[index], self.at
+    if not part.name then
+      self:unnamed(part.node, tree, path)
+    else
+      local part_path = path .. "." .. part.name
+      local value = self:part(part, tree, part_path)
+      if part.role and part.role.kind == "length" then
+        local size = self:length_of(part.role, value, part_path, at)
+        return self:within(size, part_path, at, function()
+          self:parts(parts, tree, path, index + 1)
+          self:finish(tree, path, self:is_strict())
+        end)
       end
     end
   end
+end
+
+function Walk:unnamed(node, tree, path)
+  local function read() self:parts(node.parts, tree, path) end
+  if not node.extent then return read() end
+  local at = self.at
+  local size = read_size(self, node.extent, path, at)
+  self:within(size, path, at, function()
+    read()
+    self:finish(tree, path, self:is_strict())
+  end)
 end
 `;

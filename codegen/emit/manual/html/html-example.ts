@@ -1,13 +1,13 @@
-import type { FramePart } from "../../../explain/frame-part.ts";
+import type { FramePart } from "../../../interpret/frame-part.ts";
 import type { ExampleBlock } from "../block.ts";
 import { prosePhrase } from "../prose.ts";
-import { startText } from "../ruler.ts";
+import { startText } from "../sizes.ts";
 import { escapeHtml, phraseHtml } from "./html-text.ts";
 
 /** A frame in hexadecimal, and a table that explains each part. */
-export function exampleHtml({ caption, frame, explanation }: ExampleBlock): string {
+export function exampleHtml({ caption, frame, reading }: ExampleBlock): string {
   const said = new Set<string>();
-  const rows = explanation.parts.map((part) => {
+  const rows = reading.parts.map((part) => {
     const doc = part.path.startsWith("frame.") ? "" : firstSentence(part.doc ?? "");
     const isNew = !said.has(doc);
     said.add(doc);
@@ -15,7 +15,7 @@ export function exampleHtml({ caption, frame, explanation }: ExampleBlock): stri
   });
   return [
     `<figure class="example"><figcaption>${escapeHtml(caption)}</figcaption>`,
-    `<pre class="dump" tabindex="0">${dumpHtml(explanation.parts, frame)}</pre>`,
+    `<pre class="dump" tabindex="0">${dumpHtml(reading.parts, frame)}</pre>`,
     `<div class="scroll" tabindex="0" role="region" aria-label="${escapeHtml(caption)}"><table class="parts">`,
     "<thead><tr>",
     ...["Byte", "Holds", "Field", "Value"].map((title) => `<th scope="col">${title}</th>`),
@@ -34,20 +34,43 @@ function pathHtml(path: string): string {
   return escapeHtml(path).replace(/(?!^)(?=[.[])/g, "<wbr>");
 }
 
-/** The frame with its parts marked. It is hexadecimal as long as parts begin with a byte, and then bit by bit. */
+/**
+ * The frame with its parts marked: in hexadecimal, and bit by bit where parts share a byte. Bits up to the end of the frame have a line
+ * of their own.
+ */
 function dumpHtml(parts: readonly FramePart[], frame: Uint8Array): string {
-  const firstBit = parts.find(({ bit, bitCount }) => bit % 8 !== 0 || bitCount % 8 !== 0)?.bit;
-  const wholeEnd = firstBit === undefined ? frame.length * 8 : firstBit - (firstBit % 8);
-  const whole = parts
-    .filter(({ bit, bitCount }) => bit < wholeEnd && bitCount > 0)
-    .map(({ bit, bitCount }, index) => span(index, hexOf(frame.subarray(bit / 8, (bit + bitCount) / 8))));
-  const single = parts
-    .filter(({ bit, bitCount }) => bit >= wholeEnd && bitCount > 0)
-    .map(
-      ({ bit, bitCount }, index) => span(index, bitsOf(frame, bit, bitCount)) + (endsByte(bit + bitCount) ? " " : ""),
-    );
-  const bits = single.length === 0 ? "" : `\n${single.join("").trimEnd()}`;
-  return whole.join(" ") + bits;
+  const stretches = stretchesOf(parts);
+  let html = "";
+  let count = 0;
+  for (const [index, stretch] of stretches.entries()) {
+    const isTail = index > 0 && index === stretches.length - 1 && !isWhole(stretch);
+    if (isTail) count = 0;
+    html += index === 0 ? "" : isTail ? "\n" : " ";
+    for (const part of stretch) html += span(count++, partHtml(part, stretch, frame));
+  }
+  return html;
+}
+
+function partHtml({ bit, bitCount }: FramePart, stretch: readonly FramePart[], frame: Uint8Array): string {
+  if (isWhole(stretch)) return hexOf(frame.subarray(bit / 8, (bit + bitCount) / 8));
+  const isFirst = stretch[0]?.bit === bit;
+  return (bit % 8 === 0 && !isFirst ? " " : "") + bitsOf(frame, bit, bitCount);
+}
+
+/** Puts parts together that share bytes. */
+function stretchesOf(parts: readonly FramePart[]): readonly (readonly FramePart[])[] {
+  const stretches: FramePart[][] = [];
+  let end = 0;
+  for (const part of parts.filter(({ bitCount }) => bitCount > 0)) {
+    if (end % 8 === 0) stretches.push([]);
+    stretches.at(-1)?.push(part);
+    end = part.bit + part.bitCount;
+  }
+  return stretches;
+}
+
+function isWhole([first, ...others]: readonly FramePart[]): boolean {
+  return others.length === 0 && first !== undefined && first.bitCount % 8 === 0;
 }
 
 function span(index: number, text: string): string {
@@ -65,10 +88,6 @@ function bitsOf(frame: Uint8Array, start: number, count: number): string {
     const digit = ((frame[bit >> 3] ?? 0) >> (7 - (bit & 7))) & 1;
     return index > 0 && bit % 8 === 0 ? ` ${digit}` : String(digit);
   }).join("");
-}
-
-function endsByte(bit: number): boolean {
-  return bit % 8 === 0;
 }
 
 function firstSentence(doc: string): string {

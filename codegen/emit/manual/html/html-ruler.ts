@@ -1,5 +1,6 @@
 import type { RulerBlock } from "../block.ts";
-import { type Segment, startText } from "../ruler.ts";
+import type { Segment } from "../ruler.ts";
+import { startText } from "../sizes.ts";
 import { escapeHtml } from "./html-text.ts";
 
 /** A ruler as boxes that wrap. The width of each box shows its length, and ticks show where bytes or bits begin. */

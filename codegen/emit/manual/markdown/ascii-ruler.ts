@@ -1,4 +1,5 @@
-import { type Ruler, type Segment, startText } from "../ruler.ts";
+import type { Ruler, Segment } from "../ruler.ts";
+import { startText } from "../sizes.ts";
 
 /**
  * A ruler as boxes of text, in lines that fit a page. The number above a box is its offset, if that is always the same.

@@ -1,67 +1,53 @@
-import { renderExplanation } from "../../../explain/render-explanation.ts";
-import type { Protocol } from "../../../model/protocol.ts";
+import { renderParts } from "../../../explain/render-explanation.ts";
 import { type Block, type ExampleBlock, type IndexBlock, link, type Row, type Section, type Table } from "../block.ts";
 import { asciiRuler } from "./ascii-ruler.ts";
 import { asciiSequence } from "./ascii-sequence.ts";
 import { cellText, escapeMarkdown, fenced, phraseText } from "./markdown-text.ts";
 
 /** Prints a manual in GitHub's Markdown. `header` marks the file as generated. */
-export function printMarkdown(manual: Section, protocol: Protocol, header: string): string {
-  const printer = new MarkdownPrinter(protocol);
-  const parts = [`<!-- ${header.replaceAll("--", "- -")} -->`, ...printer.section(manual, 1)];
+export function printMarkdown(manual: Section, header: string): string {
+  const parts = [`<!-- ${header.replaceAll("--", "- -")} -->`, ...sectionText(manual, 1)];
   return `${parts.join("\n\n")}\n`;
 }
 
-class MarkdownPrinter {
-  readonly #protocol: Protocol;
+function sectionText({ id, title, badges, blocks }: Section, level: number): string[] {
+  const firstSection = blocks.findIndex(({ kind }) => kind === "section");
+  const introduction = level === 1 && firstSection >= 0 ? blocks.slice(0, firstSection) : [];
+  return [
+    `<a id="${id}"></a>`,
+    `${"#".repeat(Math.min(level, 6))} ${escapeMarkdown(title)}`,
+    ...(badges.length === 0 ? [] : [badges.map((inline) => phraseText([inline])).join(" · ")]),
+    ...introduction.flatMap((block) => blockText(block, level)),
+    ...(level === 1 ? [contentsText(blocks)] : []),
+    ...blocks.slice(introduction.length).flatMap((block) => blockText(block, level)),
+  ];
+}
 
-  constructor(protocol: Protocol) {
-    this.#protocol = protocol;
+function blockText(block: Block, level: number): string[] {
+  switch (block.kind) {
+    case "section":
+      return sectionText(block, level + 1);
+    case "paragraph":
+      return [phraseText(block.phrase)];
+    case "listing":
+      return [block.items.map((item) => `- ${phraseText(item)}`).join("\n")];
+    case "table":
+      return [tableText(block)];
+    case "ruler":
+      return [phraseText([block.caption]), fenced("text", asciiRuler(block.ruler))];
+    case "key":
+      return [];
+    case "example":
+      return exampleText(block);
+    case "sequence":
+      return [fenced("text", asciiSequence(block))];
+    case "index":
+      return [indexText(block)];
   }
+}
 
-  section({ id, title, badges, blocks }: Section, level: number): string[] {
-    const firstSection = blocks.findIndex(({ kind }) => kind === "section");
-    const introduction = level === 1 && firstSection >= 0 ? blocks.slice(0, firstSection) : [];
-    return [
-      `<a id="${id}"></a>`,
-      `${"#".repeat(Math.min(level, 6))} ${escapeMarkdown(title)}`,
-      ...(badges.length === 0 ? [] : [badges.map((inline) => phraseText([inline])).join(" · ")]),
-      ...introduction.flatMap((block) => this.#block(block, level)),
-      ...(level === 1 ? [contentsText(blocks)] : []),
-      ...blocks.slice(introduction.length).flatMap((block) => this.#block(block, level)),
-    ];
-  }
-
-  #block(block: Block, level: number): string[] {
-    switch (block.kind) {
-      case "section":
-        return this.section(block, level + 1);
-      case "paragraph":
-        return [phraseText(block.phrase)];
-      case "listing":
-        return [block.items.map((item) => `- ${phraseText(item)}`).join("\n")];
-      case "table":
-        return [tableText(block)];
-      case "ruler":
-        return [phraseText([block.caption]), fenced("text", asciiRuler(block.ruler))];
-      case "key":
-        return [];
-      case "example":
-        return this.#example(block);
-      case "sequence":
-        return [fenced("text", asciiSequence(block))];
-      case "index":
-        return [indexText(block)];
-    }
-  }
-
-  #example({ caption, frame, explanation }: ExampleBlock): string[] {
-    return [
-      phraseText([caption]),
-      fenced("hex", hexLines(frame)),
-      fenced("text", renderExplanation(explanation, frame, this.#protocol).split("\n").slice(2)),
-    ];
-  }
+function exampleText({ caption, frame, reading }: ExampleBlock): string[] {
+  return [phraseText([caption]), fenced("hex", hexLines(frame)), fenced("text", renderParts(reading, frame))];
 }
 
 /** Links to the sections, on one line. */

@@ -1,0 +1,184 @@
+import { baseOf, leastBits } from "../../model/measure.ts";
+import type {
+  Case,
+  Checks,
+  Extent,
+  NumberStep,
+  Part,
+  Presence,
+  Range,
+  Role,
+  Scale,
+  Step,
+  VersionModel,
+} from "../../model/model.ts";
+import { constantBytes } from "../constant-bytes.ts";
+import { type LuaTable, type LuaValue, luaBytes, luaInteger } from "./lua-text.ts";
+
+/** The steps of one version as Lua tables. What is usual is left out: no sign, a fixed number of bits, big-endian. */
+export class StepTables {
+  readonly #version: VersionModel;
+
+  constructor(version: VersionModel) {
+    this.#version = version;
+  }
+
+  step(step: Step): LuaTable {
+    return { kind: step.kind, ...this.#own(step), checks: checksTable(step.checks) };
+  }
+
+  #own(step: Step): LuaTable {
+    switch (step.kind) {
+      case "number":
+        return this.#number(step);
+      case "float":
+        return { bits: step.bits, is_little: isLittle(step) };
+      case "bytes":
+        return { form: step.form, fill: step.fill, extent: this.#extent(step.extent) };
+      case "list": {
+        const { item, key, extent } = step;
+        const least = leastBits(item, this.#version) + (key === undefined ? 0 : leastBits(key, this.#version));
+        return { extent: this.#extent(extent), least, key: key && this.step(key), item: this.step(item) };
+      }
+      case "sequence": {
+        const { type, parts } = step;
+        const message = type && { name: type.name, filter: type.typeName, doc: firstSentence(type.doc) };
+        return { message, parts: parts.filter((part) => part.step.kind !== "lacking").map((part) => this.#part(part)) };
+      }
+      case "optional":
+        return { by: this.#presence(step.by), step: this.step(step.step) };
+      case "choice": {
+        const { by, size, keepsUnknown, otherwise } = step;
+        return {
+          by: by.kind === "part" ? { part: by.part } : { name: by.name, tag: this.step(by.tag) },
+          size: size && this.#extent(size),
+          keeps_unknown: keepsUnknown,
+          cases: step.cases.map((one) => this.#case(one)),
+          otherwise: otherwise && this.step(otherwise),
+        };
+      }
+      case "scope":
+        return { extent: this.#extent(step.extent), step: this.step(step.step) };
+      case "padding":
+        return { to: step.to };
+      case "named":
+      case "function":
+        return { name: step.name };
+      case "held":
+      case "lacking":
+        return {};
+    }
+  }
+
+  #number(step: NumberStep): LuaTable {
+    const { bits, coding, isSigned, value, names, keepsUnknown, longer } = step;
+    return {
+      bits,
+      coding: coding === "fixed" ? undefined : coding,
+      is_signed: isSigned || undefined,
+      is_little: isLittle(step),
+      value,
+      names: names && Object.fromEntries(names.map((one) => [one.number, one.name])),
+      keeps_unknown: keepsUnknown,
+      null: step.null === undefined ? undefined : luaInteger(BigInt(step.null)),
+      longer: longer?.map((one) => (one === null ? false : this.#number(one))),
+    };
+  }
+
+  #part({ name, step, role, unit, doc }: Part): LuaTable {
+    return { name, role: role && this.#role(role, step), unit, doc: firstSentence(doc), step: this.step(step) };
+  }
+
+  #role(role: Role, step: Step): LuaTable {
+    switch (role.kind) {
+      case "constant": {
+        const isBytes = baseOf(step, this.#version).kind === "bytes";
+        return { kind: role.kind, value: isBytes ? luaBytes(constantBytes(role.value)) : plain(role.value) };
+      }
+      case "length":
+        return { kind: role.kind, ...scaleTable(role.scale) };
+      case "check":
+        return { kind: role.kind, name: role.function };
+      case "magic":
+      case "version":
+        return { kind: role.kind, value: role.value };
+      case "used":
+        return { kind: role.kind };
+    }
+  }
+
+  #case({ is, step }: Case): LuaTable {
+    return { is, step: this.step(step) };
+  }
+
+  #presence(by: Presence): LuaTable {
+    switch (by.kind) {
+      case "part":
+        return { part: by.part, is: by.is, is_not: by.isNot };
+      case "prefix":
+        return { number: this.step(by.number) };
+      case "rest":
+        return { rest: true };
+    }
+  }
+
+  #extent(extent: Extent): LuaTable {
+    switch (extent.kind) {
+      case "fixed":
+        return { kind: extent.kind, count: extent.count };
+      case "prefix":
+        return {
+          kind: extent.kind,
+          number: this.step(extent.number),
+          ...scaleTable(extent.scale),
+          null: extent.null,
+        };
+      case "part":
+        return { kind: extent.kind, part: extent.part, ...scaleTable(extent.scale) };
+      case "stop":
+        return { kind: extent.kind, byte: extent.byte };
+      case "end":
+        return { kind: extent.kind, before: extent.before };
+    }
+  }
+}
+
+function isLittle({ order }: { readonly order: "big" | "little" }): true | undefined {
+  return order === "little" ? true : undefined;
+}
+
+function scaleTable({ times, more }: Scale): LuaTable {
+  return { times: times === 1 ? undefined : times, more: more === 0 ? undefined : more };
+}
+
+function plain(value: unknown): LuaValue {
+  if (typeof value === "bigint") return luaInteger(value);
+  return typeof value === "number" || typeof value === "boolean" ? value : String(value);
+}
+
+/** The constraints that a decoder checks. Patterns are omitted, because Lua has no regular expressions. */
+function checksTable(all: readonly Checks[] | undefined): readonly LuaTable[] | undefined {
+  const tables = (all ?? [])
+    .filter(({ encodeOnly }) => encodeOnly !== true)
+    .map(({ range, length, count, not }) => ({
+      range: rangeTable(range),
+      length: rangeTable(length),
+      count: rangeTable(count),
+      refused: not?.map((value) => (typeof value === "string" ? value : luaInteger(BigInt(value)))),
+    }))
+    .filter((table) => Object.values(table).some((value) => value !== undefined));
+  return tables.length === 0 ? undefined : tables;
+}
+
+function rangeTable(range: Range | undefined): LuaTable | undefined {
+  if (range === undefined) return undefined;
+  const { min, max } = range;
+  return { min: min === undefined ? undefined : luaInteger(min), max: max === undefined ? undefined : luaInteger(max) };
+}
+
+/** The first sentence of a doc, which is short enough for the status line. */
+export function firstSentence(doc: string | undefined): string | undefined {
+  if (doc === undefined) return undefined;
+  const text = doc.replaceAll(/\s+/g, " ").trim();
+  return /^.*?[.!?](?= \p{Lu}|$)/u.exec(text)?.[0] ?? text;
+}

@@ -1,0 +1,129 @@
+import { baseOf } from "../../model/measure.ts";
+import type { Family, Model, NamedStep, Step, VersionModel } from "../../model/model.ts";
+import { findMessage } from "../typescript/frame-parts.ts";
+import { type Layout, layoutIn } from "../typescript/layouts.ts";
+import { GoWriter, withoutUnused } from "./go-text.ts";
+import { goName, type PackageNames } from "./names.ts";
+import { type Shape, shapeOf } from "./value-types.ts";
+
+/** A function of a codec, before it is printed. */
+export interface GoFunction {
+  readonly doc?: readonly string[];
+  readonly parameters: string;
+  readonly returns: string;
+  readonly body: (writer: GoWriter) => void;
+}
+
+/** What functions for a message or type are made for. */
+export interface Surroundings {
+  readonly file: CodecFile;
+  readonly version: VersionModel;
+  /** The message's family; `undefined` in types, which cannot hold messages. */
+  readonly family: Family | undefined;
+}
+
+/**
+ * Return the names of functions for parts of a message. They are passed with the file, because those for types need those for fields, and the
+ * reverse.
+ */
+export interface InnerFunctions {
+  readonly typeReader: (surroundings: Surroundings, step: NamedStep) => string;
+  readonly typeWriter: (surroundings: Surroundings, step: NamedStep) => string;
+  readonly heldReader: (surroundings: Surroundings) => string;
+  readonly heldWriter: (surroundings: Surroundings) => string;
+}
+
+/** Collects what stands in `codec.go`. A function is there only if another one calls it, and stands behind its first caller. */
+export class CodecFile {
+  readonly model: Model;
+  readonly names: PackageNames;
+  readonly inner: InnerFunctions;
+  readonly #functions = new Map<string, string | undefined>();
+  readonly #variables = new Map<string, string>();
+  readonly #partNames = new Map<string, string>();
+  readonly #taken = new Set<string>();
+
+  constructor(model: Model, names: PackageNames, inner: InnerFunctions) {
+    this.inner = inner;
+    this.model = model;
+    this.names = names;
+  }
+
+  /** Returns the name of a function, and builds the function at the first call. */
+  function(name: string, build: () => GoFunction): string {
+    if (this.#functions.has(name)) return name;
+    this.#functions.set(name, undefined);
+    const { doc = [], parameters, returns, body } = build();
+    const inside = new GoWriter();
+    inside.indented(() => body(inside));
+    const written = inside.toString();
+    const writer = new GoWriter();
+    writer.doc(...doc);
+    writer.line(`func ${name}(${parameters}) ${returns} {`);
+    if (/(?:^|[ \t])err = /m.test(written)) writer.line("\tvar err *WireError");
+    writer.line(written);
+    writer.line("}");
+    this.#functions.set(name, withoutUnused(writer.toString()));
+    return name;
+  }
+
+  get functions(): readonly string[] {
+    return [...this.#functions.values()].filter((text) => text !== undefined);
+  }
+
+  /** A name for the functions of a part of the schema. `identity` identifies the part, which always gets the same name. */
+  nameFor(wanted: string, identity: string): string {
+    const known = this.#partNames.get(identity);
+    if (known !== undefined) return known;
+    const start = goName(wanted);
+    let name = start;
+    for (let number = 2; this.#taken.has(name); number++) name = `${start}x${number}`;
+    this.#partNames.set(identity, name);
+    this.#taken.add(name);
+    return name;
+  }
+
+  /** Declares a variable of the package, and returns its name. */
+  variable(name: string, value: string): string {
+    const known = [...this.#variables].find(([, text]) => text === value);
+    if (known !== undefined) return known[0];
+    const free = `${name}${this.#variables.size + 1}`;
+    this.#variables.set(free, value);
+    return free;
+  }
+
+  get variables(): readonly string[] {
+    return [...this.#variables].map(([name, value]) => `var ${name} = ${value}`);
+  }
+
+  shape(step: Step, family: Family | undefined): Shape {
+    return shapeOf(step, { all: this.model.all, names: this.names, family });
+  }
+
+  /** The layout of a named type in a version. */
+  typeLayout(name: string, version: VersionModel): Layout {
+    return layoutIn(this.model, version, ({ types }) => types.find((type) => type.name === name)?.step);
+  }
+
+  messageLayout(family: Family, name: string, version: VersionModel): Layout {
+    return layoutIn(this.model, version, (candidate) => findMessage(candidate, family, name));
+  }
+
+  /** The function that says whether a number has a name in a version. */
+  knownNames(name: string, version: VersionModel): string {
+    const layout = this.typeLayout(name, version);
+    const type = this.names.type(name);
+    return this.function(`known${this.nameFor(name + layout.suffix, `type ${name} ${layout.suffix}`)}`, () => ({
+      parameters: `value ${type}`,
+      returns: "bool",
+      body: (writer) => {
+        const base = baseOf({ kind: "named", name }, layout.version);
+        const names = base.kind === "number" ? (base.names ?? []) : [];
+        const numbers = [...new Set(names.map(({ number }) => number))];
+        if (numbers.length > 0)
+          writer.choose("value", [[`case ${numbers.join(", ")}`, () => writer.line("return true")]]);
+        writer.line("return false");
+      },
+    }));
+  }
+}

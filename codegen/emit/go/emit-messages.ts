@@ -1,0 +1,163 @@
+import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
+import type { Family, Lifetime, Model, NamedType, Plain, SequenceStep } from "../../model/model.ts";
+import { partWireLine, wireParts } from "../packages/wire-docs.ts";
+import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../typescript/frame-parts.ts";
+import { frameOwner, isTag } from "../typescript/framed-messages.ts";
+import { GoWriter, quoted } from "./go-text.ts";
+import { fieldNames, type PackageNames } from "./names.ts";
+import { numberType, shapeOf } from "./value-types.ts";
+
+/** Emits the text of `messages.go`: types and constants for everything in the schema, with its docs. */
+export function emitMessages(model: Model, names: PackageNames): string {
+  const file = new MessagesFile(model, names);
+  file.versions();
+  for (const family of model.all.families) file.family(family);
+  for (const type of model.all.types) file.type(type);
+  return file.text();
+}
+
+class MessagesFile {
+  readonly #model: Model;
+  readonly #names: PackageNames;
+  readonly #writer = new GoWriter();
+
+  constructor(model: Model, names: PackageNames) {
+    this.#model = model;
+    this.#names = names;
+  }
+
+  text(): string {
+    return this.#writer.toString();
+  }
+
+  versions(): void {
+    if (!isVersioned(this.#model)) return;
+    this.#begin("ProtocolVersion is a version of the protocol.");
+    this.#writer.line("type ProtocolVersion uint32");
+    this.#begin("Versions of the protocol that this package speaks.");
+    this.#constants(
+      this.#model.versions.map(({ number, doc }) => ({ name: `V${number}`, type: "ProtocolVersion", number, doc })),
+    );
+  }
+
+  type(type: NamedType): void {
+    const { name, doc, step, kind, unit } = type;
+    const goType = this.#names.type(name);
+    if (kind === "enum" && step.kind === "number") this.#enum(type, goType);
+    else if (kind === "struct" && step.kind === "sequence") this.#record(goType, [doc], step, type, undefined, []);
+    else if (kind === "union" && step.kind === "choice") {
+      const cases = messagesOf(step);
+      const types = cases.map((one) => `[*${this.#names.type(one.type.typeName)}]`);
+      if (step.keepsUnknown) types.push("[*UnknownCase] for a case that the schema does not know");
+      this.#interface(goType, [doc, `It is one of ${types.join(", ")}.`]);
+      for (const [index, unionCase] of cases.entries())
+        this.#tagged(unionCase, step.cases[index]?.is, undefined, goType);
+      if (step.keepsUnknown) this.#marker("UnknownCase", goType);
+    } else {
+      this.#begin(doc, wireLine(...wireParts(step, unit)));
+      this.#writer.line(`type ${goType} = ${shapeOf(step, this.#context(undefined)).text}`);
+    }
+  }
+
+  family(family: Family): void {
+    const { all } = this.#model;
+    const messages = messagesIn(all, family);
+    const goType = this.#names.type(family.typeName);
+    const types = messages.map(({ type }) => `[*${this.#names.type(type.typeName)}]`);
+    this.#interface(goType, [`${goType} is a message of the family ${family.name}: ${types.join(", ")}.`]);
+    const choice = choiceOf(family.frame);
+    for (const [index, message] of messages.entries()) {
+      const { parts } = frameOwner(all, family, message.type.name, "");
+      this.#tagged({ ...message, parts }, choice?.cases[index]?.is, family, goType);
+    }
+  }
+
+  #interface(name: string, docs: readonly string[]): void {
+    this.#begin(...docs);
+    this.#writer.line(`type ${name} interface{ is${name}() }`);
+  }
+
+  #marker(type: string, owner: string): void {
+    this.#writer.line("");
+    this.#writer.line(`func (*${type}) is${owner}() {}`);
+  }
+
+  #enum({ name, doc, step }: NamedType, goType: string): void {
+    if (step.kind !== "number") return;
+    this.#begin(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
+    this.#writer.line(`type ${goType} ${numberType({ ...step, value: "number" })}`);
+    const values = (step.names ?? []).map((value) => ({ ...value, constant: this.#names.constant(name, value.name) }));
+    if (values.length > 0) {
+      this.#begin(`Values of [${goType}].`);
+      this.#constants(
+        values.map(({ constant, number, doc: about }) => ({ name: constant, type: goType, number, doc: about })),
+      );
+    }
+    this.#begin("String is the name of the value, or its number if it has no name.");
+    this.#writer.block(`func (v ${goType}) String() string`, () => {
+      if (values.length > 0)
+        this.#writer.choose(
+          "v",
+          values.map((value) => [`case ${value.constant}`, () => this.#writer.line(`return ${quoted(value.name)}`)]),
+        );
+      this.#writer.line("return shown(v)");
+    });
+  }
+
+  #tagged(step: MessageStep, tags: readonly Plain[] = [], family: Family | undefined, owner: string): void {
+    const { type } = step;
+    const goType = this.#names.type(type.typeName);
+    const wire = wireLine(...tags.map(describeTag), describeLifetime(type));
+    this.#record(goType, [type.doc, wire], step, type, family, tags);
+    this.#marker(goType, owner);
+  }
+
+  #record(
+    name: string,
+    docs: readonly string[],
+    step: SequenceStep,
+    owner: Lifetime,
+    family: Family | undefined,
+    tags: readonly Plain[],
+  ): void {
+    this.#begin(...docs);
+    const fields = [...fieldNames(step)];
+    if (fields.length === 0) {
+      this.#writer.line(`type ${name} struct{}`);
+      return;
+    }
+    this.#writer.block(`type ${name} struct`, () => {
+      for (const [index, [part, field]] of fields.entries()) {
+        if (index > 0) this.#writer.line("");
+        const text = typeof tags[0] === "string" ? "string" : "";
+        const type = isTag(part) && text !== "" ? text : shapeOf(part.step, this.#context(family)).text;
+        if (isTag(part)) this.#writer.doc(`The tag of the message: ${tags.join(", ")}.`);
+        else this.#writer.doc(part.doc, partWireLine(part, owner));
+        this.#writer.line(`${field} ${type}`);
+      }
+    });
+  }
+
+  #constants(
+    values: readonly { readonly name: string; readonly type: string; readonly number: number; readonly doc: string }[],
+  ): void {
+    this.#writer.line("const (");
+    this.#writer.indented(() => {
+      for (const [index, { name, type, number, doc }] of values.entries()) {
+        if (index > 0) this.#writer.line("");
+        this.#writer.doc(doc);
+        this.#writer.line(`${name} ${type} = ${number}`);
+      }
+    });
+    this.#writer.line(")");
+  }
+
+  #context(family: Family | undefined) {
+    return { all: this.#model.all, names: this.#names, family };
+  }
+
+  #begin(...docs: readonly (string | undefined)[]): void {
+    this.#writer.line("");
+    this.#writer.doc(...docs);
+  }
+}

@@ -1,0 +1,143 @@
+import { caseNamed } from "../../model/measure.ts";
+import type { ChoiceStep, Family, Plain, VersionModel } from "../../model/model.ts";
+import { usesFunctions } from "../packages/uses-functions.ts";
+import { hasPlainTag, tagStep } from "../typescript/emit-read-messages.ts";
+import { headerOf, wireNumberOf } from "../typescript/frame-header.ts";
+import { bodyIn, choiceOf, findMessage, isVersioned, messageIn, messagesIn } from "../typescript/frame-parts.ts";
+import { tagsOf } from "../typescript/framed-messages.ts";
+import type { CodecFile } from "./codec-file.ts";
+import { bytesText, type GoWriter, quoted } from "./go-text.ts";
+import { type MessageSurroundings, messageOwner } from "./read-messages.ts";
+import { PartsWriter } from "./write-parts.ts";
+
+/** Returns the name of the function that appends the fields of a message: `encodeCreateSession(b, message)`. */
+function messageWriter({ file, version, family }: MessageSurroundings, name: string): string {
+  const layout = file.messageLayout(family, name, version);
+  const { typeName } = messageIn(layout.version, family, name).type;
+  const functionName = file.nameFor(typeName + layout.suffix, `message ${typeName} ${layout.suffix}`);
+  return file.function(`encode${functionName}`, () => ({
+    parameters: `b []byte, message *${file.names.type(typeName)}`,
+    returns: "([]byte, *WireError)",
+    body: (writer) => {
+      const owner = messageOwner(layout.version, family, name);
+      const choice = choiceOf(bodyIn(layout.version, family));
+      const tags = choice === undefined ? [] : tagsOf(choice, name);
+      if (usesFunctions({ kind: "sequence", parts: owner.parts }, layout.version))
+        writer.line("memory := map[string]int{}");
+      new PartsWriter(writer, { file, version: layout.version, family }, owner, "message", tags).all();
+      writer.line("return b, nil");
+    },
+  }));
+}
+
+/** Emits `AppendClientMessage`. */
+export function emitEncode(file: CodecFile, family: Family): void {
+  const type = file.names.type(family.typeName);
+  const isWithVersion = isVersioned(file.model);
+  const { versions } = file.model;
+  file.function(`Append${type}`, () => ({
+    doc: [
+      `Append${type} appends the frame of a message${isWithVersion ? ", as a version writes it," : ""} and returns the longer slice. If the message breaks the schema, it returns dst as it was and a [*WireError].`,
+    ],
+    parameters: `dst []byte, message ${type}${isWithVersion ? ", version ProtocolVersion" : ""}`,
+    returns: "([]byte, error)",
+    body: (writer) => {
+      // Offsets count from the first byte of the frame.
+      writer.line("b := dst[len(dst):]");
+      const write = (version: VersionModel) => {
+        const header = headerBytes(file, version);
+        if (header.length > 0) writer.line(`b = append(b, ${bytesText(header)}...)`);
+        writer.line(`b, err = ${familyWriter({ file, version, family })}(b, message)`);
+      };
+      const [first] = versions;
+      if (!isWithVersion && first !== undefined) write(first);
+      else {
+        writer.line("switch version {");
+        for (const version of versions) {
+          writer.line(`case V${version.number}:`);
+          writer.indented(() => write(version));
+        }
+        writer.line("default:");
+        const known = versions.map(({ number }) => number).join(", ");
+        writer.indented(() => writer.line(`err = unsupportedVersion("version", 0, shown(version), ${quoted(known)})`));
+        writer.line("}");
+      }
+      writer.block("if err != nil", () => writer.line("return dst, err"));
+      writer.line("return joined(dst, b), nil");
+    },
+  }));
+}
+
+function headerBytes(file: CodecFile, version: VersionModel): readonly number[] {
+  const { magic, version: step } = headerOf(file);
+  return [...magic, ...(step === undefined ? [] : numberBytes(wireNumberOf(version), step.bits / 8, step.order))];
+}
+
+function numberBytes(number: number, size: number, order: "big" | "little"): readonly number[] {
+  const bytes = Array.from({ length: size }, (_, index) =>
+    Number(BigInt.asUintN(8, BigInt(number) >> BigInt(8 * index))),
+  );
+  return order === "little" ? bytes : bytes.reverse();
+}
+
+/** Returns the name of the function that appends a message of a family behind magic and version. */
+function familyWriter(surroundings: MessageSurroundings): string {
+  const { file, version, family } = surroundings;
+  const suffix = file.model.versions.length === 1 ? "" : `V${version.number}`;
+  return file.function(
+    `encode${file.nameFor(`${family.typeName}${suffix}`, `family ${family.name} ${suffix}`)}`,
+    () => ({
+      parameters: `b []byte, message ${file.names.type(family.typeName)}`,
+      returns: "([]byte, *WireError)",
+      body: (writer) =>
+        emitMessageSwitch(
+          writer,
+          surroundings,
+          choiceOf(bodyIn(version, family)),
+          `the type of a ${family.typeName}`,
+          "message.type",
+        ),
+    }),
+  );
+}
+
+/** Emits code that appends the tag of a message if it stands alone, and then the message. */
+export function emitMessageSwitch(
+  writer: GoWriter,
+  surroundings: MessageSurroundings,
+  choice: ChoiceStep | undefined,
+  expected: string,
+  path: string,
+): void {
+  const { file, version, family } = surroundings;
+  const isPlain = choice !== undefined && (path === ".type" || hasPlainTag(bodyIn(version, family).parts, choice));
+  writer.line("switch message := message.(type) {");
+  for (const { type } of messagesIn(file.model.all, family)) {
+    const isPresent = findMessage(version, family, type.name) !== undefined;
+    const found = choice === undefined ? undefined : caseNamed(choice, type.name);
+    const isKnown = choice === undefined ? isPresent : found !== undefined;
+    if (!isKnown && isPresent) continue;
+    writer.line(`case *${file.names.type(type.typeName)}:`);
+    writer.indented(() => {
+      if (!isKnown) {
+        writer.line(`return b, notInVersion(${quoted(path)}, len(b), ${quoted(type.name)}, ${version.number})`);
+        return;
+      }
+      const tag = found?.is[0];
+      if (isPlain && tag !== undefined) writer.line(`b = append(b, ${bytesText(tagBytes(choice, tag))}...)`);
+      writer.line(`return ${messageWriter(surroundings, type.name)}(b, message)`);
+    });
+  }
+  writer.line("default:");
+  writer.indented(() =>
+    writer.line(`return b, invalidValue(${quoted(path)}, len(b), "another type", ${quoted(expected)})`),
+  );
+  writer.line("}");
+}
+
+function tagBytes(choice: ChoiceStep, tag: Plain): readonly number[] {
+  const step = tagStep(choice);
+  if (step.kind === "number") return numberBytes(Number(tag), step.bits / 8, step.order);
+  const text = Buffer.from(String(tag), "latin1");
+  return [text.length, ...text];
+}

@@ -1,0 +1,157 @@
+import type { Checks, NumberStep, Range } from "../../model/model.ts";
+import { isInPieces, isOwnNumber } from "./known-numbers.ts";
+import { type KsyAttribute, type KsyValid, nothing } from "./ksy.ts";
+import { type KsyFile, namedKey } from "./ksy-file.ts";
+import { snakeCase, UniqueNames, valueId } from "./names.ts";
+import { validNumber } from "./valid.ts";
+
+/** The attribute of a number. */
+export type NumberAttribute = Pick<KsyAttribute, "type" | "enum" | "valid">;
+
+/** Facts about a number that its step does not have. */
+export interface NumberPlace {
+  readonly checks: readonly Checks[];
+  readonly isOptional: boolean;
+  /** The named type of an enum. */
+  readonly enumName: string | undefined;
+}
+
+export function numberAttribute(file: KsyFile, step: NumberStep, place: NumberPlace): NumberAttribute {
+  const type = numberType(file, step);
+  if (isOwnNumber(step)) return { type };
+  if (step.value === "name") return { type, ...enumPart(file, step, place.enumName ?? "") };
+  // Kaitai reads the bits of a signed number without its sign.
+  if (type.startsWith("b") && (step.isSigned || step.bits === 1)) return { type };
+  const valid = validNumber(
+    { type, isOptional: place.isOptional || step.null !== undefined },
+    place.checks,
+    ownRange(step),
+  );
+  return { type, ...(valid === undefined ? {} : { valid }) };
+}
+
+/** `u2` for `u16`, `b4` for `u4`. A number that Kaitai does not have gets a type of its own. */
+export function numberType(file: KsyFile, step: NumberStep): string {
+  if (step.coding !== "fixed") return sevenBitType(file, step);
+  if (step.longer !== undefined) return longerType(file, step);
+  if (isInPieces(step)) return piecesType(file, step);
+  const { bits, order } = step;
+  if (![8, 16, 32, 64].includes(bits)) return `b${bits}${order === "little" ? "le" : ""}`;
+  // A u53 is never negative and fits a signed number, which all targets have.
+  const isSigned = step.isSigned || (bits === 64 && step.value === "number");
+  const suffix = bits === 8 || order === file.order ? "" : order === "little" ? "le" : "be";
+  return `${isSigned ? "s" : "u"}${bits / 8}${suffix}`;
+}
+
+function sevenBitType(file: KsyFile, { bits, coding }: NumberStep): string {
+  const count = Math.ceil(bits / 7);
+  const isZigzag = coding === "zigzag";
+  return file.type(`${coding} ${bits}`, `n_${isZigzag ? "z" : "v"}${bits}`, () => {
+    const groups = Array.from({ length: count }, (_, index) => {
+      const group = `(groups[${index}] & 127)`;
+      return index === 0 ? group : `(groups.size > ${index} ? ${group}.as<u8> * ${2n ** BigInt(index * 7)} : 0)`;
+    });
+    const sum = groups.join(" + ");
+    const zigzag = "bits % 2 == 0 ? bits / 2 : -(bits / 2) - 1";
+    return {
+      doc: `A number of up to ${bits} bits: seven in a byte, the lowest first. The highest bit of a byte says that another follows.`,
+      seq: [{ id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size == ${count}` }],
+      instances: isZigzag ? { bits: { value: sum }, value: { value: zigzag } } : { value: { value: sum } },
+    };
+  });
+}
+
+/** A number of three to seven bytes, put together from those that Kaitai has. */
+function piecesType(file: KsyFile, { bits, order, isSigned }: NumberStep): string {
+  const name = `n_${isSigned ? "i" : "u"}${bits}${order === "little" ? "le" : "be"}`;
+  return file.type(`pieces ${name}`, name, () => {
+    const high = bits > 32 ? bits - 32 : 8;
+    const pieces = [
+      ...(high === 24
+        ? [
+            { bits: 8, id: "high" },
+            { bits: 16, id: "middle" },
+          ]
+        : [{ bits: high, id: "high" }]),
+      { bits: bits - high, id: "low" },
+    ].map((piece, index) => {
+      const type = numberType(file, { ...plainNumber, bits: piece.bits, order, isSigned: isSigned && index === 0 });
+      return { ...piece, type };
+    });
+    const value = pieces.reduce(
+      (sum, piece) => (sum === "" ? `${piece.id}.as<s8>` : `(${sum}) * ${2 ** piece.bits} + ${piece.id}`),
+      "",
+    );
+    const seq = pieces.map(({ id, type }) => ({ id, type }));
+    return {
+      doc: `A number of ${bits / 8} bytes.`,
+      seq: order === "little" ? seq.toReversed() : seq,
+      instances: { value: { value } },
+    };
+  });
+}
+
+const plainNumber = { kind: "number", coding: "fixed", value: "number" } as const;
+
+function longerType(file: KsyFile, step: NumberStep): string {
+  const { longer = [], ...short } = step;
+  const first = 2 ** step.bits - longer.length;
+  const types = longer.map((one) => (one === null ? undefined : numberType(file, one)));
+  const name = `n_${numberType(file, short)}_${types.map((type) => type ?? "none").join("_")}`;
+  return file.type(`longer ${name}`, name, () => {
+    const others = types.flatMap((type, index) =>
+      type === undefined
+        ? []
+        : [{ id: `long_${index + 1}`, type, if: `short == ${first + index}`, announced: first + index }],
+    );
+    const refused = types.flatMap((type, index) => (type === undefined ? [first + index] : []));
+    const valid = refused.length === 0 ? {} : { valid: { expr: refused.map((one) => `_ != ${one}`).join(" and ") } };
+    const value = others.reduceRight(
+      (rest, { id, type, announced }) =>
+        `short == ${announced} ? ${id}${type.startsWith("n_") ? ".value" : ""}.as<s8> : ${rest}`,
+      "short.as<s8>",
+    );
+    return {
+      doc: `A number in ${step.bits / 8 === 1 ? "one byte" : `${step.bits / 8} bytes`}. The greatest ones announce a longer one.`,
+      seq: [
+        { id: "short", type: numberType(file, short), ...valid },
+        ...others.map(({ id, type, if: condition }) => ({ id, if: condition, type })),
+      ],
+      instances: { value: { value } },
+    };
+  });
+}
+
+/**
+ * The attribute for an enum. Targets cannot represent the number of an unknown value, so an enum that keeps unknown
+ * values becomes a plain number. The same happens for values beyond 31 bits, which some targets cannot name or compare.
+ */
+export function enumPart(file: KsyFile, step: NumberStep, typeName: string): Pick<KsyAttribute, "enum" | "valid"> {
+  const { names = [], keepsUnknown } = step;
+  if (names.some(({ number }) => number > enumTagMax)) return {};
+  if (names.length === 0) return keepsUnknown ? {} : { valid: oneOf([]) };
+  const unique = new UniqueNames();
+  const ids = names.map(({ name }) => unique.take(valueId(name)));
+  const name = file.enum(namedKey({ kind: "enum", name: typeName }), `e_${snakeCase(typeName)}`, () =>
+    Object.fromEntries(names.map(({ number, doc }, index) => [number, { id: ids[index] ?? "", doc }])),
+  );
+  return keepsUnknown ? {} : { enum: name, valid: oneOf(ids.map((id) => `${name}::${id}`)) };
+}
+
+/**
+ * Refuses values that are not in the list. Rust and Perl accept values that `in-enum` should refuse, but respect this
+ * condition.
+ */
+export function oneOf(values: readonly (number | string)[]): KsyValid {
+  return values.length === 0 ? nothing : { "any-of": values };
+}
+
+/** The range of a type, if it is smaller than its bytes allow. */
+function ownRange({ value, bits, isSigned }: NumberStep): Range | undefined {
+  if (value === "boolean") return { max: 1n };
+  if (value !== "number" || bits !== 64) return undefined;
+  return { min: isSigned ? BigInt(Number.MIN_SAFE_INTEGER) : 0n, max: BigInt(Number.MAX_SAFE_INTEGER) };
+}
+
+/** The greatest number of an enum that all targets support. */
+export const enumTagMax: number = 2 ** 31 - 1;

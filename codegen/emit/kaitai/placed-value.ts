@@ -1,0 +1,91 @@
+import { type BaseStep, baseOf, checksOf, typeNamed } from "../../model/measure.ts";
+import type { Checks, NamedType, Part, Presence, Step, VersionModel } from "../../model/model.ts";
+
+/** A value that becomes attributes: a part, or an entry of a list or map. */
+export interface PlacedValue {
+  readonly name: string;
+  /** The step without the flag before it, and without names of types. */
+  readonly step: BaseStep;
+  /** The type that the schema names at this place. */
+  readonly type: NamedType | undefined;
+  /** The enum, union or struct that the step is. */
+  readonly composite: NamedType | undefined;
+  readonly notation: string;
+  readonly presence: Presence | undefined;
+  readonly checks: readonly Checks[];
+  readonly doc: string | undefined;
+}
+
+export function placedPart({ name = "", step, doc }: Part, version: VersionModel): PlacedValue {
+  if (step.kind !== "optional") return placed(name, step, version, { doc });
+  return placed(name, step.step, version, { doc, presence: step.by });
+}
+
+export function placed(
+  name: string,
+  step: Step,
+  version: VersionModel,
+  { doc, presence }: { readonly doc?: string | undefined; readonly presence?: Presence } = {},
+): PlacedValue {
+  const type = step.kind === "named" ? typeNamed(step.name, version) : undefined;
+  return {
+    name,
+    step: baseOf(step, version),
+    type,
+    composite: compositeOf(step, version),
+    notation: step.notation ?? step.kind,
+    presence,
+    checks: checksOf(step, version),
+    doc: doc ?? type?.doc,
+  };
+}
+
+function compositeOf(step: Step, version: VersionModel): NamedType | undefined {
+  if (step.kind !== "named") return undefined;
+  const type = typeNamed(step.name, version);
+  return type.kind === "alias" ? compositeOf(type.step, version) : type;
+}
+
+/**
+ * Why readers cannot know where a value ends; `undefined` if they do. Kaitai Struct cannot go on behind it, except in a scope around it.
+ * `isApart`: the value is in a named type, which can stand anywhere.
+ */
+export function whyEndless(step: Step, version: VersionModel, isApart = false): string | undefined {
+  const inner = (one: Step) => whyEndless(one, version, isApart);
+  switch (step.kind) {
+    case "function":
+      return `The function ${step.name} writes them, which Kaitai Struct does not have.`;
+    case "padding":
+      return isApart
+        ? "How many of them fill a gap depends on its place in the frame, which a type does not know."
+        : undefined;
+    case "named":
+      return whyEndless(typeNamed(step.name, version).step, version, true);
+    case "sequence":
+      return firstOf(
+        step.parts.map((part) => part.step),
+        inner,
+      );
+    case "list":
+      return firstOf(step.key === undefined ? [step.item] : [step.key, step.item], inner);
+    case "optional":
+      return inner(step.step);
+    case "choice": {
+      const cases = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+      return step.size === undefined ? firstOf(cases, inner) : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+function firstOf(steps: readonly Step[], why: (step: Step) => string | undefined): string | undefined {
+  return steps.map(why).find((reason) => reason !== undefined);
+}
+
+/** Whether a step uses numbers that stand before it. Named types do not know the parts around them. */
+export function usesEarlier(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  if ("kind" in value && value.kind === "part") return true;
+  return Object.values(value).some(usesEarlier);
+}

@@ -1,0 +1,193 @@
+import { fixedBits } from "../../model/measure.ts";
+import type { ChoiceStep, Part, Presence, Role, Scale, VersionModel } from "../../model/model.ts";
+import { constantBytes } from "../constant-bytes.ts";
+import { BitAttributes } from "./bit-attributes.ts";
+import { isOwnNumber, type KnownNumbers, scaledText } from "./known-numbers.ts";
+import { type KsyAttribute, surplus, withCondition, withDoc } from "./ksy.ts";
+import type { KsyFile, Owner } from "./ksy-file.ts";
+import { messageTypes } from "./message-types.ts";
+import { fieldId, UniqueNames, valueId } from "./names.ts";
+import { type PlacedValue, placedPart, whyEndless } from "./placed-value.ts";
+import { sizeOf } from "./sizes.ts";
+import { rawAttribute, ValueAttributes } from "./value-attributes.ts";
+
+/** The attributes of a message, struct or case, in the order of its parts. */
+export class Sequence {
+  readonly seq: KsyAttribute[] = [];
+  readonly #file: KsyFile;
+  readonly #known: KnownNumbers;
+  readonly #owner: Owner;
+  readonly #bits: BitAttributes;
+  readonly #bodyNames = new UniqueNames();
+  /** Whether the last attribute takes all bytes that are left. */
+  #isClosed = false;
+
+  constructor(file: KsyFile, known: KnownNumbers, owner: Owner) {
+    this.#file = file;
+    this.#known = known;
+    this.#owner = owner;
+    this.#bits = new BitAttributes(file);
+  }
+
+  add(parts: readonly Part[]): this {
+    const beforeTag = sharingTag(parts, this.#file.version);
+    for (const [index, part] of parts.entries()) {
+      if (this.#isClosed) return this;
+      if (part.step.kind === "lacking" || beforeTag.includes(part)) continue;
+      if (part.step.kind === "choice" && part.name === undefined) {
+        this.#message(part.step, beforeTag);
+        continue;
+      }
+      if (part.name === undefined) {
+        this.#unnamed(part);
+        continue;
+      }
+      this.#named(part);
+      if (part.role?.kind === "length") {
+        this.#behindLength(part.name, part.role.scale, parts.slice(index + 1));
+        return this;
+      }
+    }
+    return this;
+  }
+
+  /** Adds the zeros that fill the last byte, as decoders demand them. */
+  fillByte(): this {
+    if (this.#file.version.trailing === "refuse") this.seq.push(...this.#bits.padding());
+    return this;
+  }
+
+  /** Refuses bytes behind the last part. */
+  end(): this {
+    if (!this.#isClosed && this.#file.version.trailing === "refuse") this.seq.push(surplus);
+    return this;
+  }
+
+  #named(part: Part): void {
+    const { version } = this.#file;
+    const value = placedPart(part, version);
+    const id = fieldId(value.name);
+    this.#known.add(value.name, { id, step: value.step, isNamed: false });
+    const isShifted = this.#bits.isShifted(value);
+    const why = isShifted && !this.#bits.canRead(value) ? withinByte : whyEndless(part.step, version);
+    this.#isClosed = why !== undefined;
+    // The type of a struct shows what is before such a value.
+    const isStruct = value.step.kind === "sequence" && value.presence === undefined && !isShifted;
+    if (why !== undefined && !isStruct) {
+      this.seq.push(rawAttribute(value, why));
+      return;
+    }
+    const attributes = isShifted ? this.#bits.attributes(value) : this.#whole(value);
+    const isNamed = attributes.some((one) => one.id === id && one.enum !== undefined);
+    this.#known.add(value.name, { id, step: value.step, isNamed });
+    this.seq.push(...attributes.map((one) => (one.id === id ? this.#withRole(one, value, part.role) : one)));
+  }
+
+  /** Attributes that begin at a byte. */
+  #whole(value: PlacedValue): KsyAttribute[] {
+    const attributes = new ValueAttributes(this.#file, this.#known, this.#owner).of(value);
+    const { presence } = value;
+    if (presence === undefined) return attributes;
+    if (presence.kind !== "prefix") return attributes.map((one) => withCondition(one, this.#condition(presence)));
+    const has = fieldId(value.name, "has");
+    const doc = `Whether ${fieldId(value.name)} is there: 0 or 1.`;
+    return [
+      { id: has, doc, type: "u1", valid: { max: 1 } },
+      ...attributes.map((one) => withCondition(one, `${has} == 1`)),
+    ];
+  }
+
+  #condition(presence: Exclude<Presence, { kind: "prefix" }>): string {
+    return presence.kind === "rest" ? "not _io.eof" : this.#known.condition(presence.part, presence.is, presence.isNot);
+  }
+
+  /** What a reader can say about a number that the encoder writes by itself. */
+  #withRole(attribute: KsyAttribute, { step, doc }: PlacedValue, role: Role | undefined): KsyAttribute {
+    if (role?.kind === "check") {
+      const note = `By the function ${role.function}, which Kaitai Struct does not have: not checked.`;
+      return withDoc(attribute, doc === undefined ? note : `${doc}\n\n${note}`);
+    }
+    if (role?.kind === "magic") return { id: attribute.id, contents: [...Buffer.from(role.value)] };
+    if (role?.kind === "version") return { ...attribute, valid: role.value };
+    if (role?.kind !== "constant") return attribute;
+    if (step.kind === "bytes" && step.extent.kind === "fixed") {
+      const { id, doc: own } = attribute;
+      const contents = new Uint8Array(step.extent.count).fill(step.fill ?? 0);
+      contents.set(constantBytes(role.value));
+      return { id, ...(own === undefined ? {} : { doc: own }), contents: [...contents] };
+    }
+    if (step.kind !== "number") return attribute;
+    const named = step.names?.findIndex(({ name }) => name === role.value) ?? -1;
+    if (named !== -1 && attribute.enum !== undefined) {
+      const unique = new UniqueNames();
+      const ids = step.names?.map(({ name }) => unique.take(valueId(name))) ?? [];
+      return { ...attribute, valid: `${attribute.enum}::${ids[named]}` };
+    }
+    const number = step.names?.[named]?.number ?? Number(role.value);
+    if (isOwnNumber(step) && Number.isSafeInteger(number))
+      return { ...attribute, valid: { expr: `_.value == ${number}` } };
+    if (attribute.type === "b1") return { ...attribute, valid: number === 1 };
+    return Number.isSafeInteger(number) ? { ...attribute, valid: number } : attribute;
+  }
+
+  /** What a length counts is a type of its own: so no reader goes beyond its end. */
+  #behindLength(name: string, scale: Scale, rest: readonly Part[]): void {
+    const present = rest.filter((part) => part.step.kind !== "lacking");
+    if (present.length === 0) {
+      const last = this.seq.pop();
+      const rest = scaledText(this.#known.number(name), scale);
+      if (last !== undefined) this.seq.push({ ...last, valid: { expr: `${rest.replace(last.id, "_")} == 0` } });
+      return;
+    }
+    const [only] = present;
+    if (only?.name === undefined && only?.step.kind === "choice") {
+      this.#message(only.step, [], scaledText(this.#known.number(name), scale));
+      return;
+    }
+    const size = scaledText(this.#known.number(name), scale);
+    this.#body({ id: this.#bodyNames.take("body"), doc: `What ${fieldId(name)} counts.`, size }, present);
+  }
+
+  #message(choice: ChoiceStep, beforeTag: readonly Part[], size?: string): void {
+    const isSized = size !== undefined;
+    const type = messageTypes(this.#file, choice, { known: this.#known, beforeTag, isSized });
+    this.seq.push({ id: "message", ...(isSized ? { size } : {}), type });
+  }
+
+  #unnamed({ step }: Part): void {
+    if (step.kind === "sequence") {
+      this.add(step.parts);
+      return;
+    }
+    if (step.kind !== "scope" || step.step.kind !== "sequence") throw new Error(`a ${step.kind} has no name`);
+    const id = this.#bodyNames.take("body");
+    const { sizes, where } = sizeOf(this.#file, this.#known, { id: `len_${id}`, extent: step.extent, checks: [] });
+    this.seq.push(...sizes);
+    this.#body({ id, doc: "The fields up to a known end.", ...where }, step.step.parts);
+  }
+
+  #body(place: KsyAttribute, parts: readonly Part[]): void {
+    const owner = { key: `${this.#owner.key} ${place.id}`, name: `${this.#owner.name}_${place.id}` };
+    const type = this.#file.type(owner.key, owner.name, () => ({
+      seq: [
+        ...this.#file.attributes({ parts, known: this.#known.inner(true), owner, isMessage: true }),
+        ...(this.#file.version.trailing === "refuse" ? [surplus] : []),
+      ],
+    }));
+    this.seq.push({ ...place, type });
+  }
+}
+
+const withinByte = "They begin within a byte, where Kaitai Struct reads only numbers.";
+
+/** The parts before the tag of messages that share a byte with it. */
+function sharingTag(parts: readonly Part[], version: VersionModel): readonly Part[] {
+  const tagAt = parts.findIndex(({ name, step }) => name === undefined && step.kind === "choice");
+  let bits = 0;
+  let start = 0;
+  for (const [index, { step }] of parts.slice(0, Math.max(0, tagAt)).entries()) {
+    bits += fixedBits(step, version) ?? 0;
+    if (bits % 8 === 0) start = index + 1;
+  }
+  return tagAt === -1 ? [] : parts.slice(start, tagAt);
+}

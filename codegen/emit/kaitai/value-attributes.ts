@@ -1,0 +1,225 @@
+import type { BytesStep, ChoiceStep, FloatStep, ListStep, ScopeStep, Step } from "../../model/model.ts";
+import { KnownNumbers, scaledText } from "./known-numbers.ts";
+import { docPart, innerMessage, type KsyAttribute, type KsySwitch, type KsyType, withCondition } from "./ksy.ts";
+import { type KsyFile, namedKey, type Owner } from "./ksy-file.ts";
+import { fieldId, snakeCase } from "./names.ts";
+import { numberAttribute } from "./number-types.ts";
+import { type PlacedValue, placed, usesEarlier } from "./placed-value.ts";
+import { prefixAttribute, prefixNumber, sizeOf } from "./sizes.ts";
+import { unionType } from "./union-type.ts";
+
+/** The parts of an attribute besides its name. */
+type Nameless = Omit<KsyAttribute, "id" | "doc" | "if">;
+
+/** Makes attributes for values that begin at a byte and are present. */
+export class ValueAttributes {
+  readonly #file: KsyFile;
+  readonly #known: KnownNumbers;
+  readonly #owner: Owner;
+
+  constructor(file: KsyFile, known: KnownNumbers, owner: Owner) {
+    this.#file = file;
+    this.#known = known;
+    this.#owner = owner;
+  }
+
+  of(value: PlacedValue): KsyAttribute[] {
+    const { name, step, checks, doc, composite } = value;
+    const named = { id: fieldId(name), ...docPart(doc) };
+    switch (step.kind) {
+      case "number": {
+        const place = { checks, isOptional: value.presence !== undefined, enumName: composite?.name };
+        return [{ ...named, ...numberAttribute(this.#file, step, place) }];
+      }
+      case "float":
+        return [{ ...named, type: floatType(this.#file, step) }];
+      case "bytes":
+        return this.#bytes(value, step).map((one) => ({ ...one, ...(one.id === named.id ? docPart(doc) : {}) }));
+      case "list":
+        return this.#list(value, step);
+      case "sequence":
+        return this.#isEmpty(step) ? [] : [{ ...named, type: this.#structType(value) }];
+      case "choice":
+        return [
+          {
+            ...named,
+            type: step.by.kind === "part" ? this.#switch(step, step.by.part) : unionType(this.#file, value, step),
+          },
+        ];
+      case "scope":
+        return this.#scope(value, step);
+      case "padding":
+        return [{ ...named, size: `(${step.to} - ${this.#known.position} % ${step.to}) % ${step.to}` }];
+      case "function":
+      case "optional":
+      case "held":
+      case "lacking":
+        throw new Error(`a ${step.kind} has no attributes of its own`);
+    }
+  }
+
+  #bytes(value: PlacedValue, { form, extent, fill }: BytesStep): KsyAttribute[] {
+    const { name, checks, doc, presence } = value;
+    const id = fieldId(name);
+    const text = form === "utf8" ? ({ type: "str", encoding: "UTF-8" } as const) : {};
+    const pad = fill === undefined ? {} : { "pad-right": fill };
+    const { sizes, where, condition } = sizeOf(this.#file, this.#known, {
+      id: fieldId(name, "len"),
+      extent,
+      checks,
+      isOptional: presence !== undefined,
+    });
+    const content = { id, ...docPart(doc), ...where, ...pad, ...text };
+    return [...sizes, condition === undefined ? content : withCondition(content, condition)];
+  }
+
+  #scope(value: PlacedValue, { extent, step }: ScopeStep): KsyAttribute[] {
+    const { name, checks, doc, presence } = value;
+    const { sizes, where, condition } = sizeOf(this.#file, this.#known, {
+      id: fieldId(name, "len"),
+      extent,
+      checks,
+      isOptional: presence !== undefined,
+    });
+    const type = step.kind === "held" ? { type: innerMessage } : this.#innerType(step);
+    const content = { id: fieldId(name), ...docPart(doc), ...where, ...type };
+    return [...sizes, condition === undefined ? content : withCondition(content, condition)];
+  }
+
+  /** The content of a scope. A value that a function writes stays a sequence of bytes. */
+  #innerType(step: Step): Pick<KsyAttribute, "type"> {
+    if (step.kind === "function") return {};
+    const inner = placed("value", step, this.#file.version);
+    if (inner.step.kind === "sequence") return { type: this.#structType(inner) };
+    return { type: this.#partType(step) };
+  }
+
+  #list(value: PlacedValue, step: ListStep): KsyAttribute[] {
+    const { name, checks, doc } = value;
+    const { extent } = step;
+    const named = { id: fieldId(name), ...docPart(doc) };
+    if (extent.kind === "stop") {
+      const type = this.#stopType(value, step, extent.byte);
+      return [{ ...named, type, repeat: "until", "repeat-until": "_.is_end" }];
+    }
+    const entry = step.key === undefined ? this.#element(step.item) : { type: this.#entryType(value, step, step.key) };
+    if (extent.kind === "end") {
+      if (extent.before === 0) return [{ ...named, ...entry, repeat: "eos" }];
+      const isOver = `_io.pos >= _io.size - ${extent.before}`;
+      return [{ ...named, if: `not (${isOver})`, ...entry, repeat: "until", "repeat-until": isOver }];
+    }
+    if (extent.kind === "fixed") return [{ ...named, ...entry, repeat: "expr", "repeat-expr": extent.count }];
+    if (extent.kind === "part")
+      return [{ ...named, ...entry, repeat: "expr", "repeat-expr": this.#known.scaled(extent.part, extent.scale) }];
+    const id = fieldId(name, "num");
+    const count = scaledText(prefixNumber(id, extent.number), extent.scale);
+    const list = { ...named, ...entry, repeat: "expr", "repeat-expr": count } as const;
+    const number = prefixAttribute(this.#file, { id, extent, checks, kind: "count" });
+    return [
+      number,
+      extent.null === undefined ? list : withCondition(list, `${prefixNumber(id, extent.number)} != ${extent.null}`),
+    ];
+  }
+
+  /** An entry of a list that a byte ends. The last one has only that byte. */
+  #stopType(value: PlacedValue, { item, key }: ListStep, byte: number): string {
+    const { key: typeKey, name } = this.#partName(value.notation, value.type, item);
+    return this.#file.type(`${typeKey} until`, `${name}_until`, () => {
+      return {
+        doc: `An entry, or the byte ${byte}, which ends the list.`,
+        seq: [
+          ...this.#inner({ ...(key === undefined ? {} : { key }), value: item }).map((one) =>
+            withCondition(one, "not is_end"),
+          ),
+          { id: "end_mark", if: "is_end", type: "u1" },
+        ],
+        instances: { ahead: { pos: "_io.pos", type: "u1" }, is_end: { value: `ahead == ${byte}` } },
+      };
+    });
+  }
+
+  /** The element of a list. If it takes more than one attribute, it gets a type of its own. */
+  #element(step: Step): Nameless {
+    const element = placed("value", step, this.#file.version);
+    const isPlain = ["number", "float", "sequence"].includes(element.step.kind);
+    const isFixed = element.step.kind === "bytes" && element.step.extent.kind === "fixed";
+    const isUnion = element.step.kind === "choice" && element.step.by.kind === "prefix";
+    if (!isPlain && !isFixed && !isUnion) return { type: this.#partType(step) };
+    const [{ id: _, doc: __, ...attribute } = { id: "" }] = this.of(element);
+    return attribute;
+  }
+
+  /** A type for a value that takes several attributes: `{ len_value, value }`. */
+  #partType(step: Step): string {
+    const value = placed("value", step, this.#file.version);
+    const { key, name } = this.#partName(value.notation, value.type, step);
+    return this.#file.type(key, name, () => ({ ...docPart(value.type?.doc), seq: this.#inner({ value: step }) }));
+  }
+
+  /** The type of a map's entry. */
+  #entryType(value: PlacedValue, { item }: ListStep, keyStep: Step): string {
+    const { key, name } = this.#partName(value.notation, value.type, item);
+    return this.#file.type(`${key} entry`, `${name}_entry`, () => ({
+      seq: this.#inner({ key: keyStep, value: item }),
+    }));
+  }
+
+  /** The attributes of a type that is made for one value, or a key and a value. */
+  #inner(steps: Readonly<Record<string, Step>>): readonly KsyAttribute[] {
+    const parts = Object.entries(steps).map(([name, step]) => ({ name, step, since: 1 }));
+    return this.#file.attributes({ parts, known: this.#known.inner(), owner: this.#owner });
+  }
+
+  /** A type that uses numbers around it belongs to its place. All others are shared. */
+  #partName(notation: string, type: PlacedValue["type"], step: Step): Owner {
+    if (type?.kind === "alias") return { key: namedKey(type), name: `a_${snakeCase(type.name)}` };
+    const text = snakeCase(notation)
+      .replaceAll(/[^a-z0-9]+/g, "_")
+      .replace(/_$/, "");
+    if (usesEarlier(step)) return { key: `${this.#owner.key} part ${notation}`, name: `${this.#owner.name}_${text}` };
+    return { key: `part ${notation}`, name: `p_${text}` };
+  }
+
+  #structType({ composite, notation, step }: PlacedValue): string {
+    if (step.kind !== "sequence") throw new Error(`a ${step.kind} is no struct`);
+    const name = composite?.name ?? notation;
+    const owner = { key: namedKey({ kind: "struct", name }), name: `s_${snakeCase(name)}` };
+    return this.#file.type(
+      owner.key,
+      owner.name,
+      (): KsyType => ({
+        ...docPart(composite?.doc),
+        seq: this.#file.attributes({ parts: step.parts, known: KnownNumbers.apart(), owner }),
+      }),
+    );
+  }
+
+  #isEmpty(step: Step): boolean {
+    return step.kind === "sequence" && step.parts.every((part) => part.step.kind === "lacking");
+  }
+
+  /** A value whose type an earlier number decides. */
+  #switch(step: ChoiceStep, part: string): KsySwitch {
+    const cases = step.cases.flatMap((one) =>
+      one.is.map((is) => [this.#known.literal(part, is), this.#caseType(one.step)] as const),
+    );
+    const otherwise = step.otherwise === undefined ? [] : [["_", this.#caseType(step.otherwise)] as const];
+    return { "switch-on": this.#known.number(part), cases: Object.fromEntries([...cases, ...otherwise]) };
+  }
+
+  #caseType(step: Step): string {
+    const value = placed("value", step, this.#file.version);
+    return value.step.kind === "sequence" ? this.#structType(value) : this.#partType(step);
+  }
+}
+
+/** All bytes that are left, where no reader can know more. */
+export function rawAttribute({ name, doc }: PlacedValue, why: string): KsyAttribute {
+  const reason = `From here on these are plain bytes. ${why}`;
+  return { id: fieldId(name), doc: doc === undefined ? reason : `${doc}\n\n${reason}`, "size-eos": true };
+}
+
+function floatType(file: KsyFile, { bits, order }: FloatStep): string {
+  const suffix = order === file.order ? "" : order === "little" ? "le" : "be";
+  return `f${bits / 8}${suffix}`;
+}

@@ -1,0 +1,86 @@
+import { baseOf } from "../../model/measure.ts";
+import type { Extent, Part, Plain, Presence, Scale, Step } from "../../model/model.ts";
+import { code, joined, type Lines, type Phrase } from "./block.ts";
+import type { ManualSource } from "./manual-source.ts";
+import { constantText } from "./notation.ts";
+
+/** What writes a part that is no value, when a value is there, and what else its type does not say. */
+export function roleLines(part: Part, siblings: readonly Part[], source: ManualSource): Lines {
+  const { step } = part;
+  const inner = baseOf(step.kind === "optional" ? step.step : step, source.model.all);
+  return [
+    ...ownRole(part, siblings, source),
+    ...(step.kind === "optional" ? presenceLines(step.by, siblings, source) : []),
+    ...(inner.kind === "bytes" && inner.fill !== undefined ? [["filled up with ", code(hexByte(inner.fill))]] : []),
+    ...(inner.kind === "function" ? [["read and written by the function ", code(inner.name)]] : []),
+  ];
+}
+
+function hexByte(byte: number): string {
+  return byte.toString(16).padStart(2, "0");
+}
+
+function ownRole({ name = "", role }: Part, siblings: readonly Part[], source: ManualSource): Lines {
+  switch (role?.kind) {
+    case "constant":
+      return [["always ", code(constantText(role.value))]];
+    case "length":
+      return [scaledPhrase(role.scale, ["the bytes that follow"])];
+    case "check":
+      return [
+        role.from === undefined
+          ? [code(role.function), " of all bytes that follow"]
+          : [code(role.function), " of the bytes from ", code(role.from), " up to here"],
+      ];
+    case "used":
+      return siblings.flatMap((sibling) => useLines(name, sibling, source));
+    default:
+      return [];
+  }
+}
+
+/** What a later part takes from an earlier one. */
+function useLines(name: string, { name: user = "", step }: Part, { model }: ManualSource): Lines {
+  const lines: Phrase[] = [];
+  if (step.kind === "optional" && step.by.kind === "part" && step.by.part === name)
+    lines.push(["whether there is ", code(user)]);
+  const visit = (inner: Step, what: Phrase): void => {
+    const extent = extentOf(inner);
+    const unit = inner.kind === "list" ? "the entries of " : "the bytes of ";
+    if (extent?.kind === "part" && extent.part === name) lines.push(scaledPhrase(extent.scale, [unit, ...what]));
+    if (inner.kind === "optional" || inner.kind === "scope") visit(inner.step, what);
+    if (inner.kind === "list") visit(inner.item, ["each of ", ...what]);
+  };
+  visit(step.kind === "named" ? baseOf(step, model.all) : step, [code(user)]);
+  return lines;
+}
+
+function extentOf(step: Step): Extent | undefined {
+  return step.kind === "bytes" || step.kind === "list" || step.kind === "scope" ? step.extent : undefined;
+}
+
+/** The number on the wire, `times` over, is `more` than what it counts. */
+function scaledPhrase({ times, more }: Scale, counted: Phrase): Phrase {
+  const difference = more === 0 ? [] : [more > 0 ? `${more} more than ` : `${-more} less than `];
+  return times === 1 ? [...difference, ...counted] : [`${times} times the number is `, ...difference, ...counted];
+}
+
+function presenceLines(by: Presence, siblings: readonly Part[], source: ManualSource): Lines {
+  if (by.kind === "prefix") return [];
+  if (by.kind === "rest") return [["there if any bytes are left"]];
+  const earlier = siblings.find((part) => part.name === by.part);
+  const base = earlier === undefined ? undefined : baseOf(earlier.step, source.model.all);
+  const start: Phrase = ["there if ", code(by.part), " is "];
+  if (by.is !== undefined) return [[...start, ...(by.isNot ? ["not "] : []), ...plainsPhrase(by.is, earlier, source)]];
+  return [[...start, base?.kind === "number" && base.value === "boolean" ? "set" : "not 0"]];
+}
+
+/** `1 or 2`, with the names that an enum has for them. */
+export function plainsPhrase(plains: readonly Plain[], part: Part | undefined, { model }: ManualSource): Phrase {
+  const base = part === undefined ? undefined : baseOf(part.step, model.all);
+  const names = base?.kind === "number" ? (base.names ?? []) : [];
+  return joined(
+    plains.map((plain): Phrase => [code(names.find(({ number }) => number === plain)?.name ?? String(plain))]),
+    " or ",
+  );
+}

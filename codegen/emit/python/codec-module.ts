@@ -1,0 +1,188 @@
+import { typeNamed } from "../../model/measure.ts";
+import type { Family, Model, NumberStep, Step, VersionModel } from "../../model/model.ts";
+import { findMessage } from "../typescript/frame-parts.ts";
+import { type Layout, layoutIn } from "../typescript/layouts.ts";
+import type { WireValue } from "../typescript/wire-value.ts";
+import { className, memberName, snakeCase } from "./names.ts";
+import { brokenLine, docstring, PythonWriter } from "./python-text.ts";
+import { annotation } from "./value-types.ts";
+
+/** A function of a codec, before it is printed. */
+export interface PythonFunction {
+  /** `name: type` each. */
+  readonly parameters: readonly string[];
+  readonly returns: string;
+  readonly doc?: readonly string[];
+  readonly body: (writer: PythonWriter) => void;
+}
+
+/** What functions for a message or type are made for. */
+export interface Surroundings {
+  readonly file: CodecModule;
+  readonly version: VersionModel;
+  /** The message's family; `undefined` in types, which cannot hold messages. */
+  readonly family: Family | undefined;
+}
+
+/** Functions that return the name of a function for an inner part. They are passed with the module, because emitters need one another. */
+export interface InnerFunctions {
+  readonly compositeReader: (
+    surroundings: Surroundings,
+    value: WireValue,
+  ) => { readonly name: string; readonly outer: readonly string[] };
+  readonly compositeWriter: (surroundings: Surroundings, value: WireValue) => string;
+  readonly heldReader: (surroundings: Surroundings) => string;
+  readonly heldWriter: (surroundings: Surroundings) => string;
+}
+
+/** Collects what stands in `codec.py`. A function is there only if another one calls it, and stands behind its first caller. */
+export class CodecModule {
+  readonly model: Model;
+  readonly inner: InnerFunctions;
+  readonly types: Set<string> = new Set();
+  readonly #functions = new Map<string, string | undefined>();
+  readonly #names = new Map<string, string>();
+  readonly #taken = new Set<string>();
+  readonly #constants = new Map<string, string>();
+  readonly #tables = new Map<string, string>();
+
+  constructor(model: Model, inner: InnerFunctions) {
+    this.model = model;
+    this.inner = inner;
+  }
+
+  /** Returns the name of a function, and builds the function at the first call. */
+  function(name: string, build: () => PythonFunction): string {
+    if (this.#functions.has(name)) return name;
+    this.#functions.set(name, undefined);
+    const { parameters, returns, doc, body } = build();
+    const writer = new PythonWriter();
+    writer.block(`def ${name}(${parameters.join(", ")}) -> ${returns}`, () => {
+      if (doc !== undefined) writer.raw(docstring(...doc));
+      body(writer);
+    });
+    this.#functions.set(name, withoutUnused(writer.toString()));
+    return name;
+  }
+
+  get functions(): readonly string[] {
+    return [...this.#functions.values()].filter((text) => text !== undefined);
+  }
+
+  /** A name for the functions of a part of the schema. `identity` identifies the part, which always gets the same name. */
+  nameFor(wanted: string, identity: string): string {
+    const known = this.#names.get(identity);
+    if (known !== undefined) return known;
+    let name = snakeCase(wanted);
+    while (this.#taken.has(name)) name += "_";
+    this.#names.set(identity, name);
+    this.#taken.add(name);
+    return name;
+  }
+
+  /** Declares a constant of the module, and returns its name. */
+  constant(name: string, value: string, type?: string): string {
+    const text = `${type === undefined ? "" : `: ${type}`} = ${value}`;
+    let free = name;
+    while (this.#constants.has(free) && this.#constants.get(free) !== text) free += "_";
+    this.#constants.set(free, text);
+    return free;
+  }
+
+  /** Declares a dictionary behind the functions, whose values are functions. */
+  table(name: string, type: string, entries: readonly string[]): string {
+    const writer = new PythonWriter();
+    writer.line(`${name}: ${type} = {`);
+    writer.raw(entries.map((entry) => `    ${entry},`));
+    writer.line("}");
+    this.#tables.set(name, writer.toString());
+    return name;
+  }
+
+  get tables(): readonly string[] {
+    return [...this.#tables.values()];
+  }
+
+  get constants(): readonly string[] {
+    return [...this.#constants]
+      .map(([name, text]) => name + text)
+      .sort()
+      .flatMap((line) => brokenLine(line));
+  }
+
+  /** The compiled format for numbers that follow one another: `_qqi`. */
+  struct(codes: string, order: "big" | "little"): string {
+    const isPlain = order === "big" || /^(?:[bB?]|\d+s)+$/.test(codes);
+    return this.constant(
+      `_${codes.replaceAll("?", "t")}${isPlain ? "" : "_le"}`,
+      `struct.Struct("${isPlain ? ">" : "<"}${codes}")`,
+    );
+  }
+
+  /** Imports a type from `messages.py`, and returns its name. */
+  type(name: string): string {
+    const type = className(name);
+    this.types.add(type);
+    return type;
+  }
+
+  annotation(step: Step, family: Family | undefined): string {
+    return annotation(step, { all: this.model.all, family, use: (name) => this.type(name) });
+  }
+
+  /** The layout of a named type in a version. */
+  typeLayout(name: string, version: VersionModel): Layout {
+    return layoutIn(this.model, version, ({ types }) => types.find((type) => type.name === name)?.step);
+  }
+
+  messageLayout(family: Family, name: string, version: VersionModel): Layout {
+    return layoutIn(this.model, version, (candidate) => findMessage(candidate, family, name));
+  }
+
+  /** The values of an enum in one version, by their numbers. */
+  enumTable(name: string, version: VersionModel): string {
+    const layout = this.typeLayout(name, version);
+    const type = this.type(name);
+    const names = enumStep(name, layout.version).names ?? [];
+    const constant = `_${snakeCase(name + layout.suffix).toUpperCase()}`;
+    const isAll = names.length === enumStep(name, this.model.all).names?.length;
+    if (isAll && names.length > 0) return this.constant(constant, `{int(one): one for one in ${type}}`);
+    const entries = names.map((value) => `${value.number}: ${type}.${memberName(value.name)}`);
+    return this.constant(constant, `{${entries.join(", ")}}`, `dict[int, ${type}]`);
+  }
+
+  /** The function that computes a checksum. */
+  checksum(name: string): string {
+    return name === "crc32" ? "zlib.crc32" : `functions.${snakeCase(name)}`;
+  }
+}
+
+/** Drops variables that the code of a function sets but does not use. */
+function withoutUnused(text: string): string {
+  const used = new Map<string, number>();
+  // Paths in errors and attributes have the names of fields too.
+  const code = text.replaceAll(/"(?:[^"\\]|\\.)*"|\.\w+/g, "");
+  for (const word of code.match(/\w+/g) ?? []) used.set(word, (used.get(word) ?? 0) + 1);
+  const lines = text.split("\n");
+  const targets = lines.map(
+    (line) => /^ +(\w+) = (?:len\(\w+\)|_\w+\.unpack_from\([^()]*\)|[^()])*$/.exec(line)?.[1] ?? "",
+  );
+  for (const name of targets) used.set(name, (used.get(name) ?? 0) - 1);
+  const kept = lines.filter((_, index) => targets[index] === "" || used.get(targets[index] ?? "") !== 0).join("\n");
+  return kept === text ? text : withoutUnused(kept);
+}
+
+function enumStep(name: string, version: VersionModel): NumberStep {
+  const { step } = typeNamed(name, version);
+  if (step.kind !== "number") throw new Error(`${name} is no enum`);
+  return step;
+}
+
+/** The code of a whole number or float in the formats of `struct`; `undefined` if they have none. */
+export function structCode(step: Step): string | undefined {
+  if (step.kind === "float") return step.bits === 32 ? "f" : "d";
+  if (step.kind === "bytes") return step.extent.kind === "fixed" ? `${step.extent.count}s` : undefined;
+  if (step.kind !== "number" || step.coding !== "fixed" || step.longer !== undefined) return undefined;
+  const code = { 8: "b", 16: "h", 32: "i", 64: "q" }[step.bits];
+  return step.isSigned ? code : code?.toUpperCase();
+}

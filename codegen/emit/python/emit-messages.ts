@@ -1,0 +1,198 @@
+import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
+import type { Family, Lifetime, Model, NamedType, Part, Plain, SequenceStep } from "../../model/model.ts";
+import { isYounger, partWireLine, wireParts } from "../packages/wire-docs.ts";
+import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../typescript/frame-parts.ts";
+import { frameOwner, isTag } from "../typescript/framed-messages.ts";
+import { className, fieldNames, memberName } from "./names.ts";
+import { docstring, PythonWriter } from "./python-text.ts";
+import { annotation, propertiesOf, type TypeContext, valueText } from "./value-types.ts";
+
+/** Emits the text of `messages.py`: dataclasses, enums and names for everything in the schema, with its docs. */
+export function emitMessages(model: Model): string {
+  const file = new MessagesFile(model);
+  for (const type of model.all.types) file.enumType(type);
+  for (const type of model.all.types) file.recordType(type);
+  for (const family of model.all.families) file.messages(family);
+  for (const type of model.all.types) file.alias(type);
+  for (const family of model.all.families) file.familyAlias(family);
+  return file.text();
+}
+
+class MessagesFile {
+  readonly #model: Model;
+  readonly #writer = new PythonWriter();
+  /** Names that exist when a line is run. Others are quoted. */
+  readonly #known = new Set<string>();
+  #isBehindClass = false;
+
+  constructor(model: Model) {
+    this.#model = model;
+  }
+
+  text(): string {
+    const body = this.#writer.toString();
+    const uses = (name: string) => new RegExp(`\\b${name}\\b`).test(body);
+    const collections = ["Mapping", "Sequence"].filter(uses);
+    const dataclasses = [...(uses("KW_ONLY") ? ["KW_ONLY"] : []), "dataclass", ...(uses("field\\(") ? ["field"] : [])];
+    const shared = ["Null", "UnknownCase"].filter(uses);
+    const versions = isVersioned(this.#model) ? ["Literal"] : [];
+    const lines = [
+      `"""The messages of the protocol ${this.#model.protocol}."""`,
+      "",
+      "from __future__ import annotations",
+      "",
+      ...(collections.length === 0 ? [] : [`from collections.abc import ${collections.join(", ")}`]),
+      `from dataclasses import ${dataclasses.join(", ")}`,
+      ...(uses("IntEnum") ? ["from enum import IntEnum"] : []),
+      `from typing import ${[...versions, "TypeAlias"].join(", ")}`,
+      "",
+      ...(uses("functions\\.") ? ["from . import functions"] : []),
+      ...(shared.length === 0 ? [] : [`from .wire import ${shared.join(", ")}`]),
+    ];
+    return `${[lines.join("\n").trimEnd(), ...this.#versions()].join("\n")}\n${body}\n`;
+  }
+
+  #versions(): string[] {
+    if (!isVersioned(this.#model)) return [];
+    const numbers = this.#model.versions.map(({ number }) => number).join(", ");
+    return [
+      "",
+      `ProtocolVersion: TypeAlias = Literal[${numbers}]`,
+      '"""Versions of the protocol that this package speaks."""',
+    ];
+  }
+
+  enumType(type: NamedType): void {
+    const { name, doc, step } = type;
+    if (step.kind !== "number" || step.names === undefined) return;
+    this.#begin();
+    this.#writer.block(`class ${className(name)}(IntEnum)`, () => {
+      this.#docs(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
+      this.#writer.line("");
+      for (const value of step.names ?? []) {
+        this.#writer.line(`${memberName(value.name)} = ${value.number}`);
+        this.#docs(value.doc, isYounger(value, type) ? wireLine(describeLifetime(value)) : undefined);
+      }
+    });
+    this.#known.add(className(name));
+  }
+
+  /** A struct, or the cases of a union. */
+  recordType(type: NamedType): void {
+    const { step } = type;
+    if (type.kind === "struct" && step.kind === "sequence") {
+      this.#record(type.name, [type.doc], step, type, undefined, []);
+    } else if (type.kind === "union" && step.kind === "choice") {
+      for (const [index, unionCase] of messagesOf(step).entries()) {
+        this.#tagged(unionCase, step.cases[index]?.is, undefined);
+      }
+    }
+  }
+
+  messages(family: Family): void {
+    const { all } = this.#model;
+    const choice = choiceOf(family.frame);
+    for (const [index, message] of messagesIn(all, family).entries()) {
+      const { parts } = frameOwner(all, family, message.type.name, "");
+      this.#tagged({ ...message, parts }, choice?.cases[index]?.is, family);
+    }
+  }
+
+  /** Another name for a type. */
+  alias({ name, doc, step, kind, unit }: NamedType): void {
+    if (kind === "enum" || kind === "struct") return;
+    const isUnion = kind === "union" && step.kind === "choice";
+    const unknown = isUnion && step.keepsUnknown ? " | UnknownCase" : "";
+    this.#alias(name, annotation(step, this.#context(undefined)) + unknown, [
+      doc,
+      isUnion ? undefined : wireLine(...wireParts(step, unit)),
+    ]);
+  }
+
+  familyAlias(family: Family): void {
+    const names = messagesIn(this.#model.all, family).map(({ type }) => className(type.typeName));
+    this.#alias(family.typeName, names.join(" | "), [`Every message of the family ${family.name}.`]);
+  }
+
+  #alias(name: string, type: string, docs: readonly (string | undefined)[]): void {
+    if (this.#isBehindClass) this.#writer.line("");
+    this.#isBehindClass = false;
+    const words = type.replaceAll(/functions\.\w+/g, "").match(/[A-Za-z_]\w*/g) ?? [];
+    const isKnown = words.every(
+      (word) => this.#known.has(word) || /^(?:[a-z]+|None|Mapping|Sequence|UnknownCase)$/.test(word),
+    );
+    this.#writer.line("");
+    const line = `${className(name)}: TypeAlias = ${isKnown ? type : `"${type}"`}`;
+    if (!isKnown || line.length <= 118) this.#writer.line(line);
+    else this.#writer.raw([`${className(name)}: TypeAlias = (`, `    ${type.replaceAll(" | ", "\n    | ")}`, ")"]);
+    this.#docs(...docs);
+    this.#known.add(className(name));
+  }
+
+  #tagged(step: MessageStep, tags: readonly Plain[] = [], family: Family | undefined): void {
+    const { type } = step;
+    const wire = wireLine(...tags.map(describeTag), describeLifetime(type));
+    this.#record(type.typeName, [type.doc, wire], step, type, family, tags);
+  }
+
+  #record(
+    name: string,
+    docs: readonly string[],
+    step: SequenceStep,
+    owner: Lifetime,
+    family: Family | undefined,
+    tags: readonly Plain[],
+  ): void {
+    this.#begin();
+    this.#writer.line("@dataclass(slots=True)");
+    this.#writer.block(`class ${className(name)}`, () => {
+      this.#docs(...docs);
+      const fields = fieldNames(propertiesOf(step));
+      if (fields.size > 0) this.#writer.line("");
+      const keywordOnly = keywordOnlyFrom([...fields.keys()]);
+      for (const [part, field] of fields) {
+        if (part === keywordOnly) this.#writer.line("_: KW_ONLY");
+        const type = isTag(part) ? "int" : annotation(part.step, this.#context(family));
+        const text = isTag(part) && typeof tags[0] === "string" ? "str" : type;
+        this.#writer.line(`${field}: ${text}${this.#default(part)}`);
+        const wire = partWireLine(part, owner);
+        if (isTag(part)) this.#docs(`The tag of the message: ${tags.join(", ")}.`);
+        else if (part.doc !== undefined || wire !== undefined) this.#docs(part.doc, wire);
+      }
+    });
+    this.#known.add(className(name));
+  }
+
+  /** ` = None` for a field that need not be given. */
+  #default(part: Part): string {
+    if (!hasDefault(part)) return "";
+    if (part.default === undefined || part.default === null) return " = None";
+    const text = valueText(part.default, part.step, this.#model.all);
+    return /[[{(]/.test(text) ? ` = field(default_factory=lambda: ${text})` : ` = ${text}`;
+  }
+
+  #context(family: Family | undefined): TypeContext {
+    return { all: this.#model.all, family, use: className };
+  }
+
+  #begin(): void {
+    this.#isBehindClass = true;
+    this.#writer.line("");
+    this.#writer.line("");
+  }
+
+  #docs(...paragraphs: readonly (string | undefined)[]): void {
+    this.#writer.raw(docstring(...paragraphs));
+  }
+}
+
+/** Whether a dataclass has a default for a field. */
+export function hasDefault({ step, default: given }: Part): boolean {
+  return step.kind === "optional" || given !== undefined;
+}
+
+/** The field from which on a dataclass takes only keywords, because one without a default follows one with a default. */
+export function keywordOnlyFrom(fields: readonly Part[]): Part | undefined {
+  const first = fields.findIndex(hasDefault);
+  return first !== -1 && fields.slice(first).some((part) => !hasDefault(part)) ? fields[first] : undefined;
+}

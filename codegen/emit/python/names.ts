@@ -1,0 +1,77 @@
+import type { Part } from "../../model/model.ts";
+
+const keywords: ReadonlySet<string> = new Set(
+  `False None True and as assert async await break class continue def del elif else except finally for from global if
+  import in is lambda nonlocal not or pass raise return try while with yield`.split(/\s+/),
+);
+
+/** Types and functions that a field or variable must not hide. */
+const builtins = `bool bytes cast dataclass dict divmod enumerate field float functions int len list map max min object
+  range str struct sum tuple type wire zlib`.split(/\s+/);
+
+/** Sorts names as tools for Python do: those of types first, each without regard to case. */
+export function sortedNames(names: Iterable<string>): readonly string[] {
+  const key = (name: string) => (/^[A-Z]/.test(name) ? " " : "") + name.toLowerCase();
+  return [...names].sort((one, other) => (key(one) < key(other) ? -1 : 1));
+}
+
+/** What the generated modules import or declare besides the types of the schema. */
+const takenTypes: ReadonlySet<string> = new Set(
+  `Any Callable IntEnum KW_ONLY Literal Mapping NoReturn None Null NULL ProtocolVersion Sequence TypeAlias True False UnknownCase
+  WireError WireErrorCode`.split(/\s+/),
+);
+
+/** `lowestPendingRequestId` → `lowest_pending_request_id` */
+export function snakeCase(name: string): string {
+  return name
+    .replaceAll(/([a-z0-9])([A-Z])/g, "$1_$2")
+    .replaceAll(/([A-Z])([A-Z][a-z])/g, "$1_$2")
+    .toLowerCase();
+}
+
+/** The name of a type of the schema. */
+export function className(name: string): string {
+  return takenTypes.has(name) ? `${name}_` : name;
+}
+
+/** The name of an enum's value: `SESSION_EXPIRED` */
+export function memberName(name: string): string {
+  const upper = snakeCase(name).toUpperCase();
+  return /^\d/.test(upper) ? `_${upper}` : upper;
+}
+
+const fieldTaken: ReadonlySet<string> = new Set([...keywords, ...builtins]);
+
+/** The name of a field. One that Python or an annotation needs gets `_` behind it, and so does one that another field has. */
+export function fieldNames(parts: readonly Part[]): ReadonlyMap<Part, string> {
+  const taken = new Set(fieldTaken);
+  return new Map(parts.map((part) => [part, declared(taken, snakeCase(part.name ?? ""))]));
+}
+
+function declared(taken: Set<string>, wanted: string): string {
+  let name = wanted;
+  while (taken.has(name)) name += "_";
+  taken.add(name);
+  return name;
+}
+
+/** Gives the local variables of one generated function unique names. */
+export class LocalNames {
+  readonly #taken = new Set([
+    ...keywords,
+    ...builtins,
+    ..."at count data end entry error head index item items key memory message offset path start value".split(" "),
+  ]);
+  readonly #annotated = new Set<string>();
+
+  declare(wanted: string): string {
+    return declared(this.#taken, snakeCase(wanted));
+  }
+
+  /** A variable on the left of an assignment, the first time with its type. Python allows only one annotation. */
+  annotated(local: string, type: string): string {
+    if (this.#annotated.has(local)) return local;
+    this.#annotated.add(local);
+    return `${local}: ${type}`;
+  }
+}

@@ -1,0 +1,111 @@
+import { fixedBits } from "../../model/measure.ts";
+import type { ChoiceStep, Family, Plain, VersionModel } from "../../model/model.ts";
+import { usesFunctions } from "../packages/uses-functions.ts";
+import { placeText } from "../typescript/codec-file.ts";
+import { hasPlainTag, tagStep } from "../typescript/emit-read-messages.ts";
+import { headerOf } from "../typescript/frame-header.ts";
+import { bodyIn, choiceOf, isVersioned, messageIn } from "../typescript/frame-parts.ts";
+import { frameOwner, isTag } from "../typescript/framed-messages.ts";
+import type { CodecModule, Surroundings } from "./codec-module.ts";
+import { snakeCase } from "./names.ts";
+import { bytesLiteral } from "./python-text.ts";
+import { casesOf, headerBytes, messageOwner, tagBytes } from "./read-messages.ts";
+import { attributesOf } from "./value-types.ts";
+import { PartsWriter } from "./write-parts.ts";
+
+/** Returns the name of the function that writes the fields of a message behind `head`, which end at the byte `at`. */
+export function messageWriter({ file, version }: Surroundings, family: Family, name: string): string {
+  const layout = file.messageLayout(family, name, version);
+  const { typeName } = messageIn(layout.version, family, name).type;
+  const functionName = file.nameFor(typeName + layout.suffix, `message ${typeName} ${layout.suffix}`);
+  return file.function(`_write_${functionName}`, () => ({
+    parameters: [`message: ${file.type(typeName)}`, "head: bytes", "at: int"],
+    returns: "bytes",
+    body: (writer) => {
+      const owner = messageOwner(layout.version, family, name, functionName);
+      const attributes = attributesOf({ kind: "sequence", parts: frameOwner(file.model.all, family, name, "").parts });
+      const tag = owner.parts.find(isTag);
+      if (tag !== undefined && tag.role === undefined) {
+        const field = attributes.get(tag.name ?? "");
+        const is = casesOf(layout.version, family).find((one) => one.name === name)?.is ?? [];
+        const tags = is.map((plain) => JSON.stringify(plain)).join(", ");
+        const head = bodyIn(layout.version, family).parts.slice(0, -1);
+        const bytes = Math.floor((fixedBits({ kind: "sequence", parts: head }, layout.version) ?? 0) / 8);
+        const at = placeText({ base: "at", delta: bytes });
+        writer.raiseIf(
+          `message.${field} not in (${tags})`,
+          `wire.invalid_value("frame.${tag.name}", ${at}, message.${field}, "a tag of ${name}")`,
+        );
+      }
+      if (usesFunctions({ kind: "sequence", parts: owner.parts }, layout.version))
+        writer.line("memory: dict[str, int] = {}");
+      const surroundings = { file, version: layout.version, family };
+      writer.line(`return ${new PartsWriter(writer, surroundings, owner, "message", attributes).bytes(["head"])}`);
+    },
+  }));
+}
+
+/** Emits `encode_client_message`. */
+export function emitEncode(file: CodecModule, family: Family): void {
+  const isWithVersion = isVersioned(file.model);
+  const name = snakeCase(family.typeName);
+  file.function(`encode_${name}`, () => ({
+    parameters: [`message: ${file.type(family.typeName)}`, ...(isWithVersion ? ["version: ProtocolVersion"] : [])],
+    returns: "bytes",
+    doc: [
+      `The frame of a message${isWithVersion ? ", as a version writes it" : ""}.`,
+      "Raises WireError if the message breaks the schema.",
+    ],
+    body: (writer) => {
+      const { versions } = file.model;
+      const entriesOf = (version: VersionModel) =>
+        casesOf(version, family).map(({ name: message, is }) => {
+          const write = messageWriter({ file, version, family }, family, message);
+          const type = messageIn(version, family, message).type.typeName;
+          return `${file.type(type)}: (${headText(file, version, family, is[0] ?? "")}, ${write})`;
+        });
+      const tables = versions.map((version) => {
+        const table = `_${name.toUpperCase()}_WRITERS_V${version.number}`;
+        return `${version.number}: ${file.table(table, "dict[type, tuple[bytes, _Writer]]", entriesOf(version))}`;
+      });
+      const table = file.table(
+        `_${name.toUpperCase()}_WRITERS`,
+        "dict[int, dict[type, tuple[bytes, _Writer]]]",
+        tables,
+      );
+      const version = isWithVersion ? "version" : String(versions.at(-1)?.number);
+      writer.block("try", () => writer.line(`head, write = ${table}[${version}][type(message)]`));
+      writer.block("except KeyError", () => {
+        const start = headerOf(file).size;
+        writer.line(
+          `raise wire.refuse_message(message, ${version}, ${table}, "${family.typeName}", ${start}) from None`,
+        );
+      });
+      writer.block("try", () => writer.line("return write(message, head, len(head))"));
+      writer.block("except (struct.error, TypeError, AttributeError) as error", () =>
+        writer.line("raise wire.wrong_type(message, error) from error"),
+      );
+    },
+  }));
+}
+
+/** What stands before the fields of a message: magic, version, and a tag that stands alone. */
+function headText(file: CodecModule, version: VersionModel, family: Family, tag: Plain): string {
+  const body = bodyIn(version, family);
+  const choice = choiceOf(body);
+  const header = headerBytes(file, version);
+  if (choice === undefined || !hasPlainTag(body.parts, choice)) return bytesLiteral(header);
+  return bytesLiteral([...header, ...plainTag(choice, tag)]);
+}
+
+/** The bytes of a tag before a message inside another one. */
+export function tagHead(choice: ChoiceStep, tag: Plain): string {
+  return bytesLiteral(plainTag(choice, tag));
+}
+
+function plainTag(choice: ChoiceStep, tag: Plain): Uint8Array {
+  const step = tagStep(choice);
+  if (step.kind === "number") return tagBytes(step, tag, step.bits / 8);
+  const text = Buffer.from(String(tag), "latin1");
+  return Uint8Array.of(text.length, ...text);
+}

@@ -1,0 +1,66 @@
+import { pascalCase } from "../../model/naming.ts";
+import type { CodecFile } from "./codec-file.ts";
+
+/**
+ * Functions that call one of the schema's own functions and turn what it throws into a `WireError`. Each calls only one,
+ * so that the engine can inline it.
+ */
+
+/** The name of the function that reads a value and stores its end in `readEnd`. */
+export function ownReader(file: CodecFile, name: string): string {
+  return file.function(`read${baseName(file, name)}`, () => ({
+    parameters: ["bytes: Uint8Array", "start: number", "end: number", "path: string"],
+    returns: `wire.OwnValue<typeof ${file.ownFunction(name)}>`,
+    body(writer) {
+      writer
+        .write("try ")
+        .inlineBlock(() => {
+          writer.writeLine(`const read = ${file.ownFunction(name)}.read(bytes, start, end);`);
+          writer.writeLine(`${file.readEnd()} = read.end;`);
+          writer.writeLine("return read.value;");
+        })
+        .write(" catch (error)")
+        .block(() => writer.writeLine("throw wire.refused(error, path, start);"));
+    },
+  }));
+}
+
+/** The name of the function that writes a value and returns where it ends. */
+export function ownWriter(file: CodecFile, name: string): string {
+  return file.function(`write${baseName(file, name)}`, () => ({
+    parameters: [
+      "target: wire.Target",
+      "start: number",
+      `value: wire.OwnValue<typeof ${file.ownFunction(name)}>`,
+      "path: string",
+    ],
+    returns: "number",
+    body(writer) {
+      const write = `${file.ownFunction(name)}.write(value, target.bytes, start, ${file.frameMemory()})`;
+      writer
+        .write("try ")
+        .inlineBlock(() => writer.writeLine(`return ${write};`))
+        .write(" catch (error)")
+        .block(() => writer.writeLine("throw wire.refused(error, path, start);"));
+    },
+  }));
+}
+
+/** The name of the function that gives an upper bound for the bytes of a value; 0 for one that is refused when it is written. */
+export function ownSizer(file: CodecFile, name: string): string {
+  return file.function(`sizeMax${baseName(file, name)}`, () => ({
+    parameters: [`value: wire.OwnValue<typeof ${file.ownFunction(name)}>`],
+    returns: "number",
+    body(writer) {
+      writer
+        .write("try ")
+        .inlineBlock(() => writer.writeLine(`return ${file.ownFunction(name)}.sizeMax(value);`))
+        .write(" catch")
+        .block(() => writer.writeLine("return 0;"));
+    },
+  }));
+}
+
+function baseName(file: CodecFile, name: string): string {
+  return file.nameFor(`Own${pascalCase(name)}`, `own function ${name}`);
+}

@@ -1,0 +1,22 @@
+import type { CodeBlockWriter } from "ts-morph";
+
+/** Emits a block that adds `path` to the errors within it. `before` emits the checks whose errors go first. */
+export function catchWithin(writer: CodeBlockWriter, path: string, body: () => void, before?: () => void): void {
+  emitTry(writer, `wire.within(error, ${path})`, body, before);
+}
+
+/** Emits a block whose errors name the byte `at`, where the value begins. */
+export function catchBeginning(writer: CodeBlockWriter, at: string, body: () => void): void {
+  emitTry(writer, `wire.beginningAt(error, ${at})`, body);
+}
+
+function emitTry(writer: CodeBlockWriter, thrown: string, body: () => void, before?: () => void): void {
+  writer
+    .write("try ")
+    .inlineBlock(body)
+    .write(" catch (error)")
+    .block(() => {
+      before?.();
+      writer.writeLine(`throw ${thrown};`);
+    });
+}

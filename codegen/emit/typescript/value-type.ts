@@ -1,0 +1,96 @@
+import { baseOf, isProperty } from "../../model/measure.ts";
+import type { BytesStep, Family, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+
+import type { Surroundings } from "./codec-file.ts";
+
+/** The TypeScript type of a value in the codec, which imports what the type needs. */
+export function typeText(step: Step, { file, family }: Surroundings): string {
+  const ownType = (name: string) => `wire.OwnValue<typeof ${file.ownFunction(name)}>`;
+  return valueType(step, { family, use: (name) => file.type(name), ownType });
+}
+
+/** What the text of a type depends on. */
+export interface TypeContext {
+  /** The family whose messages a held message can be. */
+  readonly family: Family | undefined;
+  /** Is called with every generated type that the text needs, and returns its name. */
+  readonly use: (name: string) => string;
+  /** The type of the values of one of the schema's own functions. */
+  readonly ownType?: (name: string) => string;
+}
+
+/** The TypeScript type for the values of a step. */
+export function valueType(step: Step, context: TypeContext): string {
+  switch (step.kind) {
+    case "number":
+      return numberType(step);
+    case "float":
+      return "number";
+    case "bytes":
+      return orNull(step.form === "bytes" ? "Uint8Array" : "string", isNullable(step));
+    case "list": {
+      const item = valueType(step.item, context);
+      const list = step.key === undefined ? `ReadonlyArray<${item}>` : `Readonly<Record<string, ${item}>>`;
+      return orNull(list, isNullable(step));
+    }
+    case "sequence":
+      return objectType(step, context);
+    case "optional":
+      return `${valueType(step.step, context)} | undefined`;
+    case "choice": {
+      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+      return unionOf(steps.map((one) => valueType(one, context)));
+    }
+    case "scope":
+      return orNull(valueType(step.step, context), isNullable(step));
+    case "lacking":
+      return valueType(step.step, context);
+    case "named":
+      return context.use(step.name);
+    case "held":
+      if (context.family === undefined) throw new Error("only a field of a message holds messages");
+      return context.use(context.family.typeName);
+    case "function":
+      return context.ownType?.(step.name) ?? `${context.use("OwnValue")}<typeof functions.${step.name}>`;
+    case "padding":
+      throw new Error("padding has no value");
+  }
+}
+
+/** Whether a program sees a bigint. */
+export function isBigint(step: Step, version: VersionModel): boolean {
+  const base = baseOf(step, version);
+  return base.kind === "number" && base.value === "bigint";
+}
+
+function numberType(step: NumberStep): string {
+  const types = { number: "number", bigint: "bigint", boolean: "boolean", name: namesType(step) };
+  return orNull(types[step.value], step.null !== undefined);
+}
+
+function namesType({ names = [], keepsUnknown }: NumberStep): string {
+  const unknown = keepsUnknown === true ? ["{ readonly unknown: number }"] : [];
+  return unionOf([...names.map(({ name }) => JSON.stringify(name)), ...unknown]);
+}
+
+/** An object without a name of its own, such as the parts of an inline struct. */
+function objectType(step: SequenceStep, context: TypeContext): string {
+  if (step.type !== undefined) return context.use(step.type.typeName);
+  const properties = step.parts.filter(isProperty).map(({ name, step: inner }) => {
+    const mark = inner.kind === "optional" ? "?" : "";
+    return `readonly ${name}${mark}: ${valueType(inner, context)}`;
+  });
+  return `{ ${properties.join("; ")} }`;
+}
+
+function isNullable(step: BytesStep | Extract<Step, { readonly kind: "list" | "scope" }>): boolean {
+  return step.extent.kind === "prefix" && step.extent.null !== undefined;
+}
+
+function orNull(type: string, isNull: boolean): string {
+  return isNull ? `${type} | null` : type;
+}
+
+function unionOf(types: readonly string[]): string {
+  return [...new Set(types)].join(" | ") || "never";
+}

@@ -1,0 +1,67 @@
+import { type AcceptedValues, acceptedValues, type Bounds } from "../model/accepted-values.ts";
+import { baseOf, checksOf } from "../model/measure.ts";
+import type { Step } from "../model/model.ts";
+import type { ProjectedVersion } from "./projected-version.ts";
+import { rangeText } from "./projection.ts";
+
+/** The accepted values of both sides. They differ if a constraint has `check: encode`. */
+export interface AcceptedBySide {
+  readonly decode: AcceptedValues;
+  readonly encode: AcceptedValues;
+  /** What the type carries without constraints. */
+  readonly natural: Bounds | undefined;
+  readonly isNumber: boolean;
+}
+
+/** The values of a type after all constraints: those of the aliases, and its own. */
+export function acceptedBySide(step: Step, { version }: ProjectedVersion): AcceptedBySide {
+  const base = baseOf(step, version);
+  const isNumber = base.kind === "number" && (base.value === "number" || base.value === "bigint");
+  const isCounted = isNumber || base.kind === "list" || (base.kind === "bytes" && base.extent.kind !== "fixed");
+  const checks = checksOf(step, version);
+  const left = (own: typeof checks): AcceptedValues => {
+    const values = acceptedValues(step, version, () => undefined, own);
+    return isCounted ? values : { ...values, extent: undefined };
+  };
+  const decode = left(checks.filter(({ encodeOnly }) => encodeOnly !== true));
+  return { decode, encode: left(checks), natural: left([]).extent, isNumber };
+}
+
+/**
+ * Whether one side of `outer` accepts every value of `inner`. Two different patterns cannot be compared, so they count as a difference.
+ */
+export function isWithin(inner: AcceptedValues, outer: AcceptedValues, { isNumber }: AcceptedBySide): boolean {
+  const { extent } = inner;
+  if (extent !== undefined && outer.extent !== undefined) {
+    if (extent.min < outer.extent.min || extent.max > outer.extent.max) return false;
+  }
+  const isPossible = (value: string) => {
+    const size = isNumber ? BigInt(value) : BigInt(Buffer.byteLength(value));
+    return extent === undefined || (size >= extent.min && size <= extent.max);
+  };
+  return (
+    outer.not.every((value) => inner.not.includes(value) || !isPossible(value)) &&
+    outer.patterns.every((pattern) => inner.patterns.includes(pattern))
+  );
+}
+
+/** Describes both sides for people: `1..36`, `1.., not "7"`, `texts like [A-Z]+`, or `any`. */
+export function describeAccepted({ decode, encode, natural }: AcceptedBySide): string {
+  const [decoded, encoded] = [describeSide(decode, natural), describeSide(encode, natural)];
+  return decoded === encoded ? decoded : `${decoded} (when encoding ${encoded})`;
+}
+
+function describeSide({ extent, not, patterns }: AcceptedValues, natural: Bounds | undefined): string {
+  const parts = [
+    ...(extent === undefined || natural === undefined ? [] : [boundsText(extent, natural)]),
+    ...(not.length === 0 ? [] : [`not ${not.map((value) => JSON.stringify(value)).join(" or ")}`]),
+    ...patterns.map((pattern) => `texts like ${pattern}`),
+  ].filter((part) => part !== "");
+  return parts.length === 0 ? "any" : parts.join(", ");
+}
+
+function boundsText(extent: Bounds, natural: Bounds): string {
+  const min = extent.min === natural.min ? undefined : extent.min;
+  const max = extent.max === natural.max ? undefined : extent.max;
+  return min === undefined && max === undefined ? "" : rangeText({ min, max });
+}

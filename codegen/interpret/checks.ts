@@ -1,0 +1,43 @@
+import type { Checks, Range } from "../model/model.ts";
+import {
+  countOutOfRange,
+  invalidValue,
+  lengthOutOfRange,
+  outOfRange,
+  type WireProblem,
+  type WireScalar,
+} from "./wire-problem.ts";
+
+/** The properties of a value that a decoder checks. */
+export interface CheckedValue {
+  readonly value: WireScalar | undefined;
+  /** The length of a string or bytes, or the count of a list or map. */
+  readonly size: number | undefined;
+  readonly path: string;
+  /** Offset of the value in the frame. */
+  readonly at: number;
+}
+
+/** Throws WireProblem if a value belongs to its type but breaks a constraint of the decoder. */
+export function requireChecks(checks: readonly Checks[], { value, size = 0, path, at }: CheckedValue): void {
+  for (const { range, length, count, not, pattern, encodeOnly } of checks) {
+    if (encodeOnly === true) continue;
+    if (typeof value === "number" || typeof value === "bigint") {
+      requireRange(range, value, (limit) => outOfRange(path, at, value, limit));
+    }
+    requireRange(length, size, (limit) => lengthOutOfRange(path, at, size, limit));
+    requireRange(count, size, (limit) => countOutOfRange(path, at, size, limit));
+    if (value === undefined) continue;
+    if (not?.some((refused) => String(refused) === String(value)) === true) {
+      throw outOfRange(path, at, value, "which is not allowed");
+    }
+    if (pattern !== undefined && !new RegExp(`^(?:${pattern})$`, "u").test(String(value))) {
+      throw invalidValue(path, at, value, `a string like ${pattern}`);
+    }
+  }
+}
+
+function requireRange(range: Range | undefined, value: number | bigint, problem: (limit: string) => WireProblem): void {
+  if (range?.min !== undefined && value < range.min) throw problem(`the smallest is ${range.min}`);
+  if (range?.max !== undefined && value > range.max) throw problem(`the largest is ${range.max}`);
+}

@@ -1,0 +1,108 @@
+import type { NumberStep } from "../model/model.ts";
+import { bytesAt, NumberOrders, readInteger } from "./bits.ts";
+import { type FramePart, notePart } from "./frame-part.ts";
+import { isSafe, unsafe } from "./number-meaning.ts";
+import type { Stretch } from "./stretches.ts";
+import { outOfRange, truncatedValue, type WireProblem } from "./wire-problem.ts";
+
+/** The place up to which a frame is read. Everything behind it is still to be read, up to the end of the innermost scope. */
+export class FrameCursor {
+  readonly frame: Uint8Array;
+  /** The parts in the order in which they were read. */
+  readonly parts: FramePart[] = [];
+  readonly orders: NumberOrders = new NumberOrders();
+  /** Offset of the next bit. */
+  bit = 0;
+  /** Where the innermost scope ends, in bytes. */
+  end: number;
+
+  constructor(frame: Uint8Array) {
+    this.frame = frame;
+    this.end = frame.length;
+  }
+
+  /** Offset of the byte that holds the next bit. */
+  get byte(): number {
+    return this.bit >> 3;
+  }
+
+  /** Refuses a value that goes beyond the end. `at` is its start. */
+  require(bits: number, path: string, at: number): void {
+    const end = Math.ceil((this.bit + bits) / 8);
+    if (end > this.end) throw truncatedValue(path, at, this.end, end - at);
+  }
+
+  /** The problem of the first stretch that is incomplete. It comes before problems of the value in front of the stretches. */
+  missing(stretches: readonly Stretch[], start: number = this.byte): WireProblem | undefined {
+    let offset = start;
+    for (const { path, size } of stretches) {
+      if (size > this.end - offset) return truncatedValue(path, offset, this.end, size);
+      offset += size;
+    }
+    return undefined;
+  }
+
+  /** Takes the next bytes, which are known to be there. */
+  take(count: number): Uint8Array {
+    const bytes = bytesAt(this.frame, this.bit, count);
+    this.bit += count * 8;
+    return bytes;
+  }
+
+  /** Takes the number of a value that begins at the byte `at`. */
+  integer(step: NumberStep, path: string, at: number): bigint {
+    if (step.coding !== "fixed") return this.#sevenBits(step, path, at);
+    this.require(step.bits, path, at);
+    const { bit } = this;
+    const order = this.orders.next(bit, step.bits, step.order);
+    const number = readInteger(this.frame, { bit, bits: step.bits, order });
+    this.bit += step.bits;
+    const { longer = [] } = step;
+    const announced = Number(number) - (2 ** step.bits - longer.length);
+    if (announced >= 0 && announced < longer.length) {
+      const next = longer[announced];
+      if (next !== null && next !== undefined) return this.count(next, path, at);
+      throw outOfRange(path, at, Number(number), "which is not allowed");
+    }
+    return step.isSigned ? BigInt.asIntN(step.bits, number) : number;
+  }
+
+  /** Takes a number that must be exact in a program, such as a length. */
+  count(step: NumberStep, path: string, at: number): bigint {
+    const start = this.byte;
+    const number = this.integer(step, path, at);
+    if (step.value === "number" && !isSafe(number)) throw unsafe(path, start, number);
+    return number;
+  }
+
+  /** Records what was read since the bit `from`. `order` is that of a number, which was read last. */
+  note(
+    from: number,
+    { path, doc }: { readonly path: string; readonly doc?: string | undefined },
+    text: string,
+    { order, ...wire }: Pick<FramePart, "number" | "tag"> & { readonly order?: NumberStep["order"] } = {},
+  ): void {
+    const bitCount = this.bit - from;
+    const { of, first } = this.orders.last;
+    const sharesByte = from % 8 !== 0 || bitCount % 8 !== 0;
+    const isLowFirst = order !== undefined && sharesByte && of === "bits" && first === "little";
+    const isWhole = bitCount % 8 === 0 && !isLowFirst;
+    const bytes = isWhole ? bytesAt(this.frame, from, bitCount / 8) : new Uint8Array(0);
+    const part = { bit: from, bitCount, bytes, path, text, doc, ...wire };
+    notePart(this.parts, isLowFirst ? { ...part, isLowFirst } : part);
+  }
+
+  /** A number with seven bits in each byte. */
+  #sevenBits({ bits, coding }: NumberStep, path: string, at: number): bigint {
+    const limit = 2n ** BigInt(bits);
+    let number = 0n;
+    for (let shift = 0; ; shift += 7) {
+      this.require(8, path, at);
+      const [byte = 0] = this.take(1);
+      number |= BigInt(byte & 0x7f) << BigInt(shift);
+      if (number >= limit || (byte >= 0x80 && shift + 7 >= bits))
+        throw outOfRange(path, at, number, `the largest is ${limit - 1n}`);
+      if (byte < 0x80) return coding === "zigzag" ? (number >> 1n) ^ -(number & 1n) : number;
+    }
+  }
+}

@@ -1,0 +1,443 @@
+import { baseOf, caseTagged, checksOf, isProperty, leastBits } from "../model/measure.ts";
+import type {
+  BytesStep,
+  Case,
+  ChoiceStep,
+  Extent,
+  Family,
+  ListStep,
+  NumberStep,
+  OptionalStep,
+  Plain,
+  Role,
+  ScopeStep,
+  SequenceStep,
+  SequenceType,
+  Step,
+  VersionModel,
+} from "../model/model.ts";
+import { bytesAt } from "./bits.ts";
+import { constantOf, isSame, scalarOf } from "./forms.ts";
+import type { FrameCursor } from "./frame-cursor.ts";
+import { bytesText, countText, hexText, quotedText } from "./frame-part.ts";
+import { checksum, type OwnFunctions } from "./functions.ts";
+import { isAmong, type Known, known, type Names } from "./names.ts";
+import { meaningOf } from "./number-meaning.ts";
+import { leadingStretches, type Stretch, sharesByte } from "./stretches.ts";
+import type { Value, ValueRecord } from "./value.ts";
+import { checkedBehind, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
+import {
+  countOutOfRange,
+  invalidValue,
+  lengthOutOfRange,
+  trailingBytes,
+  truncatedEntries,
+  truncatedValue,
+  unknownDiscriminator,
+  type WireProblem,
+  wrongBytes,
+} from "./wire-problem.ts";
+
+/** What a frame is read with. */
+export interface ReadingContext {
+  readonly cursor: FrameCursor;
+  readonly version: VersionModel;
+  readonly family: Family;
+  readonly functions: OwnFunctions;
+}
+
+/**
+ * Reads values by the steps of a version, and records the meaning of every bit.
+ *
+ * It checks things in the order of generated decoders, which check the presence of several fields at once. So it reports the same
+ * problem if bytes have more than one. Fields before the problem are still recorded.
+ */
+export class FrameReader {
+  readonly #cursor: FrameCursor;
+  readonly #version: VersionModel;
+  readonly #family: Family;
+  readonly #functions: OwnFunctions;
+  readonly #values: ValueReader;
+  /** The outermost message, as soon as its tag is known. */
+  #message: SequenceType | undefined;
+
+  constructor({ cursor, version, family, functions }: ReadingContext) {
+    this.#cursor = cursor;
+    this.#version = version;
+    this.#family = family;
+    this.#functions = functions;
+    this.#values = new ValueReader(cursor, version, functions);
+  }
+
+  get message(): SequenceType | undefined {
+    return this.#message;
+  }
+
+  /** Reads all that stands behind magic and version, up to the end of the frame. */
+  frame({ type, parts }: SequenceStep): ValueRecord {
+    const names: Names = new Map();
+    if (type !== undefined) return this.#messageFields({ kind: "sequence", type, parts }, type.name, names);
+    const value = this.#sequence({ kind: "sequence", parts }, "frame", names);
+    this.#endMessage(this.#message?.name ?? "frame");
+    return value;
+  }
+
+  // ------------------------------------------------------------------- steps
+
+  /** Reads a value. `behind` are the stretches that follow it. */
+  #read(step: Step, place: Place, outer: Names, behind: readonly Stretch[] = []): Known {
+    const base = baseOf(step, this.#version);
+    const typed = { ...place, step, checks: checksOf(step, this.#version), at: this.#cursor.byte };
+    // Types do not know the fields around them.
+    const names = step.kind === "named" ? new Map() : outer;
+    switch (base.kind) {
+      case "number":
+        return this.#values.number(base, typed, behind);
+      case "float":
+        return known(this.#values.float(base, typed, behind));
+      case "bytes":
+        return known(this.#values.bytes(base, typed, names, behind));
+      case "list":
+        return known(this.#list(base, typed, names));
+      case "sequence":
+        return known(this.#sequence(base, place.path, names));
+      case "optional":
+        return this.#optional(base, typed, names);
+      case "choice":
+        return base.by.kind === "part"
+          ? this.#chosen(base, base.by.part, place, names)
+          : known(this.#tagged(base, typed, names));
+      case "scope":
+        return known(this.#scope(base, typed, names, behind));
+      case "padding":
+        return known(this.#values.padding(base.to, place));
+      case "lacking":
+        return known(undefined);
+      case "held":
+        return known(this.#held(place.path));
+      case "function":
+        return known(this.#values.function(base, typed));
+    }
+  }
+
+  #list(step: ListStep, place: TypedPlace, names: Names): Value {
+    const { path, at } = place;
+    const { extent, item, key } = step;
+    const from = this.#cursor.bit;
+    const isCounted = extent.kind !== "stop" && extent.kind !== "end";
+    const { count, isBefore } = isCounted ? this.#values.amount(extent, place, names) : { count: 0, isBefore: false };
+    if (isBefore)
+      this.#cursor.note(from, { path, doc: this.#values.docOf(place) }, count === null ? "null" : countText(count));
+    if (count === null) return null;
+    if (isCounted) {
+      if (count < 0) throw countOutOfRange(path, at, count, "the smallest is 0");
+      this.#values.check(place, { value: undefined, size: count });
+      const least = leastBits(item, this.#version) + (key === undefined ? 0 : leastBits(key, this.#version));
+      const countMax = (this.#cursor.end * 8 - this.#cursor.bit) / least;
+      if (count > countMax) throw truncatedEntries(path, at, count, countMax);
+    }
+    const items: (readonly [string, Value])[] = [];
+    while (isCounted ? items.length < count : !this.#listEnds(extent, place)) {
+      const start = this.#cursor.bit;
+      const entry = `${path}[${items.length}]`;
+      const name = key === undefined ? "" : String(this.#read(key, { path: entry }, names).value);
+      const value = this.#read(item, { path: key === undefined ? entry : `${path}[${JSON.stringify(name)}]` }, names);
+      items.push([name, value.value ?? null]);
+      if (!isCounted && this.#cursor.bit === start) throw trailingBytes(path, this.#cursor.byte, this.#cursor.end);
+    }
+    if (!isCounted) {
+      if (items.length === 0 && extent.kind === "end")
+        this.#cursor.note(this.#cursor.bit, { path, doc: place.doc }, "empty");
+      this.#values.check(place, { value: undefined, size: items.length });
+    }
+    return key === undefined ? items.map(([, value]) => value) : Object.fromEntries(items);
+  }
+
+  /** Whether a list without a count ends here. Passes over the byte that ends it. */
+  #listEnds(extent: Extent, { path, at }: TypedPlace): boolean {
+    if (extent.kind === "end") return this.#cursor.byte >= this.#cursor.end - extent.before;
+    if (extent.kind !== "stop") throw new Error("the list has a count");
+    this.#cursor.require(8, path, at);
+    if (bytesAt(this.#cursor.frame, this.#cursor.bit, 1)[0] !== extent.byte) return false;
+    const from = this.#cursor.bit;
+    this.#cursor.bit += 8;
+    this.#cursor.note(from, { path }, "the end");
+    return true;
+  }
+
+  #optional({ by, step }: OptionalStep, place: TypedPlace, names: Names): Known {
+    const { path, at, unit } = place;
+    if (by.kind === "rest")
+      return this.#cursor.bit < this.#cursor.end * 8 ? this.#read(step, place, names) : known(undefined);
+    if (by.kind === "part") {
+      const earlier = names.get(by.part);
+      const isThere =
+        by.is === undefined ? Number(earlier?.number ?? 0) !== 0 : isAmong(earlier, by.is) !== (by.isNot === true);
+      return isThere ? this.#read(step, place, names) : known(undefined);
+    }
+    const from = this.#cursor.bit;
+    const { value, text, problem } = meaningOf(by.number, this.#cursor.integer(by.number, path, at), {
+      path,
+      at,
+      typeName: "",
+    });
+    const presence = problem === undefined ? (value === true ? "present" : "absent") : text;
+    this.#cursor.note(from, { path, doc: this.#values.docOf({ ...place, step }) }, presence);
+    if (problem !== undefined) throw problem;
+    return value === true ? this.#read(step, { path, unit }, names) : known(undefined);
+  }
+
+  #scope({ extent, step }: ScopeStep, place: TypedPlace, names: Names, behind: readonly Stretch[]): Value | undefined {
+    const { path, at } = place;
+    const { count, isBefore } = this.#values.byteCount(extent, place, names);
+    if (count === null) return null;
+    this.#cursor.require(count * 8, path, at);
+    const outerEnd = this.#cursor.end;
+    const end = this.#cursor.byte + count;
+    const pending = this.#cursor.missing(checkedBehind(extent, behind), end);
+    this.#cursor.end = end;
+    try {
+      const { value } = this.#read(step, isBefore ? { path } : place, names);
+      if (this.#cursor.byte !== end) throw trailingBytes(path, this.#cursor.byte, end);
+      this.#cursor.end = outerEnd;
+      return value;
+    } catch (problem) {
+      throw pending ?? problem;
+    }
+  }
+
+  // ----------------------------------------------------------------- choices
+
+  /** A step that an earlier part decides on. */
+  #chosen({ cases, otherwise }: ChoiceStep, part: string, place: Place, names: Names): Known {
+    const earlier = names.get(part);
+    const step = cases.find(({ is }) => isAmong(earlier, is))?.step ?? otherwise;
+    if (step !== undefined) return this.#read(step, place, names);
+    throw unknownDiscriminator(place.path, this.#cursor.byte, Number(earlier?.number), part);
+  }
+
+  /** A message, or a case of a union, behind its tag. */
+  #tagged(choice: ChoiceStep, place: TypedPlace, names: Names): Value {
+    if (choice.by.kind === "prefix" && choice.by.name !== undefined) {
+      const { value, found } = this.#tag(choice, { path: `frame.${choice.by.name}` }, this.#family.typeName, names);
+      this.#message = found.type;
+      return { ...value, ...this.#messageFields(found, found.type.name, names) };
+    }
+    const { path, at } = place;
+    const outerEnd = this.#cursor.end;
+    const from = this.#cursor.bit;
+    const { found, known: tag } = this.#findCase(choice, path);
+    const { size } = choice;
+    const shown = found === undefined ? String(tag.value) : `${String(tag.value)} ${found.type.name}`;
+    this.#cursor.note(from, { path, doc: found?.type.doc }, shown, { tag: plainOf(tag.value) });
+    if (found === undefined && choice.keepsUnknown !== true)
+      throw unknownDiscriminator(path, at, plainOf(tag.value), this.#values.typeName(place.step));
+    if (size?.kind === "prefix" && size.number.coding !== "fixed") {
+      // Decoders report what is wrong inside such a number at its own first byte.
+      const { bit, byte } = this.#cursor;
+      this.#cursor.integer(size.number, path, byte);
+      this.#cursor.bit = bit;
+    }
+    const count =
+      size === undefined ? undefined : this.#values.byteCount(size, { ...place, doc: undefined }, names).count;
+    if (count !== undefined && count !== null) {
+      this.#cursor.require(count * 8, path, at);
+      this.#cursor.end = this.#cursor.byte + count;
+    }
+    if (found === undefined) {
+      const rest = this.#cursor.bit;
+      const bytes = this.#cursor.take(this.#cursor.end - this.#cursor.byte);
+      if (bytes.length > 0) this.#cursor.note(rest, { path }, bytesText(bytes));
+      this.#cursor.end = outerEnd;
+      return { unknown: tag.value, bytes };
+    }
+    const value = this.#sequence(found, path, names);
+    if (count !== undefined && this.#cursor.byte !== this.#cursor.end)
+      throw trailingBytes(path, this.#cursor.byte, this.#cursor.end);
+    this.#cursor.end = outerEnd;
+    return value;
+  }
+
+  /** A message inside another one. */
+  #held(path: string): ValueRecord {
+    const { held, typeName } = this.#family;
+    if (held?.by.kind !== "prefix") throw new Error(`no message of the family ${this.#family.name} holds others`);
+    const names: Names = new Map();
+    const place = { path: `${path}.${held.by.name ?? "tag"}` };
+    const { value, found } = this.#tag(held, place, `${typeName} that another can hold`, names);
+    return { ...value, ...this.#messageFields(found, `${path}.${found.type.name}`, names) };
+  }
+
+  /** Reads the tag of a message. A message with several tags has it as a property. */
+  #tag(
+    choice: ChoiceStep,
+    { path }: Place,
+    expected: string,
+    names: Names,
+  ): { readonly value: ValueRecord; readonly found: TypedSequence } {
+    const at = this.#cursor.byte;
+    const from = this.#cursor.bit;
+    const { found, known: tag, is } = this.#findCase(choice, path);
+    const shown = typeof tag.value === "string" ? quotedText(tag.value) : String(tag.value);
+    const named = found === undefined ? shown : `${shown} ${found.type.name}`;
+    const order = choice.by.kind === "prefix" && choice.by.tag.kind === "number" ? choice.by.tag.order : "big";
+    this.#cursor.note(from, { path, doc: found?.type.doc }, named, { order, tag: plainOf(tag.value) });
+    if (found === undefined) throw unknownDiscriminator(path, at, plainOf(tag.value), expected);
+    const name = choice.by.kind === "prefix" ? choice.by.name : undefined;
+    if (name !== undefined) names.set(name, { ...tag, at });
+    return { value: name !== undefined && is.length > 1 ? { [name]: tag.value } : {}, found };
+  }
+
+  #findCase(choice: ChoiceStep, path: string): FoundCase {
+    if (choice.by.kind !== "prefix") throw new Error("an earlier part has the tag");
+    const { tag } = choice.by;
+    const at = this.#cursor.byte;
+    const tagKnown = tag.kind === "number" ? this.#numberTag(tag, path, at) : known(this.#textTag(tag, path, at));
+    const found = caseTagged(choice, tagKnown.number ?? String(tagKnown.value));
+    return { found: found === undefined ? undefined : typedSequence(found), known: tagKnown, is: found?.is ?? [] };
+  }
+
+  #numberTag(tag: NumberStep, path: string, at: number): Known {
+    const number = this.#cursor.integer(tag, path, at);
+    return { value: Number(number), number };
+  }
+
+  #textTag({ extent, fill }: BytesStep, path: string, at: number): string {
+    const { count } = this.#values.amount(extent, { path, at }, new Map());
+    this.#cursor.require((count ?? 0) * 8, path, at);
+    const bytes = this.#cursor.take(count ?? 0);
+    if (extent.kind === "stop") this.#cursor.take(1);
+    // Tags are ASCII. Other bytes become a text that no message has as its tag.
+    const text = Buffer.from(bytes).toString("latin1");
+    return fill === undefined ? text : text.slice(0, bytes.findLastIndex((byte) => byte !== fill) + 1);
+  }
+
+  // --------------------------------------------------------------- sequences
+
+  /** Reads the fields of a message up to its end. */
+  #messageFields(step: TypedSequence, path: string, names: Names): ValueRecord {
+    this.#message ??= step.type;
+    const value = this.#sequence(step, path, names, true);
+    this.#endMessage(path);
+    return value;
+  }
+
+  #sequence({ type, parts }: SequenceStep, path: string, names: Names, isMessage = false): ValueRecord {
+    const value: Record<string, Value | undefined> = type === undefined ? {} : { type: type.name };
+    const present = parts.filter(({ step }) => step.kind !== "lacking");
+    const firstShared = present.findIndex(({ step }) => sharesByte(step, this.#version));
+    const whole = firstShared === -1 ? present : present.slice(0, firstShared);
+    const outerEnd = this.#cursor.end;
+    const checks: (() => void)[] = [];
+    for (const [index, part] of present.entries()) {
+      if (part.name === undefined) {
+        Object.assign(value, this.#read(part.step, { path }, names).value);
+        continue;
+      }
+      const at = this.#cursor.byte;
+      const behind = leadingStretches(whole, index + 1, path, this.#version);
+      const place = { path: `${path}.${part.name}`, doc: part.doc, unit: part.unit };
+      const read = this.#read(part.step, place, names, behind);
+      names.set(part.name, { ...read, at });
+      if (isProperty(part)) value[part.name] = read.value;
+      if (part.role !== undefined) this.#role(part.role, { ...read, at }, place.path, names, checks, behind);
+    }
+    if (isMessage) this.#fillByte(path);
+    if (present.some(({ role }) => role?.kind === "length")) {
+      if (isMessage) this.#endMessage(path);
+      else this.#requireEnd(path);
+      this.#cursor.end = outerEnd;
+    }
+    for (const check of checks) check();
+    return value;
+  }
+
+  /** Checks a number that follows from the rest of the sequence, or uses it. */
+  #role(
+    role: Role,
+    read: Required<Known>,
+    path: string,
+    names: Names,
+    checks: (() => void)[],
+    behind: readonly Stretch[],
+  ): void {
+    const { at, value } = read;
+    if (role.kind === "constant") {
+      const expected = constantOf(role.value);
+      if (!isSame(value, expected)) throw this.#cursor.missing(behind) ?? otherValue(path, at, value, expected);
+    }
+    if (role.kind === "length") {
+      const count = scaled(Number(read.number), role.scale);
+      if (count < 0) throw lengthOutOfRange(path, at, count, "the smallest is 0");
+      const start = this.#cursor.byte;
+      if (start + count > this.#cursor.end) throw truncatedValue(path, at, this.#cursor.end, start - at + count);
+      this.#cursor.end = start + count;
+    }
+    if (role.kind === "check") {
+      const start = this.#cursor.byte;
+      const compute = checksum(this.#functions, role.function);
+      const verify = (first: number, end: number, pending?: WireProblem) => {
+        const expected = compute(this.#cursor.frame.subarray(first, end));
+        if (!isSame(value, expected)) throw pending ?? otherValue(path, at, value, expected);
+      };
+      const from = role.from === undefined ? undefined : (names.get(role.from)?.at ?? 0);
+      if (from !== undefined) verify(from, at, this.#cursor.missing(behind));
+      else checks.push(() => verify(start, this.#cursor.byte));
+    }
+  }
+
+  #requireEnd(path: string): void {
+    if (this.#cursor.byte !== this.#cursor.end) throw trailingBytes(path, this.#cursor.byte, this.#cursor.end);
+  }
+
+  /** Bits that are left of the last byte of a message. */
+  #fillByte(path: string): void {
+    const at = this.#cursor.byte;
+    const from = this.#cursor.bit;
+    const count = -from & 7;
+    if (count === 0) return;
+    const rest = (this.#cursor.frame[at] ?? 0) & (0xff >> (8 - count));
+    this.#cursor.bit += count;
+    this.#cursor.note(from, { path }, rest === 0 ? "filled up with zeros" : "not zero");
+    if (this.#version.trailing === "refuse" && rest !== 0) throw trailingBytes(path, at, this.#cursor.end);
+  }
+
+  /** Refuses bytes behind a message, or passes over them. */
+  #endMessage(path: string): void {
+    if (this.#version.trailing === "refuse") this.#requireEnd(path);
+    if (this.#cursor.byte === this.#cursor.end) return;
+    const from = this.#cursor.bit;
+    this.#cursor.bit = this.#cursor.end * 8;
+    this.#cursor.note(from, { path, doc: "Behind the last field." }, "ignored");
+  }
+}
+
+interface TypedSequence extends SequenceStep {
+  readonly type: SequenceType;
+}
+
+interface FoundCase {
+  readonly found: TypedSequence | undefined;
+  readonly known: Known;
+  /** All tags of the case. */
+  readonly is: readonly Plain[];
+}
+
+/** A case behind a tag of its own is a sequence with a name. */
+function typedSequence({ step }: Case): TypedSequence {
+  if (step.kind !== "sequence" || step.type === undefined) throw new Error("a case behind its own tag has no name");
+  return { ...step, type: step.type };
+}
+
+/** The problem with a value that follows from something else, and is another. */
+function otherValue(path: string, at: number, value: Value | undefined, expected: Value): WireProblem {
+  const text = String(scalarOf(expected));
+  return value instanceof Uint8Array
+    ? wrongBytes(path, at, hexText(value), text)
+    : invalidValue(path, at, scalarOf(value), text);
+}
+
+/** A tag as errors show it. */
+function plainOf(tag: Value | undefined): Plain {
+  return typeof tag === "string" ? tag : Number(tag);
+}

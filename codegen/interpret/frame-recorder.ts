@@ -1,0 +1,87 @@
+import type { NumberStep, Step } from "../model/model.ts";
+import { BitWriter } from "./bits.ts";
+import { shortestForm } from "./number-form.ts";
+
+/** The purpose of a part of a frame. */
+export type PartKind =
+  | "magic"
+  | "version"
+  | "tag"
+  | "presence"
+  | "scalar"
+  | "enum"
+  | "case"
+  | "length"
+  | "count"
+  | "content"
+  | "padding"
+  | "constant"
+  | "used"
+  | "check"
+  | "align";
+
+/** A part of a frame, and its position. */
+export interface WrittenPart {
+  readonly kind: PartKind;
+  /** The path as in the id of a vector: `.items[0].sku`. */
+  readonly id: string;
+  /** Offset in bits from the start of the frame. */
+  readonly bit: number;
+  readonly bitCount: number;
+  /** The step of the value that the part belongs to; `undefined` in the header. */
+  readonly step: Step | undefined;
+  /** The struct or union that contains the part. */
+  readonly owner: string | undefined;
+}
+
+/** Writes the bits of a frame, and records what they are. */
+export class FrameRecorder extends BitWriter {
+  readonly parts: WrittenPart[] = [];
+  /** The path of the value that is being written. */
+  id = "";
+  /** The step of that value. */
+  step: Step | undefined;
+  #owner: string | undefined;
+
+  get byte(): number {
+    return this.bit >> 3;
+  }
+
+  number(step: NumberStep, number: bigint): void {
+    for (const { value, bits, order } of shortestForm(step, number)) this.integer(value, bits, order);
+  }
+
+  float(value: number, bits: 32 | 64, order: "big" | "little"): void {
+    const bytes = Buffer.alloc(bits / 8);
+    if (bits === 32) bytes.writeFloatBE(value);
+    else bytes.writeDoubleBE(value);
+    this.put(order === "little" ? bytes.reverse() : bytes);
+  }
+
+  part(kind: PartKind, write: () => void): void {
+    const { bit } = this;
+    write();
+    this.note(kind, bit, this.bit - bit);
+  }
+
+  note(kind: PartKind, bit: number, bitCount: number): void {
+    this.parts.push({ kind, id: this.id, bit, bitCount, step: this.step, owner: this.#owner });
+  }
+
+  inside(owner: string | undefined, write: () => void): void {
+    const outer = this.#owner;
+    this.#owner = owner ?? outer;
+    write();
+    this.#owner = outer;
+  }
+
+  /** Writes a value that has a name and a type of its own. */
+  within(name: string, step: Step | undefined, write: () => void): void {
+    const outer = { id: this.id, step: this.step };
+    this.id += name;
+    this.step = step;
+    write();
+    this.id = outer.id;
+    this.step = outer.step;
+  }
+}

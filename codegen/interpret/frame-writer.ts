@@ -1,0 +1,488 @@
+import { baseOf, caseNamed } from "../model/measure.ts";
+import type {
+  BytesStep,
+  ChoiceStep,
+  Extent,
+  Family,
+  FunctionStep,
+  ListStep,
+  NumberStep,
+  OptionalStep,
+  Part,
+  Scale,
+  ScopeStep,
+  SequenceStep,
+  Step,
+  VersionModel,
+} from "../model/model.ts";
+import { bytesOf, recordOf, required } from "./expected-values.ts";
+import { bytesOfText, constantOf } from "./forms.ts";
+import { FrameRecorder, type PartKind, type WrittenPart } from "./frame-recorder.ts";
+import { checksum, type OwnFunctions, ownType } from "./functions.ts";
+import { type Computed, unscaledNumber, unusedNumber } from "./later-numbers.ts";
+import { isAmong, type Known } from "./names.ts";
+import { integerOf, NotEncodable } from "./number-form.ts";
+import { isList, type Value, type ValueRecord, WrittenMessage } from "./value.ts";
+
+/** What a frame is written with. */
+export interface WritingContext {
+  readonly version: VersionModel;
+  readonly family: Family;
+  readonly functions: OwnFunctions;
+}
+
+/** An earlier part, for those that use it: one that the value has, or a number that they say. */
+type Source = Known | { readonly later: number };
+
+/** The earlier parts of a message, struct or case by name, and where they begin. */
+class Sources extends Map<string, Source> {
+  readonly starts = new Map<string, number>();
+}
+
+/**
+ * Writes values by the steps of a version, and records the parts. It ignores constraints, so that it can make frames that break them.
+ *
+ * Numbers that follow from later bytes are taken from `known`, in the order in which they stand. `said` has what they must be. If the
+ * two differ, the frame has to be written again.
+ */
+export class FrameWriter {
+  readonly #version: VersionModel;
+  readonly #family: Family;
+  readonly #functions: OwnFunctions;
+  readonly #known: readonly Computed[];
+  readonly #out: FrameRecorder;
+  /** Memory of the schema's own functions. */
+  readonly #memory = new Map<string, number>();
+  readonly said: (Computed | undefined)[] = [];
+  /** Places in `said` that only flags have said so far. */
+  readonly #flags = new Set<number>();
+
+  constructor({ version, family, functions }: WritingContext, known: readonly Computed[]) {
+    this.#version = version;
+    this.#out = new FrameRecorder(version.packing === "bit");
+    this.#family = family;
+    this.#functions = functions;
+    this.#known = known;
+  }
+
+  get parts(): readonly WrittenPart[] {
+    return this.#out.parts;
+  }
+
+  bytes(): Uint8Array {
+    return this.#out.bytes();
+  }
+
+  frame(value: ValueRecord): void {
+    const { frame } = this.#family;
+    if (frame.type !== undefined && frame.type.name !== value["type"])
+      throw new NotEncodable(`the family ${this.#family.name} has no ${String(value["type"])}`);
+    this.#sequence(frame, value, new Sources());
+    if (frame.type !== undefined) this.#fillByte();
+  }
+
+  /** Writes a message as it stands inside another one. */
+  held(value: ValueRecord): void {
+    const { held } = this.#family;
+    if (held === undefined) throw new NotEncodable(`no message of the family ${this.#family.name} holds others`);
+    this.#message(held, value, new Sources());
+  }
+
+  // ------------------------------------------------------------------- steps
+
+  #write(step: Step, value: Value | undefined, outer: Sources): void {
+    const base = baseOf(step, this.#version);
+    // Types do not know the fields around them.
+    const sources = step.kind === "named" ? new Sources() : outer;
+    switch (base.kind) {
+      case "number":
+        this.#out.part(base.value === "name" ? "enum" : "scalar", () =>
+          this.#out.number(base, integerOf(base, required(value))),
+        );
+        break;
+      case "float":
+        this.#out.part("scalar", () => this.#out.float(Number(value), base.bits, base.order));
+        break;
+      case "bytes":
+        this.#bytes(base, required(value), sources);
+        break;
+      case "list":
+        this.#list(base, required(value), sources);
+        break;
+      case "sequence":
+        this.#out.inside(typeNameOf(step), () => this.#sequence(base, recordOf(value), sources));
+        break;
+      case "optional":
+        this.#optional(base, value, sources);
+        break;
+      case "choice":
+        this.#choice(base, step, value, sources);
+        break;
+      case "scope":
+        this.#scope(base, required(value), sources);
+        break;
+      case "padding":
+        this.#align(base.to);
+        break;
+      case "lacking":
+        break;
+      case "held":
+        this.#heldMessage(required(value));
+        break;
+      case "function":
+        this.#out.part("content", () => this.#function(base, required(value)));
+        break;
+    }
+  }
+
+  #bytes({ extent, form, fill }: BytesStep, value: Value, sources: Sources): void {
+    if (value === null) {
+      this.#null(extent);
+      return;
+    }
+    const content = typeof value === "string" ? bytesOfText(value, form) : value;
+    if (!(content instanceof Uint8Array)) throw new NotEncodable(`${this.#out.id} is neither a text nor bytes`);
+    if (extent.kind === "stop" && content.includes(extent.byte))
+      throw new NotEncodable(`${this.#out.id} has the byte that ends it`);
+    this.#announce("length", extent, content.length, sources);
+    if (
+      extent.kind === "fixed" &&
+      content.length !== extent.count &&
+      (fill === undefined || content.length > extent.count)
+    )
+      throw new NotEncodable(`${this.#out.id} has ${content.length} bytes, not ${extent.count}`);
+    const isFixed = extent.kind === "fixed";
+    if (content.length === 0 && !isFixed && extent.kind !== "stop") return;
+    this.#out.part(form === "bytes" || form === "utf8" ? "content" : "scalar", () => {
+      this.#out.put(content);
+      if (isFixed) this.#out.put(new Uint8Array(extent.count - content.length).fill(fill ?? 0));
+      this.#stop(extent);
+    });
+  }
+
+  #list({ extent, item, key }: ListStep, value: Value, sources: Sources): void {
+    if (value === null) {
+      this.#null(extent);
+      return;
+    }
+    if (key === undefined) {
+      if (!isList(value)) throw new NotEncodable(`${this.#out.id} is no list`);
+      this.#announce("count", extent, value.length, sources);
+      for (const [index, one] of value.entries()) {
+        this.#out.within(`[${index}]`, item, () => this.#write(item, one, sources));
+      }
+    } else {
+      const entries = Object.entries(recordOf(value));
+      this.#announce("count", extent, entries.length, sources);
+      for (const [index, [name, one]] of entries.entries()) {
+        const number = index === 0 ? "" : `[${index}]`;
+        this.#out.within(`${number}.key`, key, () => this.#write(key, name, sources));
+        this.#out.within(`${number}.value`, item, () => this.#write(item, one ?? "", sources));
+      }
+    }
+    if (extent.kind === "stop") this.#out.part("length", () => this.#stop(extent));
+  }
+
+  #optional({ by, step }: OptionalStep, value: Value | undefined, sources: Sources): void {
+    const isThere = value !== undefined;
+    if (by.kind === "prefix") this.#out.part("presence", () => this.#out.number(by.number, isThere ? 1n : 0n));
+    if (by.kind === "part" && by.is === undefined) this.#say(by.part, isThere ? 1n : 0n, sources, true);
+    if (by.kind === "part" && by.is !== undefined) {
+      const source = sources.get(by.part);
+      const isSaid = source !== undefined && "value" in source && isAmong(source, by.is) !== (by.isNot === true);
+      if (isSaid !== isThere) throw new NotEncodable(`${this.#out.id} does not fit ${by.part}`);
+    }
+    if (isThere) this.#write(step, value, sources);
+  }
+
+  #scope({ extent, step }: ScopeStep, value: Value, sources: Sources): void {
+    if (value === null) {
+      this.#null(extent);
+      return;
+    }
+    const number = extent.kind === "prefix" ? this.#later("length", extent.number) : undefined;
+    const start = this.#out.byte;
+    this.#write(step, value, sources);
+    const count = this.#out.byte - start;
+    if (number !== undefined && extent.kind === "prefix") this.#sayNumber(number, this.#scaled(count, extent.scale));
+    else this.#announce("length", extent, count, sources);
+    if (extent.kind === "fixed" && extent.count !== count)
+      throw new NotEncodable(`${this.#out.id} has ${count} bytes, not ${extent.count}`);
+    this.#stop(extent);
+  }
+
+  #function({ name }: FunctionStep, value: Value): void {
+    const type = ownType(this.#functions, name);
+    const start = this.#out.byte;
+    const target = new Uint8Array(start + type.sizeMax(value));
+    target.set(this.#out.bytes());
+    let end: number;
+    try {
+      end = type.write(value, target, start, { start: 0, memory: this.#memory });
+    } catch (error) {
+      throw new NotEncodable(`${this.#out.id} ${error instanceof Error ? error.message : String(error)}`, {
+        cause: error,
+      });
+    }
+    this.#out.put(target.subarray(start, end));
+  }
+
+  #align(to: number): void {
+    const count = (to - (this.#out.byte % to)) % to;
+    if (count > 0) this.#out.part("align", () => this.#out.put(new Uint8Array(count)));
+  }
+
+  // ----------------------------------------------------------------- choices
+
+  #choice(choice: ChoiceStep, step: Step, value: Value | undefined, sources: Sources): void {
+    const { by, cases, otherwise, size } = choice;
+    if (by.kind === "part") {
+      const source = sources.get(by.part);
+      const earlier = source !== undefined && "value" in source ? source : undefined;
+      const chosen = cases.find(({ is }) => isAmong(earlier, is))?.step ?? otherwise;
+      if (chosen === undefined) throw new NotEncodable(`${this.#out.id} has no case for ${by.part}`);
+      this.#write(chosen, value, sources);
+      return;
+    }
+    const record = recordOf(value);
+    if (by.name !== undefined) {
+      this.#message(choice, record, sources);
+      return;
+    }
+    const found = caseNamed(choice, String(record["type"]));
+    const name = typeNameOf(step) ?? "union";
+    const isKept = choice.keepsUnknown === true && record["unknown"] !== undefined;
+    if (found?.step.kind !== "sequence" && !isKept) throw new NotEncodable(`${name} has no ${String(record["type"])}`);
+    this.#out.part("case", () => this.#tag(by.tag, found === undefined ? record["unknown"] : found.is[0]));
+    const write = () => {
+      if (found?.step.kind !== "sequence") this.#out.part("content", () => this.#out.put(bytesOf(record["bytes"])));
+      else {
+        const { step: fields } = found;
+        this.#out.within(`.${String(record["type"])}`, this.#out.step, () => {
+          this.#out.inside(name, () => this.#sequence(fields, record, sources));
+        });
+      }
+    };
+    if (size === undefined) write();
+    else this.#sized(size, write, sources);
+  }
+
+  /** Writes what has a length before it. */
+  #sized(extent: Extent, write: () => void, sources: Sources): void {
+    const number = extent.kind === "prefix" ? this.#later("length", extent.number) : undefined;
+    const start = this.#out.byte;
+    write();
+    const count = this.#out.byte - start;
+    if (number !== undefined && extent.kind === "prefix") this.#sayNumber(number, this.#scaled(count, extent.scale));
+    else this.#announce("length", extent, count, sources);
+    this.#stop(extent);
+  }
+
+  #message(choice: ChoiceStep, value: ValueRecord, sources: Sources): void {
+    const { by } = choice;
+    const found = caseNamed(choice, String(value["type"]));
+    if (by.kind !== "prefix" || found?.step.kind !== "sequence")
+      throw new NotEncodable(`the family ${this.#family.name} has no ${String(value["type"])}`);
+    const { name = "tag" } = by;
+    const tag = found.is.length > 1 ? required(value[name]) : found.is[0];
+    sources.starts.set(name, this.#out.byte);
+    this.#out.part("tag", () => this.#tag(by.tag, tag));
+    if (tag !== undefined) sources.set(name, { value: tag, number: typeof tag === "number" ? tag : undefined });
+    this.#sequence(found.step, value, sources);
+    this.#fillByte();
+  }
+
+  #tag(step: NumberStep | BytesStep, tag: Value | undefined): void {
+    if (step.kind === "number") this.#out.number(step, integerOf(step, required(tag)));
+    else this.#whole(step, Buffer.from(String(tag), "latin1"));
+  }
+
+  /** Writes bytes together with their length, filling or end. */
+  #whole({ extent, fill }: BytesStep, bytes: Uint8Array): void {
+    if (extent.kind === "prefix") this.#out.number(extent.number, this.#scaled(bytes.length, extent.scale));
+    this.#out.put(bytes);
+    if (extent.kind === "fixed") this.#out.put(new Uint8Array(extent.count - bytes.length).fill(fill ?? 0));
+    this.#stop(extent);
+  }
+
+  #heldMessage(value: Value): void {
+    if (value instanceof WrittenMessage) {
+      this.#out.put(value.bytes);
+      return;
+    }
+    const record = recordOf(value);
+    this.#out.within(`.${String(record["type"])}`, undefined, () => this.held(record));
+  }
+
+  // --------------------------------------------------------------- sequences
+
+  #sequence({ parts }: SequenceStep, value: ValueRecord, sources: Sources): void {
+    const atEnd: (() => void)[] = [];
+    for (const [index, part] of parts.entries()) {
+      if (part.step.kind === "lacking") continue;
+      if (part.name === undefined) {
+        this.#write(part.step, value, sources);
+        continue;
+      }
+      const { name } = part;
+      sources.starts.set(name, this.#out.byte);
+      const isHeader = part.role?.kind === "magic" || part.role?.kind === "version";
+      if (isHeader) this.#role(part, parts.slice(index + 1), sources, atEnd);
+      else
+        this.#out.within(`.${name}`, part.step, () => {
+          if (part.role !== undefined) this.#role(part, parts.slice(index + 1), sources, atEnd);
+          else this.#property(part, value[name], sources);
+        });
+    }
+    for (const finish of atEnd) finish();
+  }
+
+  #property({ name = "", step }: Part, value: Value | undefined, sources: Sources): void {
+    const base = baseOf(step, this.#version);
+    if (value === undefined && base.kind !== "optional" && base.kind !== "padding")
+      throw new NotEncodable(`${this.#out.id} has no value`);
+    if (value !== undefined) {
+      const number = base.kind === "number" && value !== null ? integerOf(base, value) : undefined;
+      sources.set(name, { value, number });
+    }
+    this.#write(step, value, sources);
+  }
+
+  /** Writes a part that is no property. */
+  #role({ name = "", role, step }: Part, behind: readonly Part[], sources: Sources, atEnd: (() => void)[]): void {
+    switch (role?.kind) {
+      case "constant":
+        this.#out.part("constant", () => this.#plain(step, constantOf(role.value)));
+        break;
+      case "magic":
+        this.#out.part("magic", () => this.#out.put(Buffer.from(role.value, "latin1")));
+        break;
+      case "version":
+        this.#out.part("version", () => this.#plain(step, role.value));
+        break;
+      case "used": {
+        const later = this.#later("used", numberOf(baseOf(step, this.#version)));
+        sources.set(name, { later });
+        atEnd.push(() => {
+          this.said[later] ??= unusedNumber(name, behind, this.#version);
+        });
+        break;
+      }
+      case "length": {
+        const later = this.#later("length", numberOf(baseOf(step, this.#version)));
+        const start = this.#out.byte;
+        atEnd.push(() => this.#sayNumber(later, this.#scaled(this.#out.byte - start, role.scale)));
+        break;
+      }
+      case "check": {
+        const later = this.said.push(undefined) - 1;
+        const at = this.#out.byte;
+        const compute = checksum(this.#functions, role.function);
+        const base = baseOf(step, this.#version);
+        this.#out.part("check", () => this.#plain(step, valueOfComputed(this.#known[later] ?? 0n, base)));
+        const start = this.#out.byte;
+        const from = role.from === undefined ? undefined : (sources.starts.get(role.from) ?? 0);
+        atEnd.push(() => {
+          const bytes = this.#out.bytes();
+          const sum =
+            from === undefined ? compute(bytes.subarray(start, this.#out.byte)) : compute(bytes.subarray(from, at));
+          this.said[later] = sum instanceof Uint8Array ? sum : BigInt(sum);
+        });
+        break;
+      }
+    }
+  }
+
+  /** Writes a number or bytes without a part of their own. */
+  #plain(step: Step, value: Value): void {
+    const base = baseOf(step, this.#version);
+    if (base.kind === "number") this.#out.number(base, integerOf(base, value));
+    else if (base.kind === "bytes") this.#whole(base, typeof value === "string" ? Buffer.from(value) : bytesOf(value));
+    else throw new NotEncodable(`a ${base.kind} is no constant`);
+  }
+
+  /** Leaves the rest of the last byte of a message zero. */
+  #fillByte(): void {
+    const bit = this.#out.bit;
+    const bitCount = this.#out.fillByte();
+    if (bitCount > 0) this.#out.note("padding", bit, bitCount);
+  }
+
+  // ----------------------------------------------------------------- lengths
+
+  /** Writes or says how many bytes or elements there are. */
+  #announce(kind: "length" | "count", extent: Extent, count: number, sources: Sources): void {
+    if (extent.kind === "prefix")
+      this.#out.part(kind, () => this.#out.number(extent.number, this.#scaled(count, extent.scale)));
+    if (extent.kind === "part") this.#say(extent.part, this.#scaled(count, extent.scale), sources);
+    if (extent.kind === "fixed" && kind === "count" && count !== extent.count)
+      throw new NotEncodable(`${this.#out.id} has ${count} elements, not ${extent.count}`);
+  }
+
+  #null(extent: Extent): void {
+    if (extent.kind !== "prefix" || extent.null === undefined) throw new NotEncodable(`${this.#out.id} cannot be null`);
+    const number = BigInt(extent.null);
+    this.#out.part("length", () => this.#out.number(extent.number, number));
+  }
+
+  #stop(extent: Extent): void {
+    if (extent.kind === "stop") this.#out.put(Uint8Array.of(extent.byte));
+  }
+
+  #scaled(count: number, scale: Scale): bigint {
+    const number = unscaledNumber(count, scale);
+    if (number !== undefined) return number;
+    throw new NotEncodable(`${this.#out.id} has ${count} bytes, which its length cannot say`);
+  }
+
+  /** Writes a number that later bytes say. Returns its place in `said`. */
+  #later(kind: PartKind, step: NumberStep): number {
+    const index = this.said.push(undefined) - 1;
+    const known = this.#known[index];
+    this.#out.part(kind, () => this.#out.number(step, typeof known === "bigint" ? known : 0n));
+    return index;
+  }
+
+  /** Says what an earlier part must be. A flag is any number but 0. */
+  #say(name: string, number: bigint, sources: Sources, isFlag = false): void {
+    const source = sources.get(name);
+    if (source === undefined) throw new NotEncodable(`${this.#out.id} needs ${name}, which does not stand before it`);
+    if ("later" in source) {
+      if (isFlag) this.#sayFlag(source.later, number);
+      else this.#sayNumber(source.later, number);
+      return;
+    }
+    const given = BigInt(source.number ?? 0);
+    if (isFlag ? (given !== 0n) !== (number !== 0n) : given !== number)
+      throw new NotEncodable(`${this.#out.id} does not fit ${name}, which is ${given}`);
+  }
+
+  /** A flag can also be a length or count, which says what number it is. */
+  #sayFlag(later: number, number: bigint): void {
+    this.#sayNumber(later, number);
+    this.#flags.add(later);
+  }
+
+  #sayNumber(later: number, number: bigint): void {
+    const said = this.said[later];
+    const isOnlyFlag = this.#flags.delete(later) && (said !== 0n) === (number !== 0n);
+    if (said !== undefined && said !== number && !isOnlyFlag)
+      throw new NotEncodable(`${this.#out.id} says ${number}, others say ${said}`);
+    this.said[later] = number;
+  }
+}
+
+/** The value of a checksum's type for what its function gives. */
+function valueOfComputed(computed: Computed, base: Step): Value {
+  if (base.kind !== "bytes" || base.extent.kind !== "fixed") return computed;
+  return computed instanceof Uint8Array ? computed : new Uint8Array(base.extent.count);
+}
+
+function numberOf(step: Step): NumberStep {
+  if (step.kind !== "number") throw new Error("only a number says how many bytes follow");
+  return step;
+}
+
+function typeNameOf(step: Step): string | undefined {
+  return step.kind === "named" ? step.name : undefined;
+}

@@ -1,0 +1,48 @@
+import type { NumberStep } from "../model/model.ts";
+import { isRecord, type Value } from "./value.ts";
+
+/** A value does not fit its length or count, or does not belong to its type. */
+export class NotEncodable extends Error {
+  override readonly name = "NotEncodable";
+}
+
+/** The number on the wire for a value. */
+export function integerOf(step: NumberStep, value: Value): bigint {
+  if (value === null && step.null !== undefined) return BigInt(step.null);
+  if (isRecord(value)) return BigInt(Number(value["unknown"]));
+  if (typeof value === "boolean") return value ? 1n : 0n;
+  if (typeof value === "string") {
+    const found = step.names?.find(({ name }) => name === value);
+    if (found !== undefined) return BigInt(found.number);
+  }
+  if (typeof value === "bigint" || Number.isInteger(value)) return BigInt(value as number | bigint);
+  throw new NotEncodable(`${String(value)} is no number of its type`);
+}
+
+/** A number as it stands on the wire. */
+export interface WireInteger {
+  readonly value: bigint;
+  readonly bits: number;
+  readonly order: "big" | "little";
+}
+
+/** The shortest form of a number: itself, the bytes with seven bits each, or the announcement of a longer one and that. */
+export function shortestForm(step: NumberStep, number: bigint): readonly WireInteger[] {
+  const { bits, order, isSigned, coding, longer = [] } = step;
+  if (coding !== "fixed") return sevenBits(coding === "zigzag" ? (number << 1n) ^ (number >> 63n) : number);
+  const fitting = isSigned ? BigInt.asIntN(bits, number) : BigInt.asUintN(bits, number);
+  const firstAnnounced = 2n ** BigInt(bits) - BigInt(longer.length);
+  if (fitting === number && (longer.length === 0 || number < firstAnnounced)) return [{ value: number, bits, order }];
+  const index = longer.findIndex((next) => next !== null && BigInt.asUintN(next.bits, number) === number);
+  const next = longer[index];
+  if (next === undefined || next === null) throw new NotEncodable(`${number} does not fit into ${bits} bits`);
+  return [{ value: firstAnnounced + BigInt(index), bits, order }, ...shortestForm(next, number)];
+}
+
+function sevenBits(number: bigint): readonly WireInteger[] {
+  if (number < 0n) throw new NotEncodable(`${number} is negative`);
+  const bytes: WireInteger[] = [];
+  let rest = number;
+  for (; rest > 0x7fn; rest >>= 7n) bytes.push({ value: (rest & 0x7fn) | 0x80n, bits: 8, order: "big" });
+  return [...bytes, { value: rest, bits: 8, order: "big" }];
+}

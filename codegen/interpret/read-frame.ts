@@ -1,0 +1,93 @@
+import type { Family, Model, NumberStep, SequenceType, VersionModel } from "../model/model.ts";
+import { FrameCursor } from "./frame-cursor.ts";
+import { type FramePart, hexText, quotedText } from "./frame-part.ts";
+import { FrameReader } from "./frame-reader.ts";
+import type { OwnFunctions } from "./functions.ts";
+import type { ValueRecord } from "./value.ts";
+import { badSignature, unsupportedVersion, WireProblem } from "./wire-problem.ts";
+
+/** The meaning of a frame's bytes, read as a message of one family. */
+export interface FrameReading {
+  /** The name of the family. */
+  readonly family: string;
+  /** `undefined` if the frame ends before its version. */
+  readonly version: VersionModel | undefined;
+  readonly message: SequenceType | undefined;
+  /** What the bytes say, without fields that the version lacks; `undefined` if there is a problem. */
+  readonly value: ValueRecord | undefined;
+  /** The parts from the start of the frame up to the end or the first problem. */
+  readonly parts: readonly FramePart[];
+  /** Why the frame is not a valid message. A generated decoder throws the same error. */
+  readonly problem: WireProblem | undefined;
+}
+
+/** Reads a frame and explains every bit of it. It accepts any bytes. */
+export function readFrame(frame: Uint8Array, model: Model, family: string, functions: OwnFunctions = {}): FrameReading {
+  const cursor = new FrameCursor(frame);
+  const { parts } = cursor;
+  let version: VersionModel | undefined;
+  let reader: FrameReader | undefined;
+  try {
+    const opening = readOpening(cursor, model, family);
+    version = opening.version;
+    cursor.orders.isBitPacked = version.packing === "bit";
+    const found = familyOf(version, family);
+    reader = new FrameReader({ cursor, version, family: found, functions });
+    const value = reader.frame({ ...found.frame, parts: found.frame.parts.slice(opening.count) });
+    return { family, version, message: reader.message, value, parts, problem: undefined };
+  } catch (problem) {
+    if (!(problem instanceof WireProblem)) throw problem;
+    return { family, version, message: reader?.message, value: undefined, parts, problem };
+  }
+}
+
+export function familyOf(version: VersionModel, name: string): Family {
+  const found = version.families.find((family) => family.name === name);
+  if (found === undefined) throw new Error(`there is no family ${name}`);
+  return found;
+}
+
+/** Reads magic and version, which begin the frames of all versions alike. `count` is the number of these parts. */
+function readOpening(
+  cursor: FrameCursor,
+  model: Model,
+  family: string,
+): { readonly version: VersionModel; readonly count: number } {
+  const [first] = model.versions;
+  if (first === undefined) throw new Error("a schema has at least one version");
+  let version = first;
+  let count = 0;
+  for (const { role, step } of familyOf(first, family).frame.parts) {
+    if (role?.kind === "magic") readMagic(cursor, role.value, model.doc);
+    else if (role?.kind === "version" && step.kind === "number") version = readVersion(cursor, step, model, family);
+    else break;
+    count++;
+  }
+  return { version, count };
+}
+
+function readMagic(cursor: FrameCursor, text: string, doc: string): void {
+  const magic = Buffer.from(text, "latin1");
+  const place = { path: "frame.signature", doc };
+  cursor.require(magic.length * 8, place.path, 0);
+  const bytes = cursor.take(magic.length);
+  cursor.note(0, place, quotedText(String.fromCharCode(...bytes)));
+  if (!magic.equals(bytes)) throw badSignature(hexText(bytes), hexText(magic));
+}
+
+function readVersion(cursor: FrameCursor, step: NumberStep, model: Model, family: string): VersionModel {
+  const { bit, byte } = cursor;
+  const number = Number(cursor.integer(step, "frame.version", byte));
+  const known = new Map(model.versions.map((version) => [wireNumber(version, family) ?? version.number, version]));
+  const version = known.get(number);
+  cursor.note(bit, { path: "frame.version", doc: version?.doc }, String(number));
+  if (version === undefined) throw unsupportedVersion(byte, number, [...known.keys()]);
+  return version;
+}
+
+/** The number with which frames of a version begin; `undefined` if they have none. */
+export function wireNumber(version: VersionModel, family: string): number | undefined {
+  const { parts } = familyOf(version, family).frame;
+  const role = parts.map((part) => part.role).find((one) => one?.kind === "version");
+  return role?.kind === "version" ? role.value : undefined;
+}

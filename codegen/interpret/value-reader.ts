@@ -1,0 +1,209 @@
+import { typeNamed } from "../model/measure.ts";
+import type {
+  BytesStep,
+  Checks,
+  Extent,
+  FloatStep,
+  FunctionStep,
+  NumberStep,
+  Scale,
+  Step,
+  VersionModel,
+} from "../model/model.ts";
+import { bytesAt } from "./bits.ts";
+import { requireChecks } from "./checks.ts";
+import { shownContent, textOf } from "./forms.ts";
+import type { FrameCursor } from "./frame-cursor.ts";
+import { lengthText, quotedText } from "./frame-part.ts";
+import { type OwnFunctions, ownType } from "./functions.ts";
+import type { Known, Names } from "./names.ts";
+import { meaningOf, measureOf, measureText } from "./number-meaning.ts";
+import type { Stretch } from "./stretches.ts";
+import type { Value } from "./value.ts";
+import { invalidUtf8, lengthOutOfRange, refusedByFunction, truncatedValue, type WireProblem } from "./wire-problem.ts";
+
+/** A value that is to be read, and what the schema says about it. */
+export interface Place {
+  readonly path: string;
+  /** The doc of the field. If there is none, the doc of the type is used. */
+  readonly doc?: string | undefined;
+  /** The unit of the field. If there is none, the unit of the type is used. */
+  readonly unit?: string | undefined;
+}
+
+/** A place with the type of its value. */
+export interface TypedPlace extends Place {
+  readonly step: Step;
+  readonly checks: readonly Checks[];
+  /** Offset of the value in the frame. */
+  readonly at: number;
+}
+
+/** How many bytes or elements follow. */
+export interface Amount {
+  /** `null` if the number stands for null. */
+  readonly count: number | null;
+  /** Whether the number stands right before them. */
+  readonly isBefore: boolean;
+}
+
+/** Reads values that hold no others, and the lengths of all values. */
+export class ValueReader {
+  readonly #cursor: FrameCursor;
+  readonly #version: VersionModel;
+  readonly #functions: OwnFunctions;
+
+  constructor(cursor: FrameCursor, version: VersionModel, functions: OwnFunctions) {
+    this.#cursor = cursor;
+    this.#version = version;
+    this.#functions = functions;
+  }
+
+  number(step: NumberStep, place: TypedPlace, behind: readonly Stretch[]): Known {
+    const { path, at } = place;
+    const from = this.#cursor.bit;
+    const number = this.#cursor.integer(step, path, at);
+    const pending = this.#cursor.missing(behind);
+    const meaning = meaningOf(step, number, { path, at, typeName: this.typeName(place.step) });
+    const text =
+      meaning.problem === undefined && (typeof meaning.value === "number" || typeof meaning.value === "bigint")
+        ? measureText(meaning.text, meaning.value, place.unit, measureOf(place.step, this.#version))
+        : meaning.text;
+    this.#cursor.note(from, { path, doc: meaning.doc ?? this.docOf(place) }, text, { order: step.order, number });
+    if (meaning.problem !== undefined) throw pending ?? meaning.problem;
+    if (meaning.value !== null) this.check(place, { value: meaning.checked, size: undefined }, pending);
+    return { value: meaning.value, number };
+  }
+
+  float({ bits, order }: FloatStep, place: TypedPlace, behind: readonly Stretch[]): Value {
+    const from = this.#cursor.bit;
+    this.#cursor.require(bits, place.path, place.at);
+    const bytes = this.#cursor.take(bits / 8);
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const value = bits === 32 ? view.getFloat32(0, order === "little") : view.getFloat64(0, order === "little");
+    const text = Object.is(value, -0) ? "-0" : String(value);
+    const pending = this.#cursor.missing(behind);
+    const measured = measureText(text, value, place.unit, measureOf(place.step, this.#version));
+    this.#cursor.note(from, { path: place.path, doc: this.docOf(place) }, measured);
+    this.check(place, { value, size: undefined }, pending);
+    return value;
+  }
+
+  bytes(step: BytesStep, place: TypedPlace, names: Names, behind: readonly Stretch[]): Value {
+    const { path, at } = place;
+    const { extent, form, fill } = step;
+    const { count, isBefore } = this.byteCount(extent, place, names);
+    if (count === null) return null;
+    const from = this.#cursor.bit;
+    this.#cursor.require(count * 8, path, at);
+    const all = this.#cursor.take(count);
+    if (extent.kind === "stop") this.#cursor.take(1);
+    const pending = this.#cursor.missing(checkedBehind(extent, behind));
+    const content = fill === undefined ? all : all.subarray(0, all.findLastIndex((byte) => byte !== fill) + 1);
+    const text = form === "bytes" ? undefined : textOf(content, form);
+    if (this.#cursor.bit > from || !isBefore) {
+      const doc = extent.kind === "fixed" ? this.docOf(place) : isBefore ? undefined : place.doc;
+      this.#cursor.note(from, { path, doc }, shownContent(form, content, text));
+    }
+    if (form !== "bytes" && text === undefined) throw pending ?? invalidUtf8(path, at);
+    this.check(place, { value: text, size: content.length }, pending);
+    return text ?? content;
+  }
+
+  /** Padding up to the next multiple of so many bytes. */
+  padding(to: number, { path }: Place): undefined {
+    const from = this.#cursor.bit;
+    const count = (to - (this.#cursor.byte % to)) % to;
+    this.#cursor.require(count * 8, path, this.#cursor.byte);
+    this.#cursor.bit += count * 8;
+    if (count > 0) this.#cursor.note(from, { path }, "padding");
+  }
+
+  function({ name }: FunctionStep, place: TypedPlace): Value {
+    const type = ownType(this.#functions, name);
+    const from = this.#cursor.bit;
+    let found: ReturnType<typeof type.read>;
+    try {
+      found = type.read(this.#cursor.frame, this.#cursor.byte, this.#cursor.end);
+    } catch (error) {
+      throw refusedByFunction(place.path, place.at, error);
+    }
+    this.#cursor.bit = found.end * 8;
+    const value = found.value as Value;
+    this.#cursor.note(
+      from,
+      { path: place.path, doc: this.docOf(place) },
+      typeof value === "string" ? quotedText(value) : name,
+    );
+    return value;
+  }
+
+  /** The number of bytes of a text, bytes or a scope. */
+  byteCount(extent: Extent, place: TypedPlace, names: Names): Amount {
+    const from = this.#cursor.bit;
+    const amount = this.amount(extent, place, names);
+    if (amount.isBefore) {
+      const text = amount.count === null ? "null" : lengthText(amount.count);
+      this.#cursor.note(from, { path: place.path, doc: this.docOf(place) }, text);
+    }
+    if (amount.count !== null && amount.count < 0)
+      throw lengthOutOfRange(place.path, place.at, amount.count, "the smallest is 0");
+    return amount;
+  }
+
+  amount(extent: Extent, { path, at }: { readonly path: string; readonly at: number }, names: Names): Amount {
+    switch (extent.kind) {
+      case "fixed":
+        return { count: extent.count, isBefore: false };
+      case "prefix": {
+        const number = this.#cursor.count(extent.number, path, at);
+        const isNull = extent.null !== undefined && number === BigInt(extent.null);
+        return { count: isNull ? null : scaled(Number(number), extent.scale), isBefore: true };
+      }
+      case "part":
+        return { count: scaled(Number(names.get(extent.part)?.number), extent.scale), isBefore: false };
+      case "stop": {
+        const rest = bytesAt(this.#cursor.frame, this.#cursor.bit, this.#cursor.end - this.#cursor.byte);
+        const count = rest.indexOf(extent.byte);
+        if (count === -1) throw truncatedValue(path, at, this.#cursor.end, this.#cursor.end - at + 1);
+        return { count, isBefore: false };
+      }
+      case "end":
+        return { count: Math.max(0, this.#cursor.end - extent.before - this.#cursor.byte), isBefore: false };
+    }
+  }
+
+  check(
+    { checks, path, at }: TypedPlace,
+    checked: Pick<Parameters<typeof requireChecks>[1], "value" | "size">,
+    pending?: WireProblem,
+  ): void {
+    try {
+      requireChecks(checks, { ...checked, path, at });
+    } catch (problem) {
+      throw pending ?? problem;
+    }
+  }
+
+  /** The doc of the field, or else of its type. */
+  docOf({ doc, step }: Pick<TypedPlace, "doc" | "step">): string | undefined {
+    return doc ?? (step.kind === "named" ? typeNamed(step.name, this.#version).doc : undefined);
+  }
+
+  /** The name of the enum or union that a step leads to. */
+  typeName(step: Step): string {
+    if (step.kind !== "named") return "";
+    const target = typeNamed(step.name, this.#version).step;
+    return target.kind === "named" ? this.typeName(target) : step.name;
+  }
+}
+
+/** What a number on the wire counts. */
+export function scaled(number: number, { times, more }: Scale): number {
+  return number * times - more;
+}
+
+/** The stretches whose presence is checked with a value. Behind one that can be null, or that a byte ends, each is checked on its own. */
+export function checkedBehind(extent: Extent, behind: readonly Stretch[]): readonly Stretch[] {
+  return extent.kind === "stop" || (extent.kind === "prefix" && extent.null !== undefined) ? [] : behind;
+}

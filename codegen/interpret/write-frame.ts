@@ -1,0 +1,62 @@
+import type { VersionModel } from "../model/model.ts";
+import type { WrittenPart } from "./frame-recorder.ts";
+import { FrameWriter } from "./frame-writer.ts";
+import type { OwnFunctions } from "./functions.ts";
+import type { Computed } from "./later-numbers.ts";
+import { NotEncodable } from "./number-form.ts";
+import { familyOf } from "./read-frame.ts";
+import type { ValueRecord } from "./value.ts";
+
+export interface WrittenFrame {
+  readonly bytes: Uint8Array;
+  readonly parts: readonly WrittenPart[];
+}
+
+/**
+ * Writes a message by the steps of a version, and records the parts that it wrote. It ignores constraints, so that it can make frames
+ * that break them. Throws NotEncodable.
+ */
+export function writeFrame(
+  version: VersionModel,
+  family: string,
+  value: ValueRecord,
+  functions: OwnFunctions = {},
+): WrittenFrame {
+  return settled(version, family, functions, (writer) => writer.frame(value));
+}
+
+/** The bytes of a message inside another one: its tag and its fields. */
+export function writeHeld(
+  version: VersionModel,
+  family: string,
+  value: ValueRecord,
+  functions: OwnFunctions = {},
+): Uint8Array {
+  return settled(version, family, functions, (writer) => writer.held(value)).bytes;
+}
+
+/** Writes until every number is what later bytes say. A length can change the size of others, and a checksum covers lengths. */
+function settled(
+  version: VersionModel,
+  family: string,
+  functions: OwnFunctions,
+  write: (writer: FrameWriter) => void,
+): WrittenFrame {
+  const context = { version, family: familyOf(version, family), functions };
+  let known: readonly Computed[] = [];
+  for (let round = 0; round < roundsMax; round++) {
+    const writer = new FrameWriter(context, known);
+    write(writer);
+    const said = writer.said.map((number) => number ?? 0n);
+    if (textOf(said) === textOf(known)) return { bytes: writer.bytes(), parts: writer.parts };
+    known = said;
+  }
+  throw new NotEncodable("its lengths and checksums depend on one another");
+}
+
+/** Each round settles the numbers that depend on those of the one before. Frames need three or four. */
+const roundsMax = 100;
+
+function textOf(numbers: readonly Computed[]): string {
+  return numbers.map(String).join(" ");
+}

@@ -1,0 +1,320 @@
+import {
+  type AliasDefinition,
+  type FieldDefinition,
+  type FieldDefinitions,
+  fieldDefinition,
+  type Lifetime as LifetimeDefinition,
+  type SchemaDocument,
+} from "../schema/document.ts";
+import { type Condition, caseFor, conditionOf, isMet, plainsOf } from "./conditions.ts";
+import { floatStep, numberStep, type Orders } from "./integers.ts";
+import { unscaled, withChecks, withNull, withoutUndefined, withRangeOfLength } from "./lower-step.ts";
+import type {
+  BytesStep,
+  ChoiceStep,
+  Extent,
+  Lifetime,
+  NumberStep,
+  Part,
+  Plain,
+  Presence,
+  Role,
+  Scale,
+  SequenceStep,
+  Step,
+} from "./model.ts";
+import { type Length, parseFieldType, stopByteOf, type TypeExpression } from "./type-expression.ts";
+import { typeText } from "./type-notation.ts";
+
+/** What all steps of one version share. */
+export interface Surroundings {
+  readonly document: SchemaDocument;
+  /** 0 has what any version has. */
+  readonly version: number;
+  /** Whether bools and presence flags take one bit. */
+  readonly isBitPacked: boolean;
+  readonly orders: Orders;
+}
+
+/** A part whose role may change when a later part uses it. */
+type Draft = { -readonly [Key in keyof Part]: Part[Key] };
+
+/** The field that holds the tag of a message, and the tag. */
+export interface KnownTag {
+  readonly name: string;
+  readonly value: Plain;
+}
+
+/** Makes the parts of a message, struct or case. Later parts can refer to the numbers of earlier ones. */
+export class PartLowering {
+  readonly #surroundings: Surroundings;
+  /** Parts that can be used by name. */
+  readonly #earlier: Map<string, Draft>;
+  /** The tag that tells this message apart, which decides for other fields too. */
+  readonly #tag: KnownTag | undefined;
+
+  constructor(surroundings: Surroundings, earlier: ReadonlyMap<string, Draft> = new Map(), tag?: KnownTag) {
+    this.#surroundings = surroundings;
+    this.#earlier = new Map(earlier);
+    this.#tag = tag;
+  }
+
+  /** For the parts of one message, which are not known to others. */
+  inner(tag: KnownTag | undefined): PartLowering {
+    return new PartLowering(this.#surroundings, this.#earlier, tag);
+  }
+
+  fields(definitions: FieldDefinitions, containerSince: number): Part[] {
+    return Object.entries(definitions).flatMap(([name, written]) => {
+      const definition = this.#decided(fieldDefinition(written));
+      if (definition === undefined) return [];
+      const { isPresent, lifetime } = lifetimeOf(definition, containerSince, this.#surroundings.version);
+      const { type, optional } = parseFieldType(definition.type);
+      const notes = {
+        ...lifetime,
+        doc: definition.doc?.trim(),
+        default: definition.default,
+        isIgnorable: definition.ignorable === true ? true : undefined,
+        example: definition.example,
+        unit: definition.unit,
+      };
+      if (definition.inline === true) return this.#inline(type, lifetime);
+      const step = this.#field(definition, type, optional);
+      if (!isPresent) return [withoutUndefined<Part>({ name, ...notes, step: { kind: "lacking", step } })];
+      const part: Draft = withoutUndefined<Part>({ name, ...notes, step, role: this.#role(definition, type) });
+      this.#earlier.set(name, part);
+      return [part];
+    });
+  }
+
+  /**
+   * The definition for this message, where its tag decides on the type or the presence of a field; `undefined` if it has no such
+   * field.
+   */
+  #decided(definition: FieldDefinition): FieldDefinition | undefined {
+    if (this.#tag === undefined) return definition;
+    const { name, value } = this.#tag;
+    const { when, ...always } = definition;
+    const condition = when === undefined ? undefined : conditionOf(when);
+    if (condition?.part === name && !isMet(condition, value)) return undefined;
+    const present = condition?.part === name ? always : definition;
+    if (definition.by !== name) return present;
+    const { by: _, cases = {}, ...rest } = present;
+    const type = cases[caseFor(cases, value) ?? ""];
+    if (type === undefined) return rest;
+    // The example belongs to the type of all other messages.
+    const { example: __, ...own } = rest;
+    return { ...own, type };
+  }
+
+  /** The step of a type. Its constraints are those of the types that it names. */
+  type(type: TypeExpression): Step {
+    const bare = this.#bare(type);
+    return {
+      ...(type.kind === "null" ? bare : withRangeOfLength(bare, (part) => this.#earlierStep(part))),
+      notation: typeText(type),
+    };
+  }
+
+  #bare(type: TypeExpression): Step {
+    switch (type.kind) {
+      case "primitive":
+      case "simple":
+        return this.#simple(type.name);
+      case "string":
+        return { kind: "bytes", form: "utf8", extent: this.#extent(type.length), ...fillOf(type.length) };
+      case "bytes":
+        return { kind: "bytes", form: "bytes", extent: this.#extent(type.length) };
+      case "fixedBytes":
+        return { kind: "bytes", form: "bytes", extent: { kind: "fixed", count: type.byteCount } };
+      case "list":
+        return { kind: "list", extent: this.#extent(type.length), item: this.type(type.element) };
+      case "map": {
+        const [key, item] = [this.type(type.key), this.type(type.value)];
+        return { kind: "list", extent: this.#extent(type.length), key, item };
+      }
+      case "message":
+        return { kind: "scope", extent: this.#extent(type.length), step: { kind: "held" } };
+      case "sized":
+        return { kind: "scope", extent: this.#extent(type.length), step: this.type(type.content) };
+      case "null":
+        return withNull(this.#withoutAlias(type.content), type.number);
+      case "function":
+        return { kind: "function", name: type.name };
+      case "named":
+        return { kind: "named", name: type.name };
+      case "tag":
+      case "check":
+        return this.#bare(type.content);
+      case "length":
+        return this.#lengthNumber(type.length).number;
+      case "align":
+        return { kind: "padding", to: type.to };
+    }
+  }
+
+  #simple(name: string): Step {
+    const { orders, isBitPacked } = this.#surroundings;
+    const number = numberStep(name, orders) ?? floatStep(name, orders);
+    if (number !== undefined) return number;
+    switch (name) {
+      case "bool":
+        return flag(isBitPacked ? 1 : 8, "big");
+      case "bit":
+        return flag(1, orders.bits);
+      case "uuid":
+        return fixedText(name, 16);
+      case "ipv4":
+        return fixedText(name, 4);
+      case "ipv6":
+        return fixedText(name, 16);
+    }
+    throw new Error(`${name} is no type`);
+  }
+
+  /** The step that a type stands for if it is only another name, with all constraints. */
+  #withoutAlias(type: TypeExpression): Step {
+    const definition = type.kind === "named" ? this.#surroundings.document.types[type.name] : undefined;
+    if (definition === undefined || !("type" in definition)) return this.type(type);
+    return withAlias(this.#withoutAlias(parseFieldType(definition.type).type), definition, this.#surroundings);
+  }
+
+  // ------------------------------------------------------------------ fields
+
+  #field(definition: FieldDefinition, type: TypeExpression, isOptional: boolean): Step {
+    const { by, when, fill } = definition;
+    const own = by === undefined ? this.type(type) : this.#choice(by, definition, type);
+    const filled = fill === undefined || own.kind !== "bytes" ? own : { ...own, fill };
+    const step = withChecks(filled, definition);
+    if (when !== undefined) return { kind: "optional", by: this.#presence(when), step, ...notationOf(step) };
+    if (!isOptional) return step;
+    const number = flag(this.#surroundings.isBitPacked ? 1 : 8, "big");
+    return { kind: "optional", by: { kind: "prefix", number }, step, notation: `${typeText(type)}?` };
+  }
+
+  #choice(part: string, { cases = {} }: FieldDefinition, otherwise: TypeExpression): ChoiceStep {
+    return {
+      kind: "choice",
+      by: { kind: "part", part },
+      cases: Object.entries(cases).map(([is, text]) => ({
+        is: this.#numbers(part, plainsOf(is)),
+        step: this.type(parseFieldType(text).type),
+      })),
+      otherwise: this.type(otherwise),
+    };
+  }
+
+  #presence(when: string): Presence {
+    if (when === "rest") return { kind: "rest" };
+    const { part, is, isNot }: Condition = conditionOf(when);
+    if (is !== undefined) return { kind: "part", part, is: this.#numbers(part, is), ...(isNot ? { isNot } : {}) };
+    const earlier = this.#earlier.get(part);
+    // A flag says nothing else, so the encoder sets it. Other numbers stay in the value.
+    if (earlier?.step.kind === "number" && earlier.step.value === "boolean") earlier.role ??= { kind: "used" };
+    return { kind: "part", part };
+  }
+
+  /** Replaces the names of an enum's values by their numbers. */
+  #numbers(part: string, values: readonly Plain[]): readonly Plain[] {
+    const step = this.#earlier.get(part)?.step;
+    const definition = step?.kind === "named" ? this.#surroundings.document.types[step.name] : undefined;
+    if (definition === undefined || !("enum" in definition)) return values;
+    return values.map((value) => definition.values[value]?.tag ?? value);
+  }
+
+  #role({ value }: FieldDefinition, type: TypeExpression): Role | undefined {
+    if (value !== undefined) return { kind: "constant", value };
+    if (type.kind === "length") return { kind: "length", scale: this.#lengthNumber(type.length).scale };
+    if (type.kind !== "check") return undefined;
+    return withoutUndefined<Role & { kind: "check" }>({ kind: "check", function: type.function, from: type.from });
+  }
+
+  /** The fields of a struct as parts of the sequence around it. With a length they stay together. */
+  #inline(type: TypeExpression, lifetime: Lifetime): Part[] {
+    if (type.kind === "sized") {
+      const step = { kind: "scope", extent: this.#extent(type.length), step: this.#struct(type.content) } as const;
+      return [{ step, ...lifetime }];
+    }
+    return [...this.#struct(type).parts];
+  }
+
+  #struct(type: TypeExpression): SequenceStep {
+    const definition = type.kind === "named" ? this.#surroundings.document.types[type.name] : undefined;
+    if (definition === undefined || !("struct" in definition)) throw new Error(`${typeText(type)} is no struct`);
+    return { kind: "sequence", parts: this.fields(definition.struct, definition.since ?? 1) };
+  }
+
+  // ----------------------------------------------------------------- lengths
+
+  #extent(length: Length): Extent {
+    if (length === "rest") return { kind: "end", before: 0 };
+    const byte = stopByteOf(length);
+    if (byte !== undefined) return { kind: "stop", byte };
+    if (typeof length === "number") return { kind: "fixed", count: length };
+    const { name, scale } = scaled(length);
+    // A field can have the name of an integer type, which means the type.
+    const isType = numberStep(name, this.#surroundings.orders) !== undefined;
+    const earlier = isType ? undefined : this.#earlier.get(name);
+    if (earlier === undefined) return { kind: "prefix", ...this.#lengthNumber(length) };
+    earlier.role ??= { kind: "used" };
+    return { kind: "part", part: name, scale };
+  }
+
+  /** The step of an earlier part, with the constraints of its named type. */
+  #earlierStep(part: string): Step | undefined {
+    const step = this.#earlier.get(part)?.step;
+    if (step?.kind !== "named") return step;
+    const base = this.#withoutAlias({ kind: "named", name: step.name });
+    return { ...base, checks: [...(base.checks ?? []), ...(step.checks ?? [])] };
+  }
+
+  /** A number that stands right before what it counts. */
+  #lengthNumber(length: Length): { readonly number: NumberStep; readonly scale: Scale } {
+    const { name, scale } = scaled(length);
+    const { document, orders } = this.#surroundings;
+    const named = document.types[name] === undefined ? undefined : this.#withoutAlias({ kind: "named", name });
+    const number = named ?? numberStep(name, orders);
+    if (number?.kind !== "number") throw new Error(`${name} is neither an integer type nor an earlier field`);
+    return { number, scale };
+  }
+}
+
+/** Adds what another name for a type says about it: constraints, and the longer numbers that the greatest ones announce. */
+export function withAlias(step: Step, definition: AliasDefinition, { orders }: Surroundings): Step {
+  if (definition.longer === undefined || step.kind !== "number") return withChecks(step, definition);
+  const longer = definition.longer.map((name) => (name === "none" ? null : (numberStep(name, orders) ?? null)));
+  return withChecks({ ...step, longer }, definition);
+}
+
+/** How long something is there, and whether a version has it. */
+export function lifetimeOf(
+  { since, removed, deprecated }: LifetimeDefinition,
+  containerSince: number,
+  version: number,
+): { readonly isPresent: boolean; readonly lifetime: Lifetime } {
+  const first = Math.max(since ?? containerSince, containerSince);
+  const isPresent = version === 0 || (first <= version && (removed === undefined || version < removed));
+  return { isPresent, lifetime: withoutUndefined<Lifetime>({ since: first, removed, deprecated }) };
+}
+
+function scaled(length: Length): { readonly name: string; readonly scale: Scale } {
+  if (typeof length !== "object") return { name: String(length), scale: unscaled };
+  return { name: length.name, scale: { times: length.times, more: length.more } };
+}
+
+function flag(bits: 1 | 8, order: "big" | "little"): NumberStep {
+  return { kind: "number", bits, coding: "fixed", isSigned: false, order, value: "boolean" };
+}
+
+function fixedText(form: "uuid" | "ipv4" | "ipv6", count: number): BytesStep {
+  return { kind: "bytes", form, extent: { kind: "fixed", count } };
+}
+
+/** Texts of a fixed size end with zeros. */
+function fillOf(length: Length): { readonly fill?: number } {
+  return typeof length === "number" ? { fill: 0 } : {};
+}
+
+function notationOf({ notation }: Step): { readonly notation?: string } {
+  return notation === undefined ? {} : { notation };
+}

@@ -1,0 +1,74 @@
+import type { Constraints } from "../schema/document.ts";
+import { countedBy, integerBounds } from "./accepted-values.ts";
+import type { Checks, Range, Scale, Step } from "./model.ts";
+
+/** A copy without the properties that are undefined, so that a model as JSON is the model itself. */
+export function withoutUndefined<Value extends object>(value: Value): Value {
+  return Object.fromEntries(Object.entries(value).filter(([, entry]) => entry !== undefined)) as Value;
+}
+
+/** Adds constraints to a step. */
+export function withChecks(step: Step, constraints: Constraints): Step {
+  const checks = checksOf(constraints);
+  return checks === undefined ? step : { ...step, checks: [...(step.checks ?? []), checks] };
+}
+
+function checksOf(constraints: Constraints): Checks | undefined {
+  const checks = withoutUndefined<Checks>({
+    range: rangeOf(constraints.range),
+    length: rangeOf(constraints.length),
+    count: rangeOf(constraints.count),
+    not: constraints.not,
+    pattern: constraints.pattern,
+    encodeOnly: constraints.check === "encode" ? true : undefined,
+  });
+  const { encodeOnly: _, ...limits } = checks;
+  return Object.keys(limits).length === 0 ? undefined : checks;
+}
+
+/** `1..36`, `0..`, `..1024` */
+function rangeOf(text: string | undefined): Range | undefined {
+  if (text === undefined) return undefined;
+  const [min = "", max = ""] = text.split("..").map((end) => end.trim());
+  return withoutUndefined<Range>({
+    min: min === "" ? undefined : BigInt(min),
+    max: max === "" ? undefined : BigInt(max),
+  });
+}
+
+export const unscaled: Scale = { times: 1, more: 0 };
+
+/** Lets the number before a value stand for null. */
+export function withNull(step: Step, number: bigint): Step {
+  if (step.kind === "number") return { ...step, null: step.value === "bigint" ? number : Number(number) };
+  if (step.kind !== "bytes" && step.kind !== "list" && step.kind !== "scope")
+    throw new Error(`a ${step.kind} has no number that could stand for null`);
+  const { extent } = step;
+  if (extent.kind !== "prefix") throw new Error("only a length before a value can stand for null");
+  const nullable = { ...step, extent: { ...extent, null: Number(number) } };
+  const { min, max } = countedBy(integerBounds(extent.number), extent.scale);
+  const none = countedBy({ min: number, max: number }, extent.scale).max;
+  if (none < min) return nullable;
+  // A value of this size would be read as null.
+  return withSizes(nullable, none === max ? { max: max - 1n } : { min: none + 1n }, true);
+}
+
+/** Passes the range of a length on to what the length counts. `numberOf` finds the number of an earlier part. */
+export function withRangeOfLength(step: Step, numberOf: (part: string) => Step | undefined): Step {
+  if (step.kind !== "bytes" && step.kind !== "list") return step;
+  const { extent } = step;
+  if (extent.kind !== "prefix" && extent.kind !== "part") return step;
+  const number = extent.kind === "prefix" ? extent.number : numberOf(extent.part);
+  if (number?.kind !== "number") return step;
+  return (number.checks ?? []).reduce<Step>((limited, { range, encodeOnly }) => {
+    if (range === undefined) return limited;
+    const { min = 0n, max = integerBounds(number).max } = range;
+    // A decoder has checked an earlier part already.
+    return withSizes(limited, countedBy({ min, max }, extent.scale), extent.kind === "part" || encodeOnly);
+  }, step);
+}
+
+function withSizes(step: Step, sizes: Range, encodeOnly: boolean | undefined): Step {
+  const checks = withoutUndefined<Checks>({ [step.kind === "list" ? "count" : "length"]: sizes, encodeOnly });
+  return { ...step, checks: [...(step.checks ?? []), checks] };
+}

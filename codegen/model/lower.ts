@@ -1,0 +1,266 @@
+import type {
+  FamilyDefinition,
+  FieldDefinitions,
+  FrameDefinition,
+  MessageDefinition,
+  SchemaDocument,
+  VersionDefinition,
+} from "../schema/document.ts";
+import { numberStep } from "./integers.ts";
+import { lifetimeOf, PartLowering, type Surroundings } from "./lower-parts.ts";
+import { withoutUndefined } from "./lower-step.ts";
+import { lowerNamedTypes } from "./lower-types.ts";
+import { fixedBits } from "./measure.ts";
+import type {
+  Case,
+  ChoiceStep,
+  Family,
+  Model,
+  NumberStep,
+  Part,
+  SequenceStep,
+  SequenceType,
+  VersionModel,
+} from "./model.ts";
+import { pascalCase } from "./naming.ts";
+import { parseFieldType } from "./type-expression.ts";
+import { withoutUnusedLengths } from "./unused-lengths.ts";
+
+/** Lowers a validated schema to its model. It does not repeat the checks of the loader. */
+export function lowerSchema(document: SchemaDocument): Model {
+  const known = Object.entries(document.versions)
+    .map(([number, version]) => ({ ...version, number: Number(number), doc: version.doc.trim() }))
+    .sort((a, b) => a.number - b.number);
+  const retired = known.filter(({ status }) => status === "retired");
+  return withoutUndefined({
+    protocol: document.protocol,
+    doc: document.doc.trim(),
+    maxSize: document.frame.maxSize,
+    functions: document.functions,
+    versions: known.filter(({ status }) => status !== "retired").map((version) => lowerVersion(document, version)),
+    retired: retired.length === 0 ? undefined : retired.map(({ number, doc, packing }) => ({ number, doc, packing })),
+    all: lowerVersion(document, { number: 0, packing: "byte", doc: "All versions together." }),
+    flows: document.flows ?? {},
+  });
+}
+
+interface Version extends Pick<VersionModel, "number" | "packing" | "doc"> {
+  readonly status?: VersionDefinition["status"];
+  readonly wire?: number;
+}
+
+/** The bytes of one version, which need not be one that programs still speak. */
+export function lowerVersion(document: SchemaDocument, version: Version): VersionModel {
+  const { frame } = document;
+  const surroundings: Surroundings = {
+    document,
+    version: version.number,
+    isBitPacked: version.packing === "bit",
+    orders: { bytes: frame.byteOrder ?? "big", bits: frame.bitOrder ?? "big" },
+  };
+  const lowered: VersionModel = {
+    number: version.number,
+    doc: version.doc,
+    ...(version.status === "draft" ? { isDraft: true } : {}),
+    packing: version.packing,
+    byteOrder: surroundings.orders.bytes,
+    trailing: frame.trailing === "ignore" ? "skip" : "refuse",
+    families: [],
+    types: lowerNamedTypes(surroundings),
+  };
+  const wireNumber = version.wire ?? version.number;
+  const families = Object.entries(document.messages).map(([name, messages]) =>
+    new FamilyLowering(surroundings, lowered, wireNumber, name, messages).family(),
+  );
+  return { ...lowered, families };
+}
+
+/** Makes the steps of the frames that can arrive at one place. */
+class FamilyLowering {
+  readonly #surroundings: Surroundings;
+  /** The version without its families, for the sizes of named types. */
+  readonly #version: VersionModel;
+  readonly #wireNumber: number;
+  readonly #frame: FrameDefinition;
+  readonly #name: string;
+  readonly #messages: MessageEntries;
+  /** Names of the messages that the version lacks. */
+  readonly #lacking: readonly string[];
+
+  constructor(
+    surroundings: Surroundings,
+    version: VersionModel,
+    wireNumber: number,
+    name: string,
+    messages: FamilyDefinition,
+  ) {
+    this.#surroundings = surroundings;
+    this.#version = version;
+    this.#wireNumber = wireNumber;
+    this.#frame = surroundings.document.frame;
+    this.#name = name;
+    const all = Object.entries(messages);
+    const isThere = ([, message]: readonly [string, MessageDefinition]) =>
+      lifetimeOf(message, 1, surroundings.version).isPresent;
+    this.#messages = all.filter(isThere);
+    this.#lacking = all.filter((entry) => !isThere(entry)).map(([message]) => message);
+  }
+
+  family(): Family {
+    const head = this.#frame.heads?.[this.#name] ?? this.#frame.head;
+    const frame = head === undefined ? this.#classicFrame() : this.#headedFrame(head);
+    const typeName = `${pascalCase(this.#name)}Message`;
+    const holds = this.#messages.some(([, message]) => holdsMessages(message));
+    const held = this.#messages.filter(([, message]) => !holdsMessages(message));
+    return withoutUndefined<Family>({
+      name: this.#name,
+      typeName,
+      frame,
+      held: holds ? this.#heldChoice(held) : undefined,
+      reserved: this.#surroundings.document.reserved?.[this.#name],
+    });
+  }
+
+  /** Magic, version and tag, each where the schema has it. */
+  #classicFrame(): SequenceStep {
+    const { magic, version } = this.#frame;
+    const lifetime = { since: 1 };
+    const opening: Part[] = [];
+    if (magic !== undefined) {
+      const step = { kind: "bytes", form: "bytes", extent: { kind: "fixed", count: magic.length } } as const;
+      opening.push({ name: "signature", step, role: { kind: "magic", value: magic }, ...lifetime });
+    }
+    if (version !== undefined) {
+      const role = { kind: "version", value: this.#wireNumber } as const;
+      opening.push({ name: "version", step: this.#number(version), role, ...lifetime });
+    }
+    const { tag } = this.#frame;
+    if (tag === undefined) return this.#onlyMessage(new PartLowering(this.#surroundings), opening, []);
+    const choice = this.#choice("tag", tag, this.#messages, (message) =>
+      this.#inHead(new PartLowering(this.#surroundings), [], message),
+    );
+    return { kind: "sequence", parts: [...opening, { step: choice, ...lifetime }] };
+  }
+
+  /** The fields of the head, with the tag among them, then those of the message and of the tail. */
+  #headedFrame(head: FieldDefinitions): SequenceStep {
+    const fields = Object.entries(head);
+    const tagAt = fields.findIndex(([, field]) => typeOf(field).kind === "tag");
+    const before = new PartLowering(this.#surroundings);
+    if (tagAt === -1) return this.#onlyMessage(before, [], fields);
+    const [tagName, tagField] = fields[tagAt] ?? ["tag", "u8"];
+    const opening = before.fields(Object.fromEntries(fields.slice(0, tagAt)), 1);
+    const tag = typeOf(tagField);
+    const tagType = tag.kind === "tag" ? tag.content : tag;
+    const choice = this.#choice(tagName, before.type(tagType), this.#messages, (message) =>
+      this.#inHead(this.#afterTag(before, tagName, message), fields.slice(tagAt + 1), message),
+    );
+    const step = {
+      ...choice,
+      by: withoutUndefined({ ...choice.by, doc: typeof tagField === "string" ? undefined : tagField.doc?.trim() }),
+      cases: withoutUnusedLengths(choice.cases, new Set(Object.keys(head))),
+    };
+    return { kind: "sequence", parts: [...inPlace("head", opening), { step, since: 1 }] };
+  }
+
+  /** With one tag a message knows what it decides. With several the tag is a field of the message. */
+  #afterTag(before: PartLowering, name: string, { tag }: MessageDefinition): PartLowering {
+    const [value, ...others] = [tag ?? []].flat();
+    return before.inner(value === undefined || others.length > 0 ? undefined : { name, value });
+  }
+
+  /** The frame of a family without tags, which has one message. */
+  #onlyMessage(lowering: PartLowering, opening: readonly Part[], head: FieldDefinitionEntries): SequenceStep {
+    const [only] = this.#messages;
+    if (only === undefined) return { kind: "sequence", parts: opening };
+    const [name, message] = only;
+    return {
+      kind: "sequence",
+      type: this.#typeOf(name, message),
+      parts: [...opening, ...this.#inHead(lowering, head, message)],
+    };
+  }
+
+  /** The parts of the head that stand behind the tag, those of the message, and those of the tail. */
+  #inHead(lowering: PartLowering, head: FieldDefinitionEntries, message: MessageDefinition): Part[] {
+    const opening = lowering.fields(Object.fromEntries(head), 1);
+    const fields = lowering.fields(message.fields ?? {}, message.since ?? 1);
+    const tail = lowering.fields(this.#frame.tail ?? {}, 1);
+    if (tail.length === 0) return [...inPlace("head", opening), ...fields];
+    const bits = tail.reduce((sum, part) => sum + (fixedBits(part.step, this.#version) ?? 0), 0);
+    const step = {
+      kind: "scope",
+      extent: { kind: "end", before: bits / 8 },
+      step: { kind: "sequence", parts: fields },
+    } as const;
+    return [...inPlace("head", opening), { step, since: 1 }, ...inPlace("tail", tail)];
+  }
+
+  /** Only frames without a head of their own can hold messages: with one, it is not clear which parts of it these have. */
+  #heldChoice(messages: MessageEntries): ChoiceStep {
+    return this.#choice("tag", this.#frame.tag ?? "u8", messages, (message) =>
+      new PartLowering(this.#surroundings).fields(message.fields ?? {}, message.since ?? 1),
+    );
+  }
+
+  #choice(
+    name: string,
+    type: string | ReturnType<PartLowering["type"]>,
+    messages: MessageEntries,
+    parts: (message: MessageDefinition) => Part[],
+  ): ChoiceStep {
+    const tag = typeof type === "string" ? this.#tag(type) : type;
+    if (tag.kind !== "number" && tag.kind !== "bytes")
+      throw new Error(`the tag ${name} is neither a number nor a text`);
+    const cases = messages.map(([messageName, message]): Case => {
+      const step = { kind: "sequence", type: this.#typeOf(messageName, message), parts: parts(message) } as const;
+      return { is: message.tag === undefined ? [] : [message.tag].flat(), step };
+    });
+    return withoutUndefined({
+      kind: "choice",
+      by: { kind: "prefix", name, tag },
+      cases,
+      lacking: this.#lacking.length === 0 ? undefined : this.#lacking,
+    });
+  }
+
+  #tag(type: string): ReturnType<PartLowering["type"]> {
+    return new PartLowering(this.#surroundings).type(parseFieldType(type).type);
+  }
+
+  #number(type: string): NumberStep {
+    const step = numberStep(type, this.#surroundings.orders);
+    if (step === undefined) throw new Error(`${type} is no integer type`);
+    return step;
+  }
+
+  #typeOf(name: string, message: MessageDefinition): SequenceType {
+    const families = Object.values(this.#surroundings.document.messages);
+    const isShared = families.filter((family) => Object.hasOwn(family, name)).length > 1;
+    return withoutUndefined({
+      name,
+      typeName: isShared ? pascalCase(this.#name) + name : name,
+      doc: message.doc.trim(),
+      ...lifetimeOf(message, 1, this.#surroundings.version).lifetime,
+      examples: message.examples,
+    });
+  }
+}
+
+/** Marks parts that the schema has once for all frames. Later parts may have given them a role before. */
+function inPlace(place: "head" | "tail", parts: readonly Part[]): readonly Part[] {
+  return parts.map((part) => ({ ...part, place }));
+}
+
+type MessageEntries = readonly (readonly [string, MessageDefinition])[];
+
+type FieldDefinitionEntries = readonly (readonly [string, FieldDefinitions[string]])[];
+
+function typeOf(field: FieldDefinitions[string]): ReturnType<typeof parseFieldType>["type"] {
+  return parseFieldType(typeof field === "string" ? field : field.type).type;
+}
+
+/** Whether a message has a field with other messages of its family. */
+function holdsMessages({ fields = {} }: MessageDefinition): boolean {
+  return Object.values(fields).some((field) => /\bmessage</.test(typeof field === "string" ? field : field.type));
+}

@@ -1,0 +1,258 @@
+import type {
+  Case,
+  Checks,
+  ChoiceStep,
+  Extent,
+  NamedStep,
+  NamedType,
+  NumberStep,
+  Part,
+  Plain,
+  SequenceStep,
+  Step,
+  VersionModel,
+} from "./model.ts";
+
+/** A step that is no reference to a named type. */
+export type BaseStep = Exclude<Step, NamedStep>;
+
+/** The named type that a step refers to. */
+export function typeNamed(name: string, version: VersionModel): NamedType {
+  let types = typesByName.get(version);
+  if (types === undefined) {
+    types = new Map(version.types.map((type) => [type.name, type]));
+    typesByName.set(version, types);
+  }
+  const type = types.get(name);
+  if (type === undefined) throw new Error(`version ${version.number} has no type ${name}`);
+  return type;
+}
+
+const typesByName = new WeakMap<VersionModel, Map<string, NamedType>>();
+
+/** The step that a chain of names leads to. */
+export function baseOf(step: Step, version: VersionModel): BaseStep {
+  return step.kind === "named" ? baseOf(typeNamed(step.name, version).step, version) : step;
+}
+
+/** All constraints of a step: those of the named types that it refers to, then its own. */
+export function checksOf(step: Step, version: VersionModel): readonly Checks[] {
+  const inherited = step.kind === "named" ? checksOf(typeNamed(step.name, version).step, version) : [];
+  return [...inherited, ...(step.checks ?? [])];
+}
+
+/** The size in bits of a step whose values all have the same; else `undefined`. Without a version it knows no named types. */
+export function fixedBits(step: Step, version?: VersionModel): number | undefined {
+  switch (step.kind) {
+    case "number":
+      return step.coding === "fixed" && step.longer === undefined ? step.bits : undefined;
+    case "float":
+      return step.bits;
+    case "bytes":
+      return step.extent.kind === "fixed" ? step.extent.count * 8 : undefined;
+    case "list": {
+      if (step.extent.kind !== "fixed") return undefined;
+      const each = sumOf(
+        [...(step.key === undefined ? [] : [step.key]), step.item].map((one) => fixedBits(one, version)),
+      );
+      return each === undefined ? undefined : each * step.extent.count;
+    }
+    case "sequence":
+      return sumOf(step.parts.map((part) => fixedBits(part.step, version)));
+    case "choice": {
+      if (step.by.kind === "part" || step.size !== undefined || step.keepsUnknown === true) return undefined;
+      const sizes = step.cases.map((one) => fixedBits(one.step, version));
+      const isSame = sizes.every((size) => size === sizes[0]);
+      return isSame ? sumOf([fixedBits(step.by.tag, version), sizes.length === 0 ? 0 : sizes[0]]) : undefined;
+    }
+    case "scope":
+      return step.extent.kind === "fixed" ? step.extent.count * 8 : undefined;
+    case "lacking":
+      return 0;
+    case "named":
+      return version === undefined ? undefined : fixedBits(typeNamed(step.name, version).step, version);
+    case "optional":
+    case "padding":
+    case "held":
+    case "function":
+      return undefined;
+  }
+}
+
+function sumOf(sizes: readonly (number | undefined)[]): number | undefined {
+  return sizes.reduce<number | undefined>(
+    (sum, size) => (sum === undefined || size === undefined ? undefined : sum + size),
+    0,
+  );
+}
+
+/** The fewest bits that a step takes. Decoders refuse a count that the rest of the frame cannot hold. */
+export function leastBits(step: Step, version: VersionModel): number {
+  let known = leastByStep.get(version);
+  if (known === undefined) {
+    known = new WeakMap();
+    leastByStep.set(version, known);
+  }
+  let bits = known.get(step);
+  if (bits === undefined) {
+    bits = measuredLeast(step, version);
+    known.set(step, bits);
+  }
+  return bits;
+}
+
+const leastByStep = new WeakMap<VersionModel, WeakMap<Step, number>>();
+
+function measuredLeast(step: Step, version: VersionModel): number {
+  switch (step.kind) {
+    case "number":
+      return step.coding === "fixed" ? step.bits : 8;
+    case "bytes":
+      return leastOfExtent(step.extent, 8);
+    case "list": {
+      const item = leastBits(step.item, version) + (step.key === undefined ? 0 : leastBits(step.key, version));
+      return leastOfExtent(step.extent, item);
+    }
+    case "sequence":
+      return leastOfParts(step, version);
+    case "choice": {
+      const others = step.otherwise === undefined ? [] : [step.otherwise];
+      const sizes = [...step.cases.map((one) => one.step), ...others].map((one) => leastBits(one, version));
+      const least = sizes.length === 0 || step.keepsUnknown === true ? 0 : Math.min(...sizes);
+      if (step.by.kind === "part") return least;
+      const size = step.size === undefined ? 0 : leastOfExtent(step.size, 0);
+      return leastBits(step.by.tag, version) + size + least;
+    }
+    case "scope":
+      // The length counts the content, which has at least its own smallest size.
+      return leastOfExtent(step.extent, 8) + (step.extent.kind === "fixed" ? 0 : leastBits(step.step, version));
+    case "optional":
+      return step.by.kind === "prefix" ? step.by.number.bits : 0;
+    case "named":
+      return leastBits(typeNamed(step.name, version).step, version);
+    case "held":
+      // A message has at least a tag, and its other bytes can be of any number.
+      return 8;
+    case "float":
+      return step.bits;
+    case "padding":
+    case "lacking":
+    case "function":
+      return 0;
+  }
+}
+
+/** `each`: the fewest bits of an element. */
+function leastOfExtent(extent: Extent, each: number): number {
+  if (extent.kind === "fixed") return extent.count * each;
+  if (extent.kind === "prefix") return extent.number.coding === "fixed" ? extent.number.bits : 8;
+  return extent.kind === "stop" ? 8 : 0;
+}
+
+function leastOfParts({ parts }: SequenceStep, version: VersionModel): number {
+  return parts.reduce((bits, part) => bits + leastBits(part.step, version), 0);
+}
+
+/** The numbers that a number step can hold, before its constraints. */
+export function numberRange({ bits, isSigned, value }: NumberStep): { readonly min: bigint; readonly max: bigint } {
+  if (value === "boolean") return { min: 0n, max: 1n };
+  // A `number` of 64 bits is a safe integer.
+  const width = BigInt(value === "number" && bits > 53 ? 53 : bits);
+  if (!isSigned) return { min: 0n, max: 2n ** width - 1n };
+  if (value === "number" && bits > 53) return { min: -(2n ** width) + 1n, max: 2n ** width - 1n };
+  return { min: -(2n ** (width - 1n)), max: 2n ** (width - 1n) - 1n };
+}
+
+/** Whether a part is a property of the value. */
+export function isProperty({ name, role, step }: Part): boolean {
+  return name !== undefined && role === undefined && step.kind !== "padding";
+}
+
+/** The parts of a sequence that have names, with those of the steps without a name in it: their values are in the same object. */
+export function fieldsOf({ parts }: SequenceStep): readonly Part[] {
+  return parts.flatMap((part) => {
+    if (part.name !== undefined) return [part];
+    const inner = part.step.kind === "scope" ? part.step.step : part.step;
+    return inner.kind === "sequence" ? fieldsOf(inner) : [];
+  });
+}
+
+/** The messages of a family, or the cases of a union, each as a sequence with a `type`. */
+export function sequencesOf(step: Step): readonly SequenceStep[] {
+  if (step.kind === "choice") return step.cases.flatMap((one) => (one.step.kind === "sequence" ? [one.step] : []));
+  if (step.kind !== "sequence") return [];
+  return step.type !== undefined
+    ? [step]
+    : step.parts.flatMap((part) => (part.name === undefined ? sequencesOf(part.step) : []));
+}
+
+/** The message of a family, or the case of a union, with this name. */
+export function caseNamed(choice: ChoiceStep, name: string): Case | undefined {
+  let cases = casesByChoice.get(choice);
+  if (cases === undefined) {
+    cases = new Map(choice.cases.map((one) => [one.step.kind === "sequence" ? one.step.type?.name : undefined, one]));
+    casesByChoice.set(choice, cases);
+  }
+  return cases.get(name);
+}
+
+/** A search each time would take the square of the number of messages. */
+const casesByChoice = new WeakMap<ChoiceStep, ReadonlyMap<string | undefined, Case>>();
+
+/** The message of a family, or the case of a union, with this tag. */
+export function caseTagged(choice: ChoiceStep, tag: Plain | bigint): Case | undefined {
+  let cases = casesByTag.get(choice);
+  if (cases === undefined) {
+    cases = new Map(choice.cases.flatMap((one) => one.is.map((is) => [String(is), one])));
+    casesByTag.set(choice, cases);
+  }
+  return cases.get(String(tag));
+}
+
+const casesByTag = new WeakMap<ChoiceStep, ReadonlyMap<string, Case>>();
+
+/**
+ * The text of a step without names and notes. Two steps with the same text have the same bytes and the same values, so that they can
+ * share a function.
+ */
+export function layoutKey(step: Step, version: VersionModel): string {
+  let known = keyByStep.get(version);
+  if (known === undefined) {
+    known = new WeakMap();
+    keyByStep.set(version, known);
+  }
+  let key = known.get(step);
+  if (key === undefined) {
+    key = JSON.stringify(step, (name, value: unknown) => keyOf(name, value, version));
+    known.set(step, key);
+  }
+  return key;
+}
+
+const keyByStep = new WeakMap<VersionModel, WeakMap<Step, string>>();
+
+/** Names of properties that say nothing about the bytes or the value. */
+const notes = new Set(["doc", "notation", "example", "examples", "unit", "since", "removed", "deprecated", "place"]);
+
+function keyOf(name: string, value: unknown, version: VersionModel): unknown {
+  if (notes.has(name)) return undefined;
+  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value !== "object" || value === null || !("kind" in value)) return value;
+  // The version need not have the types of what it lacks.
+  if (value.kind === "lacking") return value.kind;
+  if (value.kind === "named" && "name" in value) {
+    const type = typeNamed(String(value.name), version);
+    return { ...value, layout: layoutNumber(type, version) };
+  }
+  return value;
+}
+
+/** Numbers the different layouts of named types, so that the key of a step does not repeat those that it uses. */
+function layoutNumber(type: NamedType, version: VersionModel): number {
+  const key = `${type.name} ${layoutKey(type.step, version)}`;
+  const number = layoutNumbers.get(key) ?? layoutNumbers.size;
+  layoutNumbers.set(key, number);
+  return number;
+}
+
+const layoutNumbers = new Map<string, number>();

@@ -1,0 +1,369 @@
+import type { SchemaValue } from "../schema/document.ts";
+
+/**
+ * A schema as bytes: what stands on the wire, step by step, with names, docs, constraints and examples. `lowerSchema` makes it from
+ * the schema, and everything that knows bytes is made from it.
+ *
+ * One rule holds it together. A number on the wire has two ends: the place where it stands, and the places that use it, as a
+ * length, a count, a tag or a flag. Reading carries it from the first to the second, writing carries it back.
+ *
+ * A model is plain data. As JSON it has the shape of schema/model-schema.json.
+ */
+export interface Model {
+  readonly protocol: string;
+  readonly doc: string;
+  /** The default of a local limit on the size of a message, as the schema writes it: `64MiB`. */
+  readonly maxSize?: string | undefined;
+  /** The module with the schema's own functions, as a path from the schema's folder. */
+  readonly functions?: string | undefined;
+  /** The versions that programs still speak, oldest first. */
+  readonly versions: readonly VersionModel[];
+  /** The versions that no program speaks any more, oldest first. Their numbers are not used again. */
+  readonly retired?: readonly RetiredVersion[] | undefined;
+  /**
+   * All versions in one: every field, case and value that some version has. The types of values are made from it. Its bytes are
+   * those of no version.
+   */
+  readonly all: VersionModel;
+  readonly flows: Readonly<Record<string, Flow>>;
+}
+
+export interface RetiredVersion {
+  readonly number: number;
+  readonly doc: string;
+  readonly packing: "bit" | "byte";
+}
+
+/** The bytes of one version. */
+export interface VersionModel {
+  readonly number: number;
+  readonly doc: string;
+  /** The version may still change. */
+  readonly isDraft?: boolean | undefined;
+  /** `bit`: bools and presence flags take one bit. The steps say so too; this is for people. */
+  readonly packing: "bit" | "byte";
+  /** The order of the bytes of numbers whose types do not say theirs. Each step says its own too. */
+  readonly byteOrder: "big" | "little";
+  /** What a decoder does with bytes behind the last field of a message. */
+  readonly trailing: "refuse" | "skip";
+  readonly families: readonly Family[];
+  /** The named types in the order of the schema, without those that the version lacks. */
+  readonly types: readonly NamedType[];
+}
+
+/** What can arrive at one place. */
+export interface Family {
+  /** `client` */
+  readonly name: string;
+  /** `ClientMessage` */
+  readonly typeName: string;
+  /** A whole frame. Its value is a message. */
+  readonly frame: SequenceStep;
+  /** A message inside another one; only if a message of the family holds messages. */
+  readonly held?: ChoiceStep | undefined;
+  /** Tags, ranges of tags (`10..19`) and names of removed messages, which no message uses again. */
+  readonly reserved?: readonly Plain[] | undefined;
+}
+
+/** The versions that have something, and in which programs should not use it any more. */
+export interface Lifetime {
+  readonly since: number;
+  /** The first version that no longer has it. */
+  readonly removed?: number | undefined;
+  readonly deprecated?: number | undefined;
+}
+
+export interface NamedType extends Lifetime {
+  readonly name: string;
+  readonly doc: string;
+  /** What the schema calls it: another name for a type, an enum, a union or a struct. */
+  readonly kind: "alias" | "enum" | "union" | "struct";
+  readonly step: Step;
+  readonly example?: SchemaValue | undefined;
+  readonly unit?: string | undefined;
+  /** The meaning of an integer. */
+  readonly as?: "instant" | "duration" | undefined;
+  /** Numbers, ranges of numbers and names of removed values or cases, which none uses again. */
+  readonly reserved?: readonly Plain[] | undefined;
+}
+
+export interface Flow {
+  readonly ask: string;
+  readonly answer: readonly string[];
+  readonly match?: string | undefined;
+  readonly doc?: string | undefined;
+}
+
+export type Step =
+  | NumberStep
+  | FloatStep
+  | BytesStep
+  | ListStep
+  | SequenceStep
+  | OptionalStep
+  | ChoiceStep
+  | ScopeStep
+  | PaddingStep
+  | LackingStep
+  | NamedStep
+  | HeldStep
+  | FunctionStep;
+
+/** What every step can carry. */
+interface Checked {
+  /** The type in the notation of the schema, with which the step was written: `list<u16, Item>`. */
+  readonly notation?: string | undefined;
+  /** All must hold. The constraints of a named type come first. */
+  readonly checks?: readonly Checks[] | undefined;
+}
+
+/** Constraints on a value besides its type. */
+export interface Checks {
+  readonly range?: Range | undefined;
+  /** In bytes. */
+  readonly length?: Range | undefined;
+  /** In elements or entries. */
+  readonly count?: Range | undefined;
+  readonly not?: readonly (number | bigint | string)[] | undefined;
+  /** A regular expression of JavaScript with the flag u, which the whole text must match. */
+  readonly pattern?: string | undefined;
+  /** Only the encoder checks these constraints. */
+  readonly encodeOnly?: boolean | undefined;
+}
+
+/** Both ends are included. */
+export interface Range {
+  readonly min?: bigint | undefined;
+  readonly max?: bigint | undefined;
+}
+
+/** An integer. */
+export interface NumberStep extends Checked {
+  readonly kind: "number";
+  /** 1 to 64. Numbers that do not fill whole bytes follow one another without a gap. */
+  readonly bits: number;
+  /**
+   * `fixed` takes all bits. `base128` takes seven bits in a byte, the lowest first; the highest bit says that another byte follows.
+   * `zigzag` does the same with the sign in the lowest bit. Both are read in any length and written in the shortest.
+   */
+  readonly coding: "fixed" | "base128" | "zigzag";
+  readonly isSigned: boolean;
+  /** Which byte comes first, and for numbers that do not fill whole bytes which bit. */
+  readonly order: "big" | "little";
+  /**
+   * The value in a program. A `number` is exact: 64 bits that do not fit are refused. A `boolean` is 0 or 1, other numbers are
+   * refused. A `name` is one of `names`.
+   */
+  readonly value: "number" | "bigint" | "boolean" | "name";
+  readonly names?: readonly NumberName[] | undefined;
+  /** Names that only other versions have. */
+  readonly lacking?: readonly string[] | undefined;
+  /** A number without a name becomes `{ unknown: 7 }`. Otherwise it is refused. */
+  readonly keepsUnknown?: boolean | undefined;
+  /** The number that stands for null. */
+  readonly null?: number | bigint | undefined;
+  /**
+   * The greatest numbers do not mean themselves. Each says which longer number follows with the value; `null` refuses it. The last entry
+   * belongs to the greatest number. Written in the shortest form.
+   */
+  readonly longer?: readonly (NumberStep | null)[] | undefined;
+}
+
+export interface NumberName extends Lifetime {
+  readonly number: number;
+  readonly name: string;
+  readonly doc: string;
+}
+
+/** A number of IEEE 754. */
+export interface FloatStep extends Checked {
+  readonly kind: "float";
+  readonly bits: 32 | 64;
+  readonly order: "big" | "little";
+}
+
+/** Bytes in one piece. */
+export interface BytesStep extends Checked {
+  readonly kind: "bytes";
+  readonly extent: Extent;
+  /** How the bytes look in the value. `bytes` stay as they are, all others are texts. */
+  readonly form: "bytes" | "utf8" | "uuid" | "ipv4" | "ipv6";
+  /** Fills a fixed extent behind the content. Reading takes all such bytes off the end. */
+  readonly fill?: number | undefined;
+}
+
+/** Elements of one kind: an array, or an object if each element is a key and a value. */
+export interface ListStep extends Checked {
+  readonly kind: "list";
+  readonly extent: Extent;
+  readonly item: Step;
+  /** Each entry begins with this key, and `item` is the value behind it. The list is an object then. */
+  readonly key?: Step | undefined;
+}
+
+/** Parts, one after the other. The value is an object with the named parts as properties. */
+export interface SequenceStep extends Checked {
+  readonly kind: "sequence";
+  /** The message or case that it is. The value has it as the property `type`. */
+  readonly type?: SequenceType | undefined;
+  readonly parts: readonly Part[];
+}
+
+/** Names a message, or a case of a union. */
+export interface SequenceType extends Lifetime {
+  readonly name: string;
+  /** A name that nothing else in the schema has: `ClientBatch`, `ShapeCircle`. */
+  readonly typeName: string;
+  readonly doc: string;
+  /** Further examples by name. Each lists the fields that differ from the examples of their types. */
+  readonly examples?: Readonly<Record<string, Readonly<Record<string, SchemaValue>>>> | undefined;
+}
+
+/** One step of a sequence. */
+export interface Part extends Lifetime {
+  /**
+   * The property of the value. Later parts use the number by this name. A part without a name gives no value, or the properties
+   * of its value belong to the sequence.
+   */
+  readonly name?: string | undefined;
+  readonly step: Step;
+  readonly doc?: string | undefined;
+  /** What writes the part if the value does not. Such a part is no property. */
+  readonly role?: Role | undefined;
+  /** The schema has the part once for all frames: before the fields of the message, or behind them. */
+  readonly place?: "head" | "tail" | undefined;
+  /** What readers see in a version that lacks the part; no value without it. */
+  readonly default?: SchemaValue | undefined;
+  /** Writers drop any value for a version that lacks the part. Without it they refuse what is not the default. */
+  readonly isIgnorable?: boolean | undefined;
+  readonly example?: SchemaValue | undefined;
+  readonly unit?: string | undefined;
+}
+
+export type Role =
+  /** Always the same. Reading refuses anything else. */
+  | { readonly kind: "constant"; readonly value: SchemaValue }
+  /** ASCII bytes that begin every frame. */
+  | { readonly kind: "magic"; readonly value: string }
+  /** The number of the version. */
+  | { readonly kind: "version"; readonly value: number }
+  /** Later parts use the number as their length, count or flag, and say what it is. */
+  | { readonly kind: "used" }
+  /** The length in bytes of all that follows in the sequence. */
+  | { readonly kind: "length"; readonly scale: Scale }
+  /**
+   * A function of other bytes of the sequence: of all that follow, or with `from` of those from the part of this name up to here.
+   */
+  | { readonly kind: "check"; readonly function: string; readonly from?: string | undefined };
+
+/** The number on the wire, `times` over, is `more` than what it counts. */
+export interface Scale {
+  readonly times: number;
+  readonly more: number;
+}
+
+/** Where bytes or elements end. */
+export type Extent =
+  | { readonly kind: "fixed"; readonly count: number }
+  /** The number stands right before them. `null` is the number that stands for null. */
+  | { readonly kind: "prefix"; readonly number: NumberStep; readonly scale: Scale; readonly null?: number | undefined }
+  /** An earlier part of this name has the number. */
+  | { readonly kind: "part"; readonly part: string; readonly scale: Scale }
+  /** This byte follows them. No element begins with it, and no text has it. */
+  | { readonly kind: "stop"; readonly byte: number }
+  /** The end of the frame, or of the scope around them, without the last `before` bytes. */
+  | { readonly kind: "end"; readonly before: number };
+
+/** A value or none. */
+export interface OptionalStep extends Checked {
+  readonly kind: "optional";
+  readonly by: Presence;
+  readonly step: Step;
+}
+
+export type Presence =
+  /** A flag of its own stands before the value, 0 or 1. */
+  | { readonly kind: "prefix"; readonly number: NumberStep }
+  /**
+   * An earlier part says it: by any number but 0, by one of `is`, or by one that is not among them.
+   */
+  | {
+      readonly kind: "part";
+      readonly part: string;
+      readonly is?: readonly Plain[] | undefined;
+      readonly isNot?: boolean | undefined;
+    }
+  /** The value is there if any bytes are left before the end of the frame, or of the scope around them. */
+  | { readonly kind: "rest" };
+
+/** A number, or a text where texts tell cases apart. */
+export type Plain = number | string;
+
+/** One of several steps. */
+export interface ChoiceStep extends Checked {
+  readonly kind: "choice";
+  readonly by: Tag;
+  readonly cases: readonly Case[];
+  /** Stands between a tag of its own and the case, and says where the case ends. */
+  readonly size?: Extent | undefined;
+  /** A tag of its own that has no case gives `{ unknown: tag, bytes }`. */
+  readonly keepsUnknown?: boolean | undefined;
+  /** For all other numbers of an earlier part. */
+  readonly otherwise?: Step | undefined;
+  /** Names of cases that only other versions have. */
+  readonly lacking?: readonly string[] | undefined;
+}
+
+export type Tag =
+  /** The tag stands before the case: a number, or a text. `name` is that of the tag in errors. */
+  | {
+      readonly kind: "prefix";
+      readonly name?: string | undefined;
+      readonly doc?: string | undefined;
+      readonly tag: NumberStep | BytesStep;
+    }
+  /** An earlier part has it. */
+  | { readonly kind: "part"; readonly part: string };
+
+export interface Case {
+  /** With more than one, the value has the tag as a property, under the name of the tag. */
+  readonly is: readonly Plain[];
+  /** Behind a tag of its own this is a sequence with a `type`. */
+  readonly step: Step;
+}
+
+/** A stretch of bytes with an end of its own. What is in it must fill it. */
+export interface ScopeStep extends Checked {
+  readonly kind: "scope";
+  readonly extent: Extent;
+  readonly step: Step;
+}
+
+/** Zeros up to the next multiple of so many bytes from the start of the frame. Reading passes over any bytes. */
+export interface PaddingStep extends Checked {
+  readonly kind: "padding";
+  readonly to: number;
+}
+
+/** No bytes: the version lacks the part, which is this step in others. */
+export interface LackingStep extends Checked {
+  readonly kind: "lacking";
+  readonly step: Step;
+}
+
+/** A type of `VersionModel.types`. */
+export interface NamedStep extends Checked {
+  readonly kind: "named";
+  readonly name: string;
+}
+
+/** A message of the same family that holds none itself: `Family.held`. */
+export interface HeldStep extends Checked {
+  readonly kind: "held";
+}
+
+/** A function of the schema's own module reads and writes the value. */
+export interface FunctionStep extends Checked {
+  readonly kind: "function";
+  readonly name: string;
+}

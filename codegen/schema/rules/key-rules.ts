@@ -1,0 +1,218 @@
+import { conditionOf } from "../../model/conditions.ts";
+import type { Length, TypeExpression } from "../../model/type-expression.ts";
+import { typeText } from "../../model/type-notation.ts";
+import type { TypeDefinition } from "../document.ts";
+import { child } from "../schema-source.ts";
+import { headOf, inlinedStruct, tagFieldOf } from "./field-sequences.ts";
+import { type IntegerRange, integerRangeOf } from "./integer-range.ts";
+import { integerOfLength, parseLength } from "./number-rules.ts";
+import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule-context.ts";
+import { isFlag, roles } from "./value-fields.ts";
+import { valueProblems } from "./value-rules.ts";
+
+/** P006 to P008 and T006: keys and types for protocols that exist have what they need. */
+export function checkKeys(context: RuleContext): void {
+  for (const group of context.groups) {
+    for (const field of group.fields) {
+      if (field.definition.inline === true) checkInline(context, group, field);
+      if (field.definition.value !== undefined) checkConstant(context, field);
+      checkPairs(context, field);
+    }
+  }
+  for (const [name, definition] of Object.entries(context.document.types)) checkType(context, name, definition);
+  for (const site of context.sites) {
+    visitType(site.type, (part) => {
+      const problem = part.kind === "null" ? nullProblem(context, part) : undefined;
+      if (problem !== undefined) context.reportType("T006", site, part, ...problem);
+    });
+  }
+}
+
+/** P006. */
+function checkInline(context: RuleContext, group: FieldGroup, { name, pointer, definition, ...field }: Field): void {
+  for (const site of [field.site, ...field.cases]) {
+    if (inlinedStruct(context, site) !== undefined) continue;
+    const message = `${typeText(site.type)} has no fields that could take the place of "${name}"`;
+    context.reportType("P006", site, site.type, message, "inline is for a struct, or for sized<L, T> with a struct");
+  }
+  if (field.site.optional) {
+    context.reportKey("P006", pointer, `"${name}" is inlined, so it cannot be absent as a whole`, "leave the ? out");
+  }
+  for (const key of ["since", "removed", "default", "example"] as const) {
+    if (definition[key] === undefined) continue;
+    const message = `"${name}" is inlined, so ${key} belongs to the fields of the struct`;
+    context.reportKey("P006", `${pointer}/${key}`, message, "write it there");
+  }
+  const tag = group.kind === "head" ? tagFieldOf(group) : undefined;
+  const decided = { by: definition.by, when: definition.when && conditionOf(definition.when).part };
+  for (const key of ["by", "when"] as const) {
+    if (decided[key] === undefined || (decided[key] === tag?.name && hasSingleTags(context, group))) continue;
+    const message = `"${name}" is inlined, so its fields are known before a message is read`;
+    const hint = "only the tag of the head can decide on them, where each message has one tag; or leave inline out";
+    context.reportKey("P006", `${pointer}/${key}`, message, hint);
+  }
+}
+
+function hasSingleTags({ document, groups }: RuleContext, head: FieldGroup): boolean {
+  const families = Object.entries(document.messages).filter(([family]) => headOf(groups, family) === head);
+  return families.every(([, messages]) => Object.values(messages).every(({ tag }) => typeof tag !== "object"));
+}
+
+const withoutMeaning = [
+  "range",
+  "not",
+  "length",
+  "count",
+  "pattern",
+  "check",
+  "default",
+  "ignorable",
+  "example",
+  "by",
+] as const;
+
+/** P007, and the rules for values. */
+function checkConstant(context: RuleContext, { name, pointer, definition, site }: Field): void {
+  const base = context.baseOf(site.type)?.type;
+  if (base === undefined) return;
+  const at = `${pointer}/value`;
+  const condition = definition.when === undefined ? undefined : conditionOf(definition.when);
+  if (!isPlain(context, base)) {
+    const message = `${typeText(site.type)} has no value that could stand in a schema as a constant`;
+    context.reportKey(
+      "P007",
+      at,
+      message,
+      "a constant is an integer, a text or bytes[n]; give the parts of a struct theirs",
+    );
+  } else if (site.optional || (condition !== undefined && condition.is === undefined)) {
+    const message = `"${name}" never changes, so no program could say whether it is there`;
+    context.reportKey("P007", at, message, "leave it always there, or leave value out");
+  } else {
+    for (const problem of valueProblems(context, site.type, [], definition.value ?? null, at)) {
+      context.reportValue(problem.rule, problem.pointer, problem.message, problem.hint);
+    }
+  }
+  for (const key of withoutMeaning) {
+    if (definition[key] === undefined) continue;
+    context.reportKey("P007", `${pointer}/${key}`, `"${name}" never changes, so ${key} says nothing`, "remove it");
+  }
+}
+
+function isPlain(context: RuleContext, type: TypeExpression): boolean {
+  if (type.kind === "named") {
+    const definition = context.typeNamed(type.name);
+    return definition !== undefined && "enum" in definition;
+  }
+  if (type.kind === "primitive" || type.kind === "simple") return isFlag(type) || integerRangeOf(type) !== undefined;
+  return type.kind === "string" || type.kind === "fixedBytes";
+}
+
+/** P008, for fields. */
+function checkPairs(context: RuleContext, { name, pointer, definition, site, cases }: Field): void {
+  const report = (key: string, message: string, hint: string) =>
+    context.reportKey("P008", `${pointer}/${key}`, message, hint);
+  const { by, when, fill } = definition;
+  if (by !== undefined && definition.cases === undefined) {
+    report("by", `"${by}" decides on the type, and there is only one`, "add cases: with the types of some values");
+  }
+  if (by === undefined && definition.cases !== undefined) {
+    report("cases", "nothing says which case it is", "add by: and the name of an earlier field");
+  }
+  if (when !== undefined && site.optional) {
+    report("when", `"${name}" has a flag of its own (?), and when says the same`, "leave one of them out");
+  }
+  for (const one of cases) {
+    if (!one.optional) continue;
+    context.reportType("T001", one, one.type, "only a field can be optional, not a case of it", "leave the ? out");
+  }
+  if ((by !== undefined || when !== undefined) && roles.has(site.type.kind)) {
+    report(by === undefined ? "when" : "by", `"${name}" is always there, and has one type`, "remove it");
+  }
+  const isFilled =
+    site.type.kind === "fixedBytes" || (site.type.kind === "string" && typeof site.type.length === "number");
+  if (fill !== undefined && !isFilled) {
+    report(
+      "fill",
+      `${typeText(site.type)} is as long as its content, so nothing fills it`,
+      "use string[n], or remove it",
+    );
+  }
+}
+
+/** P008, for types. */
+function checkType(context: RuleContext, name: string, definition: TypeDefinition): void {
+  const pointer = child("/types", name);
+  if ("union" in definition) {
+    if (definition.size !== undefined && !isPlainLength(definition.size)) {
+      const message = `"${definition.size}" is no length that could stand between the tag and the case`;
+      context.reportValue("P008", `${pointer}/size`, message, "write an integer type: u8, u16+4");
+    }
+    if (definition.unknown !== "keep" || definition.size !== undefined) return;
+    const message = `nothing says how long a case is that ${name} does not know`;
+    context.reportKey("P008", `${pointer}/unknown`, message, "add size: and the type of the length, or reject them");
+  } else if ("type" in definition && definition.longer !== undefined) {
+    checkLonger(context, pointer, definition.type, definition.longer);
+  }
+}
+
+function isPlainLength(text: string): boolean {
+  const length = parseLength(text);
+  const name = typeof length === "object" ? length.name : String(length);
+  return integerRangeOf({ kind: "simple", name }) !== undefined;
+}
+
+function checkLonger(context: RuleContext, pointer: string, type: string, longer: readonly string[]): void {
+  const bits = bitsOf(type);
+  if (bits === undefined) {
+    const message = `${type} has no greatest numbers that could announce a longer one`;
+    context.reportKey("P008", `${pointer}/longer`, message, "longer is for u8 and other unsigned integers");
+    return;
+  }
+  for (const [index, name] of longer.entries()) {
+    if (name === "none" || (bitsOf(name) ?? 0) > bits) continue;
+    context.reportValue(
+      "P008",
+      `${pointer}/longer/${index}`,
+      `${name} is not longer than ${type}`,
+      "write a longer one",
+    );
+  }
+}
+
+/** The size of an unsigned integer whose values all have the same. */
+function bitsOf(name: string): number | undefined {
+  const [, bits] = /^u([0-9]+)(?:le|be)?$/.exec(name) ?? [];
+  return bits === undefined ? undefined : Number(bits);
+}
+
+type NullType = Extract<TypeExpression, { readonly kind: "null" }>;
+
+/** T006: why a number cannot stand for null, and what to do. */
+function nullProblem(context: RuleContext, { number, content }: NullType): readonly [string, string] | undefined {
+  const base = context.baseOf(content)?.type;
+  if (base === undefined) return undefined;
+  const range = "length" in base ? prefixRange(context, base.length) : integerRangeOf(base);
+  const isInteger = base.kind === "primitive" || base.kind === "simple" || "length" in base;
+  if (range === undefined || !isInteger || base.kind === "length") {
+    const message = `${typeText(content)} has no number before it that could stand for null`;
+    return [message, "null<n, T> is for integers, and for types with a length such as string<i16>; T? has a flag"];
+  }
+  if (number >= range.min && number <= range.max) {
+    if (!("length" in base)) return undefined;
+    const { times, more } = typeof base.length === "object" ? base.length : { times: 1, more: 0 };
+    if (number <= Math.max(0, Math.ceil(more / times)) || number === range.max) return undefined;
+    const hint = "null is a number below all lengths, the smallest or the greatest; others need function<name>";
+    return [`${number} lies between the lengths of ${typeText(content)}`, hint];
+  }
+  const carrier = "length" in base ? `the length of ${typeText(content)}` : typeText(content);
+  return [`${carrier} is never ${number}`, `it is ${range.min}..${range.max}`];
+}
+
+/** The numbers that a length before a value can have on the wire. */
+function prefixRange(context: RuleContext, length: Length): IntegerRange | undefined {
+  const integer = integerOfLength(context, length);
+  if (integer === undefined) return undefined;
+  const longer = typeof length === "object" ? context.baseOf({ kind: "named", name: length.name })?.longer : undefined;
+  return integerRangeOf({ kind: "simple", name: integer.name }, longer);
+}

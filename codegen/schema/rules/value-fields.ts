@@ -1,0 +1,76 @@
+import { conditionOf } from "../../model/conditions.ts";
+import type { TypeExpression } from "../../model/type-expression.ts";
+import { type FieldSequence, fieldSequences, visitFieldLengths } from "./field-sequences.ts";
+import { integerRangeOf } from "./integer-range.ts";
+import type { Field, RuleContext } from "./rule-context.ts";
+
+/** Types that say themselves what a field is for. */
+export const roles: ReadonlySet<string> = new Set(["tag", "length", "check", "align"]);
+
+/**
+ * The fields that are properties of a value. The others follow from the rest of the message: constants, tags, lengths, flags,
+ * checksums and padding.
+ */
+export function valueFields(context: RuleContext): ReadonlySet<Field> {
+  let fields = known.get(context);
+  if (fields === undefined) {
+    fields = readValueFields(context);
+    known.set(context, fields);
+  }
+  return fields;
+}
+
+const known = new WeakMap<RuleContext, ReadonlySet<Field>>();
+
+function readValueFields(context: RuleContext): ReadonlySet<Field> {
+  const properties = new Set<Field>();
+  const usedInHeads = new Set<Field>();
+  for (const sequence of fieldSequences(context)) {
+    const used = usedNames(context, sequence);
+    for (const { field } of sequence.entries) {
+      const isUsed = used.has(field.name);
+      // A number of the head that some message uses as a length says nothing else in the others.
+      if (isUsed && field.pointer.startsWith("/frame/")) usedInHeads.add(field);
+      if (!isUsed && field.definition.value === undefined && !roles.has(field.site.type.kind)) properties.add(field);
+    }
+  }
+  return new Set([...properties].filter((field) => !usedInHeads.has(field)));
+}
+
+/** The properties of a value, without those of structs in it. */
+export function propertiesOf(context: RuleContext, { owner, entries }: FieldSequence): readonly Field[] {
+  const tag = context.document.messages[owner.family ?? ""]?.[owner.name]?.tag;
+  return entries
+    .map(({ field }) => field)
+    .filter((field) => {
+      // A message with several tags says which one it has.
+      if (field.site.type.kind === "tag") return typeof tag === "object";
+      return valueFields(context).has(field) && field.definition.inline !== true;
+    });
+}
+
+/** Names of the fields that say how long later ones are, or only whether they are there. */
+function usedNames(context: RuleContext, { entries }: FieldSequence): ReadonlySet<string> {
+  const used = new Set<string>();
+  const earlier = new Map<string, Field>();
+  const use = (name: string, canBe: (type: TypeExpression) => boolean) => {
+    const field = earlier.get(name);
+    const base = field === undefined ? undefined : context.baseOf(field.site.type)?.type;
+    if (base !== undefined && canBe(base) && field?.site.optional === false) used.add(name);
+  };
+  for (const { field, sites } of entries) {
+    for (const { type } of sites) {
+      visitFieldLengths(type, (_part, { name }) => use(name, (base) => integerRangeOf(base) !== undefined));
+    }
+    const { when } = field.definition;
+    const condition = when === undefined || when === "rest" ? undefined : conditionOf(when);
+    if (condition !== undefined && condition.is === undefined) use(condition.part, isFlag);
+    earlier.set(field.name, field);
+  }
+  return used;
+}
+
+/** Whether a type is only true or false. */
+export function isFlag(type: TypeExpression): boolean {
+  return (type.kind === "primitive" || type.kind === "simple") && (type.name === "bool" || type.name === "bit");
+}

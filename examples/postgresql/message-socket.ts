@@ -1,0 +1,88 @@
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { decodeBackendMessage, frameLengthOfBackendMessage } from "./generated/codec.ts";
+import type { BackendMessage } from "./generated/messages.ts";
+
+/** The connection is closed, or could not be opened. */
+export class ConnectionError extends Error {
+  override readonly name = "ConnectionError";
+}
+
+/** Cuts the bytes of a server into messages. */
+export class MessageSocket {
+  readonly #socket: Socket;
+  readonly #messages: BackendMessage[] = [];
+  #bytes: Buffer = Buffer.alloc(0);
+  #problem: Error | undefined;
+  #wake: () => void = () => {};
+
+  static async open(host: string, port: number): Promise<MessageSocket> {
+    const socket = connect({ host, port, noDelay: true });
+    try {
+      await once(socket, "connect");
+    } catch (cause) {
+      throw new ConnectionError(`there is no PostgreSQL at ${host}:${port}`, { cause });
+    }
+    return new MessageSocket(socket);
+  }
+
+  private constructor(socket: Socket) {
+    this.#socket = socket;
+    socket.on("data", (bytes: Buffer) => this.#receive(bytes));
+    socket.on("error", (cause) => {
+      this.#problem = new ConnectionError("the connection has failed", { cause });
+    });
+    socket.on("close", () => {
+      this.#problem ??= new ConnectionError("the server has closed the connection");
+      this.#wake();
+    });
+  }
+
+  get isOpen(): boolean {
+    return this.#problem === undefined;
+  }
+
+  send(...frames: Uint8Array[]): void {
+    this.#socket.write(Buffer.concat(frames));
+  }
+
+  /** The next message. Rejects if there is none and the connection is closed. */
+  async next(): Promise<BackendMessage> {
+    for (;;) {
+      const message = this.#messages.shift();
+      if (message !== undefined) return message;
+      if (this.#problem !== undefined) throw this.#problem;
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+  }
+
+  /** Sends what is left to send, and closes the connection. */
+  async close(lastFrame: Uint8Array): Promise<void> {
+    if (!this.isOpen) return;
+    // The server may close it first, which is an error for the last frame and no problem here.
+    const closed = new Promise<void>((resolve) => {
+      this.#socket.once("close", () => resolve());
+    });
+    this.#socket.end(lastFrame);
+    await closed;
+  }
+
+  /** TCP delivers a stream, so a message can arrive in pieces, or several together. */
+  #receive(bytes: Buffer): void {
+    this.#bytes = this.#bytes.length === 0 ? bytes : Buffer.concat([this.#bytes, bytes]);
+    try {
+      for (;;) {
+        const length = frameLengthOfBackendMessage(this.#bytes);
+        if (length === undefined || length > this.#bytes.length) break;
+        this.#messages.push(decodeBackendMessage(this.#bytes.subarray(0, length)));
+        this.#bytes = this.#bytes.subarray(length);
+      }
+    } catch (cause) {
+      this.#problem = new ConnectionError("the server has sent something that is no message", { cause });
+      this.#socket.destroy();
+    }
+    this.#wake();
+  }
+}

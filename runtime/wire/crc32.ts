@@ -1,0 +1,15 @@
+/** The CRC-32 of IEEE 802.3, which gzip and zip files have too. */
+export function crc32(bytes: Uint8Array): number {
+  let rest = -1;
+  for (let offset = 0; offset < bytes.length; offset++) {
+    rest = (rest >>> 8) ^ (table[(rest ^ (bytes[offset] as number)) & 0xff] as number);
+  }
+  return ~rest >>> 0;
+}
+
+/** What a byte does to the rest of the division. */
+const table = Int32Array.from({ length: 256 }, (_, byte) => {
+  let rest = byte;
+  for (let bit = 0; bit < 8; bit++) rest = rest & 1 ? (rest >>> 1) ^ 0xedb8_8320 : rest >>> 1;
+  return rest;
+});

@@ -1,0 +1,153 @@
+import { readShortStopped, shortStoppedMax } from "./ascii.ts";
+import { isBytes, readString, writeBytes, writeLongString, writeString } from "./strings.ts";
+import type { Target } from "./target.ts";
+import { invalidValue, lengthOutOfRange, truncatedValue } from "./wire-error.ts";
+
+/** Values that a certain byte ends, or that fill a fixed number of bytes. */
+
+/** The first bytes are searched in a loop, because a call into the engine would take longer. */
+const searchedMax = 12;
+
+/** Returns the offset of the next `stop`. */
+export function findByte(bytes: Uint8Array, start: number, end: number, stop: number, path: string): number {
+  const near = Math.min(end, start + searchedMax);
+  for (let offset = start; offset < near; offset++) if (bytes[offset] === stop) return offset;
+  const found = near < end ? bytes.indexOf(stop, near) : -1;
+  if (found === -1 || found >= end) throw truncatedValue(path, start, end, end - start + 1);
+  return found;
+}
+
+/** Reads the text before the next `stop`. */
+export function readStopped(bytes: Uint8Array, start: number, end: number, stop: number, path: string): string {
+  // Either there is a stop, or there are enough bytes, so that the search does not leave the frame.
+  if (end - start > shortStoppedMax || (end > start && bytes[end - 1] === stop)) {
+    const text = readShortStopped(bytes, start, stop);
+    if (text !== undefined) return text;
+  }
+  return readString(bytes, start, findByte(bytes, start, end, stop, path), path, start);
+}
+
+/** Where the bytes of a text end that was read, with the byte that ends it. */
+export function afterStopped(bytes: Uint8Array, start: number, text: string, end: number, stop: number): number {
+  // A text has at least as many bytes as characters, and none of them is the stop.
+  const likely = start + text.length;
+  return (bytes[likely] === stop ? likely : findByte(bytes, likely, end, stop, "")) + 1;
+}
+
+/** Whether the elements of a list end at `offset`. `start` is the offset of the list. */
+export function isStop(
+  bytes: Uint8Array,
+  offset: number,
+  end: number,
+  stop: number,
+  path: string,
+  start: number,
+): boolean {
+  if (offset >= end) throw truncatedValue(path, start, end, offset - start + 1);
+  return bytes[offset] === stop;
+}
+
+/** Where the content ends that `fill` follows up to `end`. */
+export function endOfFilled(bytes: Uint8Array, start: number, end: number, fill: number): number {
+  let last = end;
+  while (last > start && bytes[last - 1] === fill) last--;
+  return last;
+}
+
+/** Writes a text, and `fill` behind it up to `size` bytes. */
+export function writeFilled(
+  target: Target,
+  start: number,
+  value: string,
+  size: number,
+  fill: number,
+  path: string,
+  at: number,
+): void {
+  const end = writeString(target, start, value, path, at);
+  if (end - start > size) throw lengthOutOfRange(path, at, end - start, `the largest is ${size}`);
+  if (end > start && target.bytes[end - 1] === fill)
+    throw invalidValue(path, at, value, `a text without the byte ${fill} at its end`);
+  target.bytes.fill(fill, end, start + size);
+}
+
+/** Writes bytes, and `fill` behind them up to `size` bytes. */
+export function writeFilledBytes(
+  target: Target,
+  start: number,
+  value: Uint8Array,
+  size: number,
+  fill: number,
+  path: string,
+  at: number,
+): void {
+  if (isBytes(value) && value.length > size) throw lengthOutOfRange(path, at, value.length, `the largest is ${size}`);
+  const end = writeBytes(target, start, value, path, at);
+  if (end > start && target.bytes[end - 1] === fill)
+    throw invalidValue(path, at, value, `bytes without the byte ${fill} at their end`);
+  target.bytes.fill(fill, end, start + size);
+}
+
+/** Writes a text and the byte that ends it, and returns the offset behind them. */
+export function writeStoppedString(
+  target: Target,
+  start: number,
+  value: string,
+  stop: number,
+  path: string,
+  at: number,
+): number {
+  const { bytes } = target;
+  if (typeof value !== "string") throw invalidValue(path, at, value, "a string");
+  const { length } = value;
+  if (length <= shortTextMax) {
+    let index = 0;
+    for (; index < length; index++) {
+      const unit = value.charCodeAt(index);
+      if (unit > 0x7f || unit === stop) break;
+      bytes[start + index] = unit;
+    }
+    if (index === length) {
+      bytes[start + index] = stop;
+      return start + index + 1;
+    }
+  }
+  const textEnd = writeLongString(target, start, value, path, at);
+  // An ASCII character is a byte of its own, and a text is searched faster than its bytes.
+  if (stop > 0x7f || value.includes(stop === 0 ? "\0" : String.fromCharCode(stop)))
+    return writeStop(target, start, textEnd, stop, value, path, at);
+  bytes[textEnd] = stop;
+  return textEnd + 1;
+}
+
+/** Up to this number of characters a loop is faster than a call into the engine. */
+const shortTextMax = 40;
+
+/** Writes the byte that ends the bytes from `start` to `end`, and returns the offset behind it. */
+export function writeStop(
+  { bytes }: Target,
+  start: number,
+  end: number,
+  stop: number,
+  value: unknown,
+  path: string,
+  at: number,
+): number {
+  // The search ends here at the latest.
+  bytes[end] = stop;
+  if (bytes.indexOf(stop, start) !== end)
+    throw invalidValue(path, at, value, `a value without the byte ${stop}, which ends it`);
+  return end + 1;
+}
+
+/** Writes zeros up to the next multiple of `size` from the start of the frame, and returns where they end. */
+export function writePadding({ bytes }: Target, offset: number, frameStart: number, size: number): number {
+  const end = frameStart + aligned(offset - frameStart, size);
+  bytes.fill(0, offset, end);
+  return end;
+}
+
+/** The next multiple of `size` from `offset` on. */
+export function aligned(offset: number, size: number): number {
+  return Math.ceil(offset / size) * size;
+}

@@ -1,0 +1,77 @@
+import type { Checksum, WrittenFrame } from "./own-type.ts";
+import { invalidValue, WireError, wrongBytes } from "./wire-error.ts";
+
+/** Serves codecs whose schema has functions of its own. */
+
+/** What a function throws, as an error of the value. */
+export function refused(error: unknown, path: string, offset: number): WireError {
+  return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, error instanceof Error ? error.message : String(error));
+}
+
+/** The frame that is being written. Functions remember in it where they have put something. */
+export class FrameMemory implements WrittenFrame {
+  start = 0;
+  memory: Map<string, number> = new Map();
+
+  /** Begins a frame at `start`. */
+  begin(start: number): void {
+    this.start = start;
+    // A new map takes less time than clearing one.
+    if (this.memory.size > 0) this.memory = new Map();
+  }
+}
+
+/** Computes a checksum of the bytes from `start` to `end`. */
+export function sumOf(
+  compute: Checksum,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+  offset: number,
+): number | bigint | Uint8Array {
+  try {
+    return compute(bytes.subarray(start, end));
+  } catch (error) {
+    throw refused(error, path, offset);
+  }
+}
+
+/** Refuses a checksum that is not that of the bytes. */
+export function requireSum(
+  found: number | bigint,
+  sum: number | bigint | Uint8Array,
+  path: string,
+  offset: number,
+): void {
+  if (found === sum || (typeof sum !== "object" && BigInt(found) === BigInt(sum))) return;
+  throw new WireError("ERR_WIRE_INVALID_VALUE", path, offset, `is ${found}, expected ${String(sum)}`);
+}
+
+export function requireBytes(found: Uint8Array, sum: number | bigint | Uint8Array, path: string, offset: number): void {
+  const expected = sumBytes(sum, path, offset);
+  if (found.length === expected.length && found.every((byte, index) => byte === expected[index])) return;
+  throw wrongBytes(path, offset, found, expected);
+}
+
+/** The bytes that a function has computed. */
+export function sumBytes(sum: number | bigint | Uint8Array, path: string, offset: number): Uint8Array {
+  if (typeof sum === "object") return sum;
+  throw new WireError("ERR_WIRE_INVALID_VALUE", path, offset, "is computed as a number, not as bytes");
+}
+
+/** The number that a function has computed. */
+export function sumNumber(sum: number | bigint | Uint8Array, path: string, offset: number): number {
+  if (typeof sum !== "object") return Number(sum);
+  throw new WireError("ERR_WIRE_INVALID_VALUE", path, offset, "is computed as bytes, not as a number");
+}
+
+export function sumBigint(sum: number | bigint | Uint8Array, path: string, offset: number): bigint {
+  return typeof sum === "bigint" ? sum : BigInt(sumNumber(sum, path, offset));
+}
+
+/** Refuses a value that is there although an earlier part says that there is none, or the reverse. */
+export function requirePresence(value: unknown, isSaid: boolean, part: string, path: string, offset: number): void {
+  if ((value !== undefined) === isSaid) return;
+  throw invalidValue(path, offset, value, `${isSaid ? "a" : "no"} value, as ${part} says`);
+}

@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import { emitPython } from "../../codegen/emit/python/emit-python.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
+import { minimalSchema } from "./minimal-schema.ts";
+
+/** `npm run verify -- conformance` runs the packages. These are their texts. */
+function filesOf(fields: string): ReadonlyMap<string, string> {
+  const loaded = loadSchema(minimalSchema({ fields }), "small.yaml");
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+  return new Map(
+    emitPython(lowerSchema(loaded.document), { sourceName: "small.yaml" }).map(({ name, text }) => [name, text]),
+  );
+}
+
+const files = filesOf(`sizeMax: { type: u16, range: 1.., example: 1, doc: "How much." }
+          from: { type: "string<u8>?", example: here, doc: "Where." }
+          parts: { type: "list<u8, u32>", example: [1], doc: "All parts." }`);
+const folder = [...files.keys()][0]?.split("/")[0] ?? "";
+
+test("a package has five files, which begin with the header of generated files", () => {
+  expect([...files.keys()]).toEqual(
+    ["__init__.py", "messages.py", "codec.py", "wire.py", "py.typed"].map((name) => `${folder}/${name}`),
+  );
+  for (const text of files.values()) {
+    expect(text).toMatch(/^# Generated from small\.yaml by "hawser generate"\./);
+    expect(text).not.toMatch(/[ \t]\n|undefined|.{119}/);
+  }
+});
+
+test("fields have names and types of Python, with docs and constraints", () => {
+  const messages = files.get(`${folder}/messages.py`);
+  expect(messages).toContain(`    size_max: int
+    """How much.
+
+    Wire: u16, range at least 1.
+    """
+    _: KW_ONLY
+    from_: str | None = None
+`);
+  expect(messages).toContain("    parts: Sequence[int]\n");
+});
+
+test("numbers that follow one another are read and written by one call", () => {
+  const codec = files.get(`${folder}/codec.py`);
+  expect(codec).toMatch(/size_max, from_flag = _HB\.unpack_from\(data, at\)/);
+  expect(codec).toContain('raise wire.out_of_range("');
+});

@@ -1,0 +1,91 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
+import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
+import { generate } from "../../codegen/generate.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
+import * as session from "../../generated/web-client-session/codec.ts";
+import * as protocol from "../../generated/web-protocol/codec.ts";
+import { parseVectors } from "../../verify/conformance/vector-files.ts";
+import { root } from "../support/run-program.ts";
+
+/** The codecs of web pages have code of their own for the bytes that all others write and read. */
+describe.each([
+  {
+    file: "schema/messages.yaml",
+    number: 2,
+    codecs: {
+      client: { encode: protocol.encodeClientMessage, decode: protocol.decodeClientMessage },
+      server: { encode: protocol.encodeServerMessage, decode: protocol.decodeServerMessage },
+    },
+  },
+  {
+    file: "schema/client-session.yaml",
+    number: 1,
+    codecs: {
+      clientSession: { encode: session.encodeClientSessionMessage, decode: session.decodeClientSessionMessage },
+    },
+  },
+])("$file", ({ file, number, codecs }) => {
+  const model = lowerSchema(documentOf(file));
+  const version = model.versions.find((each) => each.number === number)!;
+
+  test("every vector is read and written", () => {
+    const vectors: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(model, version)));
+    for (const { id, family, message, hex, decodeOnly } of vectors) {
+      const { encode, decode } = Reflect.get(codecs, family);
+      expect({ id, ...decode(bytesOf(hex)) }).toEqual({ id, version: number, message });
+      if (!decodeOnly) expect({ id, hex: Buffer.from(encode(message)).toString("hex") }).toEqual({ id, hex });
+    }
+  });
+
+  test("every other frame is refused for the same reason", () => {
+    for (const { id, family, hex, code, path, offset } of refusedVectors(model, version)) {
+      const problem = problemOf(() => Reflect.get(codecs, family).decode(bytesOf(hex)));
+      // A small codec finds some problems of a list only at an entry, which it always names by its number.
+      const [field, entry] = path.split("[");
+      const isSame = problem.path === path;
+      expect({ id, ...problem, path: problem.path?.split("[")[0] }).toEqual({
+        id,
+        // Such a length is beyond its own limit and beyond the frame.
+        code: id.endsWith("/length-huge") ? expect.any(String) : code,
+        path: field,
+        offset: isSame ? offset : expect.any(Number),
+      });
+      expect(isSame || entry !== undefined || problem.path.startsWith(`${path}[`), id).toBe(true);
+    }
+  });
+});
+
+test("schemas with steps that small codecs do not know are refused", () => {
+  const options = {
+    emit: ["typescript"],
+    wireImport: "",
+    importExtension: ".ts",
+    sourceName: "",
+    typesFrom: "./messages.ts",
+  } as const;
+  expect(() => generate(documentOf("schema/protocols/mqtt.yaml"), options)).toThrow("small codecs");
+});
+
+function documentOf(file: string) {
+  const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
+  if (!loaded.ok) throw new Error(`${file} is no schema`);
+  return loaded.document;
+}
+
+function problemOf(run: () => unknown) {
+  try {
+    run();
+  } catch (error) {
+    const { code, path, offset } = Object(error);
+    return { code, path, offset };
+  }
+  return {};
+}
+
+function bytesOf(hex: string) {
+  return Uint8Array.from(Buffer.from(hex, "hex"));
+}

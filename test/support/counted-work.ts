@@ -1,0 +1,21 @@
+import { Session } from "node:inspector/promises";
+
+/**
+ * Counts work instead of time: how often each block of code in a folder runs, as counted by the engine. So a busy
+ * machine cannot change the result. Only code that is imported after this module is counted.
+ */
+const profiler = new Session();
+profiler.connect();
+await profiler.post("Profiler.enable");
+await profiler.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
+
+/** The number of executed blocks of code in the files of a folder. */
+export async function countWork(run: () => unknown, folder = "runtime/protocol"): Promise<number> {
+  await profiler.post("Profiler.takePreciseCoverage"); // Resets the counters.
+  await run();
+  const { result } = await profiler.post("Profiler.takePreciseCoverage");
+  return result
+    .filter(({ url }) => url.includes(`/${folder}/`))
+    .flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges.map(({ count }) => count)))
+    .reduce((sum, count) => sum + count, 0);
+}

@@ -1,0 +1,191 @@
+import { dirname, join } from "node:path";
+import { isVersioned } from "../../../codegen/emit/typescript/frame-parts.ts";
+import type { GoldenVector } from "../../../codegen/emit/vectors/golden-vectors.ts";
+import type { RefusedVector } from "../../../codegen/emit/vectors/refused-vectors.ts";
+import { generate } from "../../../codegen/generate.ts";
+import { loadFunctions } from "../../../codegen/interpret/load-functions.ts";
+import { isList, isRecord, type Value, type ValueRecord } from "../../../codegen/interpret/value.ts";
+import type { Family } from "../../../codegen/model/model.ts";
+import { WireError } from "../../../runtime/wire/index.ts";
+import { type BuiltCodec, buildCodec } from "../../../test/support/build-codec.ts";
+import { otherSteps, protocolFrames, protocolNames } from "../../../test/support/protocol-frames.ts";
+import { RandomMessages } from "../../../test/support/random-message.ts";
+import { parseVectors, type VectorFile } from "../vector-files.ts";
+import { type CheckedSchema, root } from "./schemas.ts";
+
+/** The columns of the table. */
+export type Column = "vectors" | "rejected" | "written" | "unwritable" | "random";
+
+/** What a codec must do with one frame or message. */
+export interface Case {
+  readonly id: string;
+  readonly columns: readonly Column[];
+  readonly family: Family;
+  /** Absent if frames carry none. */
+  readonly version: number | undefined;
+  /** Absent if no encoder may write the message. */
+  readonly frame?: Uint8Array;
+  /** Absent if decoders must refuse the frame, and for random messages, which only have to become the same bytes again. */
+  readonly message?: ValueRecord;
+  /** The error of the decoder, or that of the encoder if there is no frame. */
+  readonly refusal?: Refusal;
+  readonly decodeOnly?: boolean;
+}
+
+type Refusal = Pick<WireError, "code" | "path" | "offset">;
+
+/** Makes the cases of a schema: its vectors, frames from specifications, and what the codec for TypeScript does with random messages. */
+export async function casesOf(
+  schema: CheckedSchema,
+  folder: string,
+  random: () => number,
+  randomCount: number,
+): Promise<{ readonly cases: readonly Case[]; readonly codecs: ReadonlyMap<string, BuiltCodec> }> {
+  const codecs = await buildCodec(schema.document, folder, join(root, dirname(schema.file)));
+  const cases = [
+    ...(await vectorsOf(schema)),
+    ...(await framesOf(schema)),
+    ...randomCases(schema, codecs, random, randomCount),
+  ];
+  return { cases, codecs };
+}
+
+async function vectorsOf({ file, document, model }: CheckedSchema): Promise<readonly Case[]> {
+  const functions = model.functions === undefined ? {} : await loadFunctions(join(root, file), model.functions);
+  const options = { emit: ["vectors"], wireImport: "", importExtension: ".ts", sourceName: file, functions } as const;
+  return generate(document, options).flatMap(({ text }) => {
+    const { vectors } = parseVectors<VectorFile<GoldenVector | RefusedVector>>(text);
+    return vectors.map((vector): Case => {
+      const version = isVersioned(model) ? vector.version : undefined;
+      const common = { id: vector.id, family: familyOf(model.all.families, vector.family), version };
+      const frame = Buffer.from(vector.hex, "hex");
+      if ("code" in vector) return { ...common, columns: ["rejected"], frame, refusal: vector as Refusal };
+      const decodeOnly = vector.decodeOnly === true;
+      const columns = decodeOnly ? (["vectors"] as const) : (["vectors", "written"] as const);
+      return { ...common, columns, frame, message: vector.message as ValueRecord, decodeOnly };
+    });
+  });
+}
+
+/** The frames that specifications show. */
+async function framesOf({ file, model }: CheckedSchema): Promise<readonly Case[]> {
+  const name = [...protocolNames, otherSteps].find((one) => file.endsWith(`/${one}.yaml`));
+  if (name === undefined) return [];
+  const { frames } = await protocolFrames(name);
+  return frames.map(({ name: id, family, bytes, message }) => ({
+    ...{ id, family: familyOf(model.all.families, family), version: undefined, frame: bytes },
+    columns: ["vectors", "written"],
+    message: parseVectors<ValueRecord>(JSON.stringify(message)),
+  }));
+}
+
+function randomCases(
+  { model }: CheckedSchema,
+  codecs: ReadonlyMap<string, BuiltCodec>,
+  random: () => number,
+  count: number,
+): readonly Case[] {
+  const cases: Case[] = [];
+  for (const family of model.all.families) {
+    const codec = codecs.get(family.name);
+    if (codec === undefined) throw new Error(`the codec has no ${family.name}`);
+    for (const version of model.versions) {
+      const messages = new RandomMessages(random, version);
+      const common = { family, version: isVersioned(model) ? version.number : undefined };
+      for (let index = 0; index < count / model.versions.length; index++) {
+        const message = messages.message(family.name) as ValueRecord;
+        const frame = outcome(() => codec.encode(message, version.number).slice());
+        // Random sizes can be greater than their numbers say.
+        if (frame instanceof WireError) continue;
+        const columns = ["random"] as const;
+        if (index >= closelyMax) {
+          cases.push({ ...common, id: `random ${index}`, columns, frame });
+          continue;
+        }
+        const read = codec.decode(frame) as ValueRecord;
+        cases.push({ ...common, id: `random ${index}`, columns, frame, message: read });
+        const damaged = damage(frame, random);
+        const found = outcome(() => codec.decode(damaged) as ValueRecord);
+        const isSame = damaged.length === frame.length && common.version === undefined;
+        const damagedCase = { ...common, id: `damaged ${index}`, columns, frame: damaged };
+        if (found instanceof WireError) cases.push({ ...damagedCase, columns: ["rejected"], refusal: found });
+        // The damage can change the version.
+        else if (isSame && !hasNumberKey(found)) cases.push({ ...damagedCase, message: found, decodeOnly: true });
+        const spoiled = inKeyOrder(spoil(read, random)) as ValueRecord;
+        const refusal = outcome(() => codec.encode(spoiled, version.number));
+        if (refusal instanceof WireError)
+          cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message: spoiled, refusal });
+      }
+    }
+  }
+  return cases;
+}
+
+/** For so many random messages of a family and version all fields are compared. The others are only written again. */
+const closelyMax = 100;
+
+function familyOf(families: readonly Family[], name: string): Family {
+  const found = families.find((one) => one.name === name);
+  if (found === undefined) throw new Error(`there is no family ${name}`);
+  return found;
+}
+
+/** What a function returns, or the WireError that it throws. */
+export function outcome<Result>(call: () => Result): Result | WireError {
+  try {
+    return call();
+  } catch (error) {
+    if (error instanceof WireError) return error;
+    throw error;
+  }
+}
+
+/** Cuts a frame off, or changes a byte. */
+function damage(frame: Uint8Array, random: () => number): Uint8Array {
+  const at = Math.floor(random() * frame.length);
+  if (frame.length === 0 || random() < 0.3) return frame.slice(0, at);
+  return frame.slice().with(at, random() < 0.3 ? 0 : Math.floor(random() * 256));
+}
+
+/**
+ * Sorts the entries of maps by their keys, as Go writes them: only then does an entry begin at the same byte in all languages. Objects put
+ * keys that are numbers first, so a map with such a key keeps one entry.
+ */
+function inKeyOrder(value: Value): Value {
+  if (isList(value)) return value.map(inKeyOrder);
+  if (!isRecord(value)) return value;
+  const entries = Object.entries(value)
+    .flatMap(([name, item]) => (item === undefined ? [] : [[name, inKeyOrder(item)] as const]))
+    .sort(([one], [other]) => Buffer.compare(Buffer.from(one), Buffer.from(other)));
+  return Object.fromEntries(entries.some(([name]) => isNumber(name)) ? entries.slice(0, 1) : entries);
+}
+
+/** Whether a map at any depth has lost the order of its frame, because objects put keys that are numbers first. */
+function hasNumberKey(value: Value): boolean {
+  if (isList(value)) return value.some(hasNumberKey);
+  return isRecord(value) && Object.entries(value).some(([name, item]) => isNumber(name) || hasNumberKey(item ?? null));
+}
+
+function isNumber(key: string): boolean {
+  return /^\d+$/.test(key);
+}
+
+/** Replaces one value, at any depth, by another one of its type, which the schema may not allow. */
+function spoil(value: Value, random: () => number): Value {
+  const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(random() * items.length)] as Item;
+  if (typeof value === "number") return pick([-1, 0, 255, 256, 65_536, 2 ** 31, 2 ** 32, 2 ** 53, -(2 ** 53)]);
+  if (typeof value === "bigint") return pick([-1n, 0n, 2n ** 32n, 2n ** 63n - 1n, -(2n ** 63n), 2n ** 64n - 1n]);
+  if (typeof value === "string") return pick(["", "x", "x".repeat(256), "é".repeat(600), "x".repeat(65_536)]);
+  if (value instanceof Uint8Array) return new Uint8Array(pick([0, 1, 256, 65_536]));
+  if (isList(value)) {
+    const [first] = value;
+    if (first === undefined || random() < 0.3) return first === undefined ? value : pick([[], Array(300).fill(first)]);
+    const at = Math.floor(random() * value.length);
+    return value.map((item, index) => (index === at ? spoil(item, random) : item));
+  }
+  if (!isRecord(value)) return value;
+  const names = Object.keys(value).filter((name) => name !== "type" && value[name] !== undefined);
+  if (names.length === 0) return value;
+  const name = pick(names);
+  return { ...value, [name]: spoil(value[name] ?? null, random) };
+}

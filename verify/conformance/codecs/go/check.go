@@ -1,0 +1,280 @@
+// Command check holds generated packages against frames. Each line of the given file is a case in JSON. It prints the number of each
+// case that fails, and the reason. The reason - says that Go has no such message.
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"math"
+	"net/netip"
+	"os"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+// codec is a family of messages of a generated package.
+type codec struct {
+	decode func(frame []byte) (any, int, error)
+	encode func(dst []byte, message any, version int) ([]byte, error)
+	types  map[string]reflect.Type
+}
+
+type testCase struct {
+	Codec, ID, Hex string
+	Version        int
+	Message        *typed
+	Code, Path     string
+	Offset         int
+	DecodeOnly     bool
+}
+
+type typed struct {
+	Type  string
+	Value any
+}
+
+// unknownValue is what build panics with if a type of Go cannot hold a value.
+type unknownValue struct{}
+
+func main() {
+	file, err := os.Open(os.Args[1])
+	if err != nil {
+		panic(err)
+	}
+	decoder := json.NewDecoder(bufio.NewReaderSize(file, 1<<20))
+	for number := 0; decoder.More(); number++ {
+		var one testCase
+		if err := decoder.Decode(&one); err != nil {
+			panic(err)
+		}
+		if problem := problemOf(&one); problem != "" {
+			fmt.Printf("%d %s\n", number, problem)
+		}
+	}
+}
+
+func problemOf(one *testCase) (problem string) {
+	defer func() {
+		if caught := recover(); caught == (unknownValue{}) {
+			problem = "-"
+		} else if caught != nil {
+			problem = fmt.Sprintf("panics with %v on %s", caught, one.Hex)
+		}
+	}()
+	codec := codecs[one.Codec]
+	var wanted reflect.Value
+	if one.Message != nil {
+		wanted = codec.build(codec.types[one.Message.Type], one.Message.Value)
+	}
+	// What stands before the frame must not matter.
+	before := append(make([]byte, 0, 5+len(one.Hex)%64), "begin"...)
+	if one.Message != nil && one.Code != "" {
+		written, err := codec.encode(before, wanted.Interface(), one.Version)
+		if err == nil {
+			return fmt.Sprintf("%s is written as %x, expected %s at %s", shownValue(wanted.Interface()), written, one.Code, one.Path)
+		}
+		return difference(err, one)
+	}
+	frame, _ := hex.DecodeString(one.Hex)
+	found, version, err := codec.decode(frame)
+	if err != nil {
+		return difference(err, one)
+	}
+	if one.Code != "" {
+		return fmt.Sprintf("is read as %+v, expected %s at %s: %s", found, one.Code, one.Path, one.Hex)
+	}
+	if !wanted.IsValid() {
+		wanted = reflect.ValueOf(found)
+	}
+	if version != one.Version || !same(reflect.ValueOf(found), wanted) {
+		return fmt.Sprintf("is read as %s, expected %s", shownValue(found), shownValue(wanted.Interface()))
+	}
+	if one.DecodeOnly {
+		return ""
+	}
+	written, err := codec.encode(before, wanted.Interface(), one.Version)
+	if err != nil {
+		return fmt.Sprintf("%s is not written: %v", shownValue(found), err)
+	}
+	if string(written[:5]) != "begin" {
+		return "the frame has replaced what stood before it"
+	}
+	if bytes.Equal(written[5:], frame) {
+		return ""
+	}
+	// Entries of a map go by the order of their keys. The bytes are as many then, and say the same.
+	again, _, err := codec.decode(written[5:])
+	if len(written[5:]) == len(frame) && err == nil && hasMap(wanted) && same(reflect.ValueOf(again), wanted) {
+		return ""
+	}
+	return fmt.Sprintf("%s is written as %x, expected %x", shownValue(found), written[5:], frame)
+}
+
+func difference(err error, one *testCase) string {
+	refused := reflect.ValueOf(err).Elem()
+	got := fmt.Sprint(refused.FieldByName("Code"), " ", refused.FieldByName("Path"), " ", refused.FieldByName("Offset"))
+	if want := fmt.Sprint(one.Code, " ", one.Path, " ", one.Offset); got != want {
+		return fmt.Sprintf("is refused with %s (%v), expected %s: %s", got, err, want, one.Hex)
+	}
+	return ""
+}
+
+func shownValue(value any) string {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return fmt.Sprintf("%+v", value)
+	}
+	return string(text)
+}
+
+var addressType = reflect.TypeFor[netip.Addr]()
+
+// build makes a value of a type from its parts.
+func (c *codec) build(kind reflect.Type, given any) reflect.Value {
+	value := reflect.New(kind).Elem()
+	if given == nil {
+		return value
+	}
+	if kind == addressType {
+		address, err := netip.ParseAddr(given.(string))
+		if err != nil {
+			panic(unknownValue{})
+		}
+		value.Set(reflect.ValueOf(address))
+		return value
+	}
+	switch kind.Kind() {
+	case reflect.Pointer:
+		value.Set(reflect.New(kind.Elem()))
+		if fields, ok := given.(map[string]any); ok && len(fields) == 1 && fields["null"] == nil {
+			if _, isNull := fields["null"]; isNull {
+				break
+			}
+		}
+		value.Elem().Set(c.build(kind.Elem(), given))
+	case reflect.Interface:
+		fields := given.(map[string]any)
+		value.Set(c.build(c.types[fields["type"].(string)], fields["value"]))
+	case reflect.Struct:
+		for name, field := range given.(map[string]any) {
+			target := value.FieldByName(name)
+			target.Set(c.build(target.Type(), field))
+		}
+	case reflect.Map:
+		value.Set(reflect.MakeMap(kind))
+		for key, item := range given.(map[string]any) {
+			value.SetMapIndex(reflect.ValueOf(key), c.build(kind.Elem(), item))
+		}
+	case reflect.Slice:
+		if text, isBytes := given.(string); isBytes {
+			data, _ := hex.DecodeString(text)
+			value.Set(reflect.ValueOf(data).Convert(kind))
+			break
+		}
+		items := given.([]any)
+		value.Set(reflect.MakeSlice(kind, len(items), len(items)))
+		for index, item := range items {
+			value.Index(index).Set(c.build(kind.Elem(), item))
+		}
+	case reflect.Array:
+		data, _ := hex.DecodeString(strings.ReplaceAll(given.(string), "-", ""))
+		if len(data) != value.Len() {
+			panic(unknownValue{})
+		}
+		reflect.Copy(value, reflect.ValueOf(data))
+	case reflect.String:
+		value.SetString(given.(string))
+	case reflect.Bool:
+		value.SetBool(given.(bool))
+	case reflect.Float32, reflect.Float64:
+		number, _ := strconv.ParseFloat(given.(string), 64)
+		value.SetFloat(number)
+	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+		number, err := strconv.ParseInt(given.(string), 10, 64)
+		if err != nil || value.OverflowInt(number) {
+			panic(unknownValue{})
+		}
+		value.SetInt(number)
+	default:
+		number, err := strconv.ParseUint(given.(string), 10, 64)
+		if err != nil || value.OverflowUint(number) {
+			panic(unknownValue{})
+		}
+		value.SetUint(number)
+	}
+	return value
+}
+
+// same compares like reflect.DeepEqual, but NaN is the same as itself, and 0 is not -0.
+func same(one, other reflect.Value) bool {
+	if one.IsValid() != other.IsValid() || one.IsValid() && one.Type() != other.Type() {
+		return false
+	}
+	switch one.Kind() {
+	case reflect.Invalid:
+		return true
+	case reflect.Pointer, reflect.Interface:
+		return one.IsNil() == other.IsNil() && (one.IsNil() || same(one.Elem(), other.Elem()))
+	case reflect.Slice:
+		if one.IsNil() != other.IsNil() || one.Len() != other.Len() {
+			return false
+		}
+		for index := range one.Len() {
+			if !same(one.Index(index), other.Index(index)) {
+				return false
+			}
+		}
+		return true
+	case reflect.Map:
+		for _, key := range one.MapKeys() {
+			if !same(one.MapIndex(key), other.MapIndex(key)) {
+				return false
+			}
+		}
+		return one.Len() == other.Len()
+	case reflect.Struct:
+		if one.Type() == addressType {
+			return one.Interface() == other.Interface()
+		}
+		for index := range one.NumField() {
+			if !same(one.Field(index), other.Field(index)) {
+				return false
+			}
+		}
+		return true
+	case reflect.Float32, reflect.Float64:
+		return math.Float64bits(one.Float()) == math.Float64bits(other.Float()) || one.Float() != one.Float() && other.Float() != other.Float()
+	}
+	return one.Interface() == other.Interface()
+}
+
+func hasMap(value reflect.Value) bool {
+	switch value.Kind() {
+	case reflect.Map:
+		for _, key := range value.MapKeys() {
+			if hasMap(value.MapIndex(key)) {
+				return true
+			}
+		}
+		return value.Len() > 1
+	case reflect.Pointer, reflect.Interface:
+		return !value.IsNil() && hasMap(value.Elem())
+	case reflect.Slice:
+		for index := range value.Len() {
+			if hasMap(value.Index(index)) {
+				return true
+			}
+		}
+	case reflect.Struct:
+		for index := range value.NumField() {
+			if value.Type() != addressType && hasMap(value.Field(index)) {
+				return true
+			}
+		}
+	}
+	return false
+}

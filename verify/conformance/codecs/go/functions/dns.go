@@ -1,0 +1,94 @@
+package dns
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// DomainNameValue has no dot at its end. The root is empty.
+type DomainNameValue = string
+
+// pointer is a length whose two highest bits say that it is none.
+const pointer = 0xc0
+
+// readDomainName reads labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already.
+func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
+	name := []byte{}
+	after := -1
+	for {
+		if at >= end {
+			return "", at, errors.New("does not end")
+		}
+		length := int(frame[at])
+		if length == 0 {
+			if after == -1 {
+				after = at + 1
+			}
+			return string(name), after, nil
+		}
+		if length >= pointer {
+			if at+2 > end {
+				return "", at, errors.New("does not end")
+			}
+			target := length&0x3f<<8 | int(frame[at+1])
+			// Only pointers to earlier bytes are allowed, so that every name ends.
+			if target >= at {
+				return "", at, errors.New("points forward, not to an earlier name")
+			}
+			if after == -1 {
+				after = at + 2
+			}
+			at, end = target, at
+			continue
+		}
+		if length > 63 {
+			return "", at, fmt.Errorf("has a label of %d bytes, at most 63 are allowed", length)
+		}
+		if at+1+length > end {
+			return "", at, errors.New("does not end")
+		}
+		if len(name) > 0 {
+			name = append(name, '.')
+		}
+		for _, char := range frame[at+1 : at+1+length] {
+			name = append(name, string(rune(char))...)
+		}
+		if len([]rune(string(name))) > 253 {
+			return "", at, errors.New("has more than 253 characters")
+		}
+		at += 1 + length
+	}
+}
+
+// appendDomainName remembers where the names stand that the frame has already.
+func appendDomainName(frame []byte, value DomainNameValue, memory map[string]int) ([]byte, error) {
+	if len([]rune(value)) > 253 {
+		return frame, errors.New("has more than 253 characters")
+	}
+	for rest := value; rest != ""; {
+		if known, ok := memory[rest]; ok {
+			return append(frame, byte(pointer|known>>8), byte(known)), nil
+		}
+		if len(frame) < 0x4000 {
+			memory[rest] = len(frame)
+		}
+		label, others, hasDot := strings.Cut(rest, ".")
+		letters := []rune(label)
+		if len(letters) < 1 || len(letters) > 63 {
+			return frame, fmt.Errorf("has a label of %d characters, not 1 to 63", len(letters))
+		}
+		if hasDot && others == "" {
+			return frame, errors.New("ends with a dot; leave it out")
+		}
+		frame = append(frame, byte(len(letters)))
+		for _, letter := range letters {
+			if letter > 0xff {
+				return frame, errors.New("has letters beyond Latin-1; encode them with Punycode")
+			}
+			frame = append(frame, byte(letter))
+		}
+		rest = others
+	}
+	return append(frame, 0), nil
+}

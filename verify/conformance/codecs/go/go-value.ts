@@ -1,0 +1,134 @@
+import { fieldNames, goName, PackageNames } from "../../../../codegen/emit/go/names.ts";
+import { shapeOf, type TypeContext, targetName } from "../../../../codegen/emit/go/value-types.ts";
+import { messagesIn } from "../../../../codegen/emit/typescript/frame-parts.ts";
+import { frameOwner } from "../../../../codegen/emit/typescript/framed-messages.ts";
+import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
+import { isAmong, type Known } from "../../../../codegen/interpret/names.ts";
+import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
+import { baseOf } from "../../../../codegen/model/measure.ts";
+import type { Family, Model, Part, SequenceStep, Step } from "../../../../codegen/model/model.ts";
+
+/** A value as check/main.go reads it. Numbers are texts, bytes hexadecimal, and a value of an interface says its type. */
+export type GoValue = null | boolean | string | readonly GoValue[] | { readonly [name: string]: GoValue };
+
+/** Turns messages into the fields that they have in Go. */
+export class GoValues {
+  readonly #context: TypeContext;
+  readonly #defaults: ExampleValues;
+
+  constructor(model: Model, family: Family | undefined) {
+    this.#defaults = new ExampleValues(model.all);
+    this.#context = { all: model.all, names: new PackageNames(model), family };
+  }
+
+  message(value: ValueRecord): GoValue {
+    const { all, family, names } = this.#context;
+    const name = String(value["type"]);
+    const found = family === undefined ? [] : messagesIn(all, family);
+    const type = found.find((one) => one.type.name === name)?.type;
+    if (type === undefined || family === undefined) throw new Error(`no message is called ${name}`);
+    const { parts } = frameOwner(all, family, name, "");
+    return this.#typed(`*${names.type(type.typeName)}`, this.#record(value, { kind: "sequence", parts }));
+  }
+
+  #typed(type: string, value: GoValue): GoValue {
+    return { type, value };
+  }
+
+  #record(value: ValueRecord, step: SequenceStep): GoValue {
+    const known = new Map<string, Known>();
+    const fields = [...fieldNames(step)].flatMap(([part, field]) => {
+      const own = value[part.name ?? ""];
+      const given = own === undefined ? this.#defaultOf(part) : own;
+      if (given === undefined) return [];
+      known.set(part.name ?? "", { value: given, number: this.#numberOf(given, part.step) });
+      return [[field, this.#value(given, part.step, known)] as const];
+    });
+    return Object.fromEntries(fields);
+  }
+
+  /** What vectors leave out is the default. */
+  #defaultOf({ step, default: given }: Part): Value | undefined {
+    return given === undefined || given === null ? undefined : this.#defaults.given(step, given);
+  }
+
+  #numberOf(value: Value, step: Step): number | bigint | undefined {
+    const base = baseOf(step, this.#context.all);
+    if (typeof value === "number" || typeof value === "bigint") return value;
+    if (typeof value === "boolean") return value ? 1 : 0;
+    if (base.kind !== "number") return undefined;
+    if (isRecord(value)) return Number(value["unknown"]);
+    return base.names?.find(({ name }) => name === value)?.number;
+  }
+
+  #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): GoValue {
+    const { all, names } = this.#context;
+    const base = baseOf(step, all);
+    // A value that is there and null is behind one more pointer than an absent one.
+    if (value === null && base.kind !== "choice") return base.kind === "optional" ? { null: null } : null;
+    if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
+      return this.#value(value, base.step, known);
+    if (base.kind === "held") return this.message(value as ValueRecord);
+    if (base.kind === "choice" && base.by.kind === "part") {
+      const earlier = known.get(base.by.part);
+      const chosen = base.cases.find(({ is }) => isAmong(earlier, is))?.step ?? base.otherwise;
+      if (chosen === undefined) throw new Error("no case fits");
+      const inner = this.#value(value, chosen, known);
+      return shapeOf(step, this.#context).text === "any"
+        ? this.#typed(shapeOf(chosen, this.#context).text, inner)
+        : inner;
+    }
+    if (base.kind === "number") {
+      const number = this.#numberOf(value, step);
+      return typeof value === "boolean" ? value : String(number);
+    }
+    if (base.kind === "function" || !(isList(value) || isRecord(value))) return plainValue(value);
+    if (isList(value)) return value.map((item) => this.#value(item, base.kind === "list" ? base.item : step, known));
+    if (base.kind === "list")
+      return Object.fromEntries(
+        Object.entries(value).map(([key, item]) => [key, this.#value(item ?? null, base.item, known)]),
+      );
+    if (base.kind === "sequence") return this.#record(value, base);
+    if (value["unknown"] !== undefined)
+      return this.#typed("*UnknownCase", { Tag: String(value["unknown"]), Data: plainValue(value["bytes"] ?? null) });
+    for (const { step: one } of base.kind === "choice" ? base.cases : []) {
+      if (one.kind === "sequence" && one.type?.name === value["type"])
+        return this.#typed(`*${names.type(one.type?.typeName ?? "")}`, this.#record(value, one));
+    }
+    throw new Error(`${targetName(step, all)} has no ${String(value["type"])}`);
+  }
+}
+
+/** A value without a step that says what it is. */
+function plainValue(value: Value): GoValue {
+  if (value === null || typeof value === "boolean") return value;
+  if (value instanceof Uint8Array) return hexOf(value);
+  if (isList(value)) return value.map(plainValue);
+  if (!isRecord(value)) return Object.is(value, -0) ? "-0" : String(value);
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [goName(name), plainValue(item ?? null)]));
+}
+
+/** The types of a family's messages and of union cases, and of values that an earlier part chooses: `*CreateSession`, `uint32`. */
+export function interfaceTypes(model: Model): ReadonlySet<string> {
+  const types = new Set<string>();
+  const { all } = model;
+  const names = new PackageNames(model);
+  const look = (step: Step, family: Family | undefined): void => {
+    if (step.kind === "sequence") {
+      if (step.type !== undefined) types.add(`*${names.type(step.type.typeName)}`);
+      for (const part of step.parts) look(part.step, family);
+    }
+    if (step.kind === "list") look(step.item, family);
+    if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking") look(step.step, family);
+    if (step.kind !== "choice") return;
+    if (step.keepsUnknown) types.add("*UnknownCase");
+    const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+    for (const one of steps) {
+      if (step.by.kind === "part") types.add(shapeOf(one, { all, names, family }).text);
+      look(one, family);
+    }
+  };
+  for (const family of all.families) look(family.frame, family);
+  for (const { step } of all.types) look(step, undefined);
+  return types;
+}

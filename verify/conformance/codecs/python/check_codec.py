@@ -1,0 +1,61 @@
+"""Holds a generated package against frames: python3 check_codec.py FOLDER CASES
+
+Each line of CASES is a case in JSON. `text` is the message as an expression of Python, `code`, `path` and `offset` are those of the
+error. Prints the number of each case that fails, and the reason.
+"""
+
+from __future__ import annotations
+
+import importlib
+import json
+import sys
+from typing import Any
+
+
+def main(folder: str, cases: str) -> None:
+    sys.path.insert(0, folder)
+    with open(cases, encoding="utf-8") as lines:
+        for number, line in enumerate(lines):
+            problem = problem_of(json.loads(line))
+            if problem is not None:
+                print(number, problem)
+
+
+def problem_of(case: dict[str, Any]) -> str | None:
+    package = importlib.import_module(case["package"])
+    decode = getattr(package, f"decode_{case['functions']}")
+    encode = getattr(package, f"encode_{case['functions']}")
+    versions = case["versions"]
+    message = eval(case["text"], {case["package"]: package}) if "text" in case else None
+    expected = [case.get(name) for name in ("code", "path", "offset")]
+    if "hex" not in case:
+        try:
+            return f"{message} is written as {encode(message, *versions).hex()}, expected {expected}"
+        except package.WireError as error:
+            return difference(error, expected)
+    frame = bytes.fromhex(case["hex"])
+    try:
+        found = decode(frame)
+    except package.WireError as error:
+        return difference(error, expected)
+    if "code" in case:
+        return f"is read as {found}, expected {case['code']} at {case['path']}"
+    # NaN differs from itself, but not its text.
+    if message is not None and repr(found) != repr((message, *versions) if versions else message):
+        return f"is read as {found}, expected {message}"
+    if case.get("decodeOnly"):
+        return None
+    length_of = getattr(package, f"frame_length_of_{case['functions']}", getattr(package, "frame_length", None))
+    if length_of is not None and length_of(frame + frame) != len(frame):
+        return f"has {len(frame)} bytes, not {length_of(frame + frame)}"
+    written = encode(found[0] if versions else found, *versions)
+    return None if written == frame else f"{found} is written as {written.hex()}, expected {frame.hex()}"
+
+
+def difference(error: Any, expected: list[Any]) -> str | None:
+    refused = [error.code, error.path, error.offset]
+    return None if refused == expected else f"is refused with {refused} ({error}), expected {expected}"
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

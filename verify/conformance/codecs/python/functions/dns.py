@@ -1,0 +1,58 @@
+"""Functions for schema/protocols/dns.yaml."""
+
+from typing import TypeAlias
+
+DomainName: TypeAlias = str
+
+POINTER = 0xC0
+"""The two highest bits of a length say that it is a pointer."""
+
+
+def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
+    """Labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already."""
+    labels: list[str] = []
+    after = None
+    while True:
+        if at >= end:
+            raise ValueError("does not end")
+        length = frame[at]
+        if length == 0:
+            return ".".join(labels), at + 1 if after is None else after
+        if length >= POINTER:
+            if at + 2 > end:
+                raise ValueError("does not end")
+            target = (length & 0x3F) << 8 | frame[at + 1]
+            # Only pointers to earlier bytes are allowed, so that every name ends.
+            if target >= at:
+                raise ValueError("points forward, not to an earlier name")
+            after = after or at + 2
+            at, end = target, at
+            continue
+        if length > 63:
+            raise ValueError(f"has a label of {length} bytes, at most 63 are allowed")
+        if at + 1 + length > end:
+            raise ValueError("does not end")
+        labels.append(frame[at + 1 : at + 1 + length].decode("latin-1"))
+        if len(".".join(labels)) > 253:
+            raise ValueError("has more than 253 characters")
+        at += 1 + length
+
+
+def write_domain_name(value: str, at: int, memory: dict[str, int]) -> bytes:
+    """`memory` has the names that the frame has already, and where they stand."""
+    if len(value) > 253:
+        raise ValueError(f"has {len(value)} characters, at most 253 are allowed")
+    data = b""
+    rest = value
+    while rest:
+        if rest in memory:
+            return data + (POINTER << 8 | memory[rest]).to_bytes(2, "big")
+        if at + len(data) < 0x4000:
+            memory[rest] = at + len(data)
+        label, dot, rest = rest.partition(".")
+        if not 1 <= len(label) <= 63:
+            raise ValueError(f"has a label of {len(label)} characters, not 1 to 63")
+        if dot and not rest:
+            raise ValueError("ends with a dot; leave it out")
+        data += bytes((len(label),)) + label.encode("latin-1")
+    return data + b"\0"

@@ -1,0 +1,117 @@
+import { className, fieldNames, memberName } from "../../../../codegen/emit/python/names.ts";
+import { bytesLiteral, quoted } from "../../../../codegen/emit/python/python-text.ts";
+import { propertiesOf } from "../../../../codegen/emit/python/value-types.ts";
+import { messagesIn } from "../../../../codegen/emit/typescript/frame-parts.ts";
+import { frameOwner } from "../../../../codegen/emit/typescript/framed-messages.ts";
+import { isAmong, type Known } from "../../../../codegen/interpret/names.ts";
+import { isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
+import { baseOf, typeNamed } from "../../../../codegen/model/measure.ts";
+import type { Family, Model, SequenceStep, Step } from "../../../../codegen/model/model.ts";
+
+/** Writes messages as expressions that give the same value with a generated package of Python. */
+export class PythonText {
+  readonly #model: Model;
+  readonly #family: Family;
+
+  constructor(model: Model, family: Family) {
+    this.#model = model;
+    this.#family = family;
+  }
+
+  message(value: ValueRecord): string {
+    const { all } = this.#model;
+    const name = String(value["type"]);
+    const found = messagesIn(all, this.#family).find(({ type }) => type.name === name);
+    if (found === undefined) throw new Error(`no message is called ${name}`);
+    const { parts } = frameOwner(all, this.#family, name, "");
+    return this.#record(value, { kind: "sequence", parts }, found.type.typeName);
+  }
+
+  #record(value: ValueRecord, step: SequenceStep, name: string): string {
+    const known = new Map<string, Known>();
+    const fields = [...fieldNames(propertiesOf(step))].flatMap(([part, field]) => {
+      const given = value[part.name ?? ""];
+      if (given === undefined) return [];
+      known.set(part.name ?? "", { value: given, number: this.#numberOf(given, part.step) });
+      return [`${field}=${this.#value(given, part.step, known)}`];
+    });
+    return `${this.#model.protocol}.${className(name)}(${fields.join(", ")})`;
+  }
+
+  #numberOf(value: Value, step: Step): number | bigint | undefined {
+    const base = baseOf(step, this.#model.all);
+    if (typeof value === "number" || typeof value === "bigint") return value;
+    if (typeof value === "boolean") return value ? 1 : 0;
+    if (base.kind !== "number") return undefined;
+    if (isRecord(value)) return Number(value["unknown"]);
+    return base.names?.find(({ name }) => name === value)?.number;
+  }
+
+  #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): string {
+    const base = baseOf(step, this.#model.all);
+    if (base.kind === "optional" && value === null) return `${this.#model.protocol}.NULL`;
+    if (value === null) return "None";
+    if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
+      return this.#value(value, base.step, known);
+    if (base.kind === "function") return this.#own(value, base.name);
+    if (base.kind === "held") return this.message(value as ValueRecord);
+    if (base.kind === "choice" && base.by.kind === "part") {
+      const earlier = known.get(base.by.part);
+      const chosen = base.cases.find(({ is }) => isAmong(earlier, is))?.step ?? base.otherwise;
+      if (chosen === undefined) throw new Error("no case fits");
+      return this.#value(value, chosen, known);
+    }
+    if (typeof value === "boolean") return value ? "True" : "False";
+    if (value instanceof Uint8Array) return bytesLiteral(value);
+    if (typeof value === "string" && base.kind === "number") {
+      if (this.#numberOf(value, step) === undefined) throw new Error(`there is no ${value}`);
+      return `${this.#model.protocol}.${className(this.#nameOf(step))}.${memberName(value)}`;
+    }
+    if (typeof value === "string") return quoted(value);
+    if (typeof value === "number" && base.kind === "float") {
+      if (Number.isFinite(value)) return Object.is(value, -0) ? "-0.0" : `float("${value}")`;
+      return `float("${String(value).replace("Infinity", "inf")}")`;
+    }
+    if (isList(value))
+      return `[${value.map((item) => this.#value(item, base.kind === "list" ? base.item : step, known)).join(", ")}]`;
+    if (!isRecord(value)) return String(value);
+    if (base.kind === "list") {
+      const entries = Object.entries(value).map(
+        ([key, item]) => `${quoted(key)}: ${this.#value(item ?? null, base.item, known)}`,
+      );
+      return `{${entries.join(", ")}}`;
+    }
+    if (value["unknown"] !== undefined) {
+      if (!(value["bytes"] instanceof Uint8Array)) return String(value["unknown"]);
+      return `${this.#model.protocol}.UnknownCase(${String(value["unknown"])}, ${bytesLiteral(value["bytes"])})`;
+    }
+    if (base.kind === "sequence") return this.#record(value, base, this.#nameOf(step));
+    if (base.kind === "choice") {
+      for (const { step: one } of base.cases) {
+        if (one.kind === "sequence" && one.type?.name === value["type"])
+          return this.#record(value, one, one.type?.typeName ?? "");
+      }
+    }
+    throw new Error(`no expression for a ${base.kind}`);
+  }
+
+  /** A value of the schema's own functions. An object there is one of a class in `functions.py`. */
+  #own(value: Value, name: string): string {
+    if (isList(value)) return `[${value.map((item) => this.#own(item, name)).join(", ")}]`;
+    if (value instanceof Uint8Array) return bytesLiteral(value);
+    if (!isRecord(value)) return typeof value === "string" ? quoted(value) : String(value);
+    const fields = Object.entries(value).map(([field, item]) => `${field}=${this.#own(item ?? null, name)}`);
+    return `${this.#model.protocol}.functions.${ownClasses[name]}(${fields.join(", ")})`;
+  }
+
+  /** The name of the enum or struct that a step leads to. */
+  #nameOf(step: Step): string {
+    if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking") return this.#nameOf(step.step);
+    if (step.kind !== "named") return "";
+    const target = typeNamed(step.name, this.#model.all).step;
+    return target.kind === "named" ? this.#nameOf(target) : step.name;
+  }
+}
+
+/** The classes in `functions/*.py` for the objects of the schemas' own functions. */
+const ownClasses: Readonly<Record<string, string>> = { options: "CoapOption", extensionFields: "ExtensionField" };

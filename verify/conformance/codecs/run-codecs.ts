@@ -1,0 +1,194 @@
+import { spawnSync } from "node:child_process";
+import { createWriteStream, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { ValueRecord } from "../../../codegen/interpret/value.ts";
+import { WireError } from "../../../runtime/wire/index.ts";
+import type { BuiltCodec } from "../../../test/support/build-codec.ts";
+import { seededRandom } from "../../../test/support/seeded-random.ts";
+import { run } from "../run-command.ts";
+import type { Outcome } from "../run-language.ts";
+import { withDefaults } from "../vector-files.ts";
+import { type Case, type Column, casesOf, outcome } from "./cases.ts";
+import { go } from "./go/go.ts";
+import type { CodecLanguage } from "./language.ts";
+import { python } from "./python/python.ts";
+import type { CheckedSchema } from "./schemas.ts";
+
+/** Holds the generated codecs for TypeScript, Python and Go against the same cases. `isChosen` says which languages count. */
+export async function runCodecs(
+  isChosen: (name: string) => boolean,
+  schemas: readonly CheckedSchema[],
+  seed: number,
+): Promise<readonly Outcome[]> {
+  const folder = mkdtempSync(join(tmpdir(), "hawser-codecs-"));
+  const modules = mkdtempSync(join(import.meta.dirname, "tmp-"));
+  try {
+    const typescript = isChosen("TypeScript") ? new Tally("TypeScript", `Node.js ${process.version}`) : undefined;
+    const found = [python, go]
+      .filter(({ name }) => isChosen(name))
+      .map((language) => ({ language, tally: tallyOf(language) }));
+    const others = found.filter(({ tally }) => !tally.isSkipped);
+    const builds = others.map(async ({ language, tally }) => {
+      mkdirSync(join(folder, language.name));
+      tally.failures.push(...(await language.build(join(folder, language.name), schemas)));
+    });
+    // The folder is removed only when no build writes to it any more.
+    await Promise.allSettled(builds);
+    await Promise.all(builds);
+    const random = seededRandom(seed);
+    for (const schema of schemas) {
+      const { cases, codecs } = await casesOf(schema, modules, random, schema.randomMessages);
+      if (typescript !== undefined) checkTypeScript(typescript, schema, codecs, cases);
+      await Promise.all(
+        others.map(({ language, tally }) => checkWith(language, tally, join(folder, language.name), schema, cases)),
+      );
+    }
+    const tallies = [...(typescript === undefined ? [] : [typescript]), ...found.map(({ tally }) => tally)];
+    return tallies.map((tally) => tally.outcome(seed));
+  } finally {
+    for (const one of [folder, modules]) rmSync(one, { recursive: true });
+  }
+}
+
+/** Counts what a language does right. */
+class Tally {
+  readonly failures: string[] = [];
+  readonly isSkipped: boolean;
+  readonly #name: string;
+  readonly #toolchain: string;
+  readonly #counts: Record<Column, { passed: number; all: number }> = {
+    vectors: { passed: 0, all: 0 },
+    rejected: { passed: 0, all: 0 },
+    written: { passed: 0, all: 0 },
+    unwritable: { passed: 0, all: 0 },
+    random: { passed: 0, all: 0 },
+  };
+
+  constructor(name: string, toolchain: string, isSkipped: boolean = false) {
+    this.#name = name;
+    this.#toolchain = toolchain;
+    this.isSkipped = isSkipped;
+  }
+
+  add({ file }: CheckedSchema, { columns, family, id }: Case, problem: string | undefined): void {
+    for (const column of columns) {
+      this.#counts[column].all++;
+      if (problem === undefined) this.#counts[column].passed++;
+    }
+    if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${problem.slice(0, 1_000)}`);
+  }
+
+  outcome(seed: number): Outcome {
+    const { vectors, rejected, written, unwritable, random } = this.#counts;
+    return {
+      name: this.#name,
+      toolchain: this.#toolchain,
+      runtime: `generated codec, HAWSER_SEED=${seed}`,
+      isSkipped: this.isSkipped,
+      ...{ passed: vectors.passed, vectors: vectors.all, rejected: rejected.passed, refusals: rejected.all },
+      written: { passed: written.passed, frames: written.all },
+      ...{ unwritable, random },
+      failures: this.failures,
+    };
+  }
+}
+
+function tallyOf({ name, version: [command = "", ...args] }: CodecLanguage): Tally {
+  const { status, stdout } = spawnSync(command, args, { encoding: "utf8" });
+  return status === 0 ? new Tally(name, stdout.trim()) : new Tally(name, `no ${command}`, true);
+}
+
+async function checkWith(
+  language: CodecLanguage,
+  tally: Tally,
+  folder: string,
+  schema: CheckedSchema,
+  cases: readonly Case[],
+): Promise<void> {
+  const file = join(folder, "cases.json");
+  const lines = createWriteStream(file);
+  const written: Case[] = [];
+  for (const one of cases) {
+    const message = expressed(language, schema, one);
+    if (message === undefined) continue;
+    written.push(one);
+    const { frame, refusal, decodeOnly } = one;
+    const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
+    // A number without a name is an object in TypeScript alone.
+    const path = refusal?.path.replace(/\.unknown$/, "");
+    const expected = { code: refusal?.code, path, offset: refusal?.offset };
+    lines.write(`${JSON.stringify({ ...message, hex, decodeOnly, ...expected })}\n`);
+  }
+  await new Promise((resolve) => lines.end(resolve));
+  const { output, errors, status } = await run(folder, [...language.check(folder, schema), file]);
+  if (status !== 0) {
+    tally.failures.push(`${schema.file}: ${errors.slice(0, 2_000)}`);
+    return;
+  }
+  const problems = new Map(
+    output
+      .split("\n")
+      .slice(0, -1)
+      .map((line) => [Number.parseInt(line, 10), line.slice(line.indexOf(" ") + 1)] as const),
+  );
+  for (const [index, one] of written.entries()) {
+    const problem = problems.get(index);
+    if (problem !== "-") tally.add(schema, one, problem);
+  }
+}
+
+/** A case for a language; `undefined` if its types rule out a message that nobody may write. */
+function expressed(language: CodecLanguage, schema: CheckedSchema, one: Case): object | undefined {
+  try {
+    return language.messageOf(schema, one);
+  } catch (error) {
+    if (one.columns.includes("unwritable")) return undefined;
+    throw error;
+  }
+}
+
+function checkTypeScript(
+  tally: Tally,
+  schema: CheckedSchema,
+  codecs: ReadonlyMap<string, BuiltCodec>,
+  cases: readonly Case[],
+): void {
+  for (const one of cases) {
+    const codec = codecs.get(one.family.name);
+    if (codec !== undefined) tally.add(schema, one, problemOf(schema, codec, one));
+  }
+}
+
+function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): string | undefined {
+  const { family, frame, message, refusal, decodeOnly, version = model.versions[0]?.number ?? 1 } = one;
+  const found = outcome(() => (frame === undefined ? codec.encode(message, version) : codec.decode(frame)));
+  if (found instanceof WireError || refusal !== undefined) {
+    const isSame =
+      found instanceof WireError &&
+      found.code === refusal?.code &&
+      found.path === refusal.path &&
+      found.offset === refusal.offset;
+    return isSame ? undefined : `gives ${found}, expected ${refusal?.code} at ${refusal?.path}`;
+  }
+  const layout = model.versions.find(({ number }) => number === version);
+  if (layout !== undefined && message !== undefined) {
+    const expected = withDefaults(model, layout, family.name, message);
+    if (!isDeepStrictEqual(plain(found), plain(expected))) return `is read as ${JSON.stringify(plain(found))}`;
+  }
+  if (decodeOnly === true || frame === undefined) return undefined;
+  const written = outcome(() => codec.encode(found as ValueRecord, version));
+  if (written instanceof WireError) return `is not written: ${written.message}`;
+  return Buffer.compare(written, frame) === 0 ? undefined : `is written as ${Buffer.from(written).toString("hex")}`;
+}
+
+/** A value without absent fields, and with bytes as arrays. */
+function plain(value: unknown): unknown {
+  if (value instanceof Uint8Array) return [...value];
+  if (Array.isArray(value)) return value.map(plain);
+  if (typeof value !== "object" || value === null) return typeof value === "bigint" ? `${value}n` : value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => (item === undefined ? [] : [[key, plain(item)]])),
+  );
+}

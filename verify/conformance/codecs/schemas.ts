@@ -1,0 +1,52 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { lowerSchema } from "../../../codegen/model/lower.ts";
+import type { Model } from "../../../codegen/model/model.ts";
+import type { SchemaDocument } from "../../../codegen/schema/document.ts";
+import { loadSchema } from "../../../codegen/schema/load.ts";
+import { tries } from "../../../test/support/effort.ts";
+import { otherSteps, protocolNames } from "../../../test/support/protocol-frames.ts";
+
+export const root: string = join(import.meta.dirname, "../../..");
+
+/** A schema whose codecs are compared. */
+export interface CheckedSchema {
+  readonly file: string;
+  readonly document: SchemaDocument;
+  readonly model: Model;
+  /** Number of random messages for each family. */
+  readonly randomMessages: number;
+}
+
+/** hawser's own schemas, those of existing protocols, and those of tests that cover the rest of the language. */
+export function checkedSchemas(): readonly CheckedSchema[] {
+  return files.map((file) => {
+    const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
+    if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages: tries(5_000) };
+  });
+}
+
+/** Schemas that were put together from the constructs of the language. They have many small families. */
+export function combinedSchemas(documents: readonly SchemaDocument[]): readonly CheckedSchema[] {
+  return documents.map((document, index) => ({
+    file: `combinations-${index}.yaml`,
+    document,
+    model: lowerSchema(document),
+    randomMessages: 100,
+  }));
+}
+
+const files: readonly string[] = [
+  ...readdirSync(join(root, "schema"))
+    .filter((name) => name.endsWith(".yaml"))
+    .map((name) => `schema/${name}`),
+  "examples/key-value/kv.yaml",
+  ...["defaults", "every-type", "nothing-in-one-version", "parameter-names", "signed", "text-tags", "versions"].map(
+    (name) => `test/codegen/emit/${name}.yaml`,
+  ),
+  ...["align", "bits", "corners", "numbers", "odd-tags"].map((name) => `verify/conformance/schemas/${name}.yaml`),
+  ...["choices", "ends", "numbers"].map((name) => `test/codegen/emit/steps/${name}.yaml`),
+  ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
+  `test/support/${otherSteps}.yaml`,
+];
