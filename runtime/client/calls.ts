@@ -3,8 +3,9 @@ import { RequestError, type SessionError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { duration } from "../shell/check-options.ts";
+import { atEndOfTurn } from "../shell/next-turn.ts";
 import { rejectedFor } from "./caller-stack.ts";
-import type { WatchedCall } from "./client-telemetry.ts";
+import type { CallOutcome, WatchedCall } from "./client-telemetry.ts";
 import { decodedAnswer, encoded } from "./codec.ts";
 import type { CallOptions, CheckedConnectOptions } from "./options.ts";
 import { onAbort } from "./signals.ts";
@@ -24,13 +25,15 @@ export interface CallHandlers {
 /**
  * The calls of a client's application: their promises, and the calls that the session has not been told of yet.
  *
- * Calls made in the same turn of the event loop go to the session together, so that they can share frames. A lone call
- * is not delayed, and each of many calls costs a fraction.
+ * Calls made in the same turn of the event loop go to the session together, so that they can share frames. That includes
+ * calls between which the application awaits a promise, such as `capacity()`. A lone call is not delayed, and each of
+ * many calls costs a fraction.
  */
 export class Calls {
   readonly #options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs">;
   readonly #handlers: CallHandlers;
   #made: Call[] = [];
+  #madeBytes = 0;
   #lastCallId: CallId = 0;
   readonly #due = (): void => this.#handlers.due();
 
@@ -44,12 +47,17 @@ export class Calls {
     return this.#made.length;
   }
 
+  /** Total length of their payloads. */
+  get madeBytes(): number {
+    return this.#madeBytes;
+  }
+
   /**
    * Makes a call. The returned promise settles when `resolve` or `reject` is called for it, and rejects at once if an
    * argument is wrong.
    */
   make(type: Call["type"], value: unknown, options: CallOptions | undefined): Promise<unknown> {
-    let call: OpenCall;
+    let call: Call;
     let promise: Promise<unknown>;
     try {
       const { codec, requestTimeoutMs } = this.#options;
@@ -57,18 +65,17 @@ export class Calls {
         type === "submit" ? encoded(codec.command, value, "command") : encoded(codec.query, value, "query");
       const timeoutMs =
         options === undefined ? requestTimeoutMs : duration("timeoutMs", options.timeoutMs, requestTimeoutMs);
-      promise = new Promise(keepSettlers);
-      call = new OpenCall(type, this.#lastCallId + 1, payload, timeoutMs);
-      if (options?.signal !== undefined) this.#heed(options.signal, call);
-      if (this.#handlers.watch !== undefined) call.watch(this.#handlers.watch);
+      promise = new Promise(keepSettler);
+      call = new Call(type, this.#lastCallId + 1, payload, timeoutMs, settleNewest);
+      if (options?.signal !== undefined || this.#handlers.watch !== undefined) this.#attach(call, options?.signal);
     } catch (error) {
       return Promise.reject(error);
     }
     this.#lastCallId = call.callId;
-    this.#handlers.made();
-    this.#made.push(call);
-    if (this.#made.length === 1) queueMicrotask(this.#due);
+    this.#madeBytes += call.payload.length;
+    if (this.#made.push(call) === 1) atEndOfTurn(this.#due);
     else if (this.#made.length === sharedLimits.frameMessagesMax) this.#due();
+    this.#handlers.made();
     return promise;
   }
 
@@ -76,76 +83,72 @@ export class Calls {
   takeMade(): readonly Call[] {
     const made = this.#made;
     if (made.length > 0) this.#made = [];
+    this.#madeBytes = 0;
     return made;
   }
 
   /** The cluster has answered a call. */
   resolve(call: Call, result: Uint8Array): void {
-    if (!(call instanceof OpenCall)) return;
-    call.release?.();
     const { codec } = this.#options;
     const decoder = call.type === "submit" ? codec.result : codec.queryResult;
-    if (decoder === undefined) {
-      call.watched?.settled("ok");
-      call.resolve(givenBytes(result));
-      return;
-    }
+    let answer: unknown;
+    let outcome: CallOutcome = "ok";
     try {
-      call.resolve(decodedAnswer(decoder, result, call.kind));
-      call.watched?.settled("ok");
+      answer = decoder === undefined ? givenBytes(result) : decodedAnswer(decoder, result, call.kind);
     } catch (error) {
-      call.watched?.settled("ERR_INVALID_RESULT");
-      call.reject(error);
+      answer = Promise.reject(error);
+      outcome = "ERR_INVALID_RESULT";
     }
+    detach(call, outcome);
+    call.settle(answer);
   }
 
   /** A call has failed. */
   reject(call: Call, error: RequestError | SessionError): void {
-    if (!(call instanceof OpenCall)) return;
-    call.release?.();
-    call.watched?.settled(error.code);
-    call.resolve(rejectedFor(error));
+    detach(call, error.code);
+    call.settle(rejectedFor(error));
   }
 
-  /** Aborts the call when its caller's signal fires. Throws if the signal has already fired. */
-  #heed(signal: AbortSignal, call: OpenCall): void {
-    if (signal.aborted) {
+  /**
+   * Begins to time the call if telemetry is on, and aborts the call when its caller's signal fires. Throws if the signal
+   * has already fired.
+   */
+  #attach(call: Call, signal: AbortSignal | undefined): void {
+    if (signal?.aborted) {
       const text = "the signal was aborted before the call";
       throw new RequestError("ERR_ABORTED", "not-applied", text, { cause: signal.reason });
     }
-    call.release = onAbort(signal, () => this.#handlers.aborted(call, signal.reason));
+    const release = signal && onAbort(signal, () => this.#handlers.aborted(call, signal.reason));
+    const watched = this.#handlers.watch?.(call.kind);
+    call.trace = watched?.trace;
+    call.attachment = new Attachment(release, watched);
   }
 }
 
-/** A call with its promise. */
-class OpenCall extends Call {
-  readonly resolve: (answer: unknown) => void;
-  readonly reject: (error: unknown) => void;
-  /** Stops listening to the caller's signal, if there is one. */
-  release: (() => void) | undefined;
-  /** Measures how long the call takes; set when telemetry is on. */
-  watched: WatchedCall | undefined = undefined;
+/** What few calls have: a signal of their caller, and a measurement. */
+class Attachment {
+  /** Stops listening to the signal. */
+  readonly release: (() => void) | undefined;
+  readonly watched: WatchedCall | undefined;
 
-  constructor(type: Call["type"], callId: CallId, payload: Uint8Array, timeoutMs: number) {
-    super(type, callId, payload, timeoutMs);
-    this.resolve = resolveNewest;
-    this.reject = rejectNewest;
-  }
-
-  watch(watch: NonNullable<CallHandlers["watch"]>): void {
-    this.watched = watch(this.kind);
-    this.trace = this.watched.trace;
+  constructor(release: (() => void) | undefined, watched: WatchedCall | undefined) {
+    this.release = release;
+    this.watched = watched;
   }
 }
 
-let resolveNewest: (answer: unknown) => void;
-let rejectNewest: (error: unknown) => void;
+function detach({ attachment }: Call, outcome: CallOutcome): void {
+  if (!(attachment instanceof Attachment)) return;
+  attachment.release?.();
+  attachment.watched?.settled(outcome);
+}
+
+let settleNewest: (answer: unknown) => void;
 
 /**
- * Stores the functions that settle the promise being constructed. One function shared by all calls costs less than a
+ * Stores the function that settles the promise being constructed. One function shared by all calls costs less than a
  * closure for each call.
  */
-function keepSettlers(resolve: (answer: unknown) => void, reject: (error: unknown) => void): void {
-  resolveNewest = resolve;
-  rejectNewest = reject;
+function keepSettler(resolve: (answer: unknown) => void): void {
+  settleNewest = resolve;
 }

@@ -1,3 +1,4 @@
+import { inNextTurn } from "../shell/next-turn.ts";
 import { onAbort } from "./signals.ts";
 
 /**
@@ -14,6 +15,7 @@ export class Capacity {
   #first = 0;
   /** Callers that were admitted in this turn and have not made their call yet. */
   #permits = 0;
+  #isTurnWatched = false;
 
   /** `room` returns how many more calls fit now. */
   constructor(room: () => number) {
@@ -43,9 +45,10 @@ export class Capacity {
     });
   }
 
-  /** Notes that a call was made, with or without a permit. */
+  /** Notes that a call was made, with or without a permit. A short call leaves room for the next caller. */
   called(): void {
-    this.#permits = Math.max(0, this.#permits - 1);
+    if (this.#permits > 0) this.#permits -= 1;
+    this.admit();
   }
 
   /** Admits as many waiting callers as there is room for. Call this whenever room may have grown. */
@@ -76,11 +79,14 @@ export class Capacity {
   }
 
   #permit(): void {
-    if (this.#permits === 0) setImmediate(() => this.#turnEnded());
     this.#permits += 1;
+    if (this.#isTurnWatched) return;
+    this.#isTurnWatched = true;
+    inNextTurn(() => this.#turnEnded());
   }
 
   #turnEnded(): void {
+    this.#isTurnWatched = false;
     this.#permits = 0;
     this.admit();
   }

@@ -1,5 +1,11 @@
-import { randomBytes } from "node:crypto";
-import { decodeServerMessage, encodeClientMessage } from "../../generated/protocol/codec.ts";
+import {
+  answerHeadOf,
+  decodeServerMessage,
+  encodeClientMessage,
+  logOf,
+  openingVersion,
+  telemetryOf,
+} from "#needs-node";
 import type { Member, SessionId } from "../../generated/protocol/messages.ts";
 import {
   type ClientEffect,
@@ -11,15 +17,13 @@ import { type ClientObservation, observations } from "../protocol/client/client-
 import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { RequestError, SessionError } from "../protocol/shared/errors.ts";
-import { answerHeadOf } from "../protocol/shared/message-head.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
 import { Traffic } from "../shell/traffic.ts";
-import { clientLog } from "../telemetry/logging.ts";
 import type { ClientConnection, LongFrame, Transport } from "../transport/transport.ts";
 import { Calls } from "./calls.ts";
 import { Capacity } from "./capacity.ts";
-import { ClientTelemetry, type MeasuredClient } from "./client-telemetry.ts";
+import type { ClientTelemetry, MeasuredClient } from "./client-telemetry.ts";
 import type { BytesCodec, ClientCodec, CommandOf, QueryOf, QueryResultOf, ResultOf, ServerRequestOf } from "./codec.ts";
 import { Observers } from "./observers.ts";
 import { type CallOptions, type CheckedConnectOptions, type ConnectOptions, checkConnectOptions } from "./options.ts";
@@ -75,14 +79,15 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     this.#options = options;
     this.#session = new ClientSession({
       ...options,
+      openingVersion,
       savesSession: options.saveSession !== undefined,
       epochOffsetMs: performance.timeOrigin,
       random: Math.random,
       newNonce,
       isAddress: (address) => isAddress(options.transport, address),
     });
-    this.#telemetry = options.telemetry && new ClientTelemetry(options.telemetry, this.#measured());
-    this.#log = options.logging === undefined ? () => {} : clientLog(options.logging);
+    this.#telemetry = telemetryOf(options, this.#measured());
+    this.#log = logOf(options);
     this.#isSaved = options.saveSession === undefined;
     this.#alarm = new Alarm((asOf) => this.#deadline(asOf), this.#receivedFrames);
     this.#calls = new Calls(options, {
@@ -91,7 +96,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       watch: this.#telemetry?.called,
       aborted: (call, cause) => this.#step({ type: "abort", call, cause }),
     });
-    this.#capacity = new Capacity(() => this.#session.room - this.#calls.madeCount);
+    this.#capacity = new Capacity(() => this.#session.roomBeside(this.#calls.madeCount, this.#calls.madeBytes));
     this.#serverRequests = new ServerRequests(options, (event) => this.#step(event));
   }
 
@@ -323,6 +328,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       lost: (reason) => {
         if (this.#connection === connection) this.#step({ type: "connectionLost", reason });
       },
+      refused: (reason) => {
+        if (this.#connection === connection) this.#step({ type: "connectionRefused", reason });
+      },
     });
     this.#connection = connection;
   }
@@ -403,5 +411,5 @@ function isAddress(transport: Transport, address: string): boolean {
 
 /** A random nonce. It is never 0, because deployed decoders refuse 0. */
 function newNonce(): bigint {
-  return randomBytes(8).readBigInt64BE() || 1n;
+  return crypto.getRandomValues(new BigInt64Array(1))[0] || 1n;
 }

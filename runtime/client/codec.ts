@@ -1,5 +1,6 @@
+import { keptBytes } from "#needs-node";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
-import { givenBytes, keptBytes } from "../protocol/shared/own-bytes.ts";
+import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 

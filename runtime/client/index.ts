@@ -37,3 +37,4 @@ export type {
 } from "./codec.ts";
 export type { CallOptions, ConnectOptions } from "./options.ts";
 export type { ReceivedServerRequest } from "./server-request.ts";
+export { type TabSession, tabSession } from "./tab-session.ts";

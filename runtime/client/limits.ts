@@ -4,6 +4,8 @@ export class ClientLimits {
   readonly requestTimeoutMs: number = 60_000;
   /** Default of the client's `connectTimeoutMs`, for `connect` as a whole. */
   readonly connectTimeoutMs: number = 30_000;
+  /** Default of `sessionTimeoutMs` in a web page, which browsers may stop for minutes while nobody looks at it. */
+  readonly pageSessionTimeoutMs: number = 300_000;
   /**
    * Number of statuses kept for a slow reader. The oldest are dropped, so that the newest one still tells the present
    * state.

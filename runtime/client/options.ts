@@ -1,3 +1,4 @@
+import { observationOf, transportOf } from "#needs-node";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
@@ -6,7 +7,7 @@ import { capabilityProblem } from "../protocol/server/admission.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { type ClientOffer, reservedPrefix, withOffer } from "../protocol/shared/negotiation.ts";
-import { type CurveOptions, checkCurveOptions } from "../security/curve-options.ts";
+import type { CurveOptions } from "../security/curve-options.ts";
 import {
   checkKeys,
   describe,
@@ -15,8 +16,8 @@ import {
   optionalDuration,
   protocolVersion,
 } from "../shell/check-options.ts";
-import { type CheckedObservation, checkObservation, type ObservationOptions } from "../telemetry/options.ts";
-import { resolveTransport, type TransportName } from "../transport/named.ts";
+import type { CheckedObservation, ObservationOptions } from "../telemetry/options.ts";
+import type { TransportName } from "../transport/named.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type BytesCodec, type ClientCodec, checkCodec } from "./codec.ts";
 import { limits } from "./limits.ts";
@@ -61,8 +62,8 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   readonly acknowledge?: "taken" | "explicit" | undefined;
   /**
    * How long the session survives after this client's last sign of life. The server keeps the value within its own
-   * bounds, and the status `connected` reports the granted value. Default: the server's own setting. Version 1 of the
-   * protocol does not support this option.
+   * bounds, and the status `connected` reports the granted value. Default: the server's own setting, and 5 minutes in a
+   * web page. Version 1 of the protocol does not support this option.
    */
   readonly sessionTimeoutMs?: number | undefined;
   /**
@@ -129,13 +130,14 @@ export interface CheckedConnectOptions extends CheckedObservation {
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkConnectOptions(options: ConnectOptions<ClientCodec>): CheckedConnectOptions {
   checkKeys(options, KEYS, "the options of connect");
-  const transport = resolveTransport(options.transport, curveOfClient(options.curve));
+  const transport = transportOf(options);
   const acknowledge = options.acknowledge ?? "taken";
   if (acknowledge !== "taken" && acknowledge !== "explicit") {
     throw new InvalidArgumentError(`acknowledge is ${describe(acknowledge)}, it must be "taken" or "explicit"`);
   }
   const protocolVersionMax = protocolVersion(options.protocolVersionMax);
-  const sessionTimeoutMs = optionalDuration("sessionTimeoutMs", options.sessionTimeoutMs);
+  const sessionTimeoutMs =
+    optionalDuration("sessionTimeoutMs", options.sessionTimeoutMs) ?? pageTimeoutMs(protocolVersionMax);
   if (sessionTimeoutMs !== undefined && protocolVersionMax === 1) {
     throw new InvalidArgumentError(
       `sessionTimeoutMs is ${sessionTimeoutMs}, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2`,
@@ -160,16 +162,8 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec>): Check
     protocolVersionMax,
     signal: options.signal,
     transport,
-    ...checkObservation(options, {}),
+    ...observationOf(options),
   };
-}
-
-/** Requires the servers' key when the client has keys, because otherwise the client might be talking to an impostor. */
-function curveOfClient(curve: CurveOptions | undefined): CurveOptions | undefined {
-  if (curve === undefined || checkCurveOptions(curve).serverKey !== undefined) return curve;
-  throw new InvalidArgumentError(
-    "curve.serverKey is missing: give the public key of the servers, or one for each address",
-  );
 }
 
 function members(value: ConnectOptions["members"], transport: Transport): readonly Member[] {
@@ -179,6 +173,11 @@ function members(value: ConnectOptions["members"], transport: Transport): readon
     );
   }
   return memberList(value, transport.checkAddress);
+}
+
+/** A page asks for a longer session, because browsers freeze hidden ones. Version 1 of the protocol cannot ask. */
+function pageTimeoutMs(protocolVersionMax: ProtocolVersion): number | undefined {
+  return "document" in globalThis && protocolVersionMax > 1 ? limits.pageSessionTimeoutMs : undefined;
 }
 
 /**

@@ -1,5 +1,4 @@
-import { crc32 } from "node:zlib";
-import { decodeClientSessionMessage, encodeClientSessionMessage } from "../../generated/client-session/codec.ts";
+import { decodeClientSessionMessage, encodeClientSessionMessage } from "#needs-node";
 import type { ClientSessionToken } from "../../generated/client-session/messages.ts";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
@@ -67,3 +66,13 @@ function encode(token: ClientSessionToken): Uint8Array {
 const FORMAT_VERSION = 1;
 /** The greatest value of the token's field: about 49 days. */
 const MILLIS_MAX = 2 ** 32 - 1;
+
+/** CRC-32 as zlib computes it. A token has at most 272 bytes, and a client makes one in 5,000 commands. */
+function crc32(bytes: Uint8Array): number {
+  let crc = -1;
+  for (const byte of bytes) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
+  }
+  return ~crc >>> 0;
+}

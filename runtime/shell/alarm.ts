@@ -1,3 +1,5 @@
+import { inNextTurn, type Turn } from "./next-turn.ts";
+
 /**
  * Called when a deadline has come. `asOf`: the instant at which to judge deadlines. It may be slightly earlier than the
  * `now` of steps that came since. `lateMs`: for how long the process stood still and could not call this.
@@ -22,13 +24,13 @@ export type Ring = (asOf: number, lateMs: number) => void;
 export class Alarm {
   readonly #ring: Ring;
   readonly #received: () => number;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #delayMs = 0;
   /** The instant for which the timer is set. */
   #at = Number.POSITIVE_INFINITY;
   /** The instant that was requested while sockets are being read. */
   #next = Number.POSITIVE_INFINITY;
-  #reading: NodeJS.Immediate | undefined;
+  #reading: Turn | undefined;
   #asOf = 0;
   #lateMs = 0;
   #receivedBefore = 0;
@@ -49,7 +51,7 @@ export class Alarm {
     if (at >= this.#at) return;
     this.#at = at;
     const delayMs = Math.min(DELAY_MAX_MS, Math.max(0, Math.ceil(at - performance.now()) + EARLY_MS));
-    if (delayMs === this.#delayMs && this.#timer !== undefined) {
+    if (delayMs === this.#delayMs && this.#timer?.refresh !== undefined) {
       this.#timer.refresh();
       return;
     }
@@ -61,7 +63,7 @@ export class Alarm {
   /** Stops the alarm. */
   clear(): void {
     clearTimeout(this.#timer);
-    clearImmediate(this.#reading);
+    if (this.#reading !== undefined) this.#reading.run = undefined;
     this.#timer = undefined;
     this.#reading = undefined;
     this.#at = Number.POSITIVE_INFINITY;
@@ -75,7 +77,7 @@ export class Alarm {
   };
 
   #letSocketsBeRead(): void {
-    this.#reading = setImmediate(this.#haveRead);
+    this.#reading = inNextTurn(this.#haveRead);
     this.#receivedBefore = this.#received();
   }
 
@@ -108,6 +110,9 @@ export function afterAwake(delayMs: number, giveUp: () => void, received: () => 
   alarm.set(performance.now() + delayMs);
   return () => alarm.clear();
 }
+
+/** Timers of browsers are numbers, which cannot be reused. */
+type Timer = ReturnType<typeof setTimeout> & { readonly refresh?: () => void };
 
 /**
  * Node counts whole milliseconds, so a timer can come up to one millisecond early. The alarm would then ring for

@@ -23,7 +23,10 @@ export function harmlessly<Value>(
  * may contain some.
  */
 export function warn(text: string): void {
-  process.emitWarning(withoutSecrets(text), { type: "HawserWarning" });
+  const safe = withoutSecrets(text);
+  // Browsers have a console and no process.
+  if (globalThis.process?.emitWarning === undefined) console.warn(`HawserWarning: ${safe}`);
+  else process.emitWarning(safe, { type: "HawserWarning" });
 }
 
 const faulty = new WeakSet<object>();

@@ -34,6 +34,11 @@ export interface ConnectionHandlers {
   tooLong?(frame: LongFrame): boolean;
   /** The connection has ended, and nothing more will arrive from it. `reason` is a text for people. */
   lost(reason: string): void;
+  /**
+   * Called instead of `lost` if the server does not admit this client, and another attempt would fail too. A transport that
+   * cannot tell calls `lost`.
+   */
+  refused?(reason: string): void;
 }
 
 /** A client's connection to one server. You can send frames before it is established; they wait until then. */

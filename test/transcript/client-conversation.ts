@@ -118,7 +118,7 @@ export function clientConversation(): (command: string) => readonly string[] {
       case "query": {
         const timeoutMs =
           option === undefined ? limits.requestTimeoutMs : parseDuration(option.replace("timeout=", ""));
-        const call = new Call(verb, calls.length + 1, Buffer.from(argument), timeoutMs);
+        const call = new Call(verb, calls.length + 1, new TextEncoder().encode(argument), timeoutMs);
         calls.push(call);
         return step(call);
       }

@@ -45,7 +45,7 @@ export function arrow(direction: "<-" | "->", version: ProtocolVersion): string 
 
 /** Bytes, a map, a list of bytes or of members, a union's case or a scalar, as text. */
 export function formatValue(value: unknown): string {
-  if (value instanceof Uint8Array) return quoted(Buffer.from(value).toString());
+  if (value instanceof Uint8Array) return quoted(new TextDecoder().decode(value));
   if (Array.isArray(value)) return value.map(formatItem).join(",");
   if (typeof value === "object" && value !== null) {
     if ("type" in value) {
@@ -97,7 +97,7 @@ function parseField(type: string, name: string, text: string): unknown {
   switch (name) {
     case "payload":
     case "result":
-      return new Uint8Array(Buffer.from(text));
+      return new TextEncoder().encode(text);
     case "nonce":
       return BigInt(text);
     case "capabilities":
@@ -119,7 +119,7 @@ function parseField(type: string, name: string, text: string): unknown {
       return Number(text);
     case "traceId":
     case "spanId":
-      return new Uint8Array(Buffer.from(text));
+      return new TextEncoder().encode(text);
     case "reason":
       return type === "RequestError" || type === "QueryError" ? parseFailure(text) : text;
     default:

@@ -3,6 +3,7 @@ import { limits } from "../../runtime/limits.ts";
 import { InvalidArgumentError, ListenError } from "../../runtime/protocol/shared/errors.ts";
 import { generateKeyPair } from "../../runtime/security/index.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
+import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import { createZmtpTransport, zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { ClientEnd, ServerEnd } from "../support/ends.ts";
@@ -25,6 +26,14 @@ const subjects = {
   zeromq: { transport: zeromq, ...tcp },
   "zeromq with CURVE": { transport: createZeromqTransport({ curve }), ...tcp },
   "zeromq, polling": { transport: createZeromqTransport({ waiting: "polling" }), ...tcp },
+  websocket: {
+    transport: webSocketServer(),
+    anywhere: "ws://127.0.0.1:0/hawser",
+    bad: ["", "127.0.0.1:7000", "tcp://127.0.0.1:7000", "http://127.0.0.1:7000", "ws://", "ws://:7000"].concat(
+      ["ws://127.0.0.1:x", "ws://127.0.0.1:65536", "ws://300.1.1.1:7000", "ws://10.1:7000", "ws://a b:7000"],
+      ["ws://[::1:7000", "ws://127.0.0.1:7000/a b", "ws://127.0.0.1:7000#a"],
+    ),
+  },
   memory: {
     transport: createMemoryTransport(),
     anywhere: "memory://server",

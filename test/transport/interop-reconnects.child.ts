@@ -1,5 +1,6 @@
 import { readdirSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { getHeapStatistics } from "node:v8";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { collectGarbage } from "../support/collect-garbage.ts";
 import { ClientEnd, ServerEnd } from "../support/ends.ts";
@@ -76,5 +77,6 @@ async function memory(): Promise<{ readonly used: number; readonly resident: num
     await nextTurn();
   }
   const { heapUsed, external, rss } = process.memoryUsage();
-  return { used: heapUsed + external, resident: rss };
+  // The engine enlarges its heap by many MiB at a time without any leak, and `used` covers what is in the heap.
+  return { used: heapUsed + external, resident: rss - getHeapStatistics().total_physical_size };
 }

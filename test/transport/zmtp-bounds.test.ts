@@ -3,10 +3,9 @@ import { type Socket, connect as tcpConnect } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { zmtp } from "../../runtime/transport/zmtp/index.ts";
-import { Child } from "../support/child-process.ts";
-import type { ClientEnd } from "../support/ends.ts";
-import { portIn, Stage } from "../support/interop.ts";
+import { Stage } from "../support/interop.ts";
 import { connectAsClient, frame, greeting } from "../support/zmtp.ts";
+import { attackedServer, flood } from "./attacked-server.ts";
 
 /** Measures how much memory an attacker can make a server use, in a process that does nothing else. */
 const stage = new Stage();
@@ -15,30 +14,6 @@ afterEach(() => stage.clear());
 const MiB = 1024 * 1024;
 /** A PING that lets the server choose how long the connection may be silent. */
 const pingWithoutLifetime = Buffer.from("\x04\x07\x04PING\0\0", "latin1");
-
-interface AttackedServer {
-  readonly port: number;
-  /** A client that takes no part in the attack. */
-  readonly bystander: ClientEnd;
-  /** Requests a figure: `memory`, `descriptors` or `cpu`. */
-  ask(question: string): Promise<number>;
-}
-
-/** Starts an echoing server in its own process. */
-async function startServer(shell?: string): Promise<AttackedServer> {
-  const child = new Child("transport/zmtp-server.child.ts", [], shell);
-  stage.defer(() => child.kill());
-  const address = (await child.said("listens ")).slice("listens ".length);
-  const bystander = stage.connect(zmtp, address);
-  expect(await bystander.echo("before")).toBe("before");
-  async function ask(question: string): Promise<number> {
-    child.tell(question);
-    const answer = await child.said(`${question} `);
-    child.lines.splice(child.lines.indexOf(answer), 1);
-    return Number(answer.slice(question.length + 1));
-  }
-  return { bystander, port: portIn(address), ask };
-}
 
 async function guestAt(port: number): Promise<Socket> {
   const guest = tcpConnect(port, "127.0.0.1");
@@ -55,7 +30,7 @@ async function clientAt(port: number): Promise<Socket> {
 }
 
 test("frames of the greatest length that are never finished cost what was sent of them", async () => {
-  const { bystander, port, ask } = await startServer();
+  const { bystander, port, ask } = await attackedServer(stage, zmtp);
   const before = await ask("memory");
   const header = Buffer.from([2, 0, 0, 0, 0, 0, 0, 0, 0]);
   header.writeUInt32BE(limits.frameBytesMax, 5);
@@ -87,7 +62,7 @@ const floods = {
 test.each(Object.entries(floods))(
   "a flood of %s from a client that reads nothing is not taken in",
   async (_name, { unit, answerBytes }) => {
-    const attacked = await startServer();
+    const attacked = await attackedServer(stage, zmtp);
     const { bystander, port, ask } = attacked;
     const before = await ask("memory");
     const guest = await clientAt(port);
@@ -118,21 +93,8 @@ test.each(Object.entries(floods))(
   },
 );
 
-/** Writes until the server accepts nothing more and is idle. Returns the number of written bytes. */
-async function flood(guest: Socket, piece: Buffer, { bystander, ask }: AttackedServer): Promise<number> {
-  for (let sent = piece.byteLength; ; sent += piece.byteLength) {
-    let isTaken = false;
-    guest.write(piece, () => {
-      isTaken = true;
-    });
-    for (let round = 0; round < 50; round++) expect(await bystander.echo("during")).toBe("during");
-    while (!isTaken && (await ask("cpu")) > 0.2);
-    if (!isTaken || sent > 200 * MiB) return sent;
-  }
-}
-
 test("connections that come and go leave no memory and no descriptors behind", async () => {
-  const { port, ask } = await startServer();
+  const { port, ask } = await attackedServer(stage, zmtp);
   const visit = async (count: number): Promise<void> => {
     for (let round = 0; round < count; round += 100) {
       const guests = await Promise.all(
@@ -154,7 +116,7 @@ test("connections that come and go leave no memory and no descriptors behind", a
 });
 
 test("a server without descriptors waits for some without spinning", async () => {
-  const { bystander, port, ask } = await startServer('ulimit -n 60; exec "$@"');
+  const { bystander, port, ask } = await attackedServer(stage, zmtp, 'ulimit -n 60; exec "$@"');
   const guests = await Promise.all(Array.from({ length: 100 }, () => guestAt(port)));
   // The server closes connections for which it had no descriptor.
   await expect.poll(() => guests.filter((guest) => guest.closed).length).toBeGreaterThan(40);

@@ -16,9 +16,11 @@ export interface ArenaOptions {
   /** The prefix of the servers' keys in etcd. */
   readonly prefix: string;
   readonly skipsBarrier: boolean;
+  /** Whether servers keep snapshots on their own disks. Otherwise the snapshots are in etcd. */
+  readonly keepsSnapshots: boolean;
   /** Values for single servers that differ from the default. */
   readonly electionTimeoutMs?: Readonly<Record<string, number>>;
-  readonly clients: readonly Pick<ClientSettings, "does" | "isImpatient">[];
+  readonly clients: readonly Pick<ClientSettings, "does" | "isImpatient" | "isPage">[];
 }
 
 /** Servers on an etcd cluster with their clients. Every link between them can be broken. */
@@ -39,26 +41,29 @@ export class Arena implements AsyncDisposable {
 
   /** Creates the links, without starting any process. */
   static async create(options: ArenaOptions): Promise<Arena> {
-    const ports = await freePorts(SERVERS.length);
+    const ports = await freePorts(SERVERS.length * 2);
+    const webPorts = ports.splice(SERVERS.length);
     const etcdLinks = new Map<string, readonly TcpProxy[]>();
     const clientLinks = new Map<string, readonly TcpProxy[]>();
     for (const [at, name] of SERVERS.entries()) {
       const toEtcd = options.etcd.clientPorts.map((port) => TcpProxy.start(port));
       etcdLinks.set(name, await Promise.all(toEtcd));
-      const toServer = options.clients.map(() => TcpProxy.start(ports[at] ?? 0));
+      const toServer = options.clients.map(({ isPage }) => TcpProxy.start((isPage ? webPorts : ports)[at] ?? 0));
       clientLinks.set(name, await Promise.all(toServer));
     }
     const addresses = Object.fromEntries(SERVERS.map((name, at) => [name, `tcp://127.0.0.1:${ports[at]}`]));
-    return new Arena(options, addresses, etcdLinks, clientLinks);
+    const webAddresses = new Map(SERVERS.map((name, at) => [name, `ws://127.0.0.1:${webPorts[at]}`]));
+    return new Arena(options, addresses, webAddresses, etcdLinks, clientLinks);
   }
 
   private constructor(
     options: ArenaOptions,
     addresses: Readonly<Record<string, string>>,
+    webAddresses: ReadonlyMap<string, string>,
     etcdLinks: ReadonlyMap<string, readonly TcpProxy[]>,
     clientLinks: ReadonlyMap<string, readonly TcpProxy[]>,
   ) {
-    const { etcd, record, directory, prefix, skipsBarrier, electionTimeoutMs = {} } = options;
+    const { etcd, record, directory, prefix, skipsBarrier, keepsSnapshots, electionTimeoutMs = {} } = options;
     this.#options = options;
     this.etcd = etcd;
     this.record = record;
@@ -69,11 +74,13 @@ export class Arena implements AsyncDisposable {
       const settings = {
         memberId: name,
         address: addresses[name] ?? "",
+        webAddress: webAddresses.get(name) ?? "",
         endpoints: (etcdLinks.get(name) ?? []).map(({ port }) => `http://127.0.0.1:${port}`),
         prefix,
         snapshotEntries: SNAPSHOT_ENTRIES,
         electionTimeoutMs: electionTimeoutMs[name],
         skipsBarrier,
+        snapshotDirectory: keepsSnapshots ? `${directory}/snapshots-${name}` : undefined,
       };
       return new ServerMember(settings, `${directory}/server-${name}.log`, record);
     });
@@ -83,7 +90,8 @@ export class Arena implements AsyncDisposable {
   async startClients(): Promise<void> {
     const { clients, record, seed, directory } = this.#options;
     const settings = clients.map((client, at): ClientSettings => {
-      const links = SERVERS.map((name) => [name, `tcp://127.0.0.1:${this.#clientLinks.get(name)?.[at]?.port}`]);
+      const scheme = client.isPage ? "ws" : "tcp";
+      const links = SERVERS.map((name) => [name, `${scheme}://127.0.0.1:${this.#clientLinks.get(name)?.[at]?.port}`]);
       return { ...client, number: at + 1, members: Object.fromEntries(links) };
     });
     const half = Math.ceil(settings.length / 2);

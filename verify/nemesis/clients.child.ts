@@ -1,9 +1,10 @@
 /** Runs some clients of the fault test in their own process: `clients.child.ts SETTINGS`. They report their results. */
 import { setTimeout as delay } from "node:timers/promises";
-import { type CallOptions, type Client, connect, isRequestError, isSessionError } from "hawser/client";
+import { type CallOptions, connect, isRequestError, isSessionError } from "hawser/client";
 import { Chance } from "../shared/chance.ts";
 import { clientCodec } from "./generated/codec.ts";
 import { type Operation, PROCESSES_PER_CLIENT } from "./history.ts";
+import { PageClient, type RegistersClient } from "./page-client.ts";
 import type { ClientSettings, ClientsMessage, ClientsOrder, ClientsSettings } from "./process-messages.ts";
 
 /** Number of calls that a client has in flight. */
@@ -29,13 +30,13 @@ let untold: Operation[] = [];
 
 /** One caller of a client. In the history it is a process, or several one after the other. */
 class Caller {
-  readonly #client: Client<typeof clientCodec>;
+  readonly #client: RegistersClient;
   readonly #does: ClientSettings["does"];
   readonly #chance: Chance;
   readonly #numbers: Numbers;
   #process: number;
 
-  constructor(client: Client<typeof clientCodec>, does: ClientSettings["does"], seed: number, numbers: Numbers) {
+  constructor(client: RegistersClient, does: ClientSettings["does"], seed: number, numbers: Numbers) {
     this.#client = client;
     this.#does = does;
     this.#chance = new Chance(seed);
@@ -132,7 +133,9 @@ function tellOperations(): void {
   untold = [];
 }
 
-async function open({ number, members, isImpatient }: ClientSettings): Promise<Client<typeof clientCodec>> {
+async function open({ number, members, isImpatient, isPage }: ClientSettings): Promise<RegistersClient> {
+  const ended = (reason: string) => tell({ type: "trouble", text: `client ${number}: ${reason}` });
+  if (isPage) return PageClient.connect({ members, capabilities: { nemesis: number } }, ended);
   const soon = { keepAliveIntervalMs: 1_000, connectionTimeoutMs: 1_000, resendAfterMs: 2_000 };
   const client = await connect({
     members,
@@ -142,8 +145,7 @@ async function open({ number, members, isImpatient }: ClientSettings): Promise<C
   });
   void (async () => {
     for await (const status of client.status()) {
-      if (status.type === "sessionExpired")
-        tell({ type: "trouble", text: `client ${number}: ${status.error.message}` });
+      if (status.type === "sessionExpired") ended(status.error.message);
     }
   })();
   return client;

@@ -15,12 +15,13 @@ export async function runControl(
   options: Pick<ArenaOptions, "etcd" | "record" | "seed" | "directory">,
   porcupine: Porcupine | undefined,
 ): Promise<Judgement> {
-  const writers = Array.from({ length: 4 }, () => ({ does: "writes", isImpatient: true }) as const);
-  const readers = Array.from({ length: 4 }, () => ({ does: "reads", isImpatient: false }) as const);
+  const writers = Array.from({ length: 4 }, () => ({ does: "writes", isImpatient: true, isPage: false }) as const);
+  const readers = Array.from({ length: 4 }, () => ({ does: "reads", isImpatient: false, isPage: false }) as const);
   await using arena = await Arena.create({
     ...options,
     prefix: "control/",
     skipsBarrier: true,
+    keepsSnapshots: false,
     electionTimeoutMs: { a: SLOW_ELECTION_TIMEOUT_MS },
     clients: [...writers, ...readers],
   });
@@ -51,7 +52,7 @@ export async function runControl(
 async function until(what: string, isSo: () => boolean): Promise<void> {
   for (const end = performance.now() + TIMEOUT_MS; !isSo(); await delay(POLL_MS)) {
     if (performance.now() > end)
-      throw new Error(`in the negative control it took more than ${TIMEOUT_MS / 1_000} s: ${what}`);
+      throw new Error(`the negative control waited more than ${TIMEOUT_MS / 1_000} s: ${what}`);
   }
 }
 

@@ -58,6 +58,17 @@ export const faults: readonly Fault[] = [
     },
   },
   {
+    kind: "loss of a server with its disk",
+    async run(context) {
+      const server = await follower(context);
+      context.strikes(server.name);
+      await server.kill();
+      server.loseDisk();
+      await context.last(200, 3_000);
+      await server.start();
+    },
+  },
+  {
     kind: "kill -9 of all servers",
     async run({ arena, last, strikes }) {
       strikes("a, b, c");

@@ -41,7 +41,7 @@ test("the journal: lost, doubled, denied and unknown commands are found", () => 
   expect(promises(history, [2, 5])).toEqual(["no answered command is lost"]);
   expect(promises(history, [1, 2])).toEqual(["no answered command is lost"]);
   expect(promises(history, [1, 2, 1, 5])).toEqual(["no command is applied twice"]);
-  expect(promises(history, [1, 2, 3, 5])).toEqual(["no command is applied that was said not to be"]);
+  expect(promises(history, [1, 2, 3, 5])).toEqual(["no command is applied that was reported as not applied"]);
   expect(promises(history, [1, 2, 5, 9])).toEqual(["no command is applied that nobody sent"]);
 });
 

@@ -7,7 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { EtcdMissingError } from "../../examples/cluster/etcd-process.ts";
-import { anySeed, readOptions, wholeNumber } from "../shared/options.ts";
+import { anySeed } from "../../test/support/seed.ts";
+import { readOptions, wholeNumber } from "../shared/options.ts";
 import { runControl } from "./control.ts";
 import { EtcdCluster } from "./etcd-cluster.ts";
 import { GoMissingError, Porcupine } from "./porcupine.ts";
@@ -18,16 +19,18 @@ import type { Judgement } from "./verdict.ts";
 
 const help = `npm run verify -- nemesis [--seconds N] [--seed N] [--clients N] [--control] [--keep]
 
-Three servers on three members of etcd, and clients that write, compare and read registers, while processes are killed and
-stopped and links between them are broken. What the clients saw is checked, and what the servers have in the end.
+This program starts three servers on three members of etcd, and clients that write, compare and read registers. Meanwhile it
+kills and stops processes and breaks links between them. At the end it checks all results of the clients and the states of the
+servers.
 
---seconds   how long things are broken (60)
---seed      the order of the faults, and what clients ask for (another one each time)
---clients   how many clients (8)
---control   the negative control only: servers without a read barrier, which has to be noticed
---keep      keep the history and the logs although all is well
+--seconds   duration of the faults (60)
+--seed      order of the faults and of the clients' operations (random)
+--clients   number of clients (8)
+--control   run only the negative control: servers without a read barrier, which the checkers must detect
+--keep      keep the history and the logs after a good run, too
 
-Exit code 0; 1 when a promise was not kept; 2 for a wrong option. Needs etcd; without Go the checker Porcupine is left out.`;
+Exit codes: 0 all promises were kept; 1 a promise was broken; 2 a wrong option. The program needs etcd. Without Go it skips the
+checker Porcupine.`;
 
 interface Options {
   readonly seconds: number;
@@ -48,7 +51,7 @@ async function main(given: Options): Promise<number> {
   const interrupt = new AbortController();
   const onSignal = () => {
     if (interrupt.signal.aborted) process.exit(130);
-    console.log("interrupted: what is broken is put right, then the end; once more ends at once");
+    console.log("interrupted: the faults end, and then the run; press Ctrl+C again to end it at once");
     interrupt.abort();
   };
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
@@ -63,11 +66,11 @@ async function main(given: Options): Promise<number> {
     for (const { name, lastLines } of etcd.members)
       writeFileSync(`${directory}/etcd-${name}.log`, lastLines.join("\n"));
     if (isGood && isCaught) {
-      if (given.keepsFiles) console.log(`history and logs stay in ${directory}`);
+      if (given.keepsFiles) console.log(`the history and the logs are kept in ${directory}`);
       else rmSync(directory, { recursive: true });
       return 0;
     }
-    console.log(`seed ${given.seed}; history and logs stay in ${directory}`);
+    console.log(`seed ${given.seed}; the history and the logs are kept in ${directory}`);
     return 1;
   } catch (error) {
     if (!(error instanceof EtcdMissingError) || isCi) throw error;

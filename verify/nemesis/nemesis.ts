@@ -64,7 +64,7 @@ export class Nemesis {
       if (isWhole && answered && arena.leader !== undefined) return;
       if (performance.now() < end) continue;
       const what = `etcd is ${isWhole ? "" : "not "}whole, ${arena.leader?.name ?? "nobody"} leads, clients are ${answered ? "" : "not "}answered`;
-      throw new Error(`${RECOVERY_TIMEOUT_MS / 1_000} s after the last fault was put right ${what}`);
+      throw new Error(`${RECOVERY_TIMEOUT_MS / 1_000} s after the end of the last fault ${what}`);
     }
   }
 

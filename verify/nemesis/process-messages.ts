@@ -6,10 +6,14 @@ export interface ServerSettings {
   readonly memberId: string;
   /** The address at every start: `tcp://127.0.0.1:7000`. */
   readonly address: string;
+  /** The address for web pages: `ws://127.0.0.1:7001`. */
+  readonly webAddress: string;
   readonly endpoints: readonly string[];
   readonly prefix: string;
   readonly snapshotEntries: number;
   readonly electionTimeoutMs?: number | undefined;
+  /** Where the server keeps its own snapshots; `undefined` if they are in etcd. */
+  readonly snapshotDirectory: string | undefined;
   /** For the negative control: answers queries from the applied state without a read barrier. */
   readonly skipsBarrier: boolean;
 }
@@ -42,6 +46,8 @@ export interface ClientSettings {
   readonly does: "everything" | "reads" | "writes";
   /** Whether the client changes to another server sooner than by default. */
   readonly isImpatient: boolean;
+  /** Whether the client runs in a web page. */
+  readonly isPage: boolean;
 }
 
 /** The settings of `clients.child.ts`, as JSON. */

@@ -1,3 +1,4 @@
+import { chromiumPath } from "../../test/support/chromium.ts";
 import { Arena, type ArenaOptions } from "./arena.ts";
 import { Nemesis, type Strike } from "./nemesis.ts";
 import { readEverything } from "./observer.ts";
@@ -34,8 +35,10 @@ export interface RunResult {
 /** Causes faults in a cluster for a while, lets it recover, and checks all guarantees. */
 export async function runFaults(options: RunOptions): Promise<RunResult> {
   const { etcd, record, seed, directory, porcupine } = options;
+  // On CI a missing browser is a failure.
+  const hasBrowser = chromiumPath !== undefined || process.env["CI"] === "true";
   const clients = Array.from({ length: options.clients }, (_, at) => {
-    return { does: "everything", isImpatient: at % 2 === 1 } as const;
+    return { does: "everything", isImpatient: at % 2 === 1, isPage: at === 0 && hasBrowser } as const;
   });
   await using arena = await Arena.create({
     etcd,
@@ -44,6 +47,7 @@ export async function runFaults(options: RunOptions): Promise<RunResult> {
     directory,
     prefix: "run/",
     skipsBarrier: false,
+    keepsSnapshots: seed % 2 === 0,
     clients,
   });
   const nemesis = new Nemesis(arena, seed, options.interrupted, options.struck);
@@ -72,7 +76,7 @@ export async function runFaults(options: RunOptions): Promise<RunResult> {
     ...checkJournal(record.operations, journal),
     ...states,
     ...checkRollingRestarts(record.operations, nemesis.strikes),
-    ...violation("nothing happens that must not", record.troubles),
+    ...violation("no process reports a fault", record.troubles),
   ];
   return { strikes: nemesis.strikes, violations, judgement, journalLength: journal.length };
 }
@@ -84,7 +88,7 @@ export async function runFaults(options: RunOptions): Promise<RunResult> {
 async function endOfCalls(arena: Arena): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
-    const text = `calls of clients have no answer ${END_TIMEOUT_MS / 1_000} s after the last fault was put right`;
+    const text = `calls of clients have no answer ${END_TIMEOUT_MS / 1_000} s after the end of the last fault`;
     timer = setTimeout(() => reject(new Error(text)), END_TIMEOUT_MS);
   });
   await Promise.race([arena.stopClients(), timeout]);

@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { NemesisChild } from "../shared/child-process.ts";
 import type { ServerMessage, ServerOrder, ServerSettings } from "./process-messages.ts";
 import type { RunRecord } from "./run-record.ts";
@@ -62,6 +63,12 @@ export class ServerMember {
     await this.#end("SIGKILL");
   }
 
+  /** Deletes the snapshots of a server that was killed, if it keeps its own. */
+  loseDisk(): void {
+    const { snapshotDirectory } = this.#settings;
+    if (snapshotDirectory !== undefined) rmSync(snapshotDirectory, { recursive: true, force: true });
+  }
+
   /** SIGTERM: the server hands over its leadership and ends. */
   async stop(): Promise<void> {
     const child = this.#process;
@@ -69,7 +76,7 @@ export class ServerMember {
     const how = await this.#end("SIGTERM");
     clearTimeout(impatience);
     if (child !== undefined && how !== "exit code 0")
-      this.#record.trouble(`server ${this.name} did not stop in good order: ${how}`);
+      this.#record.trouble(`server ${this.name} did not stop cleanly: ${how}`);
   }
 
   pause(): void {
@@ -86,7 +93,7 @@ export class ServerMember {
   tellState(): Promise<MemberState> {
     return new Promise((resolve, reject) => {
       const timeout = setTimeout(
-        () => reject(new Error(`server ${this.name} does not say its state`)),
+        () => reject(new Error(`server ${this.name} does not report its state`)),
         STATE_TIMEOUT_MS,
       );
       this.#state = (state) => {

@@ -1,6 +1,7 @@
 /** Runs one server of the fault test in its own process: `server.child.ts SETTINGS`. It reports to its parent. */
 import { type Application, type ConsensusEngine, startServer, typed } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
+import { webSocketServer } from "hawser/transport/websocket/server";
 import { serverCodec } from "./generated/codec.ts";
 import type { ServerMessage, ServerOrder, ServerSettings } from "./process-messages.ts";
 import { Registers } from "./registers.ts";
@@ -18,6 +19,7 @@ function observed(engine: ConsensusEngine): ConsensusEngine {
     get leadership() {
       return engine.leadership;
     },
+    savesOnEveryMember: engine.savesOnEveryMember,
     start(application) {
       const observedApplication: Application = {
         onEntry: (entry) => application.onEntry(entry),
@@ -40,17 +42,23 @@ function observed(engine: ConsensusEngine): ConsensusEngine {
   };
 }
 
-const { memberId, address, endpoints, prefix, electionTimeoutMs, snapshotEntries } = settings;
+const { memberId, address, webAddress, endpoints, prefix, electionTimeoutMs, snapshotEntries, snapshotDirectory } =
+  settings;
 const registers = new Registers((checkpoint) => tell({ type: "checkpoint", checkpoint }));
 const server = await startServer({
   memberId,
   address,
+  alsoAt: [{ address: webAddress, transport: webSocketServer() }],
   engine: observed(
     etcdEngine({
       endpoints,
       memberId,
       prefix,
       electionTimeoutMs,
+      snapshots:
+        snapshotDirectory === undefined
+          ? undefined
+          : { directory: snapshotDirectory, address: "http://127.0.0.1:0", inEtcd: false },
       onReport: (report) => tell({ type: "trouble", isFault: false, text: JSON.stringify(report) }),
     }),
   ),

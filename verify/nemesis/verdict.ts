@@ -28,14 +28,14 @@ export async function judge(history: readonly Operation[], porcupine: Porcupine 
   const registers = registersOf(history);
   for (const key of ours.notLinearizable) {
     const shortest = explanation(registers.get(key) ?? []).map(describeOperation);
-    violations.push(...violation(`linearizable: no order explains what was seen of register ${key}`, shortest));
+    violations.push(...violation(`linearizable: no order explains the results of register ${key}`, shortest));
   }
   for (const key of ours.undecided) {
     violations.push({ promise: "linearizable", details: [`our checker gave up on register ${key}`] });
   }
   if (theirs !== undefined && !isSame(ours, theirs)) {
     const details = [`ours: ${JSON.stringify(ours)}`, `Porcupine: ${JSON.stringify(theirs)}`];
-    violations.push({ promise: "both checkers say the same", details });
+    violations.push({ promise: "both checkers agree", details });
   }
   return { violations, ours, theirs };
 }
@@ -59,7 +59,7 @@ export function checkJournal(history: readonly Operation[], journal: readonly nu
       described(commands, (serial, operation) => isTold(operation) && !applied.has(serial)),
     ),
     violation(
-      "no command is applied that was said not to be",
+      "no command is applied that was reported as not applied",
       described(commands, (serial, { failure }) => failure?.outcome === "not-applied" && applied.has(serial)),
     ),
     violation("no command is applied that nobody sent", journal.filter((serial) => !asked.has(serial)).map(String)),

@@ -9,8 +9,9 @@ export type CallId = number;
  * One command or query of the application, from the call until it is settled.
  *
  * The shell creates the object and gets the same object back in `resolve` or `reject`, so neither the shell nor the
- * core has to look up a call by its id. The shell may extend this class to hold the promise. Only the core may change
- * the fields that are not readonly.
+ * core has to look up a call by its id. Only the core may change the fields that are not readonly, except `attachment`.
+ *
+ * The shell does not extend this class, because the constructor of a derived class takes twice as long.
  */
 export class Call {
   readonly type: "submit" | "query";
@@ -18,6 +19,10 @@ export class Call {
   readonly payload: Uint8Array;
   /** How long the caller waits, in milliseconds. */
   readonly timeoutMs: number;
+  /** Settles the caller's promise. Only the shell uses this. */
+  readonly settle: (answer: unknown) => void;
+  /** What else the shell needs when the call is settled. */
+  attachment: unknown = undefined;
   /** The command's request id, or the query's correlation id. 0 until the session assigns it. */
   requestId: RequestId = 0;
   /** When the session took the call, in milliseconds since the Unix epoch. */
@@ -35,11 +40,18 @@ export class Call {
   /** Number of times a server answered that it is overloaded. */
   refusals = 0;
 
-  constructor(type: Call["type"], callId: CallId, payload: Uint8Array, timeoutMs: number) {
+  constructor(
+    type: Call["type"],
+    callId: CallId,
+    payload: Uint8Array,
+    timeoutMs: number,
+    settle: (answer: unknown) => void = ignore,
+  ) {
     this.type = type;
     this.callId = callId;
     this.payload = payload;
     this.timeoutMs = timeoutMs;
+    this.settle = settle;
   }
 
   /** The kind of call, as error messages name it. */
@@ -52,3 +64,5 @@ export class Call {
 export function outcomeOf(call: Call): Outcome {
   return call.inDoubt > 0 && call.type === "submit" ? "unknown" : "not-applied";
 }
+
+function ignore(): void {}

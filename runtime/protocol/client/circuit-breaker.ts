@@ -12,7 +12,9 @@ export type CircuitState = "closed" | "half-open" | "open";
  * a member that refuses connections at once is tried again sooner than one that never answers. After the pause a single
  * attempt decides.
  *
- * Units: instants are monotonic milliseconds. Source: Nygard, Release It!, 2nd edition, 2018, "Circuit Breaker".
+ * Units: instants are monotonic milliseconds.
+ *
+ * Source: Nygard, Release It!, 2nd edition, 2018, "Circuit Breaker".
  */
 export class CircuitBreaker {
   readonly #limits: ClientSessionLimits;

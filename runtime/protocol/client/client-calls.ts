@@ -69,9 +69,12 @@ export class ClientCalls {
     return this.#pending.size;
   }
 
-  /** Number of further calls that fit, even if their payloads have the greatest length. */
-  get room(): number {
-    return this.#pending.room(sharedLimits.payloadBytesMax);
+  /**
+   * Number of further calls that fit, even if their payloads have the greatest length, after some calls with payloads of
+   * this length in total.
+   */
+  roomBeside(calls: number, payloadBytes: number): number {
+    return this.#pending.room(sharedLimits.payloadBytesMax, calls, payloadBytes);
   }
 
   /**
@@ -91,7 +94,7 @@ export class ClientCalls {
       this.#refuse(call, "ERR_PAYLOAD_TOO_LARGE", text);
       return;
     }
-    if (!this.#pending.hasRoom(payload.length)) {
+    if (this.#pending.room(payload.length) === 0) {
       const { size, payloadBytes, nextRequestId, lowestPendingRequestId } = this.#pending;
       const { requestsInFlightMax, requestBytesInFlightMax } = this.#options.limits;
       const text = `${size} requests of ${payloadBytes} bytes wait for their answer, the first of them ${nextRequestId - lowestPendingRequestId} commands ago; the limits are ${requestsInFlightMax}, ${requestBytesInFlightMax} and ${sharedLimits.requestWindow}; wait for capacity() first`;

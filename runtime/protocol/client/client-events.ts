@@ -24,6 +24,11 @@ export interface ClientSessionOptions {
   readonly capabilities: Capabilities;
   /** The newest version of the protocol that this client speaks. */
   readonly protocolVersionMax: ProtocolVersion;
+  /**
+   * The version of each connection until the server has answered. Default: 1, because an older server may have taken over
+   * the address.
+   */
+  readonly openingVersion?: ProtocolVersion | undefined;
   /** How long the session should survive after the last sign of life; `undefined` leaves this to the server. */
   readonly sessionTimeoutMs: number | undefined;
   /**
@@ -80,6 +85,8 @@ export type ClientEvent =
   | { readonly type: "tooLong"; readonly answer: AnswerHead; readonly frame: FrameLengths }
   /** The connection was lost. */
   | { readonly type: "connectionLost"; readonly reason: string }
+  /** The transport has learned that the server does not admit this client, and would not admit it later either. */
+  | { readonly type: "connectionRefused"; readonly reason: string }
   /** The session that the effect `save` asked to store is stored. */
   | { readonly type: "saved" }
   /** The session that the effect `save` asked to store could not be stored. */

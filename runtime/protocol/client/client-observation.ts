@@ -26,7 +26,7 @@ export type ObservedEvent =
   | { readonly type: "submit" | "query"; readonly callId: CallId; readonly payloadBytes: number }
   | { readonly type: "abort"; readonly callId: CallId }
   | { readonly type: "acknowledge" | "giveBack"; readonly requestId: RequestId }
-  | { readonly type: "saveFailed" | "connectionLost"; readonly reason: string }
+  | { readonly type: "saveFailed" | "connectionLost" | "connectionRefused"; readonly reason: string }
   | {
       readonly type: "received";
       readonly version: ProtocolVersion;
@@ -47,7 +47,7 @@ export function observations(event: ClientEvent, state: ClientStateName, now: nu
 
 function sourceOf({ type }: SingleEvent): ClientObservation["source"] {
   if (type === "deadline") return "timer";
-  return type === "received" || type === "tooLong" || type === "connectionLost" ? "network" : "application";
+  return type === "received" || type === "tooLong" || type.startsWith("connection") ? "network" : "application";
 }
 
 function observed(event: SingleEvent): ObservedEvent {

@@ -1,8 +1,9 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { ClientMessage, Member, RequestId, ServerRequest } from "../../../generated/protocol/messages.ts";
 import type { RequestError, SessionError } from "../shared/errors.ts";
-import { bytesInBatch, FrameDraft } from "../shared/frame-draft.ts";
+import { clientBytesInBatch, FrameDraft } from "../shared/frame-draft.ts";
 import type { TraceContext } from "../shared/trace-context.ts";
+import { hasBatches } from "../shared/versions.ts";
 import type { Call } from "./call.ts";
 import type { ClientEffect, ClientStatus } from "./client-events.ts";
 import { ClientTally } from "./client-tally.ts";
@@ -13,8 +14,15 @@ export class ClientOutput {
   /** Counts what the client has done. */
   readonly tally: ClientTally = new ClientTally();
   #effects: ClientEffect[] = [];
-  #version: ProtocolVersion = 1;
+  readonly #openingVersion: ProtocolVersion;
+  #version: ProtocolVersion;
   #draft: FrameDraft<ClientMessage> | undefined;
+
+  /** `openingVersion`: the version of each connection until the server has answered. */
+  constructor(openingVersion: ProtocolVersion = 1) {
+    this.#openingVersion = openingVersion;
+    this.#version = openingVersion;
+  }
 
   /** Returns the collected effects and begins anew. */
   take(): readonly ClientEffect[] {
@@ -24,9 +32,8 @@ export class ClientOutput {
     return effects;
   }
 
-  /** Opens a connection. It uses version 1 until the server has answered. */
   dial(member: Member): void {
-    this.#version = 1;
+    this.#version = this.#openingVersion;
     this.#draft = undefined;
     this.#effects.push({ type: "dial", member });
   }
@@ -43,7 +50,7 @@ export class ClientOutput {
 
   send(message: ClientMessage): void {
     const version = this.#version;
-    const byteLength = version === 1 ? undefined : bytesInBatch(message);
+    const byteLength = hasBatches(version) ? clientBytesInBatch(message) : undefined;
     const draft = this.#draft;
     if (byteLength !== undefined && draft?.add(message, byteLength) === true) {
       // The draft's second message created the batch. Later messages join that batch, so its effect need not be
@@ -59,7 +66,7 @@ export class ClientOutput {
 
   /** Tells the server the trace of the command that is sent next. Version 1 has no message for this. */
   trace(requestId: RequestId, { traceId, spanId, flags }: TraceContext): void {
-    if (this.#version > 1) this.send({ type: "RequestTrace", requestId, traceId, spanId, flags });
+    if (hasBatches(this.#version)) this.send({ type: "RequestTrace", requestId, traceId, spanId, flags });
   }
 
   resolve(call: Call, result: Uint8Array): void {

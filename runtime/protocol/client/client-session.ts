@@ -49,7 +49,7 @@ export class ClientSession {
   readonly #options: ClientSessionOptions;
   readonly #limits: ClientSessionLimits;
   readonly #handshakes: ClientHandshakes;
-  readonly #output = new ClientOutput();
+  readonly #output: ClientOutput;
   readonly #calls: ClientCalls;
   readonly #route: ClientRoute;
   readonly #inbox: ServerRequestInbox;
@@ -62,6 +62,7 @@ export class ClientSession {
     const { resumed, savesSession = false } = options;
     this.#options = options;
     this.#limits = options.limits ?? limits;
+    this.#output = new ClientOutput(options.openingVersion);
     this.#sessionId = resumed?.sessionId;
     this.#sessionTimeoutMs = resumed?.sessionTimeoutMs ?? options.sessionTimeoutMs ?? 0;
     this.#handshakes = new ClientHandshakes(options);
@@ -93,7 +94,12 @@ export class ClientSession {
 
   /** Number of further calls that fit, even if their payloads have the greatest length. */
   get room(): number {
-    return this.#calls.room;
+    return this.roomBeside(0, 0);
+  }
+
+  /** The same after some calls that the session has not been told of, with payloads of this length in total. */
+  roomBeside(calls: number, payloadBytes: number): number {
+    return this.#calls.roomBeside(calls, payloadBytes);
   }
 
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
@@ -140,6 +146,9 @@ export class ClientSession {
         return;
       case "connectionLost":
         this.#lost(event.reason);
+        return;
+      case "connectionRefused":
+        this.#refused(event.reason);
         return;
       case "saved":
       case "saveFailed":
@@ -342,6 +351,11 @@ export class ClientSession {
   #lost(reason: string): void {
     if (this.#state.name === "closing") this.#finish({ type: "closed" });
     else if (this.#state.name === "connecting" || this.#state.name === "connected") this.#broken(reason);
+  }
+
+  #refused(reason: string): void {
+    if (this.#state.name !== "connecting" && this.#state.name !== "connected") this.#lost(reason);
+    else this.#end("sessionRejected", rejection("Unauthorized", this.#sessionId, reason));
   }
 
   /** Handles a member that cannot be reached, or that sends invalid messages. */

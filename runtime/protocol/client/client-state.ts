@@ -8,6 +8,7 @@ import type {
 } from "../../../generated/protocol/messages.ts";
 import { SessionError } from "../shared/errors.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
+import { confirmsEnd } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
 import type { ClientSessionOptions } from "./client-events.ts";
 import { KeepAlives } from "./keep-alives.ts";
@@ -102,7 +103,7 @@ export function connected(
  */
 export function farewell(version: ProtocolVersion, unixMs: number): readonly ClientMessage[] {
   const close: ClientMessage = { type: "CloseSession", reason: "ClientShutdown" };
-  return version === 1 ? [close, { type: "KeepAlive", timestamp: Math.round(unixMs) }] : [close];
+  return confirmsEnd(version) ? [close] : [close, { type: "KeepAlive", timestamp: Math.round(unixMs) }];
 }
 
 /** The error for a session that is refused for good, because another attempt would be refused as well. */

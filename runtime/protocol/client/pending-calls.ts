@@ -12,8 +12,11 @@ import type { ClientSessionLimits } from "./limits.ts";
  *
  * Shape: request ids grow by one and are never reused. Every operation takes constant time, except the scan for calls
  * that are due. A scan runs only when the earliest call may be due, which is rare because most calls are answered long
- * before, and at most once in `limits.callScanMs`. Units: instants are monotonic milliseconds. Source: Ongaro 2014,
- * §6.3 "Implementing linearizable semantics".
+ * before, and at most once in `limits.callScanMs`.
+ *
+ * Units: instants are monotonic milliseconds.
+ *
+ * Source: Ongaro 2014, §6.3 "Implementing linearizable semantics".
  */
 export class PendingCalls {
   readonly #commands = new IdRing<Call>();
@@ -52,24 +55,17 @@ export class PendingCalls {
 
   /**
    * Number of further calls with payloads of this length that fit. Ids must stay within a window above the oldest
-   * unanswered command, because the cluster ends sessions that go beyond it.
+   * unanswered command, because the cluster ends sessions that go beyond it. `otherCalls` and `otherBytes`: the number of
+   * calls that come before them, and the total length of their payloads.
    */
-  room(payloadBytes: number): number {
+  room(payloadBytes: number, otherCalls = 0, otherBytes = 0): number {
     const { requestsInFlightMax, requestBytesInFlightMax } = this.#limits;
     const { requestWindow } = sharedLimits;
-    const calls = requestsInFlightMax - this.size;
-    const ids = requestWindow - (this.#nextRequestId - this.lowestPendingRequestId);
-    const payloads = Math.floor((requestBytesInFlightMax - this.#payloadBytes) / Math.max(1, payloadBytes));
+    const calls = requestsInFlightMax - this.size - otherCalls;
+    const ids = requestWindow - (this.#nextRequestId - this.lowestPendingRequestId) - otherCalls;
+    const bytes = requestBytesInFlightMax - this.#payloadBytes - otherBytes;
+    const payloads = Math.floor(bytes / Math.max(1, payloadBytes));
     return Math.max(0, Math.min(calls, ids, payloads));
-  }
-
-  /** Whether one call with a payload of this length fits. */
-  hasRoom(payloadBytes: number): boolean {
-    return (
-      this.size < this.#limits.requestsInFlightMax &&
-      this.#payloadBytes + payloadBytes <= this.#limits.requestBytesInFlightMax &&
-      this.#nextRequestId - this.#lowestRequestId < sharedLimits.requestWindow
-    );
   }
 
   /** When the next scan is due; `undefined` if no call waits. It may be earlier than the first call is due. */

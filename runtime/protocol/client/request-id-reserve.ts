@@ -19,8 +19,9 @@ export interface SavedSession {
  * its commands with the earlier results. So ids are reserved before their use: the client first stores a token that
  * excludes them, many at a time. Reserved ids that stay unused are skipped for good, which the cluster allows.
  *
- * Shape: ids below `savedBefore` may be used. The next block is reserved when half of the present one is left. Units:
- * instants are monotonic milliseconds.
+ * Shape: ids below `savedBefore` may be used. The next block is reserved when half of the present one is left.
+ *
+ * Units: instants are monotonic milliseconds.
  */
 export class RequestIdReserve {
   readonly #limits: ClientSessionLimits;

@@ -2,8 +2,10 @@
  * Stores items by ids that grow by one. The ids stored at the same time lie close together.
  *
  * Shape: an array in which the low bits of an id give its place. Every operation takes constant time, for any id. Ids
- * may begin anywhere. Bounds: the array has as many places as the stored ids span, rounded up to a power of two. The
- * code that adds ids must limit that span.
+ * may begin anywhere.
+ *
+ * Bounds: the array has as many places as the stored ids span, rounded up to a power of two. The code that adds ids
+ * must limit that span.
  *
  * A `Map` would be slower. JavaScript allocates a new table after about as many additions as the `Map` has entries, and
  * each old table keeps the next one in memory. Once the garbage collector has moved one of them to its old generation,

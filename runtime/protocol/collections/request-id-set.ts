@@ -30,6 +30,14 @@ export class RequestIdSet {
   }
 
   add(requestId: RequestId): void {
+    const last = this.#ends.length - 1;
+    if (last >= 0 && this.#ends[last] === requestId) {
+      this.#ends[last] = requestId + 1;
+      this.#size += 1;
+    } else this.#insert(requestId);
+  }
+
+  #insert(requestId: RequestId): void {
     const range = this.#rangeUpTo(requestId);
     const end = range >= 0 ? (this.#ends[range] as number) : Number.NEGATIVE_INFINITY;
     if (requestId < end) return;
@@ -64,6 +72,12 @@ export class RequestIdSet {
       this.#starts.splice(range + 1, 0, requestId + 1);
       this.#ends.splice(range, 0, requestId);
     }
+  }
+
+  /** Removes `count` ids from `first` on. */
+  deleteRun(first: RequestId, count: number): void {
+    if (this.first === first) this.deleteBelow(first + count);
+    else for (let offset = 0; offset < count; offset++) this.delete(first + offset);
   }
 
   /** Removes every id below `requestId`. */

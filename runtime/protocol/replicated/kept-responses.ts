@@ -32,6 +32,8 @@ export class KeptResponses {
   #head = 0;
   #size = 0;
   #bytes = 0;
+  /** No answer has a higher id. Nearly every command does, and needs no search then. */
+  #highestId: RequestId = -1;
   /** Number of leading answers whose results were already dropped. */
   #forgotten = 0;
   readonly #limits: SessionTableLimits;
@@ -51,6 +53,7 @@ export class KeptResponses {
   }
 
   get(requestId: RequestId): CachedResponse | undefined {
+    if (requestId > this.#highestId) return undefined;
     const position = this.#search(requestId);
     if (position === this.#size) return undefined;
     const found = this.#at(position);
@@ -66,6 +69,7 @@ export class KeptResponses {
   dropBelow(requestId: RequestId): void {
     const slots = this.#slots;
     const mask = slots.length - 1;
+    const sizeBefore = this.#size;
     let dropped = 0;
     for (; dropped < this.#size; dropped++) {
       const slot = (this.#head + dropped) & mask;
@@ -77,17 +81,23 @@ export class KeptResponses {
     this.#head = (this.#head + dropped) & mask;
     this.#size -= dropped;
     this.#forgotten = Math.max(0, this.#forgotten - dropped);
-    // The ring shrinks by one step only, because a busy session will need the room again soon.
-    if (slots.length > 1 && this.#size * 8 < slots.length) this.#resize(slots.length / 2);
+    // The ring shrinks by one step, and only if the session has used little of it lately. A busy client drops all of its
+    // answers with each frame and needs the room again at once.
+    if (slots.length > 1 && sizeBefore * 8 < slots.length) this.#resize(slots.length / 2);
   }
 
   #add(response: CachedResponse): void {
     if (this.#size === this.#slots.length) this.#resize(this.#size * 2);
-    const position = this.#search(response.requestId);
-    this.#open(position);
-    this.#set(position, response);
+    if (response.requestId > this.#highestId) {
+      this.#highestId = response.requestId;
+      this.#set(this.#size++, response);
+    } else {
+      const position = this.#search(response.requestId);
+      this.#open(position);
+      this.#set(position, response);
+      this.#forgotten = Math.min(this.#forgotten, position);
+    }
     this.#bytes += weight(response);
-    this.#forgotten = Math.min(this.#forgotten, position);
     while (this.#bytes > this.#limits.cachedResponseBytesMax) this.#forgetNext();
   }
 

@@ -1,10 +1,12 @@
+import { CHEAP_BYTES_MAX } from "../shared/own-bytes.ts";
+
 /**
  * Allocates memory for the results of commands that are applied together. Each result is copied at once, because the
  * state machine may reuse its buffer for the next one. Nothing else shares this memory, so the results that are stored
  * for an idle session keep no other data in memory.
  *
- * V8 allocates an array of more than 64 bytes through the system, which takes about ten times longer. Longer results
- * therefore share one piece of memory, which is allocated for as many results as are expected.
+ * Results of more than `CHEAP_BYTES_MAX` share one piece of memory, which is allocated for as many results as are
+ * expected.
  */
 export class ResultMemory {
   #piece: Uint8Array = NO_MEMORY;
@@ -15,7 +17,7 @@ export class ResultMemory {
   /** Copies a result. `expected`: the number of results still to come, including this one. */
   copy(result: Uint8Array, expected: number): Uint8Array {
     const { length } = result;
-    if (length <= CHEAP_BYTES_MAX && expected < RUN_MIN) return new Uint8Array(result);
+    if (length <= CHEAP_BYTES_MAX) return new Uint8Array(result);
     if (this.#used + length > this.#piece.length) {
       const pieceBytes = Math.min(length * expected, PIECE_BYTES_MAX);
       if (pieceBytes < 2 * length) return new Uint8Array(result);
@@ -31,9 +33,5 @@ export class ResultMemory {
 }
 
 const NO_MEMORY = new Uint8Array(0);
-/** V8 keeps arrays up to this length in its own heap. */
-const CHEAP_BYTES_MAX = 64;
-/** From this number of results on, a shared piece costs less than a separate array for each result. */
-const RUN_MIN = 8;
 /** A shared piece is at most this long, which bounds the memory that one remaining result can keep. */
 const PIECE_BYTES_MAX = 16 * 1024;

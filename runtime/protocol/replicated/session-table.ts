@@ -9,6 +9,7 @@ import { RunAnswers } from "./run-answers.ts";
 import { Session } from "./session.ts";
 import type { ApplyContext, SessionInfo, StateMachine, Work } from "./state-machine.ts";
 import type { TableEffect } from "./table-effect.ts";
+import { TableView } from "./table-view.ts";
 import { type SendWork, WorkQueue, type WorkRecord } from "./work-queue.ts";
 
 export type { TableEffect };
@@ -44,9 +45,15 @@ export class SessionTable {
   #commander: Session | undefined;
   /** Sessions that received server requests from the present record. */
   readonly #dispatched = new Set<SessionId>();
+  /** The snapshots that are still read. */
+  readonly #views = new Set<TableView>();
+  readonly #viewClosed = (view: TableView): void => void this.#views.delete(view);
   /** Stores a server request that the present entry sends. */
   readonly #send: SendWork = (sessionId, payload) => {
-    const sent = this.#sessions.get(sessionId)?.enqueue(payload, this.#atUnixMs) ?? false;
+    const session = this.#sessions.get(sessionId);
+    if (session === undefined) return false;
+    this.#beforeChange(session);
+    const sent = session.enqueue(payload, this.#atUnixMs);
     if (sent) this.#dispatched.add(sessionId);
     return sent;
   };
@@ -115,26 +122,14 @@ export class SessionTable {
     return this.#work.heldBy(session);
   }
 
-  /** The sessions and their work as snapshot records, without the application's state. */
-  *snapshot(): Generator<SnapshotRecord> {
-    for (const session of this.#sessions.values()) {
-      yield {
-        type: "Session",
-        sessionId: session.sessionId,
-        nonce: session.nonce,
-        createdAt: session.createdAtUnixMs,
-        capabilities: session.capabilities,
-        sessionTimeout: session.sessionTimeoutMs,
-        owner: session.owner,
-        sessionIndex: session.sessionIndex,
-        activeIndex: session.activeIndex,
-        lowestPendingRequestId: session.lowestPendingRequestId,
-        lastServerRequestId: session.lastServerRequestId,
-      };
-      for (const response of session.responses) yield { type: "Response", ...response };
-      for (const request of session.outbox) yield { type: "ServerRequest", ...request };
-    }
-    yield* this.#work.snapshot();
+  /**
+   * The sessions and their work as snapshot records, without the application's state. The records are those of this
+   * moment, even if entries are applied before they are read.
+   */
+  snapshot(): TableView {
+    const view = new TableView(this.#sessions.values(), [...this.#work.snapshot()], this.#viewClosed);
+    this.#views.add(view);
+    return view;
   }
 
   /**
@@ -180,6 +175,7 @@ export class SessionTable {
     }
     const session = this.#sessions.get(record.sessionId);
     if (session === undefined) return;
+    this.#beforeChange(session);
     switch (record.type) {
       case "Commands":
         session.activeIndex = context.index;
@@ -200,6 +196,12 @@ export class SessionTable {
         else this.#end(session, "Expired", context, effects);
         return;
     }
+  }
+
+  /** Must be called before a session changes, so that snapshots which are still read keep the session as it was. */
+  #beforeChange(session: Session): void {
+    if (this.#views.size === 0) return;
+    for (const view of this.#views) view.beforeChange(session);
   }
 
   #create(record: LogRecord & { type: "CreateSession" }, context: ApplyContext, effects: TableEffect[]): void {

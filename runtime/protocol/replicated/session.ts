@@ -27,8 +27,9 @@ export interface SessionOrigin {
  * The replicated state of one session: the applied commands with their answers, and the unacknowledged server requests.
  *
  * Shape: `responses` holds ids from `lowestPendingRequestId` up, fewer than `limits.requestWindow` of them. `outbox`
- * holds consecutive ids up to `lastServerRequestId`. Source: Ongaro 2014, §6.3; the lowest pending id in place of a
- * time limit is from Copycat and zio-raft.
+ * holds consecutive ids up to `lastServerRequestId`.
+ *
+ * Source: Ongaro 2014, §6.3; the lowest pending id in place of a time limit is from Copycat and zio-raft.
  */
 export class Session {
   readonly sessionId: SessionId;
@@ -136,7 +137,7 @@ export class Session {
   }
 }
 
-/** What is known of a command. */
+/** What a session knows about a command: whether it was applied or refused, and the stored answer. */
 export type CommandState =
   | { readonly state: "new" }
   | { readonly state: "answered"; readonly result: Uint8Array; readonly index: number }

@@ -30,6 +30,15 @@ export interface StateMachine {
    * chunk was taken, so you need not copy the state first.
    */
   snapshot(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  /**
+   * Returns the same chunks as `snapshot`, but of the state at the moment of this call: commands are applied while the
+   * chunks are read. So collect references to all values before you return, and never change a value in place. With this
+   * method the server calls `snapshot` no longer, and a snapshot delays no command.
+   *
+   * This must not be a generator method, because the first line of a generator runs only when the first chunk is read.
+   * Return the chunks of another generator instead, to which you pass the references.
+   */
+  snapshotView?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Replaces the whole state by the chunks that `snapshot` returned, in the same order. */
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Called when a session has begun. */

@@ -18,8 +18,10 @@ export type SendWork = (sessionId: SessionId, payload: Uint8Array) => boolean;
  * created; a session that receives a piece moves to the end. If no session is available, the piece waits; the oldest
  * piece is given out first. When a session ends, its unfinished pieces go to others.
  *
- * Everything here is replicated and deterministic. Invariant: while a piece waits, every session with its capability
- * holds the greatest number of pieces, or has no room in its outbox.
+ * Everything here is replicated and deterministic.
+ *
+ * Invariant: while a piece waits, every session with its capability holds the greatest number of pieces, or has no room
+ * in its outbox.
  */
 export class WorkQueue {
   readonly #sessions: ReadonlyMap<SessionId, SessionInfo>;
@@ -28,6 +30,8 @@ export class WorkQueue {
   #pendingBytes = 0;
   readonly #limits: SessionTableLimits;
   readonly #routes = new Map<string, Route>();
+  /** The sessions with each capability, oldest first. So a new route does not look at every session. */
+  readonly #capable = new Map<string, Set<SessionId>>();
   #lastWorkId: WorkId = 0;
 
   /**
@@ -86,6 +90,7 @@ export class WorkQueue {
 
   /** Gives waiting work to a session that has begun. */
   sessionCreated(session: SessionInfo, send: SendWork): void {
+    this.#addCapable(session);
     for (const route of this.#routesOf(session)) {
       if (!route.workers.has(session.sessionId)) route.turns.add(admit(route, session.sessionId));
       this.#assign(route, send);
@@ -96,6 +101,9 @@ export class WorkQueue {
   sessionEnded(session: SessionInfo, send: SendWork): void {
     const { sessionId } = session;
     for (const capability of Object.keys(session.capabilities)) {
+      const capable = this.#capable.get(capability);
+      capable?.delete(sessionId);
+      if (capable?.size === 0) this.#capable.delete(capability);
       const route = this.#routes.get(capability);
       const worker = route?.workers.get(sessionId);
       if (route === undefined || worker === undefined) continue;
@@ -131,6 +139,7 @@ export class WorkQueue {
   restore(records: readonly WorkRecord[]): void {
     this.#pending.clear();
     this.#routes.clear();
+    this.#capable.clear();
     this.#pendingBytes = 0;
     this.#lastWorkId = 0;
     for (const record of records) {
@@ -143,6 +152,7 @@ export class WorkQueue {
       if (record.type === "Work") this.#restoreWork(record);
     }
     for (const session of this.#sessions.values()) {
+      this.#addCapable(session);
       for (const route of this.#routesOf(session)) admit(route, session.sessionId);
     }
     for (const record of records) if (record.type === "Worker") this.#restoreTurn(record);
@@ -182,11 +192,17 @@ export class WorkQueue {
     const known = this.#routes.get(capability);
     if (known !== undefined) return known;
     const route = newRoute();
-    for (const { sessionId, capabilities } of this.#sessions.values()) {
-      if (Object.hasOwn(capabilities, capability)) route.turns.add(admit(route, sessionId));
-    }
+    for (const sessionId of this.#capable.get(capability) ?? []) route.turns.add(admit(route, sessionId));
     this.#routes.set(capability, route);
     return route;
+  }
+
+  #addCapable({ sessionId, capabilities }: SessionInfo): void {
+    for (const capability of Object.keys(capabilities)) {
+      const capable = this.#capable.get(capability);
+      if (capable === undefined) this.#capable.set(capability, new Set([sessionId]));
+      else capable.add(sessionId);
+    }
   }
 
   /**

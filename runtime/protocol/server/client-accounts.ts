@@ -1,4 +1,4 @@
-import type { ClientIdentity } from "./client-identity.ts";
+import { type ClientIdentity, ownerOf } from "./client-identity.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { type Admission, type Allowances, allowancesOf, type RateName, type Rates } from "./rates.ts";
 import type { ConnectionId } from "./server-events.ts";
@@ -203,8 +203,10 @@ function ratesFrames({ requestsPerSecond, bytesPerSecond }: Allowances | Buckets
  * The name of a client's account. Keys and addresses cannot be confused, because only the name of a key's account
  * contains a space.
  */
-function accountKey({ publicKey, address = "" }: ClientIdentity): string {
-  if (publicKey !== undefined) return `key ${publicKey}`;
+function accountKey(client: ClientIdentity): string {
+  const owner = ownerOf(client);
+  if (owner !== undefined) return `key ${owner}`;
+  const { address = "" } = client;
   // An IPv4 address that arrives over IPv6, such as ::ffff:192.0.2.7, is the same client.
   if (!address.includes(":") || address.includes(".")) return address.slice(address.lastIndexOf(":") + 1);
   const [head = "", tail] = (address.split("%")[0] ?? "").split("::");

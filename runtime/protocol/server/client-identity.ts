@@ -7,4 +7,16 @@ export interface ClientIdentity {
    * keys.
    */
   readonly publicKey: string | undefined;
+  /** The name of the user whom the transport has identified, for example by a token. */
+  readonly user?: string | undefined;
+  /** The origin of the client's web page: `https://example.com`. */
+  readonly origin?: string | undefined;
+}
+
+/**
+ * The owner of the sessions that the client creates, as the log stores it; `undefined` if the client has proven nothing. No
+ * user's name can pass for a key, because keys contain no space.
+ */
+export function ownerOf({ publicKey, user }: ClientIdentity): string | undefined {
+  return publicKey ?? (user === undefined ? undefined : `user ${user}`);
 }

@@ -1,5 +1,6 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { Nonce, SessionId } from "../../../generated/protocol/messages.ts";
+import { canRefuseRequests } from "../shared/versions.ts";
 import type { LiveSession } from "./live-session.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
 
@@ -60,7 +61,7 @@ export class Connections {
   ended(connectionId: ConnectionId): void {
     const connection = this.#connections.get(connectionId);
     this.delete(connectionId);
-    if (connection === undefined || connection.version === 1) return;
+    if (connection === undefined || !canRefuseRequests(connection.version)) return;
     this.#connections.set(connectionId, { ...connection, state: "ended", session: undefined });
   }
 

@@ -1,6 +1,7 @@
 import type { EndReason, LogRecord } from "../../../generated/log/messages.ts";
 import type { ClientMessage, MemberId, SessionCloseReason } from "../../../generated/protocol/messages.ts";
 import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
+import { canAskToWait } from "../shared/versions.ts";
 import { ClientAccounts, type Excess } from "./client-accounts.ts";
 import { HeldMessages } from "./held-messages.ts";
 import { limits, type ServerEndpointLimits } from "./limits.ts";
@@ -203,7 +204,7 @@ export class ServerEndpoint {
   #waitsForLeader(event: ServerEvent & { type: "received" }): boolean {
     const isStarting = this.#role === undefined;
     if (this.#role?.role === "follower" && this.#role.leader !== undefined) return false;
-    if (this.#handshakes.answeredVersion(event, event.message) !== 1) return false;
+    if (canAskToWait(this.#handshakes.answeredVersion(event, event.message))) return false;
     return this.#held.hold(event, isStarting ? undefined : this.#now + this.#limits.messageHeldMs);
   }
 

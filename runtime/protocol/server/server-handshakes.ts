@@ -11,9 +11,11 @@ import type {
   SessionId,
 } from "../../../generated/protocol/messages.ts";
 import { answerVersion, askedTimeoutMs } from "../shared/negotiation.ts";
+import { canAskToWait, hasOwnTimeouts } from "../shared/versions.ts";
 import { refusal } from "./admission.ts";
 import { type AuthorizationRequest, readDecision } from "./authorization.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
+import { ownerOf } from "./client-identity.ts";
 import type { HeldMessages } from "./held-messages.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
@@ -150,7 +152,7 @@ export class ServerHandshakes {
     if (this.#isTooNew(recipient, message.nonce)) return;
     const answered = this.#answered(recipient, this.#capabilitiesIn(message));
     this.reject(answered, message.nonce, "NotLeader", { leaderId });
-    if (answered.version > 1) return;
+    if (canAskToWait(answered.version)) return;
     this.#accounts.lost(answered.connectionId, now);
     this.#output.drop(answered.connectionId);
   }
@@ -207,7 +209,7 @@ export class ServerHandshakes {
   /** Handles a failed read barrier. In version 1 the client asks again without an answer. */
   continueFailed(recipient: Recipient, nonce: Nonce): void {
     const detail = "this member cannot see at present whether the session exists";
-    if (recipient.version > 1) this.reject(recipient, nonce, "ClusterUnavailable", { detail });
+    if (canAskToWait(recipient.version)) this.reject(recipient, nonce, "ClusterUnavailable", { detail });
   }
 
   /** Begins to serve a session whose creation was applied. */
@@ -255,7 +257,7 @@ export class ServerHandshakes {
 
   #create(recipient: Recipient, { capabilities, nonce, sessionTimeout }: CreateSession, now: number): void {
     const { connectionId, version } = recipient;
-    const owner = this.#accounts.clientOf(connectionId).publicKey;
+    const owner = ownerOf(this.#accounts.clientOf(connectionId));
     if (this.#createdBefore(recipient, { capabilities, owner }, nonce, now)) return;
     const { table, protocolVersionMax } = this.#options;
     const sessionCount = table.sessions.size + this.#live.connections.creatingCount;
@@ -269,7 +271,7 @@ export class ServerHandshakes {
     const sessionId = this.#options.newSessionId();
     this.#live.connections.creating(this.#answered(recipient, capabilities), sessionId, nonce);
     this.#live.offer(nonce, { sessionId, capabilities, owner });
-    const asked = sessionTimeout ?? (protocolVersionMax === 1 ? undefined : askedTimeoutMs(capabilities));
+    const asked = sessionTimeout ?? (hasOwnTimeouts(protocolVersionMax) ? askedTimeoutMs(capabilities) : undefined);
     const granted = asked === undefined ? undefined : this.#grantedTimeoutMs(asked);
     this.#output.propose({ type: "CreateSession", sessionId, nonce, capabilities, sessionTimeout: granted, owner });
   }
@@ -303,7 +305,7 @@ export class ServerHandshakes {
       requests: 0,
     });
     const answered = this.#answered({ connectionId, version }, this.#capabilitiesIn(message));
-    if (answered.version === 1) {
+    if (!canAskToWait(answered.version)) {
       // A deployed client would ask again at once after any answer. So its handshake is held, and handled later.
       const dueAt = now + Math.max(retryAfter, this.#limits.messageHeldMs);
       this.#held.hold({ type: "received", connectionId, version, message, byteLength: 0 }, dueAt);
@@ -318,10 +320,10 @@ export class ServerHandshakes {
   #resume(recipient: Recipient, message: ContinueSession, now: number): void {
     const { sessionId, nonce } = message;
     const client = this.#accounts.clientOf(recipient.connectionId);
-    if (this.#live.all.has(sessionId) && this.#options.table.sessions.get(sessionId)?.owner !== client.publicKey) {
+    if (this.#live.all.has(sessionId) && this.#options.table.sessions.get(sessionId)?.owner !== ownerOf(client)) {
       this.#output.report({ type: "notOwner", sessionId, client });
       const answered = this.#answered(recipient, this.#capabilitiesOf(sessionId));
-      const detail = "the session belongs to another key";
+      const detail = "the session belongs to another client";
       this.#output.reject(answered, nonce, "Unauthorized", { members: this.#members, detail });
     } else if (this.#options.authorizes === true && this.#live.all.has(sessionId)) {
       this.#authorize(recipient, message, now);
@@ -347,8 +349,7 @@ export class ServerHandshakes {
     const isNew = message.type === "CreateSession";
     const request: AuthorizationRequest = {
       action: isNew ? "create" : "continue",
-      address: client.address,
-      publicKey: client.publicKey,
+      ...client,
       // The application may change this copy. The session is created from the original.
       capabilities: { ...this.#capabilitiesIn(message) },
       sessionId: isNew ? undefined : message.sessionId,
@@ -371,7 +372,7 @@ export class ServerHandshakes {
     if (message.type === "CreateSession") return;
     const session = this.#live.all.get(message.sessionId);
     const owner = this.#options.table.sessions.get(message.sessionId)?.owner;
-    if (session !== undefined && owner === this.#accounts.clientOf(connectionId).publicKey)
+    if (session !== undefined && owner === ownerOf(this.#accounts.clientOf(connectionId)))
       this.#live.renew(session, now);
   }
 

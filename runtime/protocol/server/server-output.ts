@@ -10,13 +10,14 @@ import type {
   SessionId,
   SessionRejected,
 } from "../../../generated/protocol/messages.ts";
-import { bytesInBatch, FrameDraft } from "../shared/frame-draft.ts";
+import { FrameDraft, serverBytesInBatch } from "../shared/frame-draft.ts";
+import { hasBatches } from "../shared/versions.ts";
 import type { AuthorizationRequest } from "./authorization.ts";
 import { CommandRun } from "./command-run.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { ConnectionId, Recipient, ServerEffect, ServerReport } from "./server-events.ts";
 import { ServerTally } from "./server-tally.ts";
-import { DETACHED_IN_VERSION_1, inVersion1 } from "./version-1.ts";
+import { detachedIn, inVersion } from "./version-1.ts";
 
 /**
  * Collects the effects of one `step` of a server. Messages to the same connection share frames if they fit: later
@@ -58,8 +59,8 @@ export class ServerOutput {
 
   /** Sends a message, or what version 1 has in its place. */
   send({ connectionId, version }: Recipient, message: ServerMessage): void {
-    const sent = version === 1 ? inVersion1(message) : message;
-    if (sent === undefined || (version > 1 && this.#joins(connectionId, sent))) return;
+    const sent = inVersion(version, message);
+    if (sent === undefined || (hasBatches(version) && this.#joins(connectionId, sent))) return;
     this.#effects.push({ type: "send", connectionId, version, message: sent });
   }
 
@@ -78,8 +79,7 @@ export class ServerOutput {
 
   /** Tells a client that its connection has no session. The session itself, if it exists, continues. */
   detached(recipient: Recipient, reason: SessionCloseReason, leaderId?: MemberId): void {
-    const word = recipient.version === 1 ? DETACHED_IN_VERSION_1 : reason;
-    this.send(recipient, { type: "SessionClosed", reason: word, leaderId });
+    this.send(recipient, { type: "SessionClosed", reason: detachedIn(recipient.version, reason), leaderId });
   }
 
   /** Tells a client that its session has ended. */
@@ -128,7 +128,7 @@ export class ServerOutput {
    * frame.
    */
   #joins(connectionId: ConnectionId, message: ServerMessage): boolean {
-    const byteLength = bytesInBatch(message);
+    const byteLength = serverBytesInBatch(message);
     if (byteLength === undefined) {
       this.#speakTo(connectionId, undefined);
       return false;
@@ -136,7 +136,10 @@ export class ServerOutput {
     const draft = connectionId === this.#lastConnectionId ? this.#lastDraft : this.#drafts.get(connectionId);
     if (draft?.add(message, byteLength) === true) {
       const { position, items } = draft;
-      this.#effects[position] = { type: "send", connectionId, version: 2, message: { type: "Batch", items } };
+      // The second message creates the batch, and later ones join its items.
+      if (items.length === 2) {
+        this.#effects[position] = { type: "send", connectionId, version: 2, message: { type: "Batch", items } };
+      }
       return true;
     }
     this.#speakTo(connectionId, new FrameDraft(this.#effects.length, message, byteLength));

@@ -15,6 +15,7 @@ import { reportOfThrown } from "../replicated/state-machine-report.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import type { FrameLengths, RequestHead } from "../shared/message-head.ts";
 import { legible, refusalOf } from "../shared/refusal.ts";
+import { canRefuseRequests } from "../shared/versions.ts";
 import type { Excess } from "./client-accounts.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
@@ -85,7 +86,7 @@ export class SessionRequests {
   tooLong(recipient: Recipient, request: RequestHead, frame: FrameLengths, now: number): void {
     const session = this.#live.of(recipient.connectionId);
     const problem = `${request.type} in a frame of ${frame.byteLength} bytes, the limit is ${frame.byteLengthMax}`;
-    if (session !== undefined && session.connection?.version !== 1) {
+    if (session !== undefined && session.connection?.version !== recipient.version) {
       this.#violation(recipient, `${problem}, in version 1 over a connection of version 2`);
       return;
     }
@@ -106,7 +107,10 @@ export class SessionRequests {
       for (const item of message.items) this.redirect(recipient, item, leaderId);
     } else if (message.type === "RequestTrace") {
       // The command that the trace belongs to gets its own answer.
-    } else if (recipient.version === 1 || !this.#fail(recipient, message, { type: "NotLeader", leaderId })) {
+    } else if (
+      !canRefuseRequests(recipient.version) ||
+      !this.#fail(recipient, message, { type: "NotLeader", leaderId })
+    ) {
       this.#output.send(recipient, { type: "SessionClosed", reason: "NotLeaderAnymore", leaderId });
     }
   }
@@ -158,7 +162,7 @@ export class SessionRequests {
       const error = legible(thrown);
       this.#output.tally.queries.refused += 1;
       this.#output.report(reportOfThrown("query", sessionId, undefined, error));
-      if (connection.version === 1) {
+      if (!canRefuseRequests(connection.version)) {
         this.end(session, { type: "CloseSession", sessionId, reason: "QueryRefused" });
       } else {
         const reason: QueryFailure = { type: "InvalidRequest", detail: refusalOf(error) };
@@ -285,7 +289,7 @@ export class SessionRequests {
     const { requestId, payload } = message;
     const detail = `a payload of ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}`;
     this.#output.report({ type: "protocolViolation", problem: detail });
-    if (recipient.version === 1) this.#giveUp(recipient, requestId);
+    if (!canRefuseRequests(recipient.version)) this.#giveUp(recipient, requestId);
     else this.#fail(recipient, message, { type: "InvalidRequest", detail });
   }
 
@@ -305,17 +309,16 @@ export class SessionRequests {
     const { results, index } = effect;
     this.#output.tally.requests.applied += results.length;
     let requestId = effect.firstRequestId;
+    proposals.deleteRun(requestId, results.length);
+    if (connection === undefined) return;
     for (const result of results) {
-      proposals.delete(requestId);
-      if (connection !== undefined) {
-        this.#output.send(connection, { type: "ClientResponse", requestId, result, commitIndex: index });
-      }
+      this.#output.send(connection, { type: "ClientResponse", requestId, result, commitIndex: index });
       requestId += 1;
     }
   }
 
   #refuse(recipient: Recipient, session: LiveSession, requestId: RequestId, detail: string): void {
-    if (recipient.version === 1) {
+    if (!canRefuseRequests(recipient.version)) {
       this.end(session, { type: "CloseSession", sessionId: session.sessionId, reason: "CommandRefused" });
     } else {
       this.#output.send(recipient, { type: "RequestError", requestId, reason: { type: "InvalidRequest", detail } });

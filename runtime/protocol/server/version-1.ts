@@ -4,7 +4,8 @@ import type { RejectionReason, ServerMessage, SessionCloseReason } from "../../.
  * Translates a message for a client of version 1. Returns `undefined` if that version has no such message. The client
  * then receives nothing, and sends its request again after a while.
  */
-export function inVersion1(message: ServerMessage): ServerMessage | undefined {
+export function inVersion(version: number, message: ServerMessage): ServerMessage | undefined {
+  if (version > 1) return message;
   switch (message.type) {
     case "SessionRejected":
       return { ...message, reason: REJECTIONS[message.reason] ?? message.reason };
@@ -19,7 +20,9 @@ export function inVersion1(message: ServerMessage): ServerMessage | undefined {
 }
 
 /** The reason for a connection without a session, while the session itself continues. */
-export const DETACHED_IN_VERSION_1: SessionCloseReason = "NotLeaderAnymore";
+export function detachedIn(version: number, reason: SessionCloseReason): SessionCloseReason {
+  return version > 1 ? reason : "NotLeaderAnymore";
+}
 
 /**
  * The reasons in version 1 for refused handshakes. Some reasons make a deployed client stop for good. If the client should

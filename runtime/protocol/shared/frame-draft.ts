@@ -28,29 +28,39 @@ export class FrameDraft<Message> {
 }
 
 /**
- * The approximate length of a message in a batch; `undefined` for a message that must be sent alone. Handshakes are
- * sent alone because they set the version of later frames. Messages that end a session are sent alone because nothing
- * follows them.
+ * The approximate length of a client's message in a batch; `undefined` for a message that must be sent alone. Handshakes
+ * are sent alone because they set the version of later frames. Messages that end a session are sent alone because
+ * nothing follows them.
  */
-export function bytesInBatch(message: ClientMessage | ServerMessage): number | undefined {
+export function clientBytesInBatch(message: ClientMessage): number | undefined {
   switch (message.type) {
     case "ClientRequest":
+      return MESSAGE_BYTES + message.payload.length;
+    case "Query":
+      return MESSAGE_BYTES + textBytes(message.correlationId) + message.payload.length;
+    case "KeepAlive":
+    case "ServerRequestAck":
+    case "RequestTrace":
+      return MESSAGE_BYTES;
+    default:
+      return undefined;
+  }
+}
+
+/** The same for a server's message. It has a function of its own because web pages load the other. */
+export function serverBytesInBatch(message: ServerMessage): number | undefined {
+  switch (message.type) {
     case "ServerRequest":
       return MESSAGE_BYTES + message.payload.length;
     case "ClientResponse":
       return MESSAGE_BYTES + message.result.length;
-    case "Query":
-      return MESSAGE_BYTES + textBytes(message.correlationId) + message.payload.length;
     case "QueryResponse":
       return MESSAGE_BYTES + textBytes(message.correlationId) + message.result.length;
     case "QueryError":
       return MESSAGE_BYTES + textBytes(message.correlationId) + limits.refusalBytesMax;
     case "RequestError":
       return MESSAGE_BYTES + (message.reason.type === "InvalidRequest" ? textBytes(message.reason.detail) : 0);
-    case "KeepAlive":
     case "KeepAliveResponse":
-    case "ServerRequestAck":
-    case "RequestTrace":
       return MESSAGE_BYTES;
     default:
       return undefined;

@@ -4,6 +4,7 @@ import type { ClientKeys } from "../../security/client-keys.ts";
 import { formatTcpAddress, resolveHost, type TcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
 import { listenError } from "../listen-error.ts";
+import { loadOf } from "../listener-load.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
 import { socketOptions } from "./connection.ts";
 import { type ZmtpSettings, ZmtpSocket } from "./socket.ts";
@@ -87,13 +88,7 @@ class ZmtpListener implements Listener {
   }
 
   load(): ListenerLoad {
-    let waitingBytes = 0;
-    let throttled = 0;
-    for (const client of this.#clients.values()) {
-      waitingBytes += client.waitingBytes;
-      if (client.isThrottled) throttled += 1;
-    }
-    return { connections: this.#clients.size, handshaking: this.#guests.size, waitingBytes, throttled };
+    return loadOf(this.#clients, this.#guests.size);
   }
 
   close(): Promise<void> {

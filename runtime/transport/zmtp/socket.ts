@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
+import { ReadingTurns } from "../reading-turns.ts";
 import type { LongFrame } from "../transport.ts";
 import { Outbox, SendSlab } from "./outbox.ts";
 import { Peer, type PeerEffects, type PeerSettings } from "./peer.ts";
-import { ReadingTurns } from "./reading-turns.ts";
 import { ZmtpError } from "./zmtp-error.ts";
 
 /** Settings of one end of a connection. */

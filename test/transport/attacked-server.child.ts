@@ -1,15 +1,19 @@
 import { readdirSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import { createZmtpTransport } from "../../runtime/transport/zmtp/index.ts";
+import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
+import { zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { collectGarbage } from "../support/collect-garbage.ts";
 import { ServerEnd } from "../support/ends.ts";
 
 /**
- * Runs an echoing server in its own process, for attacks. It prints `listens ADDRESS`. It answers `memory`,
+ * Runs an echoing server in its own process, for attacks: over WebSocket with the argument `websocket`, otherwise over
+ * TCP. It prints `listens ADDRESS`. It answers `memory`,
  * `descriptors` and `cpu` with `memory BYTES`, `descriptors COUNT` and, a second later, `cpu SHARE`.
  */
-const server = await ServerEnd.listen(createZmtpTransport(), "tcp://127.0.0.1:0", { echoes: true });
+const isWeb = process.argv[2] === "websocket";
+const [transport, address] = isWeb ? [webSocketServer(), "ws://127.0.0.1:0"] : [zmtp, "tcp://127.0.0.1:0"];
+const server = await ServerEnd.listen(transport, address, { echoes: true });
 console.log(`listens ${server.listener.address}`);
 createInterface({ input: process.stdin }).on("line", async (question) => {
   if (question === "memory") console.log(`memory ${await memory()}`);

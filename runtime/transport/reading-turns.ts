@@ -1,4 +1,4 @@
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 
 /**
  * Decides how long one connection may occupy the event loop with received data. If other connections were active

@@ -1,0 +1,38 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { describe, withMethods } from "../shell/check-options.ts";
+import type { Transport } from "../transport/transport.ts";
+import { webSocket } from "../transport/websocket/client.ts";
+
+export { decodeClientSessionMessage, encodeClientSessionMessage } from "../../generated/web-client-session/codec.ts";
+export { decodeServerMessage, encodeClientMessage } from "../../generated/web-protocol/codec.ts";
+// Shared memory would make short copies cheaper, but a page makes few of them.
+export { givenBytes as keptBytes } from "../protocol/shared/own-bytes.ts";
+
+/** The same functions as in `with-node.ts`, for browsers and other places without Node's modules. */
+type WithNode = typeof import("./with-node.ts");
+
+/** Every server that speaks WebSocket knows version 2, so a page need not load the codec of version 1. */
+export const openingVersion: WithNode["openingVersion"] = 2;
+
+export function transportOf(options: Parameters<WithNode["transportOf"]>[0]): Transport {
+  const { transport = webSocket(), curve, protocolVersionMax } = options;
+  if (protocolVersionMax === 1) throw new InvalidArgumentError("protocolVersionMax is 1, which needs Node");
+  if (curve !== undefined) throw new InvalidArgumentError("curve needs Node: here, connect to wss:// with a token");
+  if (typeof transport === "string") {
+    throw new InvalidArgumentError(`transport is ${describe(transport)}, which needs Node: here, leave it out`);
+  }
+  withMethods("transport", transport, ["checkAddress", "connect", "listen"]);
+  return transport;
+}
+
+export const observationOf: WithNode["observationOf"] = ({ telemetry, logger }) => {
+  if (telemetry === undefined && logger === undefined) return { telemetry, logging: undefined };
+  throw new InvalidArgumentError("telemetry and logger need Node: here, read client.status()");
+};
+
+export const telemetryOf: WithNode["telemetryOf"] = () => undefined;
+
+export const logOf: WithNode["logOf"] = () => () => {};
+
+/** Servers that browsers can reach send no answer that is too long. */
+export const answerHeadOf: WithNode["answerHeadOf"] = () => undefined;

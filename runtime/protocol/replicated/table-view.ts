@@ -1,0 +1,99 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { CachedResponse } from "./kept-responses.ts";
+import type { PendingServerRequest, Session } from "./session.ts";
+
+/**
+ * The snapshot records of a session table at one moment, even if entries are applied while they are read.
+ *
+ * Creating a view only collects references to the sessions, because 100,000 sessions with their answers would take too
+ * long to copy. A session that is about to change, and that was not read yet, is copied first. The copy refers to the
+ * session's answers and server requests, which are replaced and never changed.
+ *
+ * Read a view once. While it is open it keeps old copies in memory, so call `return` if you do not read to the end.
+ */
+export class TableView implements Generator<SnapshotRecord, void, undefined> {
+  /** The sessions that were not read yet, oldest first, each with a copy if it has changed since. */
+  readonly #unread = new Map<Session, SessionCopy | undefined>();
+  readonly #work: readonly SnapshotRecord[];
+  readonly #closed: (view: TableView) => void;
+  readonly #records = this.#read();
+
+  /** `closed`: called when the view no longer needs to know of changes. */
+  constructor(sessions: Iterable<Session>, work: readonly SnapshotRecord[], closed: (view: TableView) => void) {
+    for (const session of sessions) this.#unread.set(session, undefined);
+    this.#work = work;
+    this.#closed = closed;
+  }
+
+  /** Copies a session that is about to change, if the view still needs it. */
+  beforeChange(session: Session): void {
+    if (this.#unread.has(session) && this.#unread.get(session) === undefined)
+      this.#unread.set(session, copyOf(session));
+  }
+
+  next(): IteratorResult<SnapshotRecord, void> {
+    return this.#records.next();
+  }
+
+  /** Ends the view. You may call it twice. */
+  return(): IteratorResult<SnapshotRecord, void> {
+    this.#close();
+    return this.#records.return();
+  }
+
+  throw(error: unknown): IteratorResult<SnapshotRecord, void> {
+    this.#close();
+    return this.#records.throw(error);
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+
+  [Symbol.dispose](): void {
+    this.return();
+  }
+
+  *#read(): Generator<SnapshotRecord, void, undefined> {
+    for (const [session, copy = copyOf(session)] of this.#unread) {
+      this.#unread.delete(session);
+      yield copy.session;
+      for (const response of copy.responses) yield { type: "Response", ...response };
+      for (const request of copy.outbox) yield { type: "ServerRequest", ...request };
+    }
+    yield* this.#work;
+    this.#close();
+  }
+
+  #close(): void {
+    this.#unread.clear();
+    this.#closed(this);
+  }
+}
+
+/** A session as it was. */
+interface SessionCopy {
+  readonly session: SnapshotRecord & { readonly type: "Session" };
+  readonly responses: readonly CachedResponse[];
+  readonly outbox: readonly PendingServerRequest[];
+}
+
+function copyOf(session: Session): SessionCopy {
+  return {
+    session: {
+      type: "Session",
+      sessionId: session.sessionId,
+      nonce: session.nonce,
+      createdAt: session.createdAtUnixMs,
+      capabilities: session.capabilities,
+      sessionTimeout: session.sessionTimeoutMs,
+      owner: session.owner,
+      sessionIndex: session.sessionIndex,
+      activeIndex: session.activeIndex,
+      lowestPendingRequestId: session.lowestPendingRequestId,
+      lastServerRequestId: session.lastServerRequestId,
+    },
+    responses: [...session.responses],
+    outbox: [...session.outbox],
+  };
+}

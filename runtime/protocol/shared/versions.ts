@@ -1,0 +1,35 @@
+/**
+ * What version 1 of the protocol cannot say. The cores ask these functions and never compare numbers of versions themselves.
+ * `server/version-1.ts` has the messages that its clients get instead.
+ */
+
+/** Whether several messages can share a frame, and a command can have its trace before it. */
+export function hasBatches(version: number): boolean {
+  return version > 1;
+}
+
+/**
+ * Whether a server can refuse one command or query and give the reason. In version 1 it stays silent if the client may try
+ * again, and ends the session otherwise.
+ */
+export function canRefuseRequests(version: number): boolean {
+  return version > 1;
+}
+
+/**
+ * Whether a server can tell a client to come back later. A client of version 1 asks again at once after any answer, so the
+ * server holds its message, stays silent or closes the connection.
+ */
+export function canAskToWait(version: number): boolean {
+  return version > 1;
+}
+
+/** Whether a client can ask for a session timeout, and learns which one it has got. */
+export function hasOwnTimeouts(version: number): boolean {
+  return version > 1;
+}
+
+/** Whether every server confirms that it has ended a session at the client's wish. */
+export function confirmsEnd(version: number): boolean {
+  return version > 1;
+}

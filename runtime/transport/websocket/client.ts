@@ -1,0 +1,42 @@
+/**
+ * Entry point `hawser/transport/websocket`: the client's half of the transport over WebSocket. It runs wherever
+ * JavaScript has a `WebSocket`: in browsers and their workers, Node, Bun and Deno.
+ */
+import { platformWebSocket } from "#platform-websocket";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { checkKeys, describe } from "../../shell/check-options.ts";
+import type { Transport } from "../transport.ts";
+import { parseWebSocketAddress } from "./address.ts";
+import { type SocketClass, WebSocketConnection } from "./connection.ts";
+
+/** Options of `webSocket`. */
+export interface WebSocketOptions {
+  /**
+   * Proves who the client is. The function is called before each connection, so a token may be short-lived. Tokens
+   * consist of the characters that HTTP permits in a header's token, as a JWT and Base64 for URLs do. Default: none.
+   */
+  readonly token?: string | (() => string | Promise<string>) | undefined;
+  /** The class of the sockets. Default: the platform's own, and that of the package `ws` in Node 20, which has none. */
+  readonly WebSocket?: SocketClass | undefined;
+}
+
+/** Creates a transport that connects to `ws://` and `wss://` addresses. Throws `InvalidArgumentError`. */
+export function webSocket(options: WebSocketOptions = {}): Transport {
+  checkKeys(options, ["token", "WebSocket"], "the options of webSocket");
+  const { token, WebSocket = platformWebSocket() } = options;
+  if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
+    throw new InvalidArgumentError(`token is ${describe(token)}, it must be a string or a function`);
+  }
+  return {
+    name: "websocket",
+    authenticatesClients: false,
+    checkAddress: (address) => void parseWebSocketAddress(address),
+    connect(address, handlers) {
+      const url = parseWebSocketAddress(address);
+      return new WebSocketConnection(url, WebSocket, token, handlers);
+    },
+    listen: async () => {
+      throw new InvalidArgumentError("webSocket() only connects: a server needs webSocketServer()");
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
+import { framesProtocol, tokenPrefix } from "./subprotocol.ts";
+
+/** A client that asks for a connection, as its HTTP request describes it. */
+export interface Visitor {
+  /** The token that the client gave to `webSocket()`; empty if it gave none. */
+  readonly token: string;
+  /** The origin of the client's page: `https://example.com`. Programs usually have none. */
+  readonly origin: string | undefined;
+  /** The client's address without the port: `192.0.2.7`. */
+  readonly address: string | undefined;
+  /** All headers of the request, with names in lower case. Never trust cookies alone. */
+  readonly headers: IncomingHttpHeaders;
+}
+
+/** The user behind a connection. */
+export interface WebSocketUser {
+  readonly name: string;
+  /** When the user's token ends. The server then ends the connection, and the client connects again with a new token. */
+  readonly until?: Date | undefined;
+}
+
+/** Longest name of a user, in bytes. The log has room for no more. */
+export const userNameBytesMax = 250;
+
+/** Finds the user to whom a visitor's token belongs. */
+export type FindUser = (
+  visitor: Visitor,
+) => string | WebSocketUser | undefined | Promise<string | WebSocketUser | undefined>;
+
+/** `proxies`: the number of reverse proxies before this server. Each adds one entry to X-Forwarded-For. */
+export function visitorOf({ headers, socket }: IncomingMessage, proxies: number): Visitor {
+  const token = subprotocols(headers).find((name) => name.startsWith(tokenPrefix)) ?? tokenPrefix;
+  // The client can write any address into the header, so only the entries of known proxies count.
+  const forwarded =
+    proxies === 0
+      ? undefined
+      : String(headers["x-forwarded-for"] ?? "")
+          .split(",")
+          .at(-proxies);
+  return {
+    token: token.slice(tokenPrefix.length),
+    origin: headers.origin,
+    address: forwarded?.trim() || socket.remoteAddress,
+    headers,
+  };
+}
+
+/** Whether a client speaks the protocol of this transport. */
+export function speaksFrames(headers: IncomingHttpHeaders): boolean {
+  return subprotocols(headers).includes(framesProtocol);
+}
+
+/**
+ * Whether a visitor's page may connect. Programs send no origin, and may. Without named origins, a page of this machine may
+ * connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can make a name
+ * lead to 127.0.0.1, and controls both.
+ */
+export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[]): boolean {
+  if (origin === undefined || origins.includes(origin)) return true;
+  return URL.canParse(origin) && isLocal(new URL(origin).host) && isLocal(headers.host ?? "");
+}
+
+function isLocal(host: string): boolean {
+  return /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/.test(host);
+}
+
+function subprotocols(headers: IncomingHttpHeaders): readonly string[] {
+  return (headers["sec-websocket-protocol"] ?? "").split(",").map((name) => name.trim());
+}
