@@ -6,7 +6,7 @@ import { type ServerEndpointLimits, limits as serverEndpointLimits } from "./pro
 import { type SharedLimits, limits as sharedLimits } from "./protocol/shared/limits.ts";
 import { type EtcdLimits, limits as etcdLimits } from "./server/etcd/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
-import { type LmdbLimits, lmdbLimits } from "./server/lmdb-limits.ts";
+import { type LmdbLimits, lmdbLimits } from "./server/lmdb/limits.ts";
 import { type TelemetryLimits, limits as telemetryLimits } from "./telemetry/limits.ts";
 import { type TransportLimits, limits as transportLimits } from "./transport/limits.ts";
 

@@ -112,6 +112,7 @@ describe("bad input is one clear line and exit code 2", () => {
       ["examples/key-value/server.ts", "--etcd", "http://127.0.0.1:2379", "--member", "a", "--members", "b"],
       "is no NAME=ADDRESS",
     ],
+    ["board", ["--port", "many"], "--port is many, it must be a number up to 65535"],
     ["cluster", ["--twice"], "Unknown option '--twice'"],
     ["codegen", ["--colour"], "--colour"],
   ])("npm run %s -- %j", (script, args, problem) => {

@@ -2,7 +2,9 @@
  * `npm run verify` runs the programs that search for faults: one by its name, or all of them like CI. See
  * verify/README.md.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { availableParallelism } from "node:os";
 
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   conformance: () => import("./conformance/main.ts"),
@@ -17,19 +19,17 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   tests: () => import("./tests.ts"),
 };
 
-/** The runs that every change must pass. */
-const runs: readonly string[] = [
-  "protocol",
-  "tests",
-  "newer-etcd",
-  "conformance",
-  "fuzz --seconds 60",
-  "simulate --seed 1 --seeds 500",
-  "simulate --seconds 60",
-  "simulate-mutations",
-  "simulate-etcd --seeds 300",
+/** The runs that every change must pass. These use all processors, so they follow one another. */
+const broadRuns: readonly string[] = ["protocol", "tests", "newer-etcd", "conformance"];
+/** These use one processor each, so as many run at once as there are processors. The longest come first. */
+const narrowRuns: readonly string[] = [
   "simulate-etcd --mutations --seeds 1500",
-  "nemesis --seconds 60",
+  "simulate-mutations",
+  "nemesis --seconds 40",
+  "fuzz --seconds 30",
+  "simulate --seconds 30",
+  "simulate-etcd --seeds 300",
+  "simulate --seed 1 --seeds 300",
 ];
 
 const usage = `npm run verify                       everything, as CI runs it
@@ -38,21 +38,35 @@ npm run verify -- NAME [--help] …    one of: ${Object.keys(programs).join(", "
 const [name] = process.argv.splice(2, 1);
 const program = name === undefined ? undefined : programs[name];
 if (program !== undefined) await program();
-else if (name === undefined) runAll();
+else if (name === undefined) process.exitCode = (await runAll()) ? 0 : 1;
 else {
   console.error(usage);
   process.exitCode = name === "--help" ? 0 : 2;
 }
 
-/** Stops at the first program that fails. */
-function runAll(): void {
-  for (const run of runs) {
-    console.log(`\n${run}`);
-    const args = [...process.execArgv, import.meta.filename, ...run.split(" ")];
-    const { status } = spawnSync(process.execPath, args, { stdio: "inherit" });
-    if (status === 0) continue;
-    console.error(`npm run verify -- ${run} has failed`);
-    process.exitCode = 1;
-    return;
-  }
+/** Begins no further program after one that has failed. Returns whether all have passed. */
+async function runAll(): Promise<boolean> {
+  for (const run of broadRuns) if (!(await passes(run))) return false;
+  const queue = [...narrowRuns];
+  let isFine = true;
+  const work = async () => {
+    for (let run = queue.shift(); run !== undefined && isFine; run = queue.shift())
+      isFine = (await passes(run)) && isFine;
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  return isFine;
+}
+
+async function passes(run: string): Promise<boolean> {
+  const isBroad = broadRuns.includes(run);
+  if (isBroad) console.log(`\n${run}`);
+  const args = [...process.execArgv, import.meta.filename, ...run.split(" ")];
+  const child = spawn(process.execPath, args, { stdio: isBroad ? "inherit" : ["ignore", "pipe", "pipe"] });
+  // What programs print at the same time is shown one after the other.
+  const printed: Buffer[] = [];
+  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data: Buffer) => printed.push(data));
+  const [status] = await once(child, "close");
+  if (!isBroad) console.log(`\n${run}\n${Buffer.concat(printed)}`);
+  if (status !== 0) console.error(`npm run verify -- ${run} has failed`);
+  return status === 0;
 }

@@ -62,6 +62,11 @@ export class KeyValueStore implements TypedStateMachine<typeof storeCodec> {
     }
   }
 
+  /** Commands go on during a snapshot, because the messages refer to strings only. */
+  snapshotView(): readonly SnapshotMessage[] {
+    return [...this.snapshot()];
+  }
+
   async restore(chunks: AsyncIterable<SnapshotMessage>): Promise<void> {
     for (const part of [this.#values, this.#watchers, this.#news]) part.clear();
     for await (const chunk of chunks) {

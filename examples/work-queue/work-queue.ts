@@ -46,6 +46,11 @@ export class WorkQueue implements TypedStateMachine<typeof serverCodec> {
     for (const orders of this.#news.values()) yield* orders;
   }
 
+  /** Commands go on during a snapshot, because no order is ever changed in place. */
+  snapshotView(): readonly SnapshotMessage[] {
+    return [...this.snapshot()];
+  }
+
   async restore(chunks: AsyncIterable<SnapshotMessage>): Promise<void> {
     this.#orders.clear();
     this.#news.clear();

@@ -63,12 +63,21 @@ export function askHook(
  * Throws `InvalidArgumentError` if this is the case and not wanted.
  */
 export function checkExposure(transport: Transport, address: string, isWanted: boolean): boolean {
-  if (transport.authenticatesClients || LOOPBACK.test(address)) return false;
+  if (transport.authenticatesClients || isOnLoopback(address)) return false;
   if (isWanted) return true;
+  const solution = /^wss?:/.test(address)
+    ? "give webSocketServer a certificate (tls) and a function that checks tokens (user)"
+    : "give the server keys (the option curve)";
   throw new InvalidArgumentError(
-    `address ${address} can be reached from other machines, and the transport lets everybody in: give the server keys (the option curve), or set the option insecure`,
+    `address ${address} can be reached from other machines, and the transport lets everybody in: ${solution}, or set the option insecure`,
   );
 }
 
-/** Matches a numeric loopback address, as listeners report it. */
-const LOOPBACK = /^tcp:\/\/(?:127(?:\.\d{1,3}){3}|\[(?:::1|::ffff:127(?:\.\d{1,3}){3})\]):\d+$/i;
+/** Whether only programs on this machine can reach an address. */
+export function isOnLoopback(address: string): boolean {
+  return LOOPBACK.test(address);
+}
+
+/** Matches a numeric loopback address, as listeners of any transport report it. */
+const LOOPBACK =
+  /^[a-z][\w+.-]*:\/\/(?:127(?:\.\d{1,3}){3}|\[(?:::1|::ffff:127(?:\.\d{1,3}){3})\])(?::\d+)?(?:[/?#]|$)/i;

@@ -43,10 +43,12 @@ export interface ConsensusEngine {
    * Resolves when this member has applied everything that was committed before the call. Reads are then linearizable.
    */
   readBarrier(): Promise<{ readonly index: number }>;
+  /** Whether each member stores its own snapshots. Otherwise the leader stores them for all. */
+  readonly savesOnEveryMember?: boolean | undefined;
   /**
    * Stores a snapshot of the state after entry `index` for all members, then deletes the entries up to `index`. Only
-   * the leader may do this; other members get `NotLeaderError`. After a failed call the previous snapshot and the log
-   * are unchanged.
+   * the leader may do this; other members get `NotLeaderError`, unless `savesOnEveryMember` is true. After a failed call
+   * the previous snapshot and the log are unchanged.
    */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
@@ -83,7 +85,10 @@ export interface Entry {
   readonly index: number;
   /** The leadership in which the entry was proposed. */
   readonly term: number;
-  /** The proposed bytes. They must not change afterwards, because state machines may keep parts of them. */
+  /**
+   * The proposed bytes. From `onEntry` on they belong to the application, because state machines may keep and change
+   * parts of them. An engine that still needs the bytes keeps a copy.
+   */
   readonly payload: Uint8Array;
 }
 
@@ -147,7 +152,8 @@ export type EngineErrorCode =
   | "ERR_STORE_REPLACED"
   | "ERR_STORE_UNAVAILABLE"
   | "ERR_STORE_DENIED"
-  | "ERR_STORE_UNSUITABLE";
+  | "ERR_STORE_UNSUITABLE"
+  | "ERR_SNAPSHOT_MISSING";
 
 /** The engine's store cannot be used. The message names the directory or endpoint, the problem and the solution. */
 export class EngineError extends Error {

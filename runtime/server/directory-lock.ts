@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "./consensus.ts";
 import { unusableDirectory } from "./data-directory.ts";
-import { lmdbLimits } from "./lmdb-limits.ts";
+import { lmdbLimits } from "./lmdb/limits.ts";
 
 /**
  * Ensures that only one process uses a data directory. The process that holds the directory listens on a socket.

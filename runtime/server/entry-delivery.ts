@@ -50,7 +50,8 @@ export class EntryDelivery {
     for (const entry of entries) this.#waiting.push(entry);
     if (this.#running || this.#waiting.length === 0) return;
     this.#running = true;
-    queueMicrotask(() => void this.#run());
+    // Node's queueMicrotask costs several times as much, and every lone command comes this way.
+    void Promise.resolve().then(() => this.#run());
   }
 
   /**

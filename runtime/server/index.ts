@@ -36,6 +36,7 @@ export type {
   Transport,
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
+export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export {
   AmbiguousCommitError,
   type Application,
@@ -49,6 +50,7 @@ export {
   type SnapshotRef,
   UnavailableError,
 } from "./consensus.ts";
+export type { ListeningPlace } from "./listening.ts";
 export type { ServerOptions } from "./options.ts";
 export { type Server, startServer } from "./server.ts";
 export type { ServedSession, ServerStatus } from "./server-status.ts";

@@ -44,8 +44,13 @@ export class ServerLimits {
   /** Longest chunk of the application's state in a snapshot. This fits the store of every engine. */
   readonly snapshotChunkBytesMax: number = 256 * KiB;
   /**
-   * How long a state machine may take for the next chunk of its state before the snapshot is abandoned. No command is
-   * applied meanwhile, and clients' commands time out after this time.
+   * Bytes of a snapshot that the server copies in memory if the state machine lacks the method `snapshotView`. So a
+   * smaller state delays commands only while it is copied, and a larger one until it is stored.
+   */
+  readonly snapshotAheadBytesMax: number = 64 * MiB;
+  /**
+   * How long a state machine may take for the next chunk of its state before the snapshot is abandoned. Without the
+   * method `snapshotView` no command is applied meanwhile, and clients' commands time out after this time.
    */
   readonly snapshotSilenceMaxMs: number = 60_000;
 

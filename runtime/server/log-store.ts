@@ -5,8 +5,9 @@ import type { Entry } from "./consensus.ts";
  * and reports the outcome of a failed write.
  *
  * Shape: `open` comes first, then `entry` for the stored entries, then `claim`, and everything else only after that.
- * One `append` is in flight at a time; `saveSnapshot` may run at the same time. Errors: `EngineError` if the store
- * cannot be used or trusted, `StoreWriteError` for a failed write.
+ * One `append` is in flight at a time; `saveSnapshot` may run at the same time.
+ *
+ * Errors: `EngineError` if the store cannot be used or trusted, `StoreWriteError` for a failed write.
  */
 export interface LogStore {
   /** Opens and checks the store. If this rejects, everything is released again. */

@@ -14,11 +14,10 @@ export function memoryEngine(): ConsensusEngine {
   return new SingleMemberEngine(new ForgetfulStore());
 }
 
-/**
- * A store that keeps nothing. Each operation takes a turn of the event loop, so that events have the same order as with
- * a real disk.
- */
+/** A store that keeps nothing. */
 class ForgetfulStore implements LogStore {
+  #appends = 0;
+
   async open(): Promise<StoredLog> {
     await nextTurn();
     return { term: 0, lastIndex: 0, snapshot: undefined };
@@ -35,8 +34,13 @@ class ForgetfulStore implements LogStore {
 
   confirmClaim(): void {}
 
-  async append(): Promise<void> {
-    await nextTurn();
+  /**
+   * A turn of the event loop takes a third as long as a lone command, so few appends wait for one. Without any, commands
+   * that cause commands could keep timers and sockets waiting for ever.
+   */
+  append(): Promise<void> {
+    this.#appends += 1;
+    return this.#appends % APPENDS_IN_A_ROW === 0 ? nextTurn() : DONE;
   }
 
   async saveSnapshot(_index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -46,3 +50,6 @@ class ForgetfulStore implements LogStore {
 
   async close(): Promise<void> {}
 }
+
+const DONE = Promise.resolve();
+const APPENDS_IN_A_ROW = 16;

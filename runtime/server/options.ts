@@ -20,8 +20,10 @@ import type { Telemetry } from "../telemetry/telemetry.ts";
 import { resolveTransport, type TransportName } from "../transport/named.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type AdmissionOptions, type Authorize, checkAdmission, checkAuthorize } from "./access.ts";
+import { checkStateMachine } from "./check-state-machine.ts";
 import type { ConsensusEngine } from "./consensus.ts";
 import { limits } from "./limits.ts";
+import type { ListeningPlace } from "./listening.ts";
 import { refusingEntries } from "./refused-entries.ts";
 import { deliverReports } from "./report-delivery.ts";
 
@@ -78,6 +80,11 @@ export interface ServerOptions extends ObservationOptions {
    */
   readonly transport?: TransportName | Transport | undefined;
   /**
+   * More addresses at which the same server listens, each with its own transport. So programs can connect over TCP and web
+   * pages over WebSocket: `[{ address: "ws://127.0.0.1:8080/hawser", transport: webSocketServer() }]`. Default: none.
+   */
+  readonly alsoAt?: readonly ListeningPlace[] | undefined;
+  /**
    * The server's keys, and the public keys of the clients that may connect. Both ends prove their keys, and all traffic
    * is encrypted. Needs the package `sodium-native`, or `zeromq` with that transport. You may leave out `clientKeys` if
    * `authorize` decides. Default: no keys and no encryption.
@@ -123,7 +130,7 @@ export type CheckedServerOptions = {
 export function checkServerOptions(options: ServerOptions): CheckedServerOptions {
   checkKeys(options, KEYS, "the options of startServer");
   withMethods("engine", options.engine, ["start", "propose", "readBarrier", "saveSnapshot", "stop"]);
-  withMethods("stateMachine", options.stateMachine, ["apply", "query", "snapshot", "restore"]);
+  checkStateMachine("stateMachine", options.stateMachine);
   const transport = resolveTransport(options.transport, curveOfServer(options));
   const { sessionTimeoutMinMs: minMs, sessionTimeoutMaxMs: maxMs } = options;
   const sessionTimeoutMinMs = duration("sessionTimeoutMinMs", minMs, limits.sessionTimeoutMinMs);
@@ -161,12 +168,24 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     snapshotBytes: count("snapshotBytes", options.snapshotBytes, limits.snapshotBytes),
     protocolVersionMax: protocolVersion(options.protocolVersionMax),
     transport,
+    alsoAt: checkPlaces(options.alsoAt ?? []),
     authorize: checkAuthorize(options.authorize),
     admission: checkAdmission(options.admission),
     insecure: flag("insecure", options.insecure),
     telemetry,
     onReport: deliverReports(options.onReport, logging && serverLog(logging)),
   };
+}
+
+function checkPlaces(places: readonly ListeningPlace[]): readonly ListeningPlace[] {
+  if (!Array.isArray(places)) {
+    throw new InvalidArgumentError(`alsoAt is ${describe(places)}, it must be an array of addresses and transports`);
+  }
+  return places.map((place: ListeningPlace) => {
+    checkKeys(place, ["address", "transport"], "a place in alsoAt");
+    withMethods("the transport of a place in alsoAt", place.transport, ["checkAddress", "connect", "listen"]);
+    return { address: text("the address of a place in alsoAt", place.address), transport: place.transport };
+  });
 }
 
 /** Requires the clients' keys if the server has keys, because otherwise they were probably forgotten. */
@@ -228,6 +247,7 @@ const KEYS: readonly (keyof ServerOptions)[] = [
   "snapshotBytes",
   "protocolVersionMax",
   "transport",
+  "alsoAt",
   "curve",
   "authorize",
   "admission",

@@ -8,6 +8,7 @@ import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 export function refusingEntries(stateMachine: StateMachine, indexes: readonly number[]): StateMachine {
   if (indexes.length === 0) return stateMachine;
   const refused = new Set(indexes);
+  const { snapshotView } = stateMachine;
   return {
     apply(command, context) {
       if (refused.has(context.index)) throw new Error(`the operator has refused entry ${context.index} of the log`);
@@ -15,6 +16,7 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
     },
     query: (query) => stateMachine.query(query),
     snapshot: () => stateMachine.snapshot(),
+    ...(snapshotView && { snapshotView: () => snapshotView.call(stateMachine) }),
     restore: (chunks) => stateMachine.restore(chunks),
     sessionCreated(session, context) {
       if (!refused.has(context.index)) return stateMachine.sessionCreated?.(session, context);

@@ -114,11 +114,11 @@ export class ServerTelemetry {
 
   #collectLog(observe: Observe): void {
     const appliedIndex = this.#server.appliedIndex();
-    const { leadership, committedIndex } = this.#engine;
+    const { leadership, committedIndex, savesOnEveryMember } = this.#engine;
     observe("hawser.server.leader", leadership.role === "leader" ? 1 : 0);
     observe("hawser.server.log.applied", appliedIndex);
-    // Only the leader stores snapshots, so the last snapshot of a former leader is outdated.
-    if (leadership.role === "leader") this.#collectSnapshot(observe);
+    // If only the leader stores snapshots, the last snapshot of a former leader is outdated.
+    if (leadership.role === "leader" || savesOnEveryMember === true) this.#collectSnapshot(observe);
     if (committedIndex === undefined) return;
     observe("hawser.server.log.committed", committedIndex);
     observe("hawser.server.log.lag", Math.max(0, committedIndex - appliedIndex));

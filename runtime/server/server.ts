@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { decodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
+import type { ClientMessage } from "../../generated/protocol/messages.ts";
 import { SessionTable, type TableEffect } from "../protocol/replicated/session-table.ts";
 import { EntryClock } from "../protocol/server/entry-clock.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
@@ -23,6 +24,7 @@ import {
 } from "./consensus.ts";
 import { lent } from "./lent-memory.ts";
 import { limits } from "./limits.ts";
+import { listenAt } from "./listening.ts";
 import { readLogEntry } from "./log-reading.ts";
 import { type CheckedServerOptions, checkMembers, checkServerOptions, type ServerOptions } from "./options.ts";
 import { isLedByStranger, type ServedSession, type ServerStatus } from "./server-status.ts";
@@ -56,6 +58,7 @@ export class Server implements AsyncDisposable {
   readonly #traffic = new Traffic();
   readonly #telemetry: ServerTelemetry | undefined;
   #listener: Listener | undefined;
+  #addresses: readonly string[] = [];
   #phase: ServerStatus["phase"] = "starting";
   #commitFailureDueAt = Number.NEGATIVE_INFINITY;
   #members: CheckedServerOptions["members"];
@@ -82,7 +85,9 @@ export class Server implements AsyncDisposable {
       },
       committed: this.#telemetry?.committed,
     });
-    const addEntry = () => this.#batcher.addEmptyEntry();
+    const addEntry = () => {
+      if (this.#isLeader) this.#batcher.addEmptyEntry();
+    };
     this.#snapshots = new SnapshotTaker({ ...this.#options, state: this.#state, addEntry });
     const received = () => this.#traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.#step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
@@ -91,6 +96,11 @@ export class Server implements AsyncDisposable {
   /** The address at which the server listens, with the actual port. */
   get address(): string {
     return this.#listener?.address ?? this.#options.address;
+  }
+
+  /** Every address at which the server listens: `address`, then those of the option `alsoAt`. */
+  get addresses(): readonly string[] {
+    return this.#addresses;
   }
 
   /** This member's role. */
@@ -161,8 +171,8 @@ export class Server implements AsyncDisposable {
 
   /** Only `startServer` may call this method. */
   async start(): Promise<void> {
-    const { transport, address, engine } = this.#options;
-    this.#listener = await transport.listen(address, {
+    const { transport, address, alsoAt, engine } = this.#options;
+    const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], {
       connected: (routingId, client) => this.#step({ type: "connected", connectionId: routingId, client }),
       received: (routingId, frame) => this.#received(routingId, frame),
       tooLong: (routingId, frame) => this.#tooLong(routingId, frame),
@@ -170,6 +180,8 @@ export class Server implements AsyncDisposable {
       refused: (client, reason) => this.#options.onReport({ type: "connectionRefused", client, reason }),
       failed: (error) => this.#fail(error),
     });
+    this.#listener = listener;
+    this.#addresses = addresses;
     this.#telemetry?.attach();
     try {
       this.#checkExposure();
@@ -177,15 +189,18 @@ export class Server implements AsyncDisposable {
     } catch (error) {
       this.#phase = "stopped";
       this.#telemetry?.detach();
-      await this.#listener.close();
+      await listener.close();
       throw error;
     }
     if (this.#phase === "starting") this.#phase = "serving";
   }
 
   #checkExposure(): void {
-    const { transport, insecure, onReport } = this.#options;
-    if (checkExposure(transport, this.address, insecure)) onReport({ type: "insecure", address: this.address });
+    const { transport, alsoAt, insecure, onReport } = this.#options;
+    for (const [index, address] of this.#addresses.entries()) {
+      const own = alsoAt[index - 1]?.transport ?? transport;
+      if (checkExposure(own, address, insecure)) onReport({ type: "insecure", address });
+    }
   }
 
   /**
@@ -251,6 +266,10 @@ export class Server implements AsyncDisposable {
     this.#options.onReport({ type: "commitFailed", error });
   }
 
+  get #isLeader(): boolean {
+    return this.#options.engine.leadership.role === "leader";
+  }
+
   /** Stops the server because of an error. */
   #fail(error: Error): void {
     if (this.#phase === "stopped") return;
@@ -266,7 +285,9 @@ export class Server implements AsyncDisposable {
     if (this.#phase === "draining") return;
     let event: ServerEvent;
     try {
-      const { version, message } = decodeClientMessage(lent(frame));
+      const { version, message } = decodeClientMessage(frame);
+      // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
+      if (holdsQuery(message)) lent(frame);
       event = { type: "received", connectionId: routingId, version, message, byteLength: frame.length };
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
@@ -323,8 +344,7 @@ export class Server implements AsyncDisposable {
     tracing?.applied(records);
     if (this.#options.refuseEntries.includes(entry.index)) this.#options.onReport(entryRefused(entry.index, effects));
     if (records.length > 0) this.#snapshots.applied(entry.payload.length);
-    // One snapshot serves all members of an engine, and the leader stores it.
-    const takesSnapshots = this.#phase === "serving" && this.leadership.role === "leader";
+    const takesSnapshots = this.#phase === "serving" && (this.#isLeader || this.#options.engine.savesOnEveryMember);
     if (takesSnapshots && this.#snapshots.isDue) return this.#snapshots.take(entry.index);
   }
 
@@ -375,6 +395,10 @@ export class Server implements AsyncDisposable {
         return;
     }
   }
+}
+
+function holdsQuery(message: ClientMessage): boolean {
+  return message.type === "Batch" ? message.items.some(({ type }) => type === "Query") : message.type === "Query";
 }
 
 /** Reports of errors that the state machine threw for earlier commands. */

@@ -2,7 +2,7 @@ import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
 import type { ConsensusEngine } from "./consensus.ts";
 import { limits } from "./limits.ts";
-import { type ReplicatedState, snapshotChunks } from "./snapshot.ts";
+import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
 
 /** Options of `SnapshotTaker`. */
 export interface SnapshotTakerOptions {
@@ -17,8 +17,11 @@ export interface SnapshotTakerOptions {
 }
 
 /**
- * Takes snapshots of the replicated state, one at a time. No entry is applied while the state machine returns its
- * state. The snapshot is stored while later entries are applied.
+ * Takes snapshots of the replicated state, one at a time.
+ *
+ * If the state machine has the method `snapshotView`, entries are applied while the snapshot is read and stored.
+ * Otherwise entries wait until the state machine has returned its whole state. The taker reads ahead of the engine then,
+ * so entries wait for the disk only if the state is longer than `limits.snapshotAheadBytesMax`.
  *
  * If the state machine returns nothing for `limits.snapshotSilenceMaxMs`, or if the server stops while it is still
  * working, the snapshot fails and the log is kept.
@@ -30,6 +33,8 @@ export class SnapshotTaker {
   #bytes = 0;
   #isRunning = false;
   #isStopped = false;
+  /** No snapshot is taken before this instant, so that long snapshots do not follow each other at once. */
+  #restsUntil = Number.NEGATIVE_INFINITY;
   /** When the wait for the state machine began, in monotonic milliseconds, and how to end it. */
   #waiting: { readonly since: number; readonly giveUp: (error: Error) => void } | undefined;
 
@@ -52,29 +57,41 @@ export class SnapshotTaker {
   /** Whether the next snapshot is due. */
   get isDue(): boolean {
     const { snapshotEntries, snapshotBytes } = this.#options;
-    return !this.#isRunning && (this.#entries >= snapshotEntries || this.#bytes >= snapshotBytes);
+    if (this.#isRunning || (this.#entries < snapshotEntries && this.#bytes < snapshotBytes)) return false;
+    return performance.now() >= this.#restsUntil;
   }
 
-  /**
-   * Stores the state after entry `index`. The promise resolves when the state machine has returned its whole state. No
-   * further entry may be applied before that.
-   */
-  take(index: number): Promise<void> {
-    this.#isRunning = true;
+  /** Stores the state after entry `index`. If this returns a promise, no entry may be applied until it has resolved. */
+  take(index: number): void | Promise<void> {
     this.restored();
-    return new Promise((taken) => {
-      this.#options.engine
-        .saveSnapshot(index, this.#chunks(taken))
-        .catch((error: unknown) => {
-          // Ignore snapshots that the server's stop has interrupted, because the next start takes another.
-          if (this.#isStopped && !(error instanceof SilentStateMachineError)) return;
-          this.#options.onReport({ type: "snapshotFailed", index, error });
-        })
-        .finally(() => {
-          this.#isRunning = false;
-          taken();
-        });
-    });
+    let view: StateView;
+    try {
+      view = viewOf(this.#options.state);
+    } catch (error) {
+      this.#options.onReport({ type: "snapshotFailed", index, error });
+      return;
+    }
+    this.#isRunning = true;
+    const read = new Promise<void>((resolve) => void this.#save(index, view, resolve));
+    if (!view.isStable) return read;
+  }
+
+  async #save(index: number, view: StateView, read: () => void): Promise<void> {
+    const began = performance.now();
+    try {
+      await this.#options.engine.saveSnapshot(index, this.#chunks(view, read));
+    } catch (error) {
+      // Ignore snapshots that the server's stop has interrupted, because the next start takes another.
+      if (!this.#isStopped || error instanceof SilentStateMachineError) {
+        this.#options.onReport({ type: "snapshotFailed", index, error });
+      }
+    } finally {
+      view.sessions.return();
+      const now = performance.now();
+      this.#restsUntil = now + Math.max(0, now - began - SHORT_MS);
+      this.#isRunning = false;
+      read();
+    }
   }
 
   /** Stops without waiting for a state machine that has not returned its whole state. */
@@ -84,15 +101,37 @@ export class SnapshotTaker {
     this.#giveUp();
   }
 
-  async *#chunks(taken: () => void): AsyncGenerator<Uint8Array> {
-    const chunks = snapshotChunks(this.#options.state);
+  /** Passes the chunks of the state on. `read` is called when the state machine has returned all of them. */
+  async *#chunks(view: StateView, read: () => void): AsyncGenerator<Uint8Array> {
+    const chunks = snapshotChunks(view);
+    let aheadBytesMax = view.isStable ? 0 : limits.snapshotAheadBytesMax;
+    const ahead: Uint8Array[] = [];
+    let aheadBytes = 0;
+    let isRead = false;
     try {
-      for (let next = await this.#next(chunks); next.done !== true; next = await this.#next(chunks)) yield next.value;
+      for (;;) {
+        while (!isRead && (ahead.length === 0 || aheadBytes < aheadBytesMax)) {
+          const next = await this.#next(chunks);
+          if (next.done === true) {
+            isRead = true;
+            read();
+          } else {
+            ahead.push(next.value);
+            aheadBytes += next.value.length;
+          }
+        }
+        // A longer state is not read ahead any more, because chunks that wait for long burden the garbage collector.
+        if (!isRead) aheadBytesMax = 0;
+        const chunk = ahead.shift();
+        if (chunk === undefined) break;
+        aheadBytes -= chunk.length;
+        yield chunk;
+      }
       // The snapshot does not hold the time of its last entry. This entry does, so the next leader's time cannot
       // begin earlier.
       this.#options.addEntry();
     } finally {
-      taken();
+      read();
       // If the state machine is no longer waited for, this promise may never settle.
       chunks.return(undefined).catch(() => {});
     }
@@ -130,7 +169,10 @@ export class SnapshotTaker {
 /** The state machine did not return its whole state in time. */
 class SilentStateMachineError extends Error {
   constructor(silentMs: number) {
-    const silence = `snapshot() of the state machine has returned nothing for ${Math.round(silentMs)} ms`;
-    super(`${silence}. No command is applied until it ends, so it must not wait for anything`);
+    const silence = `the state machine has returned no chunk of its state for ${Math.round(silentMs)} ms`;
+    super(`${silence}. Without snapshotView() no command is applied until it ends, so it must not wait for anything`);
   }
 }
+
+/** A snapshot that takes longer than this is followed by a rest of about the same length. */
+const SHORT_MS = 1_000;

@@ -1,8 +1,11 @@
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
+import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import type { TableView } from "../protocol/replicated/table-view.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { keptBytes } from "../protocol/shared/own-bytes.ts";
 import { EngineError, type SnapshotRef } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { readSnapshotChunk } from "./log-reading.ts";
@@ -13,77 +16,162 @@ export interface ReplicatedState {
   readonly stateMachine: StateMachine;
 }
 
+/** The replicated state at one moment. */
+export interface StateView {
+  readonly appliedIndex: number;
+  readonly sessions: TableView;
+  /** The chunks of the application's state. */
+  readonly application: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  /** Whether entries may be applied while the view is read. */
+  readonly isStable: boolean;
+}
+
+/** Takes a view of the present state. It is stable if the state machine has the method `snapshotView`. */
+export function viewOf({ table, stateMachine }: ReplicatedState): StateView {
+  const isStable = stateMachine.snapshotView !== undefined;
+  const application = stateMachine.snapshotView?.() ?? stateMachine.snapshot();
+  refusePromise(application, isStable ? "snapshotView" : "snapshot");
+  return { appliedIndex: table.appliedIndex, sessions: table.snapshot(), application, isStable };
+}
+
 /**
  * Yields the whole state as the chunks of a snapshot. Each chunk has at most about `limits.snapshotChunkBytesMax`
  * bytes; a longer record gets its own chunk.
  */
-export async function* snapshotChunks(state: ReplicatedState): AsyncGenerator<Uint8Array> {
-  let records: SnapshotRecord[] = [];
-  let byteLength = 0;
-  for await (const record of snapshotRecords(state)) {
-    const recordBytes = weight(record);
-    if (records.length > 0 && byteLength + recordBytes > limits.snapshotChunkBytesMax) {
-      yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 1);
-      records = [];
-      byteLength = 0;
-    }
-    records.push(record);
-    byteLength += recordBytes;
+export async function* snapshotChunks({ appliedIndex, sessions, application }: StateView): AsyncGenerator<Uint8Array> {
+  const packer = new RecordPacker({ type: "Start", appliedIndex });
+  for (const record of sessions) {
+    const full = packer.add(record);
+    if (full !== undefined) yield full;
   }
-  yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 1);
+  if (Symbol.iterator in application) {
+    // A state can have millions of chunks, and `for await` would cost more than everything else about a short one.
+    for (const chunk of application) {
+      const full = packer.add(stateRecord(chunk));
+      if (full !== undefined) yield full;
+    }
+  } else {
+    for await (const chunk of application) {
+      const full = packer.add(stateRecord(chunk));
+      if (full !== undefined) yield full;
+    }
+  }
+  const full = packer.add({ type: "End", recordCount: packer.recordCount });
+  if (full !== undefined) yield full;
+  yield packer.take();
+}
+
+/** Collects records until they fill a chunk of a snapshot. */
+class RecordPacker {
+  #records: SnapshotRecord[];
+  #byteLength = RECORD_BYTES;
+  /** Number of records that were added to the first one. */
+  recordCount = 0;
+
+  constructor(first: SnapshotRecord) {
+    this.#records = [first];
+  }
+
+  /** Adds a record. If the chunk has no room for it, returns that chunk and begins the next one. */
+  add(record: SnapshotRecord): Uint8Array | undefined {
+    const recordBytes = weight(record);
+    const full = this.#byteLength + recordBytes > limits.snapshotChunkBytesMax ? this.take() : undefined;
+    this.#records.push(record);
+    this.#byteLength += recordBytes;
+    this.recordCount += 1;
+    return full;
+  }
+
+  /** Returns the chunk with the records that were added last. */
+  take(): Uint8Array {
+    const chunk = encodeSnapshotMessage({ type: "SnapshotChunk", records: this.#records }, 1);
+    this.#records = [];
+    this.#byteLength = 0;
+    return chunk;
+  }
+}
+
+function stateRecord(chunk: Uint8Array): SnapshotRecord {
+  if (!(chunk instanceof Uint8Array) || chunk.length > sharedLimits.payloadBytesMax) {
+    const what = chunk instanceof Uint8Array ? `${chunk.length} bytes` : typeof chunk;
+    throw new TypeError(`a chunk of the state is ${what}, it must be at most ${sharedLimits.payloadBytesMax} bytes`);
+  }
+  // The chunk is copied, because the state machine may reuse its buffer for the next one before both are encoded.
+  return { type: "State", chunk: keptBytes(chunk) };
 }
 
 /** Replaces the whole state by that of a snapshot. Rejects with `ERR_STORE_CORRUPT` if records are missing. */
 export async function restoreSnapshot(state: ReplicatedState, snapshot: SnapshotRef): Promise<void> {
-  const records = decodedRecords(snapshot);
-  const start = await records.next();
-  if (start.done === true || start.value.type !== "Start") throw corrupt(snapshot, "it has no start");
-  const sessions: SnapshotRecord[] = [];
-  let recordCount = 0;
-  let next = await records.next();
-  for (; next.done !== true && next.value.type !== "State" && next.value.type !== "End"; next = await records.next()) {
-    sessions.push(next.value);
-    recordCount += 1;
+  const records = new StoredRecords(snapshot);
+  try {
+    await restoreRecords(state, snapshot, records);
+  } finally {
+    await records.close();
   }
-  state.table.restore(start.value.appliedIndex, sessions);
+}
+
+async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, records: StoredRecords): Promise<void> {
+  const start = await records.next();
+  if (start?.type !== "Start") throw corrupt(snapshot, "it has no start");
+  const sessions: SnapshotRecord[] = [];
+  let record = await records.next();
+  for (; record !== undefined && record.type !== "State" && record.type !== "End"; record = await records.next()) {
+    sessions.push(record);
+  }
+  state.table.restore(start.appliedIndex, sessions);
+  let recordCount = sessions.length;
 
   async function* stateChunks(): AsyncGenerator<Uint8Array> {
-    for (; next.done !== true && next.value.type === "State"; next = await records.next()) {
+    while (record?.type === "State") {
       recordCount += 1;
-      yield next.value.chunk;
+      yield record.chunk;
+      // A state can have millions of records, and each promise would cost as much as the reading of a short one.
+      record = records.present() ?? (await records.next());
     }
   }
   const chunks = stateChunks();
   await state.stateMachine.restore(chunks);
   // The state machine need not read to the end, but only the end shows whether the snapshot is complete.
   for await (const _ of chunks);
-  if (next.done === true || next.value.type !== "End") throw corrupt(snapshot, "it has no end");
-  if (next.value.recordCount !== recordCount) {
-    throw corrupt(snapshot, `it has ${recordCount} records where ${next.value.recordCount} were written`);
+  if (record?.type !== "End") throw corrupt(snapshot, "it has no end");
+  if (record.recordCount !== recordCount) {
+    throw corrupt(snapshot, `it has ${recordCount} records where ${record.recordCount} were written`);
   }
 }
 
-async function* snapshotRecords({ table, stateMachine }: ReplicatedState): AsyncGenerator<SnapshotRecord> {
-  yield { type: "Start", appliedIndex: table.appliedIndex };
-  let recordCount = 0;
-  for (const record of table.snapshot()) {
-    recordCount += 1;
-    yield record;
+/** Reads the records of a stored snapshot, one after the other. */
+class StoredRecords {
+  readonly #index: number;
+  readonly #chunks: AsyncIterator<Uint8Array>;
+  #records: readonly SnapshotRecord[] = [];
+  #position = 0;
+
+  constructor({ index, chunks }: SnapshotRef) {
+    this.#index = index;
+    this.#chunks = chunks[Symbol.asyncIterator]();
   }
-  for await (const chunk of stateMachine.snapshot()) {
-    if (!(chunk instanceof Uint8Array) || chunk.length > sharedLimits.payloadBytesMax) {
-      const what = chunk instanceof Uint8Array ? `${chunk.length} bytes` : typeof chunk;
-      throw new TypeError(`a chunk of the state is ${what}, it must be at most ${sharedLimits.payloadBytesMax} bytes`);
+
+  /** The next record if it is in the chunk that was read last. */
+  present(): SnapshotRecord | undefined {
+    return this.#records[this.#position++];
+  }
+
+  /** The next record; `undefined` at the end. */
+  async next(): Promise<SnapshotRecord | undefined> {
+    for (;;) {
+      const record = this.present();
+      if (record !== undefined) return record;
+      const next = await this.#chunks.next();
+      if (next.done === true) return undefined;
+      this.#records = readSnapshotChunk(next.value, this.#index).records;
+      this.#position = 0;
     }
-    recordCount += 1;
-    // The chunk is copied, because the state machine may reuse its buffer for the next one before both are encoded.
-    yield { type: "State", chunk: new Uint8Array(chunk) };
   }
-  yield { type: "End", recordCount };
-}
 
-async function* decodedRecords({ index, chunks }: SnapshotRef): AsyncGenerator<SnapshotRecord, void> {
-  for await (const chunk of chunks) yield* readSnapshotChunk(chunk, index).records;
+  /** Releases what the engine reads from, if the end was not reached. */
+  async close(): Promise<void> {
+    await this.#chunks.return?.();
+  }
 }
 
 function corrupt(snapshot: SnapshotRef, problem: string): EngineError {

@@ -1,6 +1,13 @@
 import { crc32 } from "node:zlib";
-import { decodeStoreMessage, encodeStoreMessage } from "../../generated/log/codec.ts";
+import { decodeStoreMessage, encodeStoreMessage, encodeStoreMessageInto } from "../../generated/log/codec.ts";
 import type { StoreMessage } from "../../generated/log/messages.ts";
+import {
+  decodeEntryMessage,
+  decodeMemberMessage,
+  encodeEntryMessageInto,
+  encodeMemberMessage,
+} from "../../generated/write-ahead/codec.ts";
+import { crc32 as shortCrc32 } from "../wire/index.ts";
 import type { Entry } from "./consensus.ts";
 
 /**
@@ -9,6 +16,14 @@ import type { Entry } from "./consensus.ts";
  *
  * Errors: decoding throws `DamagedRecordError`. The caller adds which record of which file it was.
  */
+
+/** What the embedded store knows about its member. */
+export interface MemberRecord {
+  /** The last leadership. */
+  readonly term: number;
+  /** Ids of the write-ahead files that can have entries which the store lacks, oldest first. */
+  readonly files: readonly string[];
+}
 
 /** The description of a stored snapshot. */
 export interface SnapshotHeader {
@@ -41,12 +56,26 @@ export class DamagedRecordError extends Error {
 }
 
 export function encodeEntry(entry: Entry): Uint8Array {
-  const { index, term, payload } = entry;
-  return encodeStoreMessage(
-    { type: "StoredEntry", term, checksum: checksumOf([index, term], payload), payload },
-    formatVersion,
-  );
+  const { term, checksum, payload } = summed(entry);
+  return encodeStoreMessage({ type: "StoredEntry", term, checksum, payload }, formatVersion);
 }
+
+/** An entry with its checksum, which is the same in a write-ahead file and in the store. */
+export interface SummedEntry extends Entry {
+  readonly checksum: number;
+}
+
+export function summed({ index, term, payload }: Entry): SummedEntry {
+  return { index, term, payload, checksum: checksumOf([index, term], payload) };
+}
+
+/** Writes the record of `encodeEntry` at `offset`, and returns where it ends. */
+export function encodeEntryInto({ term, checksum, payload }: SummedEntry, target: Uint8Array, offset: number): number {
+  return encodeStoreMessageInto({ type: "StoredEntry", term, checksum, payload }, formatVersion, target, offset);
+}
+
+/** No record of an entry has more bytes around its payload. */
+export const envelopeBytesMax = 64;
 
 export function decodeEntry(bytes: Uint8Array, index: number): Entry {
   const { term, checksum, payload } = decodeAs("StoredEntry", bytes);
@@ -54,14 +83,43 @@ export function decodeEntry(bytes: Uint8Array, index: number): Entry {
   return { index, term, payload };
 }
 
-export function encodeMember(term: number): Uint8Array {
-  return encodeStoreMessage({ type: "StoredMember", term, checksum: checksumOf([term]) }, formatVersion);
+/** Without files the record is the one that every version of hawser reads. */
+export function encodeMember({ term, files }: MemberRecord): Uint8Array {
+  if (files.length === 0) {
+    return encodeStoreMessage({ type: "StoredMember", term, checksum: checksumOf([term]) }, formatVersion);
+  }
+  const checksum = checksumOf([term], idBytes(files.join("")));
+  return encodeMemberMessage({ type: "AheadMember", term, checksum, files: files.map(idBytes) });
 }
 
-export function decodeMember(bytes: Uint8Array): number {
-  const { term, checksum } = decodeAs("StoredMember", bytes);
-  verify(checksum, checksumOf([term]));
-  return term;
+export function decodeMember(bytes: Uint8Array): MemberRecord {
+  if (versionOf(bytes) !== memberFormatMax) {
+    const { term, checksum } = decodeAs("StoredMember", bytes);
+    verify(checksum, checksumOf([term]));
+    return { term, files: [] };
+  }
+  const { term, checksum, files } = explained(() => decodeMemberMessage(bytes));
+  const ids = files.map((id) => Buffer.from(id).toString("hex"));
+  verify(checksum, checksumOf([term], idBytes(ids.join(""))));
+  return { term, files: ids };
+}
+
+/** Writes the record at `offset`, and returns where it ends. `mark`: begins every record of the file. */
+export function encodeAheadEntry(mark: Uint8Array, entry: SummedEntry, target: Uint8Array, offset: number): number {
+  const { index, term, checksum, payload } = entry;
+  return encodeEntryMessageInto({ type: "AheadEntry", mark, index, term, checksum, payload }, target, offset);
+}
+
+export function decodeAheadEntry(bytes: Uint8Array): SummedEntry {
+  const entry = readAheadEntry(bytes);
+  verify(entry.checksum, summed(entry).checksum);
+  return entry;
+}
+
+/** Decodes a record that never left this process, so its checksum is not computed again. */
+export function readAheadEntry(bytes: Uint8Array): SummedEntry {
+  const { index, term, checksum, payload } = explained(() => decodeEntryMessage(bytes));
+  return { index, term, payload, checksum };
 }
 
 export function encodeSnapshot(header: SnapshotHeader): Uint8Array {
@@ -111,13 +169,15 @@ export function decodeHead(bytes: Uint8Array): number {
 }
 
 export function encodeLeader({ memberId, claim }: LeaderClaim): Uint8Array {
-  const checksum = checksumOf([claim], textBytes(memberId ?? ""));
+  // A resignation gets the checksum 0 in Node 20. Released members expect what zlib gives in their version of Node.
+  const checksum = crc32(textBytes(memberId ?? ""), checksumOf([claim]));
   return encodeStoreMessage({ type: "StoredLeader", memberId, claim, checksum }, formatVersion);
 }
 
 export function decodeLeader(bytes: Uint8Array): LeaderClaim {
   const { memberId, claim, checksum } = decodeAs("StoredLeader", bytes);
-  verify(checksum, checksumOf([claim], textBytes(memberId ?? "")));
+  const isResignationOfNode20 = memberId === undefined && checksum === 0;
+  if (!isResignationOfNode20) verify(checksum, checksumOf([claim], textBytes(memberId ?? "")));
   return { memberId, claim };
 }
 
@@ -144,17 +204,23 @@ export function versionOf(bytes: Uint8Array): number | undefined {
 /** The newest format that this program reads, which is also the one that it writes. */
 export const formatVersion = 1;
 
+/** The same for the member's record in the embedded store, which has this format while there are write-ahead files. */
+export const memberFormatMax = 2;
+
 type MessageOf<Type extends StoreMessage["type"]> = Extract<StoreMessage, { readonly type: Type }>;
 
 function decodeAs<Type extends StoreMessage["type"]>(type: Type, bytes: Uint8Array): MessageOf<Type> {
-  let message: StoreMessage;
+  const { message } = explained(() => decodeStoreMessage(bytes));
+  if (!isOfType(message, type)) throw new DamagedRecordError(`it is a ${message.type}, not a ${type}`);
+  return message;
+}
+
+function explained<T>(decode: () => T): T {
   try {
-    message = decodeStoreMessage(bytes).message;
+    return decode();
   } catch (error) {
     throw new DamagedRecordError(error instanceof Error ? error.message : String(error), { cause: error });
   }
-  if (!isOfType(message, type)) throw new DamagedRecordError(`it is a ${message.type}, not a ${type}`);
-  return message;
 }
 
 function isOfType<Type extends StoreMessage["type"]>(message: StoreMessage, type: Type): message is MessageOf<Type> {
@@ -167,13 +233,19 @@ function verify(stored: number, computed: number): void {
 
 /** CRC-32 of the numbers, each as eight big-endian bytes, followed by the bytes. */
 function checksumOf(numbers: readonly number[], bytes?: Uint8Array): number {
-  let checksum = 0;
-  for (const number of numbers) {
-    scratch.setUint32(0, Math.floor(number / 2 ** 32));
-    scratch.setUint32(4, number % 2 ** 32);
-    checksum = crc32(scratchBytes, checksum);
+  for (const [position, number] of numbers.entries()) {
+    scratch.setUint32(8 * position, Math.floor(number / 2 ** 32));
+    scratch.setUint32(8 * position + 4, number % 2 ** 32);
   }
-  return bytes === undefined ? checksum : crc32(bytes, checksum);
+  // A call of zlib takes longer than these few bytes do.
+  const checksum = shortCrc32(scratchBytes.subarray(0, 8 * numbers.length));
+  // For an empty array without memory, zlib in Node 20 returns 0 instead of the sum so far.
+  return bytes === undefined || bytes.length === 0 ? checksum : crc32(bytes, checksum);
+}
+
+/** The bytes of an id in hexadecimal digits. */
+function idBytes(id: string): Uint8Array {
+  return Buffer.from(id, "hex");
 }
 
 function textBytes(text: string): Uint8Array {
@@ -181,5 +253,6 @@ function textBytes(text: string): Uint8Array {
 }
 
 const utf8 = new TextEncoder();
-const scratchBytes = new Uint8Array(8);
+/** Room for the four numbers of the longest header. */
+const scratchBytes = new Uint8Array(32);
 const scratch = new DataView(scratchBytes.buffer);

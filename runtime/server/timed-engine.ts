@@ -49,6 +49,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.snapshotBytesMax;
   }
 
+  get savesOnEveryMember(): boolean | undefined {
+    return this.#engine.savesOnEveryMember;
+  }
+
   /** Length of the last snapshot, or of the part that the engine has read; `undefined` before the first. */
   get snapshotBytes(): number | undefined {
     return this.#snapshotBytes;

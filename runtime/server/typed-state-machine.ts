@@ -15,7 +15,8 @@ import type {
   PayloadEncoder,
 } from "../protocol/shared/payload-codec.ts";
 import { UnusableResult } from "../protocol/shared/refusal.ts";
-import { checkKeys, withMethods } from "../shell/check-options.ts";
+import { checkKeys } from "../shell/check-options.ts";
+import { checkStateMachine } from "./check-state-machine.ts";
 
 /**
  * Encoders and decoders for an application's payloads. Each is optional: without one, that kind of payload is a
@@ -44,6 +45,8 @@ export interface TypedStateMachine<Codec extends StateMachineCodec> {
   query(query: Decoded<Codec["query"]>): Encoded<Codec["queryResult"]>;
   /** Like `StateMachine.snapshot`. */
   snapshot(): Iterable<Encoded<Codec["snapshot"]>> | AsyncIterable<Encoded<Codec["snapshot"]>>;
+  /** Like `StateMachine.snapshotView`. */
+  snapshotView?(): Iterable<Encoded<Codec["snapshot"]>> | AsyncIterable<Encoded<Codec["snapshot"]>>;
   /** Like `StateMachine.restore`. */
   restore(chunks: AsyncIterable<Decoded<Codec["snapshot"]>>): Promise<void>;
   /** Called when a session has begun. */
@@ -80,7 +83,8 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
   machine: TypedStateMachine<Codec> & { snapshot(): Snapshot },
 ): StateMachine {
   checkKeys(codec, PARTS, "the codec of a state machine");
-  withMethods("the state machine", machine, ["apply", "query", "snapshot", "restore"]);
+  checkStateMachine("the state machine", machine);
+  const { snapshotView } = machine;
   const { command, result, query, queryResult, serverRequest, snapshot } = codec;
   const typedContext = <Context extends ApplyContext>(context: Context) => ({
     ...context,
@@ -101,9 +105,9 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
       }
     },
     query: (payload) => encoded(queryResult, machine.query(decoded(query, payload))),
-    async *snapshot() {
-      for await (const piece of machine.snapshot()) yield encoded(snapshot, piece);
-    },
+    snapshot: () => encodedChunks(snapshot, machine.snapshot()),
+    // The view is taken before this call returns, and its chunks are encoded when they are read.
+    ...(snapshotView && { snapshotView: () => encodedChunks(snapshot, snapshotView.call(machine)) }),
     restore: (chunks) => machine.restore(decodedChunks(snapshot, chunks)),
     sessionCreated: (session, context) => machine.sessionCreated?.(session, typedContext(context)),
     sessionEnded: (session, reason, context) => machine.sessionEnded?.(session, reason, typedContext(context)),
@@ -135,6 +139,25 @@ function encoded(encoder: PayloadEncoder<never> | undefined, value: unknown): Ui
  */
 function decoded<Value>(decoder: PayloadDecoder<unknown> | undefined, payload: Uint8Array): Value {
   return (decoder === undefined ? payload : decoder.decode(payload)) as Value;
+}
+
+/** Encodes the chunks when they are read. An ordinary iterable stays one, because that is much faster to read. */
+function encodedChunks(
+  encoder: PayloadEncoder<never> | undefined,
+  chunks: Iterable<unknown> | AsyncIterable<unknown>,
+): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
+  return Symbol.iterator in chunks ? encodedEach(encoder, chunks) : encodedLater(encoder, chunks);
+}
+
+function* encodedEach(encoder: PayloadEncoder<never> | undefined, chunks: Iterable<unknown>): Generator<Uint8Array> {
+  for (const chunk of chunks) yield encoded(encoder, chunk);
+}
+
+async function* encodedLater(
+  encoder: PayloadEncoder<never> | undefined,
+  chunks: AsyncIterable<unknown>,
+): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) yield encoded(encoder, chunk);
 }
 
 async function* decodedChunks<Value>(

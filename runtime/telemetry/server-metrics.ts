@@ -203,13 +203,14 @@ export const serverMetrics = {
   "hawser.server.snapshot.size": {
     kind: "gauge",
     unit: "By",
-    description: "Length of the last snapshot that this leader took, which shows the size of the state.",
+    description: "Length of the last snapshot that this server took, which shows the size of the state.",
     attributes: {},
   },
   "hawser.server.snapshot.limit": {
     kind: "gauge",
     unit: "By",
-    description: "Greatest length of a snapshot. Only engines with a limit have this figure, such as the one on etcd.",
+    description:
+      "Greatest length of a snapshot. Only engines with a limit have this figure, such as the one on etcd. It has 64 MiB there, or what fits on the server's disk.",
     attributes: {},
   },
   "hawser.server.connections": {

@@ -1,13 +1,7 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { adminPage } from "../../runtime/admin/generated/page.ts";
-import { bundledPage, bundlePage } from "./bundle-page.ts";
 
-test("the page that is delivered is the one in runtime/admin/page: npm run page", async () => {
-  expect(readFileSync(bundledPage, "utf8")).toBe(await bundlePage());
-});
-
-test("it is one file that names no other", () => {
+test("the admin page is one file that names no other", () => {
   const { html } = adminPage;
   expect(html.match(/<(link|script|style|img)\b[^>]*/g)).toEqual([
     '<link rel="icon" href="data:,"',

@@ -343,7 +343,7 @@ describeWithBrowser("the page", () => {
     await page.getByText("Asking the server…").waitFor({ state: "hidden" });
   });
 
-  test("of a follower names the leader", async () => {
+  test("the page of a follower names the leader", async () => {
     const engine = memoryEngine();
     let leader: string | undefined = "b";
     const following = changed(engine, "leadership", () => ({ role: "follower", leader }));

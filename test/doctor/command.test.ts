@@ -23,7 +23,9 @@ afterEach(async () => {
   await practice.clear();
 });
 
-const serverKeys = generateKeyPair();
+// One of 85 public keys begins with a dash, as an option does.
+let serverKeys = generateKeyPair();
+while (!serverKeys.publicKey.startsWith("-")) serverKeys = generateKeyPair();
 const clientKeys = generateKeyPair();
 const curve = { keys: serverKeys, clientKeys: [clientKeys.publicKey] };
 let directory: string;
@@ -209,11 +211,15 @@ type Doctor = ChildProcessByStdio<null, Readable, Readable>;
 /** Runs the command in a new process, while this one runs the servers. */
 function startDoctor(args: readonly string[]): Doctor {
   const { FORCE_COLOR: _force, NO_COLOR: _no, HAWSER_SECRET_KEY: _key, ...inherited } = process.env;
-  return spawn(process.execPath, ["--import", "tsx", join(root, "cli/main.ts"), "doctor", ...args], {
-    cwd: root,
-    env: inherited,
-    stdio: ["ignore", "pipe", "pipe"],
-  });
+  return spawn(
+    process.execPath,
+    ["--conditions=hawser-source", "--import", "tsx", join(root, "cli/main.ts"), "doctor", ...args],
+    {
+      cwd: root,
+      env: inherited,
+      stdio: ["ignore", "pipe", "pipe"],
+    },
+  );
 }
 
 async function outcomeOf(child: Doctor): Promise<Outcome> {

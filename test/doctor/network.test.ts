@@ -68,7 +68,7 @@ describe("a name with several addresses", () => {
     ]);
   });
 
-  test("of which none answers is one problem that names them all", async () => {
+  test("gives one problem that names them all, if none answers", async () => {
     const port = Number(new URL(await practice.stranger(() => {})).port);
     const outcome = await openSocket(["127.0.0.2", "127.0.0.3"], port, time());
     expect(outcome).toMatchObject({ problem: { code: "port-closed", severity: "problem" } });

@@ -6,7 +6,7 @@ import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-
 import { limits } from "../../runtime/limits.ts";
 import type { ConsensusEngine, LogPosition } from "../../runtime/server/consensus.ts";
 import { etcdEngine } from "../../runtime/server/etcd/index.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { memoryEngine } from "../../runtime/server/memory-engine.ts";
 import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -40,6 +40,21 @@ describeWithEtcd("etcd engine", () => {
   conforms(async () =>
     etcdEngine({ endpoints: etcd.endpoints, memberId: "a", prefix: newPrefix(), electionTimeoutMs }),
   );
+});
+
+describeWithEtcd("etcd engine with snapshots on its own disk", () => {
+  let etcd: EtcdCluster;
+  beforeAll(async () => {
+    etcd = await startEtcdCluster(1);
+  }, 60_000);
+  afterAll(() => etcd?.end());
+  conforms(async () => {
+    const directory = await mkdtemp(join(tmpdir(), "hawser-engine-"));
+    cleanups.push(() => rm(directory, { recursive: true }));
+    const snapshots = { directory, address: "http://127.0.0.1:0", inEtcd: false };
+    const options = { endpoints: etcd.endpoints, memberId: "a", prefix: newPrefix(), electionTimeoutMs: 5_000 };
+    return etcdEngine({ ...options, snapshots });
+  });
 });
 
 function conforms(makeEngine: () => Promise<ConsensusEngine>): void {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
 /** A new directory that is removed after the test. */
@@ -14,10 +14,12 @@ export async function makeDirectory(): Promise<string> {
 }
 
 /** Starts an engine on `directory` that is stopped after the test. */
-export async function startEngine(directory: string): Promise<{ engine: ConsensusEngine; application: Recorder }> {
+export async function startEngine(
+  directory: string,
+  application: Recorder = new Recorder(),
+): Promise<{ engine: ConsensusEngine; application: Recorder }> {
   const engine = lmdbEngine({ directory });
   onTestFinished(() => engine.stop());
-  const application = new Recorder();
   await engine.start(application);
   return { engine, application };
 }

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { EtcdEngineOptions, EtcdEngineReport } from "../../runtime/server/etcd/index.ts";
+import { Certificates, pemOf } from "../support/certificates.ts";
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
-import { Certificates, pemOf } from "./certificates.ts";
 import { checkRules, leaderOf, leading, type StartedMember, startMember, startMembers } from "./etcd-members.ts";
 import { rejectionOf } from "./recorder.ts";
 

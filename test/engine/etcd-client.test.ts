@@ -4,9 +4,9 @@ import { limits } from "../../runtime/limits.ts";
 import type { Compare, RequestFailure, Transaction, WatchEvent } from "../../runtime/server/etcd/etcd-api.ts";
 import { EtcdClient, type EtcdClientOptions } from "../../runtime/server/etcd/etcd-client.ts";
 import { EtcdRequestError } from "../../runtime/server/etcd/etcd-failure.ts";
+import { Certificates, pemOf } from "../support/certificates.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
-import { Certificates, pemOf } from "./certificates.ts";
 import { bytes } from "./recorder.ts";
 
 describeWithEtcd("requests to etcd", () => {

@@ -31,6 +31,14 @@ describe("options", () => {
     ["a long name", { memberId: "a".repeat(256) }, "256 bytes, the limit is 255"],
     ["an election in no time", { electionTimeoutMs: 100 }, "the least is 400"],
     ["no quota", { storageQuotaBytes: 0 }, "storageQuotaBytes is 0"],
+    ["snapshots without a directory", { snapshots: { address: "http://127.0.0.1:1" } }, "snapshots.directory is"],
+    ["snapshots without a port", { snapshots: { directory: "d", address: "http://127.0.0.1" } }, "with a port"],
+    [
+      "snapshots for all to read",
+      { snapshots: { directory: "d", address: "http://10.0.0.1:1" } },
+      "without encryption",
+    ],
+    ["no certificate", { snapshots: { directory: "d", address: "https://a:1" } }, "needs tls.cert and tls.key"],
     ["an unknown option", { hosts: [] }, 'no option "hosts"'],
   ])("%s", (_name, wrong, words) => {
     const options = { ...right, ...wrong };

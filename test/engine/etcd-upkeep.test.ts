@@ -21,6 +21,20 @@ test("the size is reported from 80 % on, at each further percent, and again afte
   );
 });
 
+test("a log that grows for want of copies is reported from a quarter of the quota on", async () => {
+  const store = startUpkeep();
+  store.lacksCopies = true;
+  for (const percent of [24, 25, 25, 26, 80]) {
+    store.status = { ...store.status, storageBytes: percent * 10 };
+    await vi.advanceTimersByTimeAsync(limits.etcdStorageCheckIntervalMs);
+  }
+  expect(store.reports).toEqual([
+    { type: "copiesMissing", storageBytes: 250 },
+    { type: "copiesMissing", storageBytes: 260 },
+    { type: "storageFillsUp", storageBytes: 800, storageQuotaBytes: 1_000 },
+  ]);
+});
+
 test("a leader lets etcd forget what is older than the history that is kept; a follower does not", async () => {
   const store = startUpkeep();
   for (let revision = 100; revision <= 500; revision += 100) {
@@ -48,6 +62,7 @@ test("a compaction that etcd denies is reported once, and not tried again; other
 interface Store {
   status: EtcdStatus;
   isLeading: boolean;
+  lacksCopies: boolean;
   failure: RequestFailure | undefined;
   readonly compactions: number[];
   readonly reports: EtcdEngineReport[];
@@ -57,6 +72,7 @@ function startUpkeep(): Store {
   const store: Store = {
     status: { version: "3.5.28", clusterId: 1, revision: 1, storageBytes: 0 },
     isLeading: true,
+    lacksCopies: false,
     failure: undefined,
     compactions: [],
     reports: [],
@@ -72,6 +88,7 @@ function startUpkeep(): Store {
     storageQuotaBytes: 1_000,
     onReport,
     isLeading: () => store.isLeading,
+    lacksCopies: () => store.lacksCopies,
   });
   upkeep.start();
   onTestFinished(() => upkeep.stop());

@@ -1,6 +1,6 @@
 import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Recorder } from "./recorder.ts";
 
 // Starts an engine on DIRECTORY and follows the commands on standard input. It first prints "leads TERM" or "refused

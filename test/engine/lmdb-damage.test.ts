@@ -1,8 +1,8 @@
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Database, open } from "lmdb";
-import { describe, expect, test } from "vitest";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { encodeEntry, encodeMember, encodeSnapshot } from "../../runtime/server/stored-records.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -68,7 +68,7 @@ describe("records that are not what they should be", () => {
     ["an entry before the first", ({ log }) => log.put(0, entryOf(0, 1)), "entry 1 is missing"],
     [
       "a record of another kind",
-      ({ log }) => log.put(37, Buffer.from(encodeMember(1))),
+      ({ log }) => log.put(37, Buffer.from(encodeMember({ term: 1, files: [] }))),
       "StoredMember, not a StoredEntry",
     ],
     ["an entry that is no record", ({ log }) => log.put(37, Buffer.from("what is this")), "entry 37"],
@@ -103,26 +103,33 @@ describe("records that are not what they should be", () => {
     const directory = await makeStore();
     await editStore(directory, ({ member }) => {
       const record = Buffer.from(member.get("claim") ?? []);
-      record[0] = 2;
+      record[0] = 3;
       return member.put("claim", record, 1);
     });
     const { error } = await refusal(directory);
     expect(error).toMatchObject({ code: "ERR_STORE_VERSION" });
     expect(error.message).toBe(
-      `${join(directory, "data.mdb")} has format 2, this hawser reads up to 1; use a newer hawser`,
+      `${join(directory, "data.mdb")} has format 3, this hawser reads up to 2; use a newer hawser`,
     );
   });
 });
 
 describe("a data file that is cut off", () => {
-  test.each([0, 4096, 8192, 12_288, 0.1, 0.3, 0.5, 0.7, 0.9])("at %d (bytes, or a part of it)", async (length) => {
-    const directory = await makeStore();
-    const path = join(directory, "data.mdb");
-    truncateSync(path, length < 1 ? Math.floor(readFileSync(path).length * length) : length);
-    const { error } = await refusal(directory);
-    expect(error).toMatchObject({ code: "ERR_STORE_CORRUPT" });
-    expect(error.message).toContain(path);
-  });
+  test.each([0, 4096, 8192, 12_288, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9])(
+    "at %d (bytes, or a part of it)",
+    async (length) => {
+      const directory = await makeStore();
+      const path = join(directory, "data.mdb");
+      truncateSync(path, length < 1 ? Math.floor(readFileSync(path).length * length) : length);
+      const application = new Recorder();
+      const engine = lmdbEngine({ directory });
+      onTestFinished(() => engine.stop());
+      const error = await engine.start(application).catch((cause: unknown) => cause);
+      // The cut may have hit free pages only.
+      if (error === undefined) expect(application.entries.map(({ index }) => index)).toEqual(indexes(21, 80));
+      else expect(error).toMatchObject({ code: "ERR_STORE_CORRUPT", message: expect.stringContaining(path) });
+    },
+  );
 });
 
 describe("a data file whose beginning is damaged", () => {
@@ -205,6 +212,10 @@ async function editStore(directory: string, edit: (tables: Tables) => Promise<un
     member: root.openDB({ name: "member", ...options, useVersions: true }),
   });
   await root.close();
+}
+
+function indexes(first: number, last: number): number[] {
+  return Array.from({ length: last - first + 1 }, (_, position) => first + position);
 }
 
 function copyOf(log: Database<Buffer, number>, index: number): Buffer {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { type LmdbEngineOptions, lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { type LmdbEngineOptions, lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -142,7 +142,7 @@ describe("one process per directory", () => {
     expect(error.message).toContain("is in use by another process");
   });
 
-  test("of many that start at once, one gets it, whatever dead ones left behind", { timeout: 60_000 }, async () => {
+  test("one gets it if many start at once, whatever dead ones left behind", { timeout: 60_000 }, async () => {
     const directory = await makeDirectory();
     const dead = await holder(directory);
     await dead.kill();
@@ -156,7 +156,7 @@ describe("one process per directory", () => {
     expect(readdirSync(directory).sort()).toEqual(["data.mdb", "lock.mdb"]);
   });
 
-  test("of several processes that start at once, one gets it", { timeout: 60_000 }, async () => {
+  test("one gets it if several processes start at once", { timeout: 60_000 }, async () => {
     const directory = await makeDirectory();
     for (let round = 0; round < 4; round++) {
       const children = Array.from({ length: 4 }, () => new Child("engine/hold.child.ts", [directory]));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -78,13 +78,13 @@ test("a disk that fails otherwise ends the engine; what it refused is not in the
   timeout: 60_000,
 }, async () => {
   const directory = await makeDirectory();
-  // Files are limited to 1 MiB. To the store this looks like a broken disk, because there is free space but writes
-  // fail.
-  const child = new Child("engine/hold.child.ts", [directory], 'ulimit -f 2048; exec "$@"');
+  // Files are limited to 5 MiB. To the store this looks like a broken disk, because there is free space but writes
+  // fail. The write-ahead files are shorter, so the failure comes when the store takes their entries.
+  const child = new Child("engine/hold.child.ts", [directory], 'ulimit -f 10240; exec "$@"');
   onTestFinished(() => child.kill());
   await child.said("leads");
   let accepted = 0;
-  for (; accepted < 100 && !child.lines.some((line) => line.startsWith("failed")); accepted++) {
+  for (; accepted < 1000 && !child.lines.some((line) => line.startsWith("failed")); accepted++) {
     child.tell("fill 50000");
     await Promise.race([child.said(`proposed ${accepted + 1}`), child.said("failed")]);
   }
@@ -102,13 +102,12 @@ test("a disk that fails otherwise ends the engine; what it refused is not in the
   expect(application.entries.length).toBe(accepted);
 });
 
-/** A file system with 8 MB more than the reserve. Skips the test if none can be mounted. */
+/** A file system with 8 MB more than the reserve and two write-ahead files. Skips the test if none can be mounted. */
 async function makeSmallDisk(context: TestContext): Promise<string> {
   const directory = await makeDirectory();
+  const size = limits.diskReserveBytes + 2 * limits.aheadFileBytes + 8_000_000;
   try {
-    execFileSync("mount", ["-t", "tmpfs", "-o", `size=${limits.diskReserveBytes + 8_000_000}`, "tmpfs", directory], {
-      stdio: "pipe",
-    });
+    execFileSync("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", directory], { stdio: "pipe" });
   } catch (error) {
     context.skip(`no small disk can be mounted: ${error instanceof Error ? error.message : String(error)}`);
   }

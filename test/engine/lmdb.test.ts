@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -93,7 +93,7 @@ describe("a snapshot", () => {
     );
   });
 
-  test("of nothing is one without chunks", async () => {
+  test("may have no chunks", async () => {
     const directory = await makeDirectory();
     const first = await startEngine(directory);
     await proposeAll(first.engine, ["a"]);

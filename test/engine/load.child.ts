@@ -1,5 +1,5 @@
 import { writeSync } from "node:fs";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Recorder } from "./recorder.ts";
 
 // Proposes without end, 16 at a time. Arguments: DIRECTORY NAME SNAPSHOTS. It prints "leads" and "ack INDEX PAYLOAD".

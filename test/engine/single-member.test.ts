@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb-engine.ts";
+import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { memoryEngine } from "../../runtime/server/memory-engine.ts";
 import { makeDirectory } from "./data-directory.ts";
 import { bytes, Recorder } from "./recorder.ts";

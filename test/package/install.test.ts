@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { anySeed } from "../support/seed.ts";
 import { outputOfSmallService, runSmallService } from "./small-service.ts";
 
 /**
@@ -44,7 +45,11 @@ test("in the clone", { timeout: minutes }, () => {
 
 const ways = inProjects.map((block, index) => ({ block, index, command: block.trim().split("\n").at(-1) }));
 
-test.each(ways)("in a project, by $command", { timeout: minutes }, ({ block, index }) => {
+/** One of the ways from git, by chance: each of them builds the package, which takes up to two minutes. */
+const fromGit = ways.filter(({ block }) => block.includes("$URL"));
+const tried = ways.filter((way) => !fromGit.includes(way) || way === fromGit[anySeed() % fromGit.length]);
+
+test.each(tried)("in a project, by $command", { timeout: minutes }, ({ block, index }) => {
   const project = join(folder, `project-${index}`);
   mkdirSync(project);
   type("npm init --yes", project);

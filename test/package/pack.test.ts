@@ -48,8 +48,8 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(740);
-  expect(unpackedSize).toBeLessThanOrEqual(3_300_000);
+  expect(files.length).toBeLessThanOrEqual(960);
+  expect(unpackedSize).toBeLessThanOrEqual(4_800_000);
 });
 
 test("holds nothing that an example has left in the clone", () => {
@@ -76,14 +76,18 @@ test("has an existing file behind each of its entry points", () => {
 });
 
 test("publint has nothing to say", () => {
-  const result = spawnSync("npx", ["publint", "run", tarball, "--strict"], { cwd: root, encoding: "utf8" });
+  const result = spawnSync("npx", ["--yes", "publint@0.3.25", "run", tarball, "--strict"], {
+    cwd: root,
+    encoding: "utf8",
+  });
   expect(result.stdout).toContain("All good!");
   expect(result.status).toBe(0);
 }, 60_000);
 
 test("types resolve for every consumer", () => {
-  const data = ["./etcd.proto", "./messages.yaml", "./meta-schema.json", "./vectors-schema.json", "./package.json"];
-  const args = ["attw", tarball, "--profile", "esm-only", "--exclude-entrypoints", ...data];
+  const schemas = ["./messages.yaml", "./meta-schema.json", "./model-schema.json", "./vectors-schema.json"];
+  const check = ["--yes", "@arethetypeswrong/cli@0.18.5", tarball, "--profile", "esm-only"];
+  const args = [...check, "--exclude-entrypoints", "./etcd.proto", ...schemas, "./package.json"];
   const result = spawnSync("npx", args, { cwd: root, encoding: "utf8" });
   expect(result.stdout).toContain('"hawser/server/lmdb"');
   expect(result.stdout).toContain('"hawser/server/etcd"');
@@ -211,6 +215,7 @@ describe("hawser", () => {
       "lint",
       "fmt",
       "explain",
+      "try",
       "keygen",
       "doctor",
     ]);

@@ -92,7 +92,10 @@ function familiesOf(
     const frames = readCorpus(`${name}.${family}`);
     if (frames.length === 0) throw new Error(`verify/fuzz/corpus has nothing for ${name}.${family}`);
     const valid = frames.filter((frame) => isTaken(roundTrip, frame));
-    return { valid, refused: frames.filter((frame) => !valid.includes(frame)), roundTrip };
+    if (valid.length === 0) throw new Error(`verify/fuzz/corpus has no valid frame for ${name}.${family}`);
+    const refused = frames.filter((frame) => !valid.includes(frame));
+    // Where the corpus has none, a byte is missing at the end.
+    return { valid, refused: refused.length > 0 ? refused : valid.map((frame) => frame.slice(0, -1)), roundTrip };
   });
 }
 

@@ -35,3 +35,9 @@ test("a million decoded and refused frames leave nothing behind", { timeout: 90_
   expect(after.arrayBuffers - before.arrayBuffers).toBeLessThanOrEqual(SLAB_BYTES);
   expect(after.external - before.external).toBeLessThanOrEqual(SLAB_BYTES);
 });
+
+test("texts that were read or written are in no memory afterwards", async () => {
+  const child = new Child("property/codec-secrets.child.ts", []);
+  expect(JSON.parse(await child.said("["))).toEqual([]);
+  expect(await child.ended()).toEqual({ code: 0, signal: null });
+});

@@ -4,13 +4,14 @@ import { WireError } from "../../runtime/wire/index.ts";
 import { tries } from "../support/effort.ts";
 import { RandomMessages } from "../support/random-message.ts";
 import { type Codec, codecs } from "../support/schema-codecs.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 
 /**
  * Tests the guarantees of codecs with random messages of every family of every schema here, and with many more invalid
  * frames. `HAWSER_SEED=…` repeats a run.
  */
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 
 const ROUND_TRIPS = tries(200);
 /** Number of frames for each version of each family. */
@@ -21,7 +22,7 @@ describe.each(codecs)("$family.name $version.number", (codec) => {
   test(`messages survive (HAWSER_SEED=${seed})`, () => {
     const messages = new RandomMessages(seededRandom(seed), version);
     for (let count = 0; count < ROUND_TRIPS; count++) {
-      const message = messages.message(family);
+      const message = messages.message(family.name);
       const frame = encode(message);
       expect(decode(frame)).toEqual(message);
       // Decoding also works for a frame in the middle of other bytes.
@@ -35,7 +36,7 @@ describe.each(codecs)("$family.name $version.number", (codec) => {
     const messages = new RandomMessages(random, version);
     let refused = 0;
     for (let count = 0; count < BAD_FRAMES; count++) {
-      const frame = damaged(encode(messages.message(family)), messages);
+      const frame = damaged(encode(messages.message(family.name)), messages);
       const outcome = attempt(decode, frame);
       if (outcome.error === undefined) expectStable(outcome.message, encode, decode);
       else {
@@ -49,7 +50,7 @@ describe.each(codecs)("$family.name $version.number", (codec) => {
   test(`messages are written where the caller says, and nowhere else (HAWSER_SEED=${seed})`, () => {
     const messages = new RandomMessages(seededRandom(seed ^ 0x1470), version);
     for (let count = 0; count < tries(50); count++) {
-      const message = messages.message(family);
+      const message = messages.message(family.name);
       const frame = encode(message);
       expect(byteLength(message)).toBe(frame.length);
       // Test with space for the longest form, and with exactly enough space.
@@ -69,7 +70,7 @@ describe.each(codecs)("$family.name $version.number", (codec) => {
   test("a frame that ends early is refused", () => {
     const messages = new RandomMessages(seededRandom(seed + 1), version);
     for (let count = 0; count < tries(30); count++) {
-      const frame = encode(messages.message(family));
+      const frame = encode(messages.message(family.name));
       const end = messages.integer(0, frame.length - 1);
       expectWireError(attempt(decode, frame.subarray(0, end)).error, frame.subarray(0, end));
     }

@@ -172,7 +172,7 @@ describe("keys", () => {
     `ed${"ff".repeat(30)}7f`,
     `ee${"ff".repeat(30)}7f`,
   ].map((hex) => Buffer.from(hex, "hex"));
-  test.each(lowOrder)("of low order are refused (%#)", (point) => {
+  test.each(lowOrder)("are refused if their order is low (%#)", (point) => {
     expect(boxKey(sodium, point, newTransientKeys(sodium).secretKey)).toBeUndefined();
     const [hello = new Uint8Array(0)] = curveClient().start();
     // The client's transient key comes after "HELLO", the version and the padding.
@@ -210,7 +210,7 @@ describe("cookies", () => {
     );
   });
 
-  test("of another server are refused", () => {
+  test("are refused if another server made them", () => {
     const content = { clientTransientKey: new Uint8Array(32), serverTransientSecretKey: new Uint8Array(32) };
     const cookie = new CookieJar(sodium, () => 0).make(content);
     const other = new CookieJar(sodium, () => 0);
@@ -262,7 +262,7 @@ describe("messages", () => {
     );
   });
 
-  test("of which any bit is changed are refused, and show nothing", () => {
+  test("are refused if any bit is changed, and show nothing", () => {
     const body = () => {
       const { client, server } = shakeHands(curveClient(), curveServer());
       return { server, body: sealed(client.seal, "pay 5") };
@@ -299,7 +299,7 @@ describe("messages", () => {
     expect(() => opened(client.seal, sealed(client.seal, "mine"))).toThrow(ZmtpError);
   });
 
-  test("of another connection are refused", () => {
+  test("are refused if they come from another connection", () => {
     const one = shakeHands(curveClient(), curveServer());
     const other = shakeHands(curveClient(), curveServer());
     expect(() => opened(other.server.seal, sealed(one.client.seal, "hello"))).toThrow("was not encrypted by the peer");

@@ -16,9 +16,9 @@ test("holds what a set would", () => {
       const ids = new RequestIdSet();
       const model = new Set<number>();
       for (const { isAdded, from, count } of steps) {
+        if (!isAdded) ids.deleteRun(from, count);
         for (let id = from; id < from + count; id++) {
           if (isAdded) ids.add(id);
-          else ids.delete(id);
           if (isAdded) model.add(id);
           else model.delete(id);
         }

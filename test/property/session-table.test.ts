@@ -102,8 +102,14 @@ interface TwinSession {
 
 test("says what the rules say, over any log, across snapshots at any point", () => {
   fc.assert(
-    fc.property(fc.array(record, { maxLength: 80 }), fc.nat(80), (records, snapshotAt) => {
+    fc.property(fc.array(record, { maxLength: 80 }), fc.nat(80), fc.nat(9), (records, snapshotAt, readAtOnce) => {
       const notebook = new Notebook();
+      let snapshot: SnapshotRecord[] = [];
+      let view: Iterator<SnapshotRecord> = [].values();
+      const read: SnapshotRecord[] = [];
+      const readOn = (count: number) => {
+        for (let next = view.next(); next.done !== true; next = view.next()) if (read.push(next.value) >= count) return;
+      };
       let table = new SessionTable(notebook);
       const twin = new Twin();
       records.forEach((entry, position) => {
@@ -121,8 +127,14 @@ test("says what the rules say, over any log, across snapshots at any point", () 
           const pending = Array.from({ length: (expected?.sent ?? 0) - from }, (_, offset) => from + offset + 1);
           expect(session.outbox.map((request) => request.requestId)).toEqual(pending);
         }
-        if (position === snapshotAt) table = restored(table, notebook);
+        if (position !== snapshotAt) return;
+        table = restored(table, notebook);
+        snapshot = [...table.snapshot()];
+        view = table.snapshot();
+        if (readAtOnce > 0) readOn(readAtOnce);
       });
+      readOn(Number.POSITIVE_INFINITY);
+      expect(read, "a snapshot that is read while the log goes on").toEqual(snapshot);
       expect(notebook.notes.length).toBe(twin.notes);
     }),
     { numRuns: tries(200) },

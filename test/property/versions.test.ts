@@ -1,19 +1,20 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { baseType, isPresent } from "../../codegen/model/layout.ts";
-import type { Family, Field, Type, Version } from "../../codegen/model/protocol.ts";
+import { baseOf, sequencesOf } from "../../codegen/model/measure.ts";
+import type { Part, Step, VersionModel } from "../../codegen/model/model.ts";
 import { clientMessage, serverMessage } from "../../generated/protocol/arbitraries.ts";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { tries } from "../support/effort.ts";
 import { defaultOf } from "../support/random-message.ts";
 import { type Codec, codecs } from "../support/schema-codecs.ts";
+import { anySeed } from "../support/seed.ts";
 
 /**
  * Tests messages of a newer version that are encoded in an older one: fields may be dropped if the schema allows it,
  * and others are refused by name. `HAWSER_SEED=…` repeats a run.
  */
-const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+const seed = anySeed();
 
 interface Pair {
   readonly older: Codec;
@@ -22,7 +23,9 @@ interface Pair {
 
 const pairs: readonly Pair[] = codecs.flatMap((older) =>
   codecs
-    .filter(({ family, version }) => family === older.family && version.number > older.version.number)
+    .filter(({ model, family, version }) => {
+      return model === older.model && family.name === older.family.name && version.number > older.version.number;
+    })
     .map((newer) => ({ older, newer })),
 );
 
@@ -40,7 +43,7 @@ describe.each(pairs)(
       let refused = 0;
       fc.assert(
         fc.property(messagesOf(newer), (message) => {
-          const expected = seenBy(older.version, older.family, message);
+          const expected = seenBy(older, message);
           if ("lost" in expected) {
             refused += 1;
             expect(errorOf(() => older.encode(message))).toMatchObject({
@@ -78,42 +81,40 @@ type Seen = { readonly value: unknown } | { readonly lost: string };
 /**
  * The message that a reader sees after encoding in a version, or the path of the first value that cannot be encoded.
  */
-function seenBy(version: Version, family: Family, message: { readonly type: string }): Seen {
-  const found = family.messages.find(({ name }) => name === message.type);
-  if (found === undefined || !isPresent(found, version)) return { lost: "message.type" };
-  const fields = seenFields(version, found.fields, message, found.name);
+function seenBy({ version, family }: Codec, message: { readonly type: string }): Seen {
+  const found = sequencesOf(family.frame).find(({ type }) => type?.name === message.type);
+  if (found === undefined) return { lost: "message.type" };
+  const fields = seenFields(version, found.parts, message, message.type);
   return "lost" in fields ? fields : { value: { type: message.type, ...(fields.value as object) } };
 }
 
-function seenFields(version: Version, fields: readonly Field[], owner: object, path: string): Seen {
+function seenFields(version: VersionModel, parts: readonly Part[], owner: object, path: string): Seen {
   const seen: Record<string, unknown> = {};
-  for (const field of fields) {
-    const value: unknown = Reflect.get(owner, field.name);
-    if (!isPresent(field, version)) {
-      const isLost = !field.ignorable && value !== undefined && value !== defaultOf(field);
-      if (isLost) return { lost: `${path}.${field.name}` };
-      seen[field.name] = defaultOf(field);
+  for (const part of parts) {
+    const { name = "", step } = part;
+    const value: unknown = Reflect.get(owner, name);
+    if (step.kind === "lacking") {
+      const isLost = part.isIgnorable !== true && value !== undefined && value !== defaultOf(part);
+      if (isLost) return { lost: `${path}.${name}` };
+      seen[name] = defaultOf(part);
     } else if (value !== undefined) {
-      const part = seenValue(version, field.type, value, `${path}.${field.name}`);
-      if ("lost" in part) return part;
-      seen[field.name] = part.value;
+      const inner = seenValue(version, step, value, `${path}.${name}`);
+      if ("lost" in inner) return inner;
+      seen[name] = inner.value;
     }
   }
   return { value: seen };
 }
 
 /** In these schemas only enums and unions have parts that some version lacks. */
-function seenValue(version: Version, type: Type, value: unknown, path: string): Seen {
-  const base = baseType(type);
-  if (base.kind === "enum") {
-    const named = base.values.find(({ name }) => name === value);
-    return named === undefined || isPresent(named, version) ? { value } : { lost: path };
-  }
-  if (base.kind !== "union") return { value };
+function seenValue(version: VersionModel, step: Step, value: unknown, path: string): Seen {
+  const base = baseOf(step.kind === "optional" ? step.step : step, version);
+  if (base.kind === "number") return base.lacking?.includes(String(value)) === true ? { lost: path } : { value };
+  if (base.kind !== "choice") return { value };
   const { type: name } = value as { readonly type: string };
-  const found = base.cases.find((each) => each.name === name);
-  if (found === undefined || !isPresent(found, version)) return { lost: `${path}.type` };
-  const fields = seenFields(version, found.fields, value as object, path);
+  const found = sequencesOf(base).find(({ type }) => type?.name === name);
+  if (found === undefined) return { lost: `${path}.type` };
+  const fields = seenFields(version, found.parts, value as object, path);
   return "lost" in fields ? fields : { value: { type: name, ...(fields.value as object) } };
 }
 

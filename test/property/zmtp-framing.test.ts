@@ -182,7 +182,7 @@ describe("what is refused", () => {
 });
 
 describe("memory", () => {
-  test("of a frame that never ends is four times what came of it", () => {
+  test("for a frame that never ends is at most four times its received bytes", () => {
     const allocate = vi.spyOn(Buffer, "allocUnsafe");
     let hasReserved = false;
     fc.assert(
@@ -206,7 +206,7 @@ describe("memory", () => {
     allocate.mockRestore();
   });
 
-  test("of what was read is let go", async () => {
+  test("is let go once the frames were read", async () => {
     const whole = new FrameReader(bodyBytesMax);
     const partial = new FrameReader(bodyBytesMax);
     const pieces = [

@@ -1,12 +1,14 @@
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { contentOf, expectEverything, fixtures } from "./open-store.ts";
 import { restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
 import { Ledger } from "./programs/ledger.ts";
+import { describeWithReleasedSources, runReleased } from "./released-code.ts";
 
 describeWithEtcd("a store in etcd", () => {
   test("that the released code has written is opened whole, one of a newer hawser is refused", {
@@ -24,6 +26,27 @@ describeWithEtcd("a store in etcd", () => {
     await expect(refused).rejects.toMatchObject({
       code: "ERR_STORE_VERSION",
       message: expect.stringContaining("hawser/store in etcd has format 2, this hawser reads up to 1"),
+    });
+  });
+
+  describeWithReleasedSources("whose members keep the snapshots", (sources) => {
+    test("is refused by the released code", async () => {
+      const { endpoints } = await startEtcd(1);
+      const directory = mkdtempSync(join(tmpdir(), "hawser-snapshots-"));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
+      const snapshots = { directory, address: "http://127.0.0.1:0", inEtcd: false };
+      const engine = etcdEngine({ endpoints, memberId: "a", snapshots });
+      const stateMachine = new Ledger();
+      const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
+      const isMoved = async () => {
+        const range = await administer(endpoints[0] ?? "", "kv/range", { key: base64("hawser/snapshot") });
+        return "kvs" in (range as object);
+      };
+      await expect.poll(isMoved, { timeout: 10_000 }).toBe(true);
+      await server.stop();
+      const service = JSON.stringify({ endpoints, memberId: "b" });
+      const problem = "hawser/snapshot in etcd has format 2, this hawser reads up to 1";
+      expect(() => runReleased(sources(), "programs/serve.child.ts", service)).toThrow(problem);
     });
   });
 });

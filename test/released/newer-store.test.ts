@@ -15,7 +15,7 @@ test("a data directory of a newer hawser is refused, says so, and stays as it is
   const root = open({ path: directory, noSubdir: false, ...options });
   const member = root.openDB<Buffer, string>({ name: "member", ...options, useVersions: true });
   const claim = member.getEntry("claim");
-  await member.put("claim", Buffer.from([2, ...(claim?.value.subarray(1) ?? [])]), claim?.version ?? 0);
+  await member.put("claim", Buffer.from([3, ...(claim?.value.subarray(1) ?? [])]), claim?.version ?? 0);
   await root.close();
   const before = readFileSync(join(directory, "data.mdb"));
 
@@ -23,7 +23,7 @@ test("a data directory of a newer hawser is refused, says so, and stays as it is
   const refused = startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine: new Ledger() });
   await expect(refused).rejects.toMatchObject({
     code: "ERR_STORE_VERSION",
-    message: expect.stringContaining("has format 2, this hawser reads up to 1; use a newer hawser"),
+    message: expect.stringContaining("has format 3, this hawser reads up to 2; use a newer hawser"),
   });
   expect(readFileSync(join(directory, "data.mdb")).equals(before)).toBe(true);
 });

@@ -16,11 +16,31 @@ export interface Packages {
   readonly today: string;
 }
 
+/** Defines tests that use the released package and today's. */
+export function describeWithReleasedCode(name: string, tests: (packages: () => Packages) => void): void {
+  describeWithHistory(name, installBoth, tests);
+}
+
+/** Defines tests that run the released sources. They get the folder of these sources. */
+export function describeWithReleasedSources(name: string, tests: (sources: () => string) => void): void {
+  describeWithHistory(name, unpackSources, tests);
+}
+
+/** Runs a program in the released sources, with `programs/` of today's tests. Returns its output. */
+export function runReleased(sources: string, program: string, ...args: readonly string[]): string {
+  const all = ["--conditions=hawser-source", "--import", "tsx", program, ...args];
+  return execFileSync(process.execPath, all, { cwd: sources, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
+}
+
 /**
  * Defines tests that run the released code. They take it from git's history, because no registry has it and a copy
  * would be as large as the project. Without the history they are skipped with a message. On CI this is a failure.
  */
-export function describeWithReleasedCode(name: string, tests: (packages: () => Packages) => void): void {
+function describeWithHistory<Prepared>(
+  name: string,
+  prepare: (folder: string) => Prepared,
+  tests: (prepared: () => Prepared) => void,
+): void {
   const problem = missingHistory();
   if (problem !== undefined && process.env["CI"] === undefined) {
     console.warn(`skipped: ${name}. ${problem}`);
@@ -33,13 +53,13 @@ export function describeWithReleasedCode(name: string, tests: (packages: () => P
   }
   describe(name, () => {
     let folder = "";
-    let packages: Packages | undefined;
+    let prepared: Prepared | undefined;
     beforeAll(() => {
       folder = mkdtempSync(join(tmpdir(), "hawser-released-"));
-      packages = installBoth(folder);
+      prepared = prepare(folder);
     }, 300_000);
-    afterAll(() => rmSync(folder, { recursive: true }));
-    tests(() => packages ?? notInstalled());
+    afterAll(() => rmSync(folder, { recursive: true }), 60_000);
+    tests(() => prepared ?? notInstalled());
   });
 }
 
@@ -53,12 +73,18 @@ function notInstalled(): never {
   throw new Error("the released code is not installed yet");
 }
 
-function installBoth(folder: string): Packages {
+function unpackSources(folder: string): string {
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
   const sources = join(folder, "sources");
   mkdirSync(sources);
   const archive = execFileSync("git", ["archive", releasedCommit], { cwd: root, maxBuffer: 2 ** 30 });
   execFileSync("tar", ["-x", "-C", sources], { input: archive });
+  cpSync(join(import.meta.dirname, "programs"), join(sources, "programs"), { recursive: true });
+  return sources;
+}
+
+function installBoth(folder: string): Packages {
+  const sources = unpackSources(folder);
   return {
     sources,
     released: install(sources, join(folder, "released")),

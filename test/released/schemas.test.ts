@@ -1,9 +1,9 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { runHawser } from "../support/run-hawser.ts";
-import { fixtures } from "./open-store.ts";
+import { describeWithReleasedSources, runReleased } from "./released-code.ts";
 
 /** Schemas that were locked by the released `hawser freeze` have the same protection today. */
 const locked = [
@@ -11,28 +11,49 @@ const locked = [
   { name: "two-frozen", versions: ["1", "2"] },
 ];
 
-test.each(locked)("the schema $name is what its lock says, and stays locked", async ({ name, versions }) => {
-  const schema = copyOf(name);
-  const lock = schema.replace(".yaml", ".lock.json");
-  const before = readFileSync(lock, "utf8");
-  expect(await runHawser(["check", schema])).toMatchObject({ exitCode: 0, printed: "" });
-  for (const version of versions) {
-    expect(await runHawser(["freeze", version, schema])).toMatchObject({ exitCode: 0, stderr: "" });
+describeWithReleasedSources("schemas that the released hawser has locked", (sources) => {
+  beforeAll(() => {
+    for (const { name, versions } of locked) {
+      for (const version of versions)
+        runReleased(sources(), "codegen/cli.ts", "freeze", version, `${schemas}/${name}.yaml`);
+    }
+  }, 180_000);
+
+  test.each(locked)("$name is what its lock says, and stays locked", async ({ name, versions }) => {
+    const schema = copyOf(name);
+    const lock = schema.replace(".yaml", ".lock.json");
+    const before = readFileSync(lock, "utf8");
+    expect(await runHawser(["check", schema])).toMatchObject({ exitCode: 0, printed: "" });
+    for (const version of versions) {
+      expect(await runHawser(["freeze", version, schema])).toMatchObject({ exitCode: 0, stderr: "" });
+    }
+    expect(readFileSync(lock, "utf8")).toBe(before);
+  });
+
+  test.each(locked)("a change of the bytes of $name is refused", async ({ name }) => {
+    const schema = copyOf(name);
+    writeFileSync(schema, readFileSync(schema, "utf8").replace(/^( +Id: \{ type: )\w+/m, "$1u16"));
+    const { exitCode, stderr } = await runHawser(["check", schema]);
+    expect(exitCode).toBe(1);
+    expect(stderr).toContain(" C001 ");
+  });
+
+  test("a change that was allowed once stays allowed", async () => {
+    const schema = copyOf("one-frozen");
+    writeFileSync(schema, readFileSync(schema, "utf8").replace("range: 1..1000", "range: 1..500"));
+    expect(await runHawser(["check", schema])).toMatchObject({ exitCode: 1 });
+    const permission = ["--allow", "C002", "--because", "nobody ever ordered more"];
+    runReleased(sources(), "codegen/cli.ts", "check", schema, ...permission);
+    expect(await runHawser(["check", schema])).toMatchObject({ exitCode: 0, printed: "" });
+  });
+
+  function copyOf(name: string): string {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-released-schemas-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    cpSync(join(sources(), schemas), directory, { recursive: true });
+    return join(directory, `${name}.yaml`);
   }
-  expect(readFileSync(lock, "utf8")).toBe(before);
 });
 
-test.each(locked)("a change of the bytes of the schema $name is refused", async ({ name }) => {
-  const schema = copyOf(name);
-  writeFileSync(schema, readFileSync(schema, "utf8").replace(/^( +Id: \{ type: )\w+/m, "$1u16"));
-  const { exitCode, stderr } = await runHawser(["check", schema]);
-  expect(exitCode).toBe(1);
-  expect(stderr).toContain(" C001 ");
-});
-
-function copyOf(name: string): string {
-  const directory = mkdtempSync(join(tmpdir(), "hawser-released-schemas-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  cpSync(join(fixtures, "schemas"), directory, { recursive: true });
-  return join(directory, `${name}.yaml`);
-}
+/** Schemas of the released tests. */
+const schemas = "test/evolution/schemas";

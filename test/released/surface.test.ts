@@ -1,44 +1,42 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { allCommands } from "../../cli/all-commands.ts";
-import { fixtures } from "./open-store.ts";
 import { type Surface, surfaceOfServer } from "./programs/surface.ts";
+import { describeWithReleasedSources, runReleased } from "./released-code.ts";
 
 /** Everything that scripts, probes, dashboards and alerts use still exists. There may be more. */
-describe("the commands of the released hawser", () => {
-  const helps = readFileSync(join(fixtures, "help.txt"), "utf8").split(/^\$ hawser (\w+) --help$/m);
-  const released = Array.from({ length: (helps.length - 1) / 2 }, (_, index) => ({
-    name: helps[2 * index + 1] ?? "",
-    help: helps[2 * index + 2] ?? "",
-  }));
-
-  test.each(released)("hawser $name has its options", ({ name, help }) => {
-    const command = allCommands.find((candidate) => candidate.name === name);
-    expect(command, `the command ${name} is gone: scripts use it`).toBeDefined();
-    expect(missing(termsIn(help), termsIn(command?.usage ?? ""), "scripts use it")).toEqual([]);
-  });
-});
-
-describe("a server as operators know it", () => {
-  const released: Surface = JSON.parse(readFileSync(join(fixtures, "surface.json"), "utf8"));
+describeWithReleasedSources("the released hawser", (sources) => {
+  let released: Surface;
   let today: Surface;
   beforeAll(async () => {
+    released = JSON.parse(runReleased(sources(), "programs/print-surface.child.ts"));
     today = await surfaceOfServer();
-  }, 60_000);
+  }, 180_000);
 
-  test.each(Object.entries(released.routes))("the admin endpoint answers %s", (path, route) => {
-    const { keys = [], ...rest } = route;
-    expect(today.routes[path], `${path}: probes ask for it`).toMatchObject(rest);
-    expect(missing(keys, today.routes[path]?.keys ?? [], `programs read it in ${path}`)).toEqual([]);
+  test("today's commands have its options", { timeout: 300_000 }, () => {
+    const help = runReleased(sources(), "codegen/cli.ts", "--help");
+    const names = [...help.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name = ""]) => name);
+    expect(names).toContain("doctor");
+    const gone = names.flatMap((name) => {
+      const terms = termsIn(runReleased(sources(), "codegen/cli.ts", name, "--help"));
+      const command = allCommands.find((candidate) => candidate.name === name);
+      return missing(terms, termsIn(command?.usage ?? ""), `scripts use it with hawser ${name}`);
+    });
+    expect(gone).toEqual([]);
   });
 
-  test("Prometheus is told every series of the released hawser", () => {
-    expect(missing(released.series, today.series, "dashboards and alerts use it")).toEqual([]);
+  test("today's admin endpoint answers on its routes", () => {
+    expect(Object.keys(released.routes)).toContain("/metrics");
+    for (const [path, { keys = [], ...route }] of Object.entries(released.routes)) {
+      expect(today.routes[path], `${path}: probes ask for it`).toMatchObject(route);
+      expect(missing(keys, today.routes[path]?.keys ?? [], `programs read it in ${path}`)).toEqual([]);
+    }
   });
 
-  test("OpenTelemetry is told every metric of the released hawser, in its unit", () => {
-    expect(missing(released.instruments, today.instruments, "dashboards and alerts use it")).toEqual([]);
+  test("Prometheus and OpenTelemetry still get its metrics, in the same units", () => {
+    for (const kind of ["series", "instruments"] as const) {
+      expect(released[kind].length).toBeGreaterThan(20);
+      expect(missing(released[kind], today[kind], "dashboards and alerts use it")).toEqual([]);
+    }
   });
 });
 

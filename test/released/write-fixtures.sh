@@ -37,19 +37,3 @@ for store in lmdb-stopped lmdb-killed; do
   gzip -n9 "$fixtures/$store"/*.mdb
   rm -f "$fixtures/$store"/*.sock
 done
-
-mkdir "$fixtures/schemas"
-cp test/evolution/schemas/*.yaml "$fixtures/schemas/"
-hawser freeze 1 "$fixtures/schemas/one-frozen.yaml"
-hawser freeze 1 "$fixtures/schemas/two-frozen.yaml"
-hawser freeze 2 "$fixtures/schemas/two-frozen.yaml"
-sed -i.bak 's/range: 1\.\.1000/range: 1..500/' "$fixtures/schemas/one-frozen.yaml"
-rm "$fixtures/schemas/one-frozen.yaml.bak"
-hawser check "$fixtures/schemas/one-frozen.yaml" --allow C002 --because "nobody ever ordered more"
-
-run test/released/programs/write-surface.child.ts "$fixtures/surface.json"
-for command in generate watch check freeze diff lint fmt explain keygen doctor; do
-  printf '$ hawser %s --help\n' "$command"
-  hawser "$command" --help
-  echo
-done >"$fixtures/help.txt"

@@ -136,7 +136,7 @@ describe("a session belongs to the key that created it", () => {
     const theft = openAs(bob, server, { session: token, saveSession: () => {} });
     await expect(theft).rejects.toMatchObject({
       code: "ERR_UNAUTHORIZED",
-      message: `the cluster does not let this client have session ${owner.sessionId}: the session belongs to another key`,
+      message: `the cluster does not let this client have session ${owner.sessionId}: the session belongs to another client`,
     });
     expect(reports).toContainEqual({
       type: "notOwner",

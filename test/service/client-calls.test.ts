@@ -42,11 +42,11 @@ async function start(frames: string[][]): Promise<Client> {
   return client;
 }
 
-test("what is called in one go leaves in one frame, in its order", async () => {
+test("what is called in one turn of the event loop leaves in one frame, in its order", async () => {
   const frames: string[][] = [];
   const client = await start(frames);
   const first = [client.submit(Buffer.from("add one")), client.query(Buffer.from("count"))];
-  await Promise.resolve();
+  await new Promise((resolve) => setImmediate(resolve));
   await Promise.all([...first, client.submit(Buffer.from("add two"))]);
   expect(frames).toEqual([["add one", "count"], ["add two"]]);
 });

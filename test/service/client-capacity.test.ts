@@ -10,8 +10,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-async function start(): Promise<Client> {
-  const transport = createMemoryTransport();
+async function start(transport = createMemoryTransport()): Promise<Client> {
   const address = "memory://a";
   const server = await startServer({
     memberId: "a",
@@ -24,6 +23,26 @@ async function start(): Promise<Client> {
   cleanups.push(() => server.stop());
   cleanups.push(() => client.close());
   return client;
+}
+
+/** Starts a client whose frames are counted from now on. */
+async function startCounting(): Promise<{ readonly client: Client; readonly frames: () => number }> {
+  const transport = createMemoryTransport();
+  let sent = 0;
+  const client = await start({
+    ...transport,
+    connect(address, handlers) {
+      const connection = transport.connect(address, handlers);
+      const send = connection.send.bind(connection);
+      connection.send = (frame) => {
+        sent += 1;
+        send(frame);
+      };
+      return connection;
+    },
+  });
+  sent = 0;
+  return { client, frames: () => sent };
 }
 
 const command = Buffer.from("add x");
@@ -59,6 +78,29 @@ test("payloads of the greatest length have room too, one after the other", async
     }),
   );
   expect(results).toHaveLength(40);
+});
+
+test("commands that are sent one by one share frames", async () => {
+  const { client, frames } = await startCounting();
+  const count = 2_000;
+  const results: Promise<Uint8Array>[] = [];
+  for (let sent = 0; sent < count; sent++) {
+    await client.capacity();
+    results.push(client.submit(command));
+  }
+  await Promise.all(results);
+  expect(frames()).toBeLessThanOrEqual(count / 200);
+});
+
+test("callers that all wait for room share frames", async () => {
+  const { client, frames } = await startCounting();
+  const count = 2_000;
+  const call = async () => {
+    await client.capacity();
+    return client.submit(command);
+  };
+  await Promise.all(Array.from({ length: count }, call));
+  expect(frames()).toBeLessThanOrEqual(count / 200);
 });
 
 test("a client that is let through and makes no call leaves the room to others", async () => {

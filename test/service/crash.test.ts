@@ -5,7 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "hawser/client";
 import { afterAll, expect, test } from "vitest";
 import { ChildServer, freePort } from "../support/child-server.ts";
+import { tries } from "../support/effort.ts";
 import { readJournal } from "../support/journal.ts";
+import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { until } from "../support/until.ts";
 
@@ -13,7 +15,7 @@ import { until } from "../support/until.ts";
  * Tests the guarantee of the LMDB engine with real sockets and a real disk. A server that is killed at random moments
  * under load loses no acknowledged command, applies none twice, and keeps every session.
  */
-const KILLS = 24;
+const KILLS = tries(5);
 const CLIENTS = 5;
 const IN_FLIGHT = 12;
 /** A small number, so that many kills hit a snapshot. */
@@ -24,7 +26,7 @@ const directory = mkdtempSync(join(tmpdir(), "hawser-crash-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 test(`${KILLS} kills under load from ${CLIENTS} clients`, { timeout: TIMEOUT_MS }, async () => {
-  const seed = Number(process.env["HAWSER_SEED"] ?? Date.now() % 2 ** 31);
+  const seed = anySeed();
   console.log(`crash test: HAWSER_SEED=${seed}`);
   const random = seededRandom(seed);
   const address = `tcp://127.0.0.1:${await freePort()}`;

@@ -1,12 +1,17 @@
-/** Runs a server of the journal in its own process: `journal.child.ts ADDRESS DIRECTORY SNAPSHOT_ENTRIES`. */
+/**
+ * Runs a server of the journal in its own process: `journal.child.ts ADDRESS DIRECTORY SNAPSHOT_ENTRIES`. It speaks
+ * WebSocket at a `ws://` address.
+ */
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { webSocketServer } from "hawser/transport/websocket/server";
 import { Journal } from "../support/journal.ts";
 
 const [address = "", directory = "", snapshotEntries = ""] = process.argv.slice(2);
 const server = await startServer({
   memberId: "node-1",
   address,
+  transport: address.startsWith("ws:") ? webSocketServer() : "zmtp",
   engine: lmdbEngine({ directory }),
   stateMachine: new Journal(),
   snapshotEntries: Number(snapshotEntries),

@@ -54,6 +54,13 @@ function takeAway(bytes: Uint8Array): void {
   }
 }
 
+test("a state machine that transfers an empty command does not harm the next one", async () => {
+  const server = await serve({ stateMachine: new Careless() });
+  const client = await open(server.address);
+  for (let round = 0; round < 2; round++)
+    expect(Buffer.from(await client.submit(new Uint8Array(), { timeoutMs: 20_000 })).toString()).toBe("did ");
+});
+
 test("nothing that a careless state machine does with its buffers, or with ours, changes what anybody gets", async () => {
   const directory = mkdtempSync(join(tmpdir(), "hawser-bytes-"));
   const options = { stateMachine: new Careless(), engine: lmdbEngine({ directory }), snapshotEntries: 3 };

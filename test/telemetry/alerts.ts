@@ -114,7 +114,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8",
     for: "0s",
     meaning:
-      "Above the limit no snapshot is stored, and the log grows until its store is full: make the state smaller, or keep large data elsewhere.",
+      "Above the limit no snapshot is stored, and the log grows until its store is full: make the state smaller, give the disk more room, or let the servers of a cluster keep the snapshots instead of etcd.",
   },
   {
     name: "StrangersKnock",

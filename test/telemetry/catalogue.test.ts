@@ -40,7 +40,7 @@ test("the bounds of histograms grow", () => {
   expect([...histogramBounds].sort((one, other) => one - other)).toEqual(histogramBounds);
 });
 
-test.each(madeDocuments())("$path says what the catalogue says: npm run page", ({ path, text }) => {
+test.each(madeDocuments())("$path says what the catalogue says: npm run docs", ({ path, text }) => {
   expect(existsSync(path) && readFileSync(path, "utf8") === text).toBe(true);
 });
 

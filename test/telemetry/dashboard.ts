@@ -2,7 +2,7 @@ import { type MetricName, metrics, prometheusName } from "../../runtime/telemetr
 import { alerts } from "./alerts.ts";
 
 /** A Grafana dashboard with one panel for each metric, ready for import. */
-export function dashboard(): object {
+export function dashboard(): Readonly<Record<string, unknown>> & { readonly panels: readonly object[] } {
   let y = 0;
   const panels = groups.flatMap(({ title, names }) => {
     const row = { type: "row", title, collapsed: false, panels: [], gridPos: { x: 0, y, w: WIDTH, h: 1 } };

@@ -288,10 +288,12 @@ describe("what servers and clients do is seen", () => {
     await Promise.all(answers);
     const before = watch.of("hawser.client.io", { direction: "received" });
     expect(before).toBeGreaterThan(23 * MiB);
-    // Short messages are sent at the end of the turn.
+    // The session sends at the end of the turn, and the transport a moment later.
     const short = client.query(new Uint8Array(KiB));
-    await Promise.resolve();
-    expect(watch.of("hawser.client.send_queue.size")).toBeGreaterThan(KiB);
+    const waitingBytes = await new Promise((resolve) => {
+      process.nextTick(() => resolve(watch.of("hawser.client.send_queue.size")));
+    });
+    expect(waitingBytes).toBeGreaterThan(KiB);
     await short;
   });
 });

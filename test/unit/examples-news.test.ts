@@ -1,4 +1,4 @@
-import { typed } from "hawser/server";
+import { checkSnapshotView, typed } from "hawser/server";
 import { expect, test } from "vitest";
 import * as keyValue from "../../examples/key-value/generated/codec.ts";
 import { KeyValueStore, storeCodec } from "../../examples/key-value/state-machine.ts";
@@ -79,8 +79,10 @@ test("key-value: a watcher that did not keep up is told the newest value of each
   const [taken, copied] = await snapshots(machine, typed(storeCodec, new KeyValueStore()));
   expect(copied).toEqual(taken);
 
-  log.read("reader");
-  set("c", "6");
+  await checkSnapshotView(machine, () => {
+    log.read("reader");
+    set("c", "6");
+  });
   expect(told().map(({ key, value }) => key + value)).toEqual(["a4", "b5"]);
 });
 
@@ -101,7 +103,9 @@ test("work-queue: a customer that did not keep up is told of every picture", asy
   const [taken, copied] = await snapshots(machine, typed(work.serverCodec, new WorkQueue()));
   expect(copied).toEqual(taken);
 
-  log.read("reader");
-  command("reader", { type: "Resize", picture: "d" });
+  await checkSnapshotView(machine, () => {
+    log.read("reader");
+    command("reader", { type: "Resize", picture: "d" });
+  });
   expect(told()).toEqual([resized("c")]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { ReadingTurns } from "../../runtime/transport/zmtp/reading-turns.ts";
+import { ReadingTurns } from "../../runtime/transport/reading-turns.ts";
 
 const one = {};
 const other = {};

@@ -1,9 +1,11 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
+import { encodeLogCut, type SnapshotCopy } from "../../runtime/server/etcd/copy-records.ts";
 import type { Transaction } from "../../runtime/server/etcd/etcd-api.ts";
 import { Member } from "../../runtime/server/etcd/member.ts";
-import type { MemberEffect, MemberEvent } from "../../runtime/server/etcd/member-events.ts";
+import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/server/etcd/member-events.ts";
 import { StoreKeys } from "../../runtime/server/etcd/store-keys.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store-transactions.ts";
 import { encodeEntry, encodeHead } from "../../runtime/server/stored-records.ts";
 import { ModelStore } from "./model-store.ts";
 
@@ -19,8 +21,10 @@ class Scene {
   #position = 0;
 
   hosts: readonly { readonly memberId: string; readonly address: string }[] = [];
+  /** Runs before a transaction takes effect. */
+  beforeAnswer: (transaction: Transaction) => void = () => {};
 
-  constructor(memberId = "alice", chance = 0.5) {
+  constructor(memberId = "alice", chance = 0.5, snapshots?: MemberSnapshots) {
     this.member = new Member({
       memberId,
       hosts: () => this.hosts,
@@ -29,6 +33,7 @@ class Scene {
       barrier: "write",
       newStoreId: () => "00000000-0000-4000-8000-000000000001",
       random: () => chance,
+      snapshots,
     });
   }
 
@@ -53,6 +58,7 @@ class Scene {
   answer(): void {
     const call = this.calls.shift();
     if (call === undefined) throw new Error("there is no call to answer");
+    this.beforeAnswer(call.transaction);
     const result = this.store.transact(call.transaction);
     if (result === "noSpace") {
       const failure = { outcome: "unknown", reason: "noSpace", message: "etcd at e: no space" } as const;
@@ -122,6 +128,49 @@ test("a member that is alone starts, leads, and appends", () => {
   expect(scene.of("leadership")).toMatchObject([{ leadership: { role: "leader", term: 4 } }]);
   expect(scene.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1, term: 4 } } }]);
   expect(scene.of("settleBarrier")).toMatchObject([{ outcome: { type: "reached", index: 1 } }]);
+});
+
+test("the log is not cut if a promise on which this relies is withdrawn meanwhile", () => {
+  const place = { address: "http://127.0.0.1:1", certificate: undefined, secret: new Uint8Array(32) };
+  scene = new Scene("alice", 0.5, { place, files: [], inEtcd: false });
+  scene.lead();
+  for (const proposalId of [1, 2, 3]) scene.step({ type: "propose", proposalId, payload: Buffer.from("a") });
+  const transactions = new StoreTransactions(keys);
+  const { storeId = "" } = scene.member;
+  const file = { index: 2, digest: "00".repeat(32), byteLength: 1 };
+  const copy: SnapshotCopy = { type: "copy", ...file, formerIndex: 1, isLost: false, place };
+  const write = (memberId: string, record: SnapshotCopy) => {
+    const revision = scene.store.get(keys.copy(memberId))?.modRevision ?? 0;
+    scene.store.transact(transactions.writeCopy(storeId, memberId, revision, record));
+  };
+  const cutIndex = () => snapshotOf(scene.store.get(keys.snapshot)).cut?.index;
+  for (const memberId of ["bob", "carol"]) write(memberId, copy);
+  scene.beforeAnswer = ({ success }) => {
+    if (success.some((operation) => operation.type === "put" && operation.key === keys.snapshot))
+      write("bob", { ...copy, isLost: true });
+  };
+  scene.pass(2 * limits.etcdCutIntervalMs);
+  expect(cutIndex()).toBe(0);
+  scene.beforeAnswer = () => {};
+  write("bob", copy);
+  scene.pass(2 * limits.etcdCutIntervalMs);
+  expect(cutIndex()).toBe(1);
+  expect([1, 2].map((index) => scene.store.get(keys.entry(index)) !== undefined)).toEqual([false, true]);
+});
+
+test("a member without snapshots of its own ends if the others take them over while it reads the log", () => {
+  scene.lead();
+  for (const proposalId of [1, 2, 3]) scene.step({ type: "propose", proposalId, payload: Buffer.from("a") });
+  const late = new Scene("bob");
+  late.store = scene.store;
+  late.beforeAnswer = ({ success }) => {
+    if (!success.some((operation) => operation.type === "range" && operation.limit !== undefined)) return;
+    scene.put(keys.snapshot, encodeLogCut(2));
+    const entries = { type: "delete", key: keys.entry(1), rangeEnd: keys.entry(3) } as const;
+    scene.store.transact({ compare: [], success: [entries], failure: [] });
+  };
+  late.step({ type: "start" });
+  expect(late.of("fatal")).toMatchObject([{ error: { code: "ERR_STORE_VERSION" } }]);
 });
 
 test("what the watch shows of one's own append is not delivered again", () => {
@@ -250,7 +299,7 @@ describe("two processes under one name", () => {
     expect(second.member.leadership.role).toBe("leader");
   });
 
-  test("of two that start at the same time one has it", () => {
+  test("one gets it if both start at the same time", () => {
     scene = new Scene("alice", 0.75);
     scene.store = second.store;
     for (const each of [scene, second]) each.step({ type: "start" });

@@ -15,11 +15,4 @@ export async function withMutation({ edits }: Mutation): Promise<typeof runWorld
 
 /** The folder with the planted bugs. */
 export const FOLDER = "runtime/server/etcd";
-const copied = [
-  "runtime",
-  "generated/log",
-  "generated/protocol",
-  "test/support/seeded-random.ts",
-  "verify/etcd-simulation",
-  "verify/shared",
-];
+const copied = ["runtime", "generated", "test/support/seeded-random.ts", "verify/etcd-simulation", "verify/shared"];

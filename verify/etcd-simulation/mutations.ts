@@ -255,4 +255,98 @@ export const mutations: readonly Mutation[] = [
       },
     ],
   },
+  {
+    name: "one-copy-is-enough",
+    doc: "entries are deleted that only one member has in a snapshot",
+    edits: [{ file: "log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
+  },
+  {
+    name: "cut-to-the-newest",
+    doc: "entries are deleted up to the newest snapshot, not the second newest",
+    edits: [
+      {
+        file: "log-cutter.ts",
+        original: "Math.min(last.record.index, formerIndex,",
+        mutated: "Math.min(relied[0]?.record.index ?? 0, Number.POSITIVE_INFINITY,",
+      },
+    ],
+  },
+  {
+    name: "moved-without-copies",
+    doc: "the snapshot in etcd is given up before members have one",
+    edits: [
+      {
+        file: "log-cutter.ts",
+        original: "goneIndex === 0 ? { index: 0, copies: [] } : undefined",
+        mutated: "{ index: goneIndex, copies: [] }",
+      },
+    ],
+  },
+  {
+    name: "lost-file-still-promised",
+    doc: "a member that comes back with an empty disk leaves its promise",
+    edits: [
+      {
+        file: "snapshot-search.ts",
+        original: "!own.record.isLost && !files.some(",
+        mutated: "own.record.isLost && !files.some(",
+      },
+    ],
+  },
+  {
+    name: "any-file-is-loaded",
+    doc: "a file is loaded although etcd does not know it, such as one of another store",
+    edits: [
+      {
+        file: "snapshot-search.ts",
+        original: "index >= goneIndex && copies.some((copy) => isCopyOf(copy, digest))",
+        mutated: "index >= goneIndex && digest.length > 0",
+      },
+    ],
+  },
+  {
+    name: "late-snapshot-wins",
+    doc: "a snapshot that took long replaces a newer one, which was fetched meanwhile",
+    edits: [
+      {
+        file: "snapshot-keeper.ts",
+        original: "newest !== undefined && file.index <= newest.file.index",
+        mutated: "newest !== undefined && file.index <= 0",
+      },
+    ],
+  },
+  {
+    name: "late-promise-wins",
+    doc: "a promise that arrives late replaces a newer one",
+    edits: [
+      {
+        file: "store-transactions.ts",
+        original: "compare: [this.#isStore(storeId), { key, modRevision: revision }],",
+        mutated: "compare: [this.#isStore(storeId)],",
+      },
+    ],
+  },
+  {
+    name: "old-file-goes-first",
+    doc: "the former file is deleted before the new one is promised",
+    edits: [
+      {
+        file: "snapshot-keeper.ts",
+        original: "    this.#isWriting = true;\n",
+        mutated:
+          "    this.#isWriting = true;\n    this.#promised = next;\n    next.formerIndex = 0;\n    this.#keep();\n",
+      },
+    ],
+  },
+  {
+    name: "last-entry-promised",
+    doc: "a snapshot counts although no entry follows it",
+    edits: [
+      {
+        file: "snapshot-keeper.ts",
+        original: "known.appliedIndex > this.#next.file.index",
+        mutated: "known.appliedIndex >= this.#next.file.index",
+      },
+    ],
+  },
 ];

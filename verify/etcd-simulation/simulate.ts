@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
-import { anySeed, readOptions, wholeNumber } from "../shared/options.ts";
+import { anySeed } from "../../test/support/seed.ts";
+import { readOptions, wholeNumber } from "../shared/options.ts";
 import { withMutation } from "./mutated-copy.ts";
 import { mutations } from "./mutations.ts";
 import { runWorld } from "./world.ts";
@@ -56,12 +57,12 @@ function simulate(run: typeof runWorld, firstSeed: number, seeds: number): numbe
     for (const [name, count] of Object.entries(counts)) sums.set(name, (sums.get(name) ?? 0) + count);
     if (violation === undefined) continue;
     process.stdout.write(
-      `VIOLATED ${violation.message}\nagain: npm run verify -- simulate-etcd --seed ${seed} --trace\n`,
+      `VIOLATED ${violation.message}\nto repeat it: npm run verify -- simulate-etcd --seed ${seed} --trace\n`,
     );
     return 1;
   }
   const told = [...sums].map(([name, count]) => `${name} ${count}`).join(", ");
-  process.stdout.write(`${seeds} worlds from seed ${firstSeed} on, no rule broken: ${told}\n`);
+  process.stdout.write(`${seeds} worlds from seed ${firstSeed} on without a violation: ${told}\n`);
   return 0;
 }
 

@@ -1,35 +1,15 @@
 import type { Entry, Leadership } from "../../runtime/server/consensus.ts";
+import type { SnapshotCopy, SnapshotFile } from "../../runtime/server/etcd/copy-records.ts";
 import type { Transaction, TransactionResult } from "../../runtime/server/etcd/etcd-api.ts";
 import { Member } from "../../runtime/server/etcd/member.ts";
 import type { MemberEffect, MemberEvent } from "../../runtime/server/etcd/member-events.ts";
 import { StoreKeys } from "../../runtime/server/etcd/store-keys.ts";
-import { StoreTransactions, viewOf } from "../../runtime/server/etcd/store-transactions.ts";
+import { StoreTransactions, snapshotOf, viewOf } from "../../runtime/server/etcd/store-transactions.ts";
 import { type ClusterSnapshot, decodeChunk } from "../../runtime/server/stored-records.ts";
-import type { Chance } from "../shared/chance.ts";
-import type { EventQueue } from "../shared/event-queue.ts";
 import type { Link, ModelCluster, ModelStream } from "./model-cluster.ts";
+import { fileOf } from "./model-disk.ts";
+import type { DiskSettings, ServerWorld } from "./server-world.ts";
 import { check, type Truth, text } from "./truth.ts";
-
-/** The parts of the world that a simulated server uses. */
-export interface ServerWorld {
-  readonly queue: EventQueue;
-  readonly chance: Chance;
-  readonly nowMs: () => number;
-  readonly cluster: ModelCluster;
-  /** The recorded history of the store with this identity. */
-  readonly truthOf: (storeId: string) => Truth;
-  /** Called when a member has ended by itself. */
-  readonly failed: (memberId: string, storeId: string | undefined, error: Error) => void;
-  readonly trace: ((line: string) => void) | undefined;
-  readonly settings: ServerSettings;
-}
-
-export interface ServerSettings {
-  readonly electionTimeoutMs: number;
-  readonly barrier: "write" | "read";
-  /** The mean time in which the application applies an entry. */
-  readonly applyMs: number;
-}
 
 /** One server process: a real member, the application, and a minimal shell. */
 export class SimulatedServer {
@@ -39,6 +19,7 @@ export class SimulatedServer {
   readonly processId: string;
   readonly #member: Member;
   readonly #clockOffsetMs: number;
+  readonly #snapshots: DiskSettings | undefined;
   #state: "running" | "paused" | "crashed" | "stopped" | "failed" = "running";
   /** Events that arrived while the process was paused. */
   #missed: (() => void)[] = [];
@@ -58,8 +39,15 @@ export class SimulatedServer {
   /** The time of etcd's last answer, by the clock of the world. */
   answeredAtMs = 0;
 
-  constructor(world: ServerWorld, memberId: string, processId: string, links: readonly Link[]) {
+  constructor(
+    world: ServerWorld,
+    memberId: string,
+    processId: string,
+    links: readonly Link[],
+    snapshots: DiskSettings | undefined,
+  ) {
     this.#world = world;
+    this.#snapshots = snapshots;
     this.memberId = memberId;
     this.processId = processId;
     this.links = links;
@@ -78,6 +66,11 @@ export class SimulatedServer {
           .toString()
           .padStart(12, "0")}`,
       random: chance.next,
+      snapshots: snapshots && {
+        place: { address: memberId, certificate: undefined, secret: new Uint8Array(32) },
+        files: [...snapshots.disk.files.values()].map(fileOf),
+        inEtcd: snapshots.inEtcd,
+      },
     });
     this.#step({ type: "start" });
   }
@@ -96,6 +89,10 @@ export class SimulatedServer {
 
   get appliedIndex(): number {
     return this.#payloads.length;
+  }
+
+  get keepsSnapshots(): boolean {
+    return this.#snapshots !== undefined;
   }
 
   get hasStarted(): boolean {
@@ -156,8 +153,22 @@ export class SimulatedServer {
     if (this.#state === "running") this.#step({ type: "stop" });
   }
 
-  /** Saves a snapshot of the applied state and truncates the log, like a leader. Sends one request after the other. */
+  /** Writes a snapshot to the member's own disk, if it has one for that, and to etcd if it leads. */
   saveSnapshot(): void {
+    const { chance } = this.#world;
+    const index = this.appliedIndex;
+    if (this.#snapshots !== undefined && this.#state === "running" && index > 0) {
+      const { disk } = this.#snapshots;
+      const payloads = [...this.#payloads];
+      this.#after(chance.around(chance.oneOf(1, 50, 3_000)), () => {
+        this.#step({ type: "snapshotWritten", file: disk.write(this.storeId ?? "", payloads) });
+      });
+    }
+    if (this.#snapshots?.inEtcd !== false) this.#saveInEtcd();
+  }
+
+  /** Saves a snapshot of the applied state and truncates the log, like a leader. Sends one request after the other. */
+  #saveInEtcd(): void {
     const authority = this.#member.authority;
     const index = this.appliedIndex;
     if (this.#isSavingSnapshot || authority === undefined || this.#state !== "running" || index === 0) return;
@@ -169,7 +180,12 @@ export class SimulatedServer {
     };
     this.#patiently(transactions.beginSnapshot(guard), done, ({ results, revision: number }) => {
       const range = results.at(-1);
-      const former = range?.type === "range" ? (range.keyValues[0]?.modRevision ?? 0) : 0;
+      const present = range?.type === "range" ? range.keyValues[0] : undefined;
+      const former = present?.modRevision ?? 0;
+      if (snapshotOf(present).cut !== undefined && this.#snapshots?.inEtcd !== true) {
+        done();
+        return;
+      }
       const half = Math.floor(index / 2);
       const chunks = [payloads.slice(0, half), payloads.slice(half)].map((part) => Buffer.from(JSON.stringify(part)));
       const steps = [
@@ -205,7 +221,8 @@ export class SimulatedServer {
         return;
       }
       const { result } = reply;
-      if (result.succeeded || viewOf(result).snapshot?.number === snapshotNumber) then(result);
+      const isDone = snapshotNumber !== undefined && viewOf(result).snapshot?.number === snapshotNumber;
+      if (result.succeeded || isDone) then(result);
       else end();
     });
   }
@@ -247,11 +264,23 @@ export class SimulatedServer {
         this.#deliver(effect.entries);
         return;
       case "restore":
-        this.#restore(effect.snapshot);
+        if ("digest" in effect.snapshot) this.#restoreFile(effect.snapshot);
+        else this.#restore(effect.snapshot);
+        return;
+      case "fetch":
+        this.#fetch(effect.copy);
+        return;
+      case "keepFiles":
+        this.#snapshots?.disk.keep(this.storeId ?? "", effect.digests);
+        this.#world.disks.check();
+        return;
+      case "compact":
+        this.#world.cluster.store.compact(effect.revision);
         return;
       case "leadership":
         this.#announced(effect.leadership);
         return;
+      case "snapshotMissing":
       case "nameTaken": // Requests of an earlier process can take effect long after its end.
         return;
       case "started":
@@ -352,6 +381,58 @@ export class SimulatedServer {
     });
   }
 
+  #restoreFile(file: SnapshotFile): void {
+    check(!this.#isApplying && this.#waiting.length === 0, "shell", () => "a snapshot came before entries were taken");
+    this.#isRestoring = true;
+    this.#after(this.#world.chance.around(20), () => {
+      this.#isRestoring = false;
+      const stored = this.#snapshots?.disk.files.get(file.digest);
+      check(stored !== undefined, "copies", () => `${this.memberId} loads a file that it has not`);
+      const isContinued = this.#truth.lastIndex > file.index;
+      check(
+        isContinued,
+        "copies",
+        () => `no entry follows the snapshot of entry ${file.index}, so its time is unknown`,
+      );
+      if (this.#world.disks.mayLoseOne && this.#world.chance.happens(DAMAGE)) {
+        this.#snapshots?.disk.files.delete(file.digest);
+        this.#world.disks.damaged(this.memberId);
+        this.#step({ type: "fileLost", digest: file.digest });
+        this.#step({ type: "restoreFailed", failure: undefined });
+        return;
+      }
+      this.#restored(stored.payloads, file.index);
+    });
+  }
+
+  /** Copies a file from another member's disk, which can fail at any time. */
+  #fetch(copy: SnapshotCopy): void {
+    const { chance, disks } = this.#world;
+    this.#after(chance.around(chance.oneOf(5, 500, 2_000)), () => {
+      const file = disks.reached(copy.place.address)?.files.get(copy.digest);
+      if (file === undefined || chance.happens(0.2)) {
+        this.#step({ type: "fetchFailed", failure: `${copy.place.address} does not answer` });
+        return;
+      }
+      this.#trace(`has fetched the snapshot of entry ${copy.index}`);
+      this.#step({ type: "fetching" });
+      this.#snapshots?.disk.files.set(copy.digest, file);
+      this.#step({ type: "fetched", file: fileOf(file) });
+    });
+  }
+
+  #restored(payloads: readonly string[], index: number): void {
+    this.#payloads = [...payloads];
+    const real = this.#truth.payloadsTo(index);
+    check(
+      payloads.length === real.length && payloads.every((payload, position) => payload === real[position]),
+      "1 order",
+      () => `the snapshot of entry ${index} is not the state after it`,
+    );
+    this.#trace(`has the snapshot of entry ${index}`);
+    this.#step({ type: "restored" });
+  }
+
   /** Reads the chunks like the real shell, and restores the state from them. */
   #restore(snapshot: ClusterSnapshot): void {
     check(!this.#isApplying && this.#waiting.length === 0, "shell", () => "a snapshot came before entries were taken");
@@ -360,15 +441,7 @@ export class SimulatedServer {
     const read = (position: number): void => {
       if (position === snapshot.chunkCount) {
         this.#isRestoring = false;
-        this.#payloads = parts;
-        const real = this.#truth.payloadsTo(snapshot.index);
-        check(
-          parts.length === real.length && parts.every((payload, index) => payload === real[index]),
-          "1 order",
-          () => `the snapshot of entry ${snapshot.index} is not the state after it`,
-        );
-        this.#trace(`has the snapshot of entry ${snapshot.index}`);
-        this.#step({ type: "restored" });
+        this.#restored(parts, snapshot.index);
         return;
       }
       this.#call(transactions.readChunk(this.storeId ?? "", snapshot.number, position), 1_000, (reply) => {
@@ -405,3 +478,5 @@ export const keys: StoreKeys = new StoreKeys(PREFIX);
 const HOSTS = ["m0", "m1", "m2"].map((memberId) => ({ memberId, address: `tcp://${memberId}:7000` }));
 const transactions = new StoreTransactions(keys);
 const ROUNDING_MS = 0.001;
+/** Probability that a file turns out to be damaged when it is loaded. */
+const DAMAGE = 0.1;

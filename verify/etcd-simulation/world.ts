@@ -1,12 +1,14 @@
 import type { Limits } from "../../runtime/limits.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { KeyValue } from "../../runtime/server/etcd/etcd-api.ts";
-import { StoreTransactions } from "../../runtime/server/etcd/store-transactions.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store-transactions.ts";
 import { decodeIdentity, encodeEntry } from "../../runtime/server/stored-records.ts";
 import { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";
+import { MemberDisks } from "./member-disks.ts";
 import { type Endpoint, type Link, ModelCluster, type ModelClusterOptions, type Roughness } from "./model-cluster.ts";
-import { keys, type ServerWorld, SimulatedServer } from "./simulated-server.ts";
+import type { DiskSettings, ServerWorld } from "./server-world.ts";
+import { keys, SimulatedServer } from "./simulated-server.ts";
 import { check, Truth, type Violation } from "./truth.ts";
 
 /** The result of a world. */
@@ -49,6 +51,13 @@ class World implements ServerWorld {
   readonly #faults: readonly Fault[];
   /** Probability, after each call of a client, that the leader saves a snapshot. */
   readonly #snapshotting: number;
+  /** Where the snapshots are. In a migration each new process has a later setting than the ones before. */
+  readonly #keeping: "etcd" | "members" | "migration";
+  readonly disks: MemberDisks = new MemberDisks(
+    keys,
+    () => this.cluster.store,
+    (memberId) => this.#servers.find((server) => server.memberId === memberId),
+  );
   #storeId = "";
   #nowMs = 0;
   #processes = 0;
@@ -70,7 +79,11 @@ class World implements ServerWorld {
       etcdStartTimeoutMs: 2_000,
       // The time for which the simulated shell waits for a chunk of a snapshot.
       etcdPatienceMs: 1_000,
+      etcdCutIntervalMs: chance.oneOf(20, 300),
+      etcdCopyRetryMs: 100,
+      etcdFetchPatienceMs: 2_000,
     };
+    this.#keeping = chance.oneOf("etcd", "etcd", "members", "migration");
     const etcd: ModelClusterOptions = {
       version: chance.oneOf("3.4", "3.6"),
       hasLearner: chance.happens(0.2),
@@ -157,6 +170,7 @@ class World implements ServerWorld {
       else server?.readBarrier();
     }
     if (chance.happens(this.#snapshotting)) leader?.saveSnapshot();
+    if (this.#keeping !== "etcd" && chance.happens(this.#snapshotting)) chance.pickIfAny(this.#servers)?.saveSnapshot();
     this.#after(chance.around(this.#isHealing ? 100 : 15), () => this.#operate());
   }
 
@@ -188,6 +202,9 @@ class World implements ServerWorld {
       },
       after: (delayMs, run) => this.#after(delayMs, run),
       replaceStore: () => this.#replaceStore(),
+      loseDisk: () => {
+        if (this.#keeping !== "etcd") this.disks.lose(`m${member}`);
+      },
     };
   }
 
@@ -209,7 +226,8 @@ class World implements ServerWorld {
   #start(member: number): void {
     this.#processes += 1;
     const memberId = `m${member}`;
-    const server = new SimulatedServer(this, memberId, `${memberId}.${this.#processes}`, this.#links[member] ?? []);
+    const processId = `${memberId}.${this.#processes}`;
+    const server = new SimulatedServer(this, memberId, processId, this.#links[member] ?? [], this.#diskOf(member));
     this.#serverOf.set(member, server);
     let waitsSinceMs = this.#nowMs;
     const restart = (): void => {
@@ -226,6 +244,17 @@ class World implements ServerWorld {
   #put(keyValue: KeyValue): void {
     if (keyValue.key === keys.store) this.#storeId = decodeIdentity(keyValue.value);
     this.truthOf(this.#storeId).put(keyValue);
+    this.disks.put(keyValue);
+  }
+
+  /** The settings of a member's next process. An operator goes on with the migration when all processes are new. */
+  #diskOf(member: number): DiskSettings | undefined {
+    if (this.#keeping === "etcd") return undefined;
+    const disk = this.disks.of(`m${member}`);
+    if (this.#keeping === "members") return { disk, inEtcd: false };
+    const hasCut = snapshotOf(this.cluster.store.get(keys.snapshot)).cut !== undefined;
+    if (!hasCut && this.#nowMs < 1_500) return undefined;
+    return { disk, inEtcd: this.#nowMs < 3_000 ? undefined : this.chance.oneOf(undefined, false, false, true) };
   }
 
   /** Empties etcd. The next store may be longer, and have later revisions, than the old one. */
@@ -257,8 +286,10 @@ class World implements ServerWorld {
     const code = "code" in error ? error.code : undefined;
     const isReplaced = storeId !== this.#storeId && code === "ERR_STORE_REPLACED";
     const server = this.#servers.find((each) => each.memberId === memberId);
-    const hasWaited = server?.hasStarted !== true && code === "ERR_STORE_UNAVAILABLE";
-    check(isReplaced || hasWaited, "no failure", () => `${memberId} has failed: ${error.stack}`);
+    const hasWaited =
+      server?.hasStarted !== true && (code === "ERR_STORE_UNAVAILABLE" || code === "ERR_SNAPSHOT_MISSING");
+    const isOutdated = server?.keepsSnapshots === false && code === "ERR_STORE_VERSION";
+    check(isReplaced || hasWaited || isOutdated, "no failure", () => `${memberId} has failed: ${error.stack}`);
   };
 
   #checkEnd(): void {
@@ -295,6 +326,7 @@ interface FaultTarget {
   readonly link: Link;
   readonly after: (delayMs: number, run: () => void) => void;
   readonly replaceStore: () => void;
+  readonly loseDisk: () => void;
 }
 
 interface Fault {
@@ -375,6 +407,7 @@ const faults: readonly Fault[] = [
       });
     },
   },
+  { name: "a disk is lost", strike: ({ loseDisk }) => loseDisk() },
   { name: "another store", rarity: 6, strike: ({ replaceStore }) => replaceStore() },
   {
     name: "another store for a watch",

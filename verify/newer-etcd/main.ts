@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 
 /**
@@ -7,9 +8,15 @@ import { join } from "node:path";
  */
 const folder = import.meta.dirname;
 const root = join(folder, "../..");
-const program = join(root, "node_modules/.cache/hawser/etcd");
+const cache = join(root, "node_modules/.cache/hawser");
+const program = join(cache, "etcd");
 
-run("go", ["build", "-buildvcs=false", "-trimpath", "-ldflags", "-s -w", "-o", program, "."], folder);
+// Go adds all modules that etcd needs to this copy, and their checksums to a file beside it.
+const modules = join(cache, "etcd.mod");
+mkdirSync(cache, { recursive: true });
+copyFileSync(join(folder, "go.mod"), modules);
+const options = ["-mod=mod", `-modfile=${modules}`, "-buildvcs=false", "-trimpath", "-ldflags", "-s -w"];
+run("go", ["build", ...options, "-o", program, "."], folder);
 run(program, ["--version"], root);
 run("npx", ["vitest", "run", "test/engine/etcd-", "test/engine/conformance", "test/engine/cluster-conformance"], root);
 

@@ -23,8 +23,3 @@ export function wholeNumber(option: string, text: string | undefined, otherwise:
   if (/^[0-9]{1,10}$/.test(text) && value >= least) return value;
   throw new Error(`${option} is "${text}", it must be a whole number from ${least} up`);
 }
-
-/** The seed that `HAWSER_SEED` gives, or a random one. */
-export function anySeed(): number {
-  return Number(process.env["HAWSER_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
-}

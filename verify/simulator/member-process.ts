@@ -1,5 +1,5 @@
 import { decodeLogMessage, decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
-import type { LogRecord } from "../../generated/log/messages.ts";
+import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import { limits } from "../../runtime/limits.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
@@ -59,6 +59,7 @@ export class MemberProcess extends SimulatedProcess {
   /** A former leader learns nothing about entries of the next term before it knows about its successor. */
   #fenceIndex = Number.POSITIVE_INFINITY;
   #isApplying = false;
+  #isSaving = false;
   #elected: { readonly term: number; readonly index: number } | undefined;
   #barriers: { readonly readId: number; readonly index: number }[] = [];
   #lastProposedAt = 0;
@@ -145,6 +146,7 @@ export class MemberProcess extends SimulatedProcess {
     this.#knownIndex = 0;
     this.#fenceIndex = Number.POSITIVE_INFINITY;
     this.#isApplying = false;
+    this.#isSaving = false;
     this.#elected = undefined;
     this.#barriers = [];
     this.leases.clear();
@@ -310,10 +312,25 @@ export class MemberProcess extends SimulatedProcess {
     this.#step({ type: "leadership", leadership: role });
   }
 
+  /** Writes a snapshot piece by piece, as the real server does, while later entries are applied. */
   #save(): void {
-    const records = [...this.table.snapshot()];
-    const sessions = encodeSnapshotMessage({ type: "SnapshotChunk", records }, 1);
-    this.stored = { index: this.table.appliedIndex, sessions, application: this.application.save() };
+    if (this.#isSaving) return;
+    this.#isSaving = true;
+    const { appliedIndex: index } = this.table;
+    const application = this.application.save();
+    const view = this.table.snapshot();
+    const records: SnapshotRecord[] = [];
+    const write = () => {
+      for (let next = view.next(); next.done !== true; next = view.next()) {
+        if (records.push(next.value) % RECORDS_AT_ONCE > 0) continue;
+        this.after(this.world.profile.commitMs, write);
+        return;
+      }
+      this.#isSaving = false;
+      const sessions = encodeSnapshotMessage({ type: "SnapshotChunk", records }, 1);
+      this.stored = { index, sessions, application };
+    };
+    write();
   }
 
   #load({ index, sessions, application }: StoredSnapshot): void {
@@ -430,3 +447,6 @@ export class MemberProcess extends SimulatedProcess {
     });
   }
 }
+
+/** Number of records that a member writes before it applies other entries. */
+const RECORDS_AT_ONCE = 2;

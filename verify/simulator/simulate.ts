@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import { anySeed, readOptions, wholeNumber } from "../shared/options.ts";
+import { anySeed } from "../../test/support/seed.ts";
+import { readOptions, wholeNumber } from "../shared/options.ts";
 import { withMutation } from "./mutated-copy.ts";
 import { mutations } from "./mutations.ts";
 import { Totals } from "./totals.ts";
@@ -110,7 +111,7 @@ async function simulate({ firstSeed, run, mutation, ...bounds }: Options): Promi
 function failure({ seed, violation }: WorldResult, mutation: string | undefined): string {
   const what = violation?.name === "Violation" ? violation.message : (violation?.stack ?? String(violation));
   const again = `npm run verify -- simulate --seed ${seed} --trace${mutation === undefined ? "" : ` --mutation ${mutation}`}`;
-  return `VIOLATED ${what}\nseed ${seed} commit ${commit()}\nagain, with everything that happens: ${again}`;
+  return `VIOLATED ${what}\nseed ${seed} commit ${commit()}\nto repeat it with all events: ${again}`;
 }
 
 /**

@@ -67,7 +67,7 @@ async function longAnswers(life: Life): Promise<void> {
       life.client.query({ type: "Fetch", length }),
     );
     if (ended.type === "failed" || (ended.result.type === "Filled" && isFilling(ended.result.filling, length))) return;
-    life.trouble(`the answer to a Fetch of ${length} bytes is another one`);
+    life.trouble(`the answer to a Fetch of ${length} bytes is wrong`);
   });
   await Promise.all(calls);
 }
@@ -75,7 +75,7 @@ async function longAnswers(life: Life): Promise<void> {
 async function oversize(life: Life): Promise<void> {
   const command = { type: "Add", serial: 0, filling: filling(limits.payloadBytesMax) } as const;
   const ended = await life.submit(command, {}, ["ERR_PAYLOAD_TOO_LARGE"], "oversize");
-  if (ended.type === "answered") life.trouble("a command over the greatest length was answered");
+  if (ended.type === "answered") life.trouble("a command that is too long was answered");
 }
 
 /** Makes calls that are refused. The session must continue. */
@@ -86,7 +86,7 @@ async function refusals(life: Life): Promise<void> {
   const query = await watch.call("refused query", limits.requestTimeoutMs, () =>
     life.client.query({ type: "Read", sessionId: "nobody" }),
   );
-  if (query.type === "answered") life.trouble("a query for a session that is not there was answered");
+  if (query.type === "answered") life.trouble("a query for a missing session was answered");
   await life.add();
 }
 

@@ -65,7 +65,7 @@ export class CallWatch {
       const { kind, timeoutMs, madeAt, frozenMs } = call;
       if (call.isTold || now - madeAt < timeoutMs + MARGIN_MS + (this.#frozenMs - frozenMs)) continue;
       call.isTold = true;
-      this.#trouble(`a ${kind} has not ended after ${Math.round(now - madeAt)} ms; its time was ${timeoutMs} ms`);
+      this.#trouble(`a ${kind} has not ended after ${Math.round(now - madeAt)} ms; its timeout was ${timeoutMs} ms`);
     }
   }
 

@@ -200,7 +200,7 @@ export class Life {
       return true;
     }
     if (ended.error.code !== "ERR_SESSION_EXPIRED" && !ended.wasFrozen)
-      this.trouble(`it cannot come back: ${ended.error.message}`);
+      this.trouble(`the client cannot continue it: ${ended.error.message}`);
     this.isOver = true;
     return false;
   }
@@ -240,7 +240,7 @@ export class Life {
     if (result.type === "failed" || result.result.type !== "Tally") return;
     const { count, sum } = result.result;
     if (count <= acknowledged)
-      this.trouble(`${count} commands are counted, and ${acknowledged} were answered to a process before`);
+      this.trouble(`the server has counted ${count} commands, but an earlier process got answers to ${acknowledged}`);
     this.#ledger = new Ledger({ count, sum }, this.#ledger.lastSerial + 1);
   }
 
@@ -292,7 +292,7 @@ export class Life {
     const until = performance.now() + NOTICES_MS;
     while (this.#lastNotice < count && !this.isOver) {
       if (performance.now() > until) {
-        this.trouble(`notice ${this.#lastNotice} is the last that came in ${NOTICES_MS} ms, ${count} were sent`);
+        this.trouble(`the last notice after ${NOTICES_MS} ms is number ${this.#lastNotice}, but ${count} were sent`);
         return;
       }
       await delay(NOTICES_LOOK_MS);

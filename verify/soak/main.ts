@@ -1,9 +1,10 @@
-/** `npm run verify -- soak` runs changing clients against a real server for any time. See bench/README.md. */
+/** `npm run verify -- soak` runs changing clients against a real server for any time. See verify/README.md. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { anySeed, readOptions, wholeNumber } from "../shared/options.ts";
+import { anySeed } from "../../test/support/seed.ts";
+import { readOptions, wholeNumber } from "../shared/options.ts";
 import { HEAP_BYTES_PER_HOUR_MAX, RESIDENT_BYTES_PER_HOUR_MAX } from "./growth.ts";
 import { Soak } from "./soak.ts";
 import { countsTable, memoryTable, memoryVerdicts, progressLine } from "./summary.ts";
@@ -12,24 +13,22 @@ const MIB = 1_024 * 1_024;
 
 const help = `npm run verify -- soak [--minutes N] [--seed N] [--engine lmdb|memory] [--clients N] [--report FILE] [--keep]
 
-A server in a process of its own, and three processes of clients that come, go, vanish, are killed, stand still, and go on
-with the sessions of others, while commands, queries, notices and work go both ways, up to the limits and beyond. The
-server is stopped and killed too, in the first quarter of the time and at the end.
+This program tests a server for hours. The server has its own process. Three processes of clients connect, close, vanish, are
+killed or paused, and continue sessions of other clients. They send commands and queries and do work, up to the limits and
+beyond. The server is also stopped and killed, in the first quarter of the time and at the end.
 
---minutes   how long (60)
---seed      what happens, and when (another one each time)
---engine    where the log is: lmdb (on the disk, the default) or memory, with which the server is never ended
---clients   sessions of each process at a time (12)
---report    a file for everything that was seen, as JSON
---keep      keep what processes wrote although all is well
+--minutes   duration (60)
+--seed      order and times of all events (random)
+--engine    place of the log: lmdb (on the disk, the default) or memory; with memory the server is never stopped
+--clients   number of sessions of each process at a time (12)
+--report    file for all observations, as JSON
+--keep      keep the store and the logs after a good run, too
 
-Every call has to end in its time, and every answer to be right: each session has a tally, in which a command that was lost
-or applied twice shows. The sessions in the server have to be those that clients have, and none longer than its lease.
-Memory has to be flat: every 15 s, after garbage is collected, heaps and resident memory are looked at, and over the last two
-thirds the slope of the least of each minute may be ${HEAP_BYTES_PER_HOUR_MAX / MIB} and ${RESIDENT_BYTES_PER_HOUR_MAX / MIB} MiB per hour, give or take two standard errors. Less than ten minutes of
-them say nothing.
+The program checks that every call ends in time, that every answer is right, and that the server has exactly the sessions of
+the clients. Memory must not grow: every 15 s it collects garbage and records heaps and resident memory. In the last two thirds
+of the run they may grow by ${HEAP_BYTES_PER_HOUR_MAX / MIB} and ${RESIDENT_BYTES_PER_HOUR_MAX / MIB} MiB an hour, plus two standard errors. Runs of less than ten minutes give no result.
 
-Exit code 0; 1 when something is wrong; 2 for a wrong option; 130 after Ctrl+C.`;
+Exit codes: 0 no problems; 1 a check failed; 2 a wrong option; 130 after Ctrl+C.`;
 
 interface Options {
   readonly minutes: number;
@@ -55,7 +54,7 @@ async function main({ minutes, seed, engine, clients, report, keepsFiles }: Opti
   const soak = await Soak.prepare({ durationMs, seed, engine, slots, directory, interrupted: interrupt.signal });
   const onSignal = () => {
     if (interrupt.signal.aborted) process.exit(130);
-    console.log("interrupted: what is under way comes to its end; once more ends at once");
+    console.log("interrupted: the run ends when open calls have ended; press Ctrl+C again to end it at once");
     interrupt.abort();
   };
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
@@ -68,7 +67,7 @@ async function main({ minutes, seed, engine, clients, report, keepsFiles }: Opti
   }
   const isGood = summarize(soak, { durationMs, seed, minutes, engine, report });
   if (isGood && !keepsFiles) rmSync(directory, { recursive: true });
-  else console.log(`store and logs stay in ${directory}`);
+  else console.log(`the store and the logs are kept in ${directory}`);
   if (!isGood) return 1;
   return interrupt.signal.aborted ? 130 : 0;
 }
@@ -88,10 +87,10 @@ function summarize(soak: Soak, { durationMs, seed, minutes, engine, report }: Ru
   const { counts, events, problems, slowestCallMs } = seen;
   const ofActs = Object.entries(counts).filter(([what]) => !/^session |^act: |^end: /.test(what));
   const ofSessions = Object.entries(counts).filter(([what]) => /^session |^end: /.test(what));
-  console.log(`\nwhat was asked\n${countsTable(Object.fromEntries(ofActs))}`);
-  console.log(`\nwhat clients did with their sessions\n${countsTable(Object.fromEntries(ofSessions))}`);
-  console.log(`\nwhat was done to processes\n${countsTable(events)}`);
-  console.log(`\nwhat the server reported\n${countsTable(reports)}`);
+  console.log(`\ncalls\n${countsTable(Object.fromEntries(ofActs))}`);
+  console.log(`\nsessions\n${countsTable(Object.fromEntries(ofSessions))}`);
+  console.log(`\nfaults of processes\n${countsTable(events)}`);
+  console.log(`\nreports of the server\n${countsTable(reports)}`);
   console.log(`\n${memoryTable(verdicts)}`);
   console.log(`\nthe slowest call that was answered took ${Math.round(slowestCallMs)} ms`);
   const grows = verdicts.filter(({ growth }) => growth.verdict === "grows");
@@ -103,7 +102,7 @@ function summarize(soak: Soak, { durationMs, seed, minutes, engine, report }: Ru
   const isGood = problems.length === 0 && grows.length === 0;
   console.log(`problems: ${problems.length}${problems.length > 0 ? `\n${problems.join("\n")}` : ""}`);
   for (const { name, figure } of grows) console.log(`the ${figure} memory of ${name} grows`);
-  console.log(isGood ? "all is well" : `seed ${seed}`);
+  console.log(isGood ? "no problems" : `seed ${seed}`);
   return isGood;
 }
 

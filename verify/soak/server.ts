@@ -70,7 +70,7 @@ export class SoakServer {
     const how = await child.exited;
     clearTimeout(impatience);
     this.#answer(undefined);
-    if (signal === "SIGTERM" && how !== "exit code 0") this.#trouble(`the server did not stop in good order: ${how}`);
+    if (signal === "SIGTERM" && how !== "exit code 0") this.#trouble(`the server did not stop cleanly: ${how}`);
   }
 
   #answer(sample: ServerSample | undefined): void {

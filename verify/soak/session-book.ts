@@ -68,7 +68,7 @@ export class SessionBook {
     page.words = [...page.words.slice(1 - WORDS_MAX), `${word} at ${(nowMs / 1_000).toFixed(1)} s`];
     page.isDoubtful = word === "returns" || (isDoubtful && word !== "lives");
     if (word !== "expired" || isDoubtful) return undefined;
-    if (state === "here") return `session ${sessionId} has expired although its client was there${wordsOf(page)}`;
+    if (state === "here") return `session ${sessionId} has expired although its client was connected${wordsOf(page)}`;
     // Only half of the timeout counts, because the last contact may be a keep-alive from before the client left.
     if (state === "away" && nowMs - sinceMs < timeoutMs / 2) {
       const afterMs = Math.round(nowMs - sinceMs);
@@ -84,7 +84,7 @@ export class SessionBook {
     for (const [sessionId, page] of this.#pages) {
       const { state, sinceMs } = page;
       if (state === "here" && !held.has(sessionId) && nowMs - sinceMs > SETTLE_MS) {
-        problems.push(`session ${sessionId} is not in the server, and its client has it${wordsOf(page)}`);
+        problems.push(`session ${sessionId} is missing in the server, but its client still uses it${wordsOf(page)}`);
       }
       if (state === "over" && !held.has(sessionId)) this.#pages.delete(sessionId);
       // The client never asks for this session again, so only the server knows its state.
@@ -121,7 +121,7 @@ export class SessionBook {
 }
 
 function wordsOf(page: Page | undefined): string {
-  return page === undefined ? "; nobody spoke of it" : `; ${page.words.join(", ")}`;
+  return page === undefined ? "; no client has reported it" : `; ${page.words.join(", ")}`;
 }
 
 const WORDS_MAX = 8;

@@ -8,7 +8,7 @@ import { SessionBook } from "./session-book.ts";
 const HOUR_MS = 3_600_000;
 
 describe("slope", () => {
-  test("of a straight line", () => {
+  test("is exact for a straight line", () => {
     expect(
       slope([
         [0, 10],
@@ -18,7 +18,7 @@ describe("slope", () => {
     ).toEqual({ perHour: 10, errorPerHour: 0 });
   });
 
-  test("of figures that scatter, with its error", () => {
+  test("has an error if the figures scatter", () => {
     const points = Array.from(
       { length: 240 },
       (_, index) => [index * 15_000, 100 + (index % 2 === 0 ? 5 : -5)] as const,
@@ -28,7 +28,7 @@ describe("slope", () => {
     expect(errorPerHour).toBeGreaterThan(0);
   });
 
-  test("of too little is none", () => {
+  test("is 0 if there are too few figures", () => {
     expect(
       slope([
         [0, 1],

@@ -62,13 +62,13 @@ export class Tallies implements TypedStateMachine<typeof serverCodec> {
   }
 
   sessionEnded({ sessionId }: SessionInfo): void {
-    if (!this.#sessions.delete(sessionId)) this.#fault(`session ${sessionId} ended, and there is none`);
+    if (!this.#sessions.delete(sessionId)) this.#fault(`session ${sessionId} ended, but does not exist`);
   }
 
   apply(command: CommandMessage, context: TypedCommandContext<typeof serverCodec>): ResultMessage {
     const { sessionId } = context.session;
     const tally = this.#sessions.get(sessionId);
-    if (tally === undefined) throw new Error(`a command was applied of session ${sessionId}, which is not there`);
+    if (tally === undefined) throw new Error(`a command of the missing session ${sessionId} was applied`);
     switch (command.type) {
       case "Add":
         tally.count += 1;

@@ -14,6 +14,7 @@ import {
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
 import { EntryDelivery } from "../entry-delivery.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
+import type { SnapshotFile } from "./copy-records.ts";
 import { EtcdClient } from "./etcd-client.ts";
 import { EtcdRequestError } from "./etcd-failure.ts";
 import type { EtcdWatch } from "./etcd-watch.ts";
@@ -22,14 +23,15 @@ import { limits } from "./limits.ts";
 import { Member } from "./member.ts";
 import type { MemberEffect, MemberEvent } from "./member-events.ts";
 import type { CheckedEtcdEngineOptions } from "./options.ts";
+import { OwnSnapshots } from "./own-snapshots.ts";
 import { PatientRequests } from "./patient-requests.ts";
 import { PendingAnswers } from "./pending-answers.ts";
-import { readSnapshot } from "./snapshot-reader.ts";
+import { type ReadSnapshot, readSnapshot } from "./snapshot-reader.ts";
 import { collectChunks, SnapshotWriter } from "./snapshot-writer.ts";
 import { StorageUpkeep } from "./storage-upkeep.ts";
 import { checkStore } from "./store-check.ts";
 import { StoreKeys } from "./store-keys.ts";
-import { StoreTransactions } from "./store-transactions.ts";
+import { StoreTransactions, viewOf } from "./store-transactions.ts";
 import { unavailable } from "./unavailable.ts";
 
 /**
@@ -47,6 +49,7 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #client: EtcdClient;
   readonly #transactions: StoreTransactions;
   readonly #requests: PatientRequests;
+  readonly #compaction: HistoryCompaction;
   readonly #snapshotWriter: SnapshotWriter;
   readonly #storageUpkeep: StorageUpkeep;
   readonly #ending: AbortController = new AbortController();
@@ -59,6 +62,10 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #barriers: PendingAnswers<{ readonly index: number }> = new PendingAnswers();
   readonly #watches: Map<number, EtcdWatch> = new Map();
   readonly #events: MemberEvent[] = [];
+  /** The snapshots on this member's disk, if it keeps them there. */
+  #own: OwnSnapshots | undefined;
+  /** Whether snapshots belong into etcd, as far as is known. */
+  #isInEtcd: boolean;
   #state: "new" | "starting" | "running" | "stopped" | "failed" = "new";
   #member: Member | undefined;
   #application: Application | undefined;
@@ -77,12 +84,18 @@ export class EtcdEngine implements ConsensusEngine {
     this.#client = new EtcdClient(options.client);
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
     this.#requests = new PatientRequests(this.#client, this.#ending.signal);
-    const { storageQuotaBytes, onReport } = options;
+    const { storageQuotaBytes, onReport, snapshots } = options;
+    this.#isInEtcd = snapshots?.inEtcd !== false;
     const client = this.#client;
     const compaction = new HistoryCompaction(client, onReport);
+    this.#compaction = compaction;
     this.#snapshotWriter = new SnapshotWriter(this.#requests, this.#transactions, compaction);
     const isLeading = () => this.#leadership.role === "leader";
-    this.#storageUpkeep = new StorageUpkeep({ client, compaction, storageQuotaBytes, onReport, isLeading });
+    const lacksCopies = () => this.#member?.lacksCopies === true;
+    this.#storageUpkeep = new StorageUpkeep({
+      ...{ client, compaction, storageQuotaBytes, onReport },
+      ...{ isLeading, lacksCopies },
+    });
   }
 
   get leadership(): Leadership {
@@ -94,7 +107,12 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   get snapshotBytesMax(): number {
-    return limits.etcdSnapshotBytesMax;
+    const diskBytesMax = this.#own?.bytesMax ?? Number.POSITIVE_INFINITY;
+    return this.#isInEtcd ? Math.min(limits.etcdSnapshotBytesMax, diskBytesMax) : diskBytesMax;
+  }
+
+  get savesOnEveryMember(): boolean {
+    return this.#options.snapshots !== undefined;
   }
 
   start(application: Application): Promise<void> {
@@ -122,7 +140,7 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   async saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#assertLeading();
+    this.#assertSaving();
     checkSnapshot(index, {
       isSaving: this.#isSavingSnapshot,
       snapshotIndex: this.#snapshotIndex,
@@ -130,7 +148,8 @@ export class EtcdEngine implements ConsensusEngine {
     });
     this.#isSavingSnapshot = true;
     try {
-      await this.#writeSnapshot(index, await collectChunks(chunks, () => this.#assertLeading()));
+      if (this.#own === undefined) await this.#writeSnapshot(index, chunks);
+      else await this.#writeOwn(this.#own, index, chunks);
     } catch (error) {
       if (!this.#isAlive()) throw this.#refusal() ?? error;
       throw error instanceof EtcdRequestError ? unavailable(error.failure) : error;
@@ -152,8 +171,9 @@ export class EtcdEngine implements ConsensusEngine {
         timeoutMs: limits.etcdStartTimeoutMs,
         signal: this.#ending.signal,
       });
+      const { memberId, prefix, electionTimeoutMs, snapshots } = this.#options;
+      if (snapshots !== undefined) this.#own = await OwnSnapshots.open(snapshots);
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
-      const { memberId, prefix, electionTimeoutMs } = this.#options;
       this.#member = new Member({
         memberId,
         hosts: () => this.#application?.members?.() ?? NOBODY,
@@ -162,6 +182,7 @@ export class EtcdEngine implements ConsensusEngine {
         barrier,
         newStoreId: randomUUID,
         random: Math.random,
+        snapshots: this.#own?.known,
       });
       await new Promise<void>((resolve, reject) => {
         this.#started = { resolve, reject };
@@ -170,6 +191,7 @@ export class EtcdEngine implements ConsensusEngine {
     } catch (error) {
       this.#state = "failed";
       this.#release(error);
+      await this.#own?.close();
       throw error;
     }
   }
@@ -187,6 +209,7 @@ export class EtcdEngine implements ConsensusEngine {
     await this.#starting?.catch(ignoreHandledElsewhere);
     await this.#delivery.reached(this.#lastIndex).catch(ignoreHandledElsewhere);
     this.#release(new UnavailableError("the engine was stopped"));
+    await this.#own?.close();
   }
 
   #release(reason: unknown): void {
@@ -250,6 +273,16 @@ export class EtcdEngine implements ConsensusEngine {
       case "restore":
         void this.#restore(effect.snapshot);
         return;
+      case "fetch":
+      case "keepFiles":
+        void this.#manage(effect);
+        return;
+      case "snapshotMissing":
+        this.#options.onReport(effect);
+        return;
+      case "compact":
+        this.#compaction.compact(effect.revision).catch((error: unknown) => this.#reportCleanup(error));
+        return;
       case "leadership":
         this.#leadership = effect.leadership;
         this.#application?.onLeadership(effect.leadership);
@@ -304,10 +337,23 @@ export class EtcdEngine implements ConsensusEngine {
     this.#watches.set(watchId, watch);
   }
 
-  async #restore(snapshot: ClusterSnapshot): Promise<void> {
+  /** Reads a snapshot of this member's disk, or of etcd. */
+  async #read(snapshot: ClusterSnapshot | SnapshotFile): Promise<ReadSnapshot> {
+    if (!("digest" in snapshot)) {
+      return readSnapshot(this.#requests, this.#transactions, this.#member?.storeId ?? "", snapshot);
+    }
+    const { index, digest } = snapshot;
+    if (this.#own !== undefined && (await this.#own.check(snapshot))) {
+      return { type: "whole", snapshot: { index, chunks: this.#own.chunks(snapshot) } };
+    }
+    this.#options.onReport({ type: "snapshotDamaged", index });
+    this.#step({ type: "fileLost", digest });
+    return { type: "gone", failure: undefined };
+  }
+
+  async #restore(snapshot: ClusterSnapshot | SnapshotFile): Promise<void> {
     try {
-      const storeId = this.#member?.storeId ?? "";
-      const read = await readSnapshot(this.#requests, this.#transactions, storeId, snapshot);
+      const read = await this.#read(snapshot);
       if (!this.#isAlive()) return;
       if (read.type === "gone") {
         this.#step({ type: "restoreFailed", failure: read.failure });
@@ -348,23 +394,65 @@ export class EtcdEngine implements ConsensusEngine {
 
   // ---------------------------------------------------------------- snapshots
 
-  async #writeSnapshot(index: number, chunks: readonly Uint8Array[]): Promise<void> {
+  /** Performs the member's effects on its own disk. */
+  async #manage(effect: MemberEffect & { readonly type: "fetch" | "keepFiles" }): Promise<void> {
+    try {
+      if (effect.type === "keepFiles") {
+        await this.#own?.keep(this.#member?.storeId ?? "", effect.digests);
+      } else {
+        const begun = () => this.#step({ type: "fetching" });
+        const file = await this.#own?.fetch(effect.copy, this.#ending.signal, begun);
+        if (file !== undefined) this.#step({ type: "fetched", file });
+      }
+    } catch (error) {
+      if (effect.type === "fetch") this.#step({ type: "fetchFailed", failure: errorOf(error).message });
+      else this.#reportCleanup(error);
+    }
+  }
+
+  /** Stores a snapshot on this member's disk, and in etcd too if it belongs there. */
+  async #writeOwn(own: OwnSnapshots, index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const storeId = this.#member?.storeId ?? "";
+    const file = await own.write(
+      storeId,
+      index,
+      each(chunks, () => this.#assertSaving()),
+    );
+    this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
+    this.#step({ type: "snapshotWritten", file });
+    const view = viewOf(await this.#requests.transact(this.#transactions.look(storeId)));
+    this.#isInEtcd = own.known.inEtcd ?? view.cut === undefined;
+    if (this.#isInEtcd && this.#leadership.role === "leader") await this.#writeSnapshot(index, own.chunks(file));
+  }
+
+  async #writeSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const collected = await collectChunks(chunks, () => this.#assertLeading());
     this.#assertLeading();
     const authority = this.#member?.authority;
     if (authority === undefined) throw new NotLeaderError();
-    const written = await this.#snapshotWriter.write(authority, index, chunks);
+    const written = await this.#snapshotWriter.write(authority, index, collected);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     await this.#snapshotWriter.removeReplaced(written).catch((error: unknown) => {
       // A leader that was deposed meanwhile leaves the deletion to the next snapshot of its successor.
-      if (error instanceof NotLeaderError || !this.#isAlive()) return;
-      this.#options.onReport({ type: "cleanupFailed", error: errorOf(error) });
+      if (!(error instanceof NotLeaderError)) this.#reportCleanup(error);
     });
+  }
+
+  #reportCleanup(error: unknown): void {
+    if (this.#isAlive()) this.#options.onReport({ type: "cleanupFailed", error: errorOf(error) });
   }
 
   // ---------------------------------------------------------------- refusals
 
   #isAlive(): boolean {
     return this.#state === "starting" || this.#state === "running";
+  }
+
+  /** Throws unless this member may save a snapshot. */
+  #assertSaving(): void {
+    const refusal = this.#refusal();
+    if (refusal !== undefined) throw refusal;
+    if (!this.savesOnEveryMember) this.#assertLeading();
   }
 
   #assertLeading(): void {
@@ -379,6 +467,14 @@ export class EtcdEngine implements ConsensusEngine {
     if (this.#state === "failed") return new UnavailableError("the engine has failed; onFatal or start said why");
     if (this.#stopping !== undefined) return new UnavailableError("the engine is stopping");
     return this.#member === undefined ? new NotLeaderError() : undefined;
+  }
+}
+
+/** Calls `check` before each chunk, which throws when the engine stops. */
+async function* each(chunks: AsyncIterable<Uint8Array>, check: () => void): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    check();
+    yield chunk;
   }
 }
 

@@ -4,7 +4,7 @@ import { checkEtcdEngineOptions, type EtcdEngineOptions } from "./options.ts";
 
 export { EngineError, type EngineErrorCode } from "../consensus.ts";
 export type { EtcdTls } from "./etcd-client.ts";
-export type { EtcdEngineOptions, EtcdEngineReport } from "./options.ts";
+export type { EtcdEngineOptions, EtcdEngineReport, EtcdSnapshotOptions } from "./options.ts";
 
 /**
  * Entry point `hawser/server/etcd`: creates an engine whose log is in etcd, for services on several machines. It needs
@@ -20,7 +20,8 @@ export type { EtcdEngineOptions, EtcdEngineReport } from "./options.ts";
  * end the process then.
  *
  * Errors: `InvalidArgumentError` for invalid options, at once. `EngineError` from `start`: `ERR_STORE_UNAVAILABLE`,
- * `ERR_STORE_DENIED`, `ERR_STORE_UNSUITABLE`. From `start` or by `onFatal`: `ERR_STORE_CORRUPT`, `ERR_STORE_VERSION`,
+ * `ERR_STORE_DENIED`, `ERR_STORE_UNSUITABLE`, and with the option `snapshots` also `ERR_SNAPSHOT_MISSING`,
+ * `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`. From `start` or by `onFatal`: `ERR_STORE_CORRUPT`, `ERR_STORE_VERSION`,
  * `ERR_STORE_REPLACED`, `ERR_STORE_FAILED`.
  */
 export function etcdEngine(options: EtcdEngineOptions): ConsensusEngine {

@@ -41,6 +41,14 @@ export class EtcdLimits {
    * delaying proposals.
    */
   readonly etcdDeletionsMax: number = 1_000;
+  /** Time between two looks of the leader at the members' own snapshots, after which it deletes entries. */
+  readonly etcdCutIntervalMs: number = 5_000;
+  /** How long the log keeps the entries after a snapshot that a member is fetching from another one. */
+  readonly etcdFetchPatienceMs: number = 600_000;
+  /** How long the connection over which a member fetches a snapshot may be silent. */
+  readonly etcdFetchSilenceMaxMs: number = 10_000;
+  /** Pause before a member tries again to record its own snapshot in etcd, or to find that of another member. */
+  readonly etcdCopyRetryMs: number = 1_000;
   /** No effect: the engine appends one entry at a time. The name remains for programs that set it. */
   readonly etcdAppendEntriesMax: number = 64;
   /**

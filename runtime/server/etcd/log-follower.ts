@@ -1,14 +1,16 @@
 import { EngineError, type Entry } from "../consensus.ts";
 import { limits as serverLimits } from "../limits.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
+import type { SnapshotFile } from "./copy-records.ts";
 import type { KeyValue, RequestFailure, Transaction, TransactionResult } from "./etcd-api.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { limits } from "./limits.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { MemberOutput } from "./member-output.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
+import { type FoundWay, SnapshotFinder } from "./snapshot-finder.ts";
 import { type Need, StartPatience } from "./start-patience.ts";
-import { entryOf, pageOf, type StoreTransactions, type StoreView, viewOf } from "./store-transactions.ts";
+import { entryOf, goneIndexOf, pageOf, type StoreTransactions, type StoreView, viewOf } from "./store-transactions.ts";
 
 /** Options of `LogFollower`. */
 export interface LogFollowerOptions {
@@ -26,6 +28,11 @@ export interface LogFollowerOptions {
   readonly leaderWritten: (keyValue: KeyValue) => void;
   /** Called when the watch has shown a question about a member's name, or an objection. */
   readonly nameWritten: (keyValue: KeyValue) => void;
+  readonly memberId: string;
+  /** The snapshots on this member's disk, by digest; `undefined` if it keeps none there. */
+  readonly files: ReadonlyMap<string, SnapshotFile> | undefined;
+  /** Called before the application gets a snapshot of this member's disk. */
+  readonly fileFound: (file: SnapshotFile, formerIndex: number) => void;
 }
 
 /**
@@ -33,7 +40,7 @@ export interface LogFollowerOptions {
  * watches for changes.
  *
  * A load reads the head of the log, and then the entries up to it in pages. If those entries were deleted, it first
- * reads the snapshot. A new load begins when a watch has ended, when entries are missing, or when the application is so
+ * reads the snapshot, which `SnapshotFinder` looks for if members keep snapshots on their own disks. A new load begins when a watch has ended, when entries are missing, or when the application is so
  * far behind that its waiting entries would fill the memory. Pages are read only as fast as the application handles
  * them.
  *
@@ -45,6 +52,7 @@ export class LogFollower {
   readonly #output: MemberOutput;
   readonly #known: KnownStore;
   readonly #watch: LogWatch;
+  readonly #finder: SnapshotFinder | undefined;
   #state: State = { type: "new" };
   /** Time limits of a start; `undefined` once the start has ended. */
   #patience: StartPatience | undefined = new StartPatience();
@@ -54,6 +62,8 @@ export class LogFollower {
   readonly #waiting = new Map<number, number>();
   #waitingBytes = 0;
   #pageEntries = FIRST_PAGE_ENTRIES;
+  /** Whether it was reported that no member has the snapshot that this one needs. */
+  #isMissing = false;
 
   constructor(options: LogFollowerOptions) {
     this.#options = options;
@@ -67,6 +77,16 @@ export class LogFollower {
         this.#pause(() => this.#look());
       },
       unanswered: ({ message }) => this.#unmet("answers", message),
+    });
+    const { files } = options;
+    if (files === undefined) return;
+    this.#finder = new SnapshotFinder({
+      ...options,
+      files,
+      found: (way, result) => this.#found(way, result),
+      unanswered: ({ message }) => this.#unmet("answers", message),
+      missing: (problem) => this.#missing(problem),
+      answered: () => this.#patience?.met("answers"),
     });
   }
 
@@ -136,6 +156,16 @@ export class LogFollower {
     this.#state = { type: "loading", goal, isAsking: false };
   }
 
+  /** Notes that another member sends its snapshot. */
+  fetching(): void {
+    this.#patience?.met("copy");
+  }
+
+  /** Notes that another member's snapshot is on this one's disk. `failure`: why it is not. */
+  fetched(failure?: string): void {
+    this.#finder?.fetched(failure);
+  }
+
   /**
    * Loads again after a snapshot could not be read. `failure`: etcd has not answered for `limits.etcdPatienceMs`.
    * Without it, another snapshot has replaced this one.
@@ -173,6 +203,9 @@ export class LogFollower {
         return;
       case "loading":
         if (!state.isAsking && this.#waitingBytes <= serverLimits.proposalBytesMax / 2) this.#load(state.goal);
+        return;
+      case "finding":
+        this.#finder?.tick();
         return;
       case "restoring":
         this.#restore(state);
@@ -228,11 +261,46 @@ export class LogFollower {
     this.#options.viewed(view, mark);
     const goal: Goal = { index: view.head ?? 0, revision: result.revision };
     // At the start a snapshot is the faster way, even if some entries before it still exist.
-    if (this.#known.committedIndex === 0 && view.snapshot !== undefined) {
-      this.#state = { type: "restoring", snapshot: view.snapshot, goal, isAsked: false };
+    if (this.#known.committedIndex === 0 && (this.#finder !== undefined || view.snapshot !== undefined)) {
+      this.#restoreFrom(view.snapshot, goal);
     } else {
       this.#state = { type: "loading", goal, isAsking: false };
     }
+  }
+
+  /** Gets the state from the snapshot in etcd, or looks for the best one among the members. */
+  #restoreFrom(snapshot: ClusterSnapshot | undefined, goal: Goal): void {
+    if (this.#finder !== undefined) {
+      this.#state = { type: "finding" };
+      this.#finder.begin();
+    } else if (snapshot !== undefined) {
+      this.#state = { type: "restoring", snapshot, goal, isAsked: false };
+    } else {
+      // The members have the snapshots, and this one does not take part in that. The next view ends it.
+      this.#look();
+    }
+  }
+
+  /** Notes that no member has the snapshot. Says so once if this member has started, because it then only waits. */
+  #missing(problem: string): void {
+    this.#unmet("copy", problem);
+    if (this.#patience !== undefined || this.#isMissing) return;
+    this.#isMissing = true;
+    this.#output.push({ type: "snapshotMissing", problem });
+  }
+
+  #found(way: FoundWay, result: TransactionResult): void {
+    if (this.#state.type !== "finding") return;
+    this.#patience?.met("copy");
+    this.#isMissing = false;
+    const goal: Goal = { index: viewOf(result).head ?? 0, revision: result.revision };
+    if (way.type === "log") {
+      this.#state = { type: "loading", goal, isAsking: false };
+      return;
+    }
+    if (way.type === "file") this.#options.fileFound(way.file, way.formerIndex);
+    const snapshot = way.type === "file" ? way.file : way.snapshot;
+    this.#state = { type: "restoring", snapshot, goal, isAsked: false };
   }
 
   /** Reads the next page. Once all pages are read, watches from the revision of the load on. */
@@ -260,7 +328,8 @@ export class LogFollower {
       this.#look();
       return;
     }
-    const { snapshot, head = 0 } = viewOf(result);
+    const view = viewOf(result);
+    const { snapshot, head = 0 } = view;
     const keyValues = pageOf(result);
     const entries = keyValues.flatMap((keyValue) => this.#entriesOf(keyValue));
     const [first] = entries;
@@ -273,8 +342,8 @@ export class LogFollower {
     } else if (this.#known.committedIndex >= from) {
       // This member leads and has appended these entries meanwhile.
       this.#state = { type: "loading", goal, isAsking: false };
-    } else if (snapshot !== undefined && snapshot.index >= from) {
-      this.#state = { type: "restoring", snapshot, goal, isAsked: false };
+    } else if (goneIndexOf(view) >= from) {
+      this.#restoreFrom(snapshot, goal);
     } else if (head < from) {
       // The answer is older than the previous one. Another member of etcd may be more up to date.
       this.#output.push({ type: "rotate", of: "calls" });
@@ -357,6 +426,7 @@ export class LogFollower {
 
   get #dueMs(): number | undefined {
     if (this.#state.type === "watching") return this.#watch.nextDeadline;
+    if (this.#state.type === "finding") return this.#finder?.nextDeadline;
     return this.#state.type === "pausing" ? this.#state.untilMs : undefined;
   }
 
@@ -372,11 +442,16 @@ interface Goal {
 }
 
 type State =
-  | { readonly type: "new" | "asking" | "watching" | "over" }
+  | { readonly type: "new" | "asking" | "finding" | "watching" | "over" }
   | { readonly type: "pausing"; readonly untilMs: number; readonly then: () => void }
   | { readonly type: "loading"; readonly goal: Goal; readonly isAsking: boolean }
   /** `isAsked`: the application has received the snapshot. It must have applied everything before that first. */
-  | { readonly type: "restoring"; readonly snapshot: ClusterSnapshot; readonly goal: Goal; readonly isAsked: boolean };
+  | {
+      readonly type: "restoring";
+      readonly snapshot: ClusterSnapshot | SnapshotFile;
+      readonly goal: Goal;
+      readonly isAsked: boolean;
+    };
 
 /** The memory that a waiting entry counts for. Empty entries count too, so that their number is limited. */
 export function heldBytesOf(payload: Uint8Array): number {

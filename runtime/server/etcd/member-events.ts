@@ -8,6 +8,7 @@ import type {
   UnavailableError,
 } from "../consensus.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
+import type { CopyPlace, SnapshotCopy, SnapshotFile } from "./copy-records.ts";
 import type { RequestFailure, Transaction, TransactionResult, WatchEvent } from "./etcd-api.ts";
 
 /** An event that the shell reports to a member. Events with an id that the member no longer waits for are ignored. */
@@ -41,6 +42,15 @@ export type MemberEvent =
    * etcd has not answered for `limits.etcdPatienceMs`. The member loads again.
    */
   | { readonly type: "restoreFailed"; readonly failure: RequestFailure | undefined }
+  /** A snapshot of the application's state is on this member's disk, flushed and complete. */
+  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile }
+  /** The holder of the last `fetch` sends the snapshot. */
+  | { readonly type: "fetching" }
+  /** The last `fetch` has ended. `file`: the snapshot, flushed and complete. `failure`: the reason why there is none. */
+  | { readonly type: "fetched"; readonly file: SnapshotFile }
+  | { readonly type: "fetchFailed"; readonly failure: string }
+  /** A file is damaged, and was deleted. If it was to be restored, `restoreFailed` follows. */
+  | { readonly type: "fileLost"; readonly digest: string }
   /**
    * An error that no further attempt can correct: `onEntry` or `onSnapshot` threw, or a chunk is damaged. The member
    * ends with `fatal`, which carries the same error.
@@ -79,10 +89,19 @@ export type MemberEffect =
   /** Deliver these entries to the application, after all earlier ones, and report `applied`. */
   | { readonly type: "deliver"; readonly entries: readonly Entry[] }
   /**
-   * Read the chunks of this snapshot and give it to the application, then report `restored`, `restoreFailed` or
-   * `broken`. No delivered entry is waiting at this point, and none is delivered before the answer.
+   * Read the chunks of this snapshot, in etcd or on this member's disk, and give it to the application, then report
+   * `restored`, `restoreFailed` or `broken`. No delivered entry is waiting at this point, and none is delivered before
+   * the answer.
    */
-  | { readonly type: "restore"; readonly snapshot: ClusterSnapshot }
+  | { readonly type: "restore"; readonly snapshot: ClusterSnapshot | SnapshotFile }
+  /** Copy this snapshot from another member's disk to this one's, and report `fetched` or `fetchFailed`. */
+  | { readonly type: "fetch"; readonly copy: SnapshotCopy }
+  /** Delete every complete snapshot of this store on this member's disk except these. The first one is promised. */
+  | { readonly type: "keepFiles"; readonly digests: readonly string[] }
+  /** Report that this member is behind, and that no other one can give it the snapshot that it needs. */
+  | { readonly type: "snapshotMissing"; readonly problem: string }
+  /** Let etcd delete its history before this revision. */
+  | { readonly type: "compact"; readonly revision: number }
   /**
    * Report this role to the application. Comes only when the role has changed; at first a member is a follower without
    * a leader.
@@ -136,4 +155,18 @@ export interface MemberOptions {
   readonly newStoreId: () => string;
   /** Returns random numbers from 0 up to 1, for elections. */
   readonly random: () => number;
+  /** Given if this member keeps snapshots on its own disk. */
+  readonly snapshots?: MemberSnapshots | undefined;
+}
+
+/** The snapshots on a member's own disk. */
+export interface MemberSnapshots {
+  readonly place: CopyPlace;
+  /** The complete snapshots on the disk when the member starts, of whatever store. */
+  readonly files: readonly SnapshotFile[];
+  /**
+   * Whether snapshots are in etcd as well. `false`: the leader ends this as soon as two members have promised theirs.
+   * `true`: it begins again. `undefined`: it stays as it is.
+   */
+  readonly inEtcd: boolean | undefined;
 }

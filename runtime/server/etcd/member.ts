@@ -1,16 +1,19 @@
-import { type Entry, type Leadership, NotLeaderError, UnavailableError } from "../consensus.ts";
+import { EngineError, type Entry, type Leadership, NotLeaderError, UnavailableError } from "../consensus.ts";
 import { limits as serverLimits } from "../limits.ts";
+import type { SnapshotFile } from "./copy-records.ts";
 import type { KeyValue } from "./etcd-api.ts";
 import { type KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LeaderElection } from "./leader-election.ts";
 import { limits } from "./limits.ts";
 import { LogAppender } from "./log-appender.ts";
+import { LogCutter } from "./log-cutter.ts";
 import { heldBytesOf, LogFollower } from "./log-follower.ts";
 import type { MemberEffect, MemberEvent, MemberOptions } from "./member-events.ts";
 import { MemberName } from "./member-name.ts";
 import { MemberOutput } from "./member-output.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import { ServiceHosts } from "./service-hosts.ts";
+import { SnapshotKeeper } from "./snapshot-keeper.ts";
 import { StoreKeys } from "./store-keys.ts";
 import { type Leading, leaderOf, StoreTransactions, type StoreView } from "./store-transactions.ts";
 
@@ -22,7 +25,9 @@ import { type Leading, leaderOf, StoreTransactions, type StoreView } from "./sto
  * leader's claim and the length of the log, and adds entries only if all of them are what the leader expects. The
  * revision of a claim is its term. So the log has one writer at a time, whatever clocks, networks and processes do, and
  * the comparison refuses a deposed writer. Every member follows the log (`LogFollower`) and takes part in elections
- * (`LeaderElection`). The leader also appends entries (`LogAppender`) and answers read barriers (`ReadBarriers`).
+ * (`LeaderElection`). The leader also appends entries (`LogAppender`) and answers read barriers (`ReadBarriers`). If
+ * members keep snapshots on their own disks, each records its own (`SnapshotKeeper`), and the leader deletes the entries
+ * that two members have in theirs (`LogCutter`).
  *
  * Invariants: (1) entries are delivered in order and once, whatever their source; (2) every delivered entry was
  * committed; (3) a member leads only in a term that etcd has given to it, after it has applied everything before that
@@ -40,6 +45,8 @@ export class Member {
   readonly #appender: LogAppender;
   readonly #hosts: ServiceHosts;
   readonly #name: MemberName;
+  readonly #keeper: SnapshotKeeper | undefined;
+  readonly #cutter: LogCutter | undefined;
   #leadership: Leadership = { role: "follower" };
   #state: "new" | "running" | "stopping" | "resigning" | "stopped" | "failed" = "new";
 
@@ -53,8 +60,17 @@ export class Member {
     const common = { output: this.#output, known: this.#known, transactions: this.#transactions, hosts: this.#hosts };
     const parts = { ...common, viewed, confirmed };
     this.#name = new MemberName({ ...common, ...options });
+    const { memberId, snapshots } = options;
+    const files = snapshots && new Map(snapshots.files.map((file): [string, SnapshotFile] => [file.digest, file]));
+    if (snapshots !== undefined && files !== undefined) {
+      this.#keeper = new SnapshotKeeper({ ...parts, ...snapshots, memberId, files });
+      this.#cutter = new LogCutter({ ...parts, ...snapshots });
+    }
     this.#follower = new LogFollower({
       ...parts,
+      memberId,
+      files,
+      fileFound: (file, formerIndex) => this.#keeper?.has(file, formerIndex),
       newStoreId: options.newStoreId,
       committed: (entry) => this.#committed(entry),
       leaderWritten: (keyValue) => this.#leaderWritten(keyValue),
@@ -96,6 +112,11 @@ export class Member {
     return this.#election.leading;
   }
 
+  /** Whether this leader cannot delete entries, because fewer than two members have a snapshot of their own. */
+  get lacksCopies(): boolean {
+    return this.#cutter?.lacksCopies === true;
+  }
+
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
     if (this.#isOver) return undefined;
@@ -106,6 +127,8 @@ export class Member {
       this.#appender.nextDeadline,
       this.#barriers.nextDeadline,
       this.#mindsName ? this.#name.nextDeadline : undefined,
+      this.#mindsName && !this.#name.isTaken ? this.#keeper?.nextDeadline : undefined,
+      this.#cutter?.nextDeadline,
       namesLeader ? this.#leaderSilentAtMs : undefined,
     );
   }
@@ -163,6 +186,22 @@ export class Member {
       case "restoreFailed":
         this.#follower.restoreFailed(event.failure);
         return;
+      case "snapshotWritten":
+        this.#keeper?.has(event.file);
+        return;
+      case "fetching":
+        this.#follower.fetching();
+        return;
+      case "fetched":
+        this.#keeper?.fetched(event.file);
+        this.#follower.fetched();
+        return;
+      case "fetchFailed":
+        this.#follower.fetched(event.failure);
+        return;
+      case "fileLost":
+        this.#keeper?.lost(event.digest);
+        return;
       case "broken":
         this.#fail(event.error);
         return;
@@ -182,6 +221,8 @@ export class Member {
     this.#election.tick();
     this.#appender.tick(this.#election.leading);
     this.#barriers.tick(this.#election.leading);
+    if (this.#mindsName && !this.#name.isTaken) this.#keeper?.tick();
+    this.#cutter?.tick(this.#election.leading);
     if (this.#leadership.role === "follower" && this.#leadership.leader !== this.#leaderHint) this.#announce();
     if (this.#state === "stopping") this.#wind();
   }
@@ -224,6 +265,10 @@ export class Member {
   /** Handles a view of the store. Throws if it is a view of another store. */
   #viewed(view: StoreView, mark: KnowledgeMark): void {
     this.#known.check(view, mark);
+    if (view.cut !== undefined && this.#options.snapshots === undefined) {
+      const problem = "the members of this service keep snapshots on their own disks, and none are in etcd";
+      throw new EngineError("ERR_STORE_VERSION", `${problem}; give this member the option snapshots as well`);
+    }
     const { leader, head = 0, hosts } = view;
     if (hosts !== undefined) this.#hosts.seen(hosts, leader?.memberId !== undefined);
     if (leader !== undefined && this.#known.sawLeader(leader, this.#output.now)) this.#leaderChanged();

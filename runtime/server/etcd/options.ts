@@ -1,7 +1,9 @@
+import { X509Certificate } from "node:crypto";
 import type { MemberId } from "../../protocol/index.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { checkKeys, count, describe, duration, text } from "../../shell/check-options.ts";
+import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { harmlessly, warnOnceOf } from "../../shell/harmless.ts";
+import { isOnLoopback } from "../access.ts";
 import type { EtcdClientOptions, EtcdTls } from "./etcd-client.ts";
 import { limits } from "./limits.ts";
 
@@ -36,8 +38,31 @@ export interface EtcdEngineOptions {
    * Default: etcd's own default, 2 GiB.
    */
   readonly storageQuotaBytes?: number | undefined;
+  /**
+   * Keeps this member's snapshots on its own disk, for states that are too long for etcd. Default: the leader stores the
+   * snapshots of all members in etcd.
+   */
+  readonly snapshots?: EtcdSnapshotOptions | undefined;
   /** Called with reports for the operator. */
   readonly onReport?: ((report: EtcdEngineReport) => void) | undefined;
+}
+
+/** Where a member keeps its own snapshots. At least two members need this option, because two must have each snapshot. */
+export interface EtcdSnapshotOptions {
+  /** A directory on a local disk, for this member alone, with room for two snapshots. It is created if it is missing. */
+  readonly directory: string;
+  /**
+   * Where this member gives its snapshots to the others: `https://10.0.0.1:7100`. This needs `cert` and `key` in `tls`, and
+   * the other members must reach the address. With `http://` only a numeric loopback address is allowed.
+   */
+  readonly address: string;
+  /**
+   * Whether the leader stores snapshots in etcd as well. Set `false` on every member once all of them have the option
+   * `snapshots`. The leader then deletes the snapshot in etcd, as soon as two members have one. After that a state can have
+   * any length, and members without the option stop with `ERR_STORE_VERSION`. `true` is the way back, for a state that fits
+   * into etcd. Default: it stays as it is, and a new store begins with snapshots in etcd.
+   */
+  readonly inEtcd?: boolean | undefined;
 }
 
 /** A report for the operator about the store. */
@@ -59,7 +84,19 @@ export type EtcdEngineReport =
    */
   | { readonly type: "nameTaken"; readonly memberId: MemberId }
   /** Some data that a snapshot replaces could not be deleted. The next snapshot deletes it. */
-  | { readonly type: "cleanupFailed"; readonly error: Error };
+  | { readonly type: "cleanupFailed"; readonly error: Error }
+  /**
+   * Fewer than two members have stored a snapshot on their own disks, so no entry of the log can be deleted, and etcd's store
+   * has reached a quarter of `storageQuotaBytes`. The report is repeated at each further percent.
+   */
+  | { readonly type: "copiesMissing"; readonly storageBytes: number }
+  /**
+   * This member was away for longer than the log goes back, and no member that can be reached has the snapshot that it needs.
+   * It waits, and does not take part meanwhile.
+   */
+  | { readonly type: "snapshotMissing"; readonly problem: string }
+  /** A snapshot in this member's directory was damaged, and is deleted. The member gets another one. */
+  | { readonly type: "snapshotDamaged"; readonly index: number };
 
 /** The options of `etcdEngine`, with every default filled in. */
 export interface CheckedEtcdEngineOptions {
@@ -68,7 +105,16 @@ export interface CheckedEtcdEngineOptions {
   readonly prefix: string;
   readonly electionTimeoutMs: number;
   readonly storageQuotaBytes: number;
+  readonly snapshots: CheckedSnapshotOptions | undefined;
   readonly onReport: (report: EtcdEngineReport) => void;
+}
+
+export interface CheckedSnapshotOptions {
+  readonly directory: string;
+  readonly address: string;
+  readonly inEtcd: boolean | undefined;
+  /** The certificate that the member shows to the others, and its key; `undefined` without TLS. */
+  readonly identity: { readonly cert: Buffer; readonly key: Buffer } | undefined;
 }
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
@@ -99,9 +145,37 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
     prefix: checkPrefix(options.prefix ?? "hawser/"),
     electionTimeoutMs: checkElectionTimeout(options.electionTimeoutMs),
     storageQuotaBytes: count("storageQuotaBytes", options.storageQuotaBytes, limits.etcdStorageQuotaBytes),
+    snapshots: options.snapshots && checkSnapshots(options.snapshots, tls),
     onReport: (report) =>
       harmlessly(onReport, report, (error) => warnOnceOf(options, "onReport of etcdEngine threw", error)),
   };
+}
+
+function checkSnapshots(snapshots: EtcdSnapshotOptions, { cert, key }: EtcdTls): CheckedSnapshotOptions {
+  checkKeys(snapshots, SNAPSHOT_KEYS, "snapshots");
+  const { inEtcd } = snapshots;
+  const checked = {
+    directory: text("snapshots.directory", snapshots.directory),
+    address: checkUrl("snapshots.address", snapshots.address, "https://10.0.0.1:7100"),
+    inEtcd: inEtcd === undefined ? undefined : flag("snapshots.inEtcd", inEtcd),
+  };
+  if (checked.address.startsWith("http:")) {
+    if (isOnLoopback(checked.address)) return { ...checked, identity: undefined };
+    const problem = `snapshots.address is ${checked.address}, which other machines can reach without encryption`;
+    throw new InvalidArgumentError(`${problem}; write https:// and give tls.cert and tls.key`);
+  }
+  if (cert === undefined || key === undefined) {
+    throw new InvalidArgumentError("snapshots.address begins with https://, which needs tls.cert and tls.key");
+  }
+  const identity = { cert: Buffer.from(cert), key: Buffer.from(key) };
+  try {
+    new X509Certificate(identity.cert);
+  } catch (error) {
+    throw new InvalidArgumentError(
+      `tls.cert cannot be used: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
+  return { ...checked, identity };
 }
 
 function checkEndpoints(endpoints: unknown): readonly string[] {
@@ -110,20 +184,22 @@ function checkEndpoints(endpoints: unknown): readonly string[] {
       `endpoints is ${describe(endpoints)}, it must be an array of URLs: ["http://10.0.0.1:2379"]`,
     );
   }
-  const checked = endpoints.map((endpoint: unknown): string => {
-    const url = typeof endpoint === "string" && URL.canParse(endpoint) ? new URL(endpoint) : undefined;
-    const isEndpoint =
-      (url?.protocol === "http:" || url?.protocol === "https:") &&
-      url.port !== "" &&
-      url.origin === url.href.slice(0, -1);
-    if (isEndpoint) return url.origin;
-    const problem = `an endpoint is ${describe(endpoint)}, it must be a URL with a port and nothing after it`;
-    throw new InvalidArgumentError(`${problem}: http://10.0.0.1:2379`);
-  });
+  const checked = endpoints.map((endpoint) => checkUrl("an endpoint", endpoint, "http://10.0.0.1:2379"));
   if (new Set(checked.map((endpoint) => new URL(endpoint).protocol)).size > 1) {
     throw new InvalidArgumentError("some endpoints begin with http://, others with https://; use one of them for all");
   }
   return [...new Set(checked)];
+}
+
+function checkUrl(name: string, value: unknown, example: string): string {
+  const url = typeof value === "string" && URL.canParse(value) ? new URL(value) : undefined;
+  const isAddress =
+    (url?.protocol === "http:" || url?.protocol === "https:") &&
+    url.port !== "" &&
+    url.origin === url.href.slice(0, -1);
+  if (isAddress) return url.origin;
+  const problem = `${name} is ${describe(value)}, it must be a URL with a port and nothing after it`;
+  throw new InvalidArgumentError(`${problem}: ${example}`);
 }
 
 /** Names are written into etcd, where an empty name means that no member leads. */
@@ -154,6 +230,8 @@ const ELECTION_TIMEOUT_MIN_MS = 400;
 
 const TLS_KEYS: readonly (keyof EtcdTls)[] = ["ca", "cert", "key"];
 
+const SNAPSHOT_KEYS: readonly (keyof EtcdSnapshotOptions)[] = ["directory", "address", "inEtcd"];
+
 const KEYS: readonly (keyof EtcdEngineOptions)[] = [
   "endpoints",
   "memberId",
@@ -163,5 +241,6 @@ const KEYS: readonly (keyof EtcdEngineOptions)[] = [
   "password",
   "electionTimeoutMs",
   "storageQuotaBytes",
+  "snapshots",
   "onReport",
 ];

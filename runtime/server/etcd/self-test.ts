@@ -9,8 +9,9 @@ import { limits } from "./limits.ts";
  * transaction whose conditions hold makes all of its changes. A store that speaks etcd's protocol but compares other
  * values, or none, would let two leaders write at the same time.
  *
- * The test writes a key of its own and removes it again. Errors: `EngineError` with `ERR_STORE_UNSUITABLE`;
- * `EtcdRequestError` if etcd does not answer.
+ * The test writes a key of its own and removes it again.
+ *
+ * Errors: `EngineError` with `ERR_STORE_UNSUITABLE`; `EtcdRequestError` if etcd does not answer.
  */
 export async function testGuard(client: EtcdClient, prefix: string): Promise<void> {
   const key = `${prefix}self-test/${randomUUID()}`;

@@ -1,13 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { NotLeaderError } from "../consensus.ts";
-import { type ClusterSnapshot, decodeClusterSnapshot } from "../stored-records.ts";
+import type { ClusterSnapshot } from "../stored-records.ts";
 import type { Compare, Transaction, TransactionResult } from "./etcd-api.ts";
 import { EtcdRequestError } from "./etcd-failure.ts";
 import type { HistoryCompaction } from "./history-compaction.ts";
 import { limits } from "./limits.ts";
 import type { PatientRequests } from "./patient-requests.ts";
-import { pageOf, type StoreTransactions, viewOf } from "./store-transactions.ts";
+import { goneIndexOf, pageOf, type StoreTransactions, snapshotOf, viewOf } from "./store-transactions.ts";
 
 /** The leadership in which a snapshot is written. Once it has ended, nothing more is written. */
 export interface SnapshotAuthority {
@@ -22,7 +22,9 @@ export interface SnapshotAuthority {
  * room for the writes of the log. Then the header makes them the present snapshot. Last, the data that the snapshot
  * replaces is deleted.
  *
- * A failed attempt leaves chunks behind, which the next snapshot deletes. Errors: `NotLeaderError`, `EtcdRequestError`.
+ * A failed attempt leaves chunks behind, which the next snapshot deletes.
+ *
+ * Errors: `NotLeaderError`, `EtcdRequestError`.
  */
 export class SnapshotWriter {
   readonly #requests: PatientRequests;
@@ -44,7 +46,7 @@ export class SnapshotWriter {
     const number = begun.revision;
     const former = begun.results.at(-1);
     const formerKey = former?.type === "range" ? former.keyValues[0] : undefined;
-    const formerIndex = formerKey === undefined ? 0 : decodeClusterSnapshot(formerKey.value).index;
+    const formerIndex = goneIndexOf(snapshotOf(formerKey));
     if (index <= formerIndex) {
       throw new InvalidArgumentError(
         `the index of a snapshot must be above ${formerIndex}, the last one's, not ${index}`,
@@ -127,7 +129,9 @@ export async function collectChunks(
     }
     if (byteLength > limits.etcdSnapshotBytesMax) {
       const problem = `the snapshot is longer than ${limits.etcdSnapshotBytesMax} bytes (etcdSnapshotBytesMax)`;
-      throw new InvalidArgumentError(`${problem}: etcd is not suitable for more; store large data elsewhere`);
+      throw new InvalidArgumentError(
+        `${problem}: etcd is not suitable for more; keep snapshots on the members' disks (the option snapshots)`,
+      );
     }
     collected.push(chunk);
   }

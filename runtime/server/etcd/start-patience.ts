@@ -1,8 +1,11 @@
 import { EngineError } from "../consensus.ts";
 import { limits } from "./limits.ts";
 
-/** A service that a start needs from etcd: answers, a watch that shows the store, or the chunks of a snapshot. */
-export type Need = "answers" | "watch" | "snapshot";
+/**
+ * A service that a start needs: answers of etcd, a watch that shows the store, the chunks of a snapshot in etcd, or a
+ * member with a copy of a snapshot.
+ */
+export type Need = "answers" | "watch" | "snapshot" | "copy";
 
 /**
  * Ends a start that waits too long for etcd. Each need has its own clock, which begins with the first failure since the
@@ -30,6 +33,12 @@ export class StartPatience {
   check(nowMs: number): void {
     const { endsAtMs } = this;
     if (endsAtMs === undefined || nowMs < endsAtMs) return;
+    const missingCopy = this.#unmet.get("copy");
+    if (missingCopy !== undefined) {
+      const advice =
+        "Start one of these members, or copy the files of its directory, or of a backup, into this member's";
+      throw new EngineError("ERR_SNAPSHOT_MISSING", `${missingCopy.message}. ${advice}`);
+    }
     const reasons = [...this.#unmet.values()].map(({ message }) => message).join("; ");
     const problem = `etcd has kept the start waiting for ${limits.etcdStartTimeoutMs} ms: ${reasons}`;
     throw new EngineError("ERR_STORE_UNAVAILABLE", `${problem}. A majority of its members must run`);

@@ -10,6 +10,8 @@ export interface StorageUpkeepOptions {
   readonly storageQuotaBytes: number;
   readonly onReport: (report: EtcdEngineReport) => void;
   readonly isLeading: () => boolean;
+  /** Whether the log grows because too few members store snapshots on their own disks. */
+  readonly lacksCopies: () => boolean;
 }
 
 /**
@@ -48,10 +50,12 @@ export class StorageUpkeep {
   }
 
   #reportSize(storageBytes: number): void {
-    const { storageQuotaBytes, onReport } = this.#options;
+    const { storageQuotaBytes, onReport, lacksCopies } = this.#options;
     const percent = Math.floor((100 * storageBytes) / storageQuotaBytes);
-    if (percent >= REPORTED_PERCENT_MIN && percent > this.#reportedPercent) {
-      onReport({ type: "storageFillsUp", storageBytes, storageQuotaBytes });
+    if (percent > this.#reportedPercent) {
+      if (percent >= REPORTED_PERCENT_MIN) onReport({ type: "storageFillsUp", storageBytes, storageQuotaBytes });
+      // This needs an operator, who should have time before the store is full.
+      else if (percent >= LACK_PERCENT_MIN && lacksCopies()) onReport({ type: "copiesMissing", storageBytes });
     }
     this.#reportedPercent = percent;
   }
@@ -67,3 +71,4 @@ export class StorageUpkeep {
 }
 
 const REPORTED_PERCENT_MIN = 80;
+const LACK_PERCENT_MIN = 25;

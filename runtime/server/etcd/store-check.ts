@@ -25,8 +25,9 @@ export interface CheckedStore {
 /**
  * Checks the endpoints, and tests that etcd is suitable for a log, before the log is read or written.
  *
- * One endpoint that answers is enough. Errors: `EngineError` with `ERR_STORE_UNAVAILABLE`, `ERR_STORE_DENIED` or
- * `ERR_STORE_UNSUITABLE`.
+ * One endpoint that answers is enough.
+ *
+ * Errors: `EngineError` with `ERR_STORE_UNAVAILABLE`, `ERR_STORE_DENIED` or `ERR_STORE_UNSUITABLE`.
  */
 export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
   const { client, prefix } = check;

@@ -10,7 +10,8 @@
  * - `keep`: written by a process that already has the name.
  * - `leader`: the present leader. Only claims and resignations write it, so its revision is the term.
  * - `log/<index>`: the entries.
- * - `snapshot`: identifies the chunks that form the present snapshot.
+ * - `snapshot`: identifies the chunks that form the present snapshot, or says that the members have the snapshots.
+ * - `snapshots/<member>`: the snapshot on a member's disk.
  * - `store`: the identity of the store. Written once.
  */
 export class StoreKeys {
@@ -33,6 +34,7 @@ export class StoreKeys {
   readonly end: string;
   readonly #log: string;
   readonly #chunk: string;
+  readonly #copy: string;
 
   constructor(prefix: string) {
     this.head = `${prefix}head`;
@@ -46,6 +48,7 @@ export class StoreKeys {
     this.store = `${prefix}store`;
     this.#log = `${prefix}log/`;
     this.#chunk = `${prefix}chunk/`;
+    this.#copy = `${prefix}snapshots/`;
     this.watchedFrom = this.heartbeat;
     this.watchedEnd = `${prefix}log0`;
     this.first = this.#chunk;
@@ -72,6 +75,21 @@ export class StoreKeys {
   /** The range of all chunks of snapshots with a lower number. */
   chunksBelow(number: number): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#chunk, rangeEnd: `${this.#chunk}${padded(number)}` };
+  }
+
+  /** The key of the record about a member's own snapshot. */
+  copy(memberId: string): string {
+    return `${this.#copy}${encodeURIComponent(memberId.toWellFormed())}`;
+  }
+
+  /** The member to which a key of `copies` belongs. */
+  holderOf(key: string): string {
+    return decodeURIComponent(key.slice(this.#copy.length));
+  }
+
+  /** The range of the records about all members' snapshots. */
+  get copies(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#copy, rangeEnd: `${this.#copy.slice(0, -1)}0` };
   }
 }
 

@@ -15,6 +15,15 @@ import {
   type LeaderClaim,
   versionOf,
 } from "../stored-records.ts";
+import {
+  copyFormat,
+  decodeCopyRecord,
+  decodeLogCut,
+  encodeCopyRecord,
+  encodeLogCut,
+  type SnapshotCopy,
+  type SnapshotFetch,
+} from "./copy-records.ts";
 import type { Compare, KeyValue, Operation, OperationResult, Transaction, TransactionResult } from "./etcd-api.ts";
 import type { StoreKeys } from "./store-keys.ts";
 
@@ -35,8 +44,10 @@ export interface StoreView {
   readonly heartbeatRevision: number;
   /** Index of the newest entry; `undefined` if there is no store. */
   readonly head: number | undefined;
-  /** The present snapshot, with the revision at which it was written; `undefined` before the first. */
+  /** The present snapshot in etcd, with the revision at which it was written; `undefined` if there is none. */
   readonly snapshot: SeenSnapshot | undefined;
+  /** In place of `snapshot`, when the members have the snapshots. */
+  readonly cut: SeenCut | undefined;
   /** The key in its stored form, which `ServiceHosts` reads; `undefined` if it was never written. */
   readonly hosts: KeyValue | undefined;
 }
@@ -48,6 +59,19 @@ export interface SeenLeader extends LeaderClaim {
 
 export interface SeenSnapshot extends ClusterSnapshot {
   readonly revision: number;
+}
+
+/** Entries up to `index` may be deleted, because members have snapshots of them. */
+export interface SeenCut {
+  readonly index: number;
+  readonly revision: number;
+}
+
+/** The record about one member's own snapshot. */
+export interface SeenCopy {
+  readonly memberId: string;
+  readonly revision: number;
+  readonly record: SnapshotCopy | SnapshotFetch;
 }
 
 /** The conditions of a claim: no change that the claiming member has not seen. */
@@ -110,6 +134,42 @@ export class StoreTransactions {
   lookBehind(storeId: string, head: number): Transaction {
     const look = this.look(storeId);
     return { ...look, failure: [...look.failure, { type: "range", key: this.keys.entry(head + 1) }] };
+  }
+
+  /** Like `look`, but also returns the records about the members' own snapshots. `copiesOf` reads them. */
+  lookAtCopies(storeId: string): Transaction {
+    const look = this.look(storeId);
+    return { ...look, failure: [...look.failure, { type: "range", ...this.keys.copies }] };
+  }
+
+  /**
+   * Replaces the record about a member's own snapshot. `revision`: that of the present record, or 0. So an attempt that
+   * arrives late changes nothing. Fails with a view, and the records of all members.
+   */
+  writeCopy(storeId: string, memberId: string, revision: number, record: SnapshotCopy | SnapshotFetch): Transaction {
+    const key = this.keys.copy(memberId);
+    return {
+      compare: [this.#isStore(storeId), { key, modRevision: revision }],
+      success: [{ type: "put", key, value: encodeCopyRecord(record) }],
+      failure: [...this.#view, { type: "range", ...this.keys.copies }],
+    };
+  }
+
+  /**
+   * Allows the deletion of entries up to `index`, on condition that the copies on which this relies are unchanged.
+   * `formerRevision`: the revision of the previous snapshot in etcd or of the previous cut, or 0.
+   */
+  cutLog(guard: readonly Compare[], formerRevision: number, copies: readonly SeenCopy[], index: number): Transaction {
+    const key = this.keys.snapshot;
+    const unchanged = copies.map(({ memberId, revision }) => ({
+      key: this.keys.copy(memberId),
+      modRevision: revision,
+    }));
+    return {
+      compare: [...guard, { key, modRevision: formerRevision }, ...unchanged],
+      success: [{ type: "put", key, value: encodeLogCut(index) }],
+      failure: this.#view,
+    };
   }
 
   /** The conditions of every write of a leader. */
@@ -262,10 +322,35 @@ export function viewOf({ results }: TransactionResult): StoreView {
     leader: leader === undefined ? undefined : leaderOf(leader),
     heartbeatRevision: heartbeat?.modRevision ?? 0,
     head: head === undefined ? undefined : read(head, decodeHead),
-    snapshot:
-      snapshot === undefined ? undefined : { ...read(snapshot, decodeClusterSnapshot), revision: snapshot.modRevision },
+    ...snapshotOf(snapshot),
     hosts,
   };
+}
+
+/** Reads the value of the snapshot's key. */
+export function snapshotOf(keyValue: KeyValue | undefined): Pick<StoreView, "snapshot" | "cut"> {
+  if (keyValue === undefined) return { snapshot: undefined, cut: undefined };
+  const revision = keyValue.modRevision;
+  if (versionOf(keyValue.value) === copyFormat) {
+    return { snapshot: undefined, cut: { index: read(keyValue, decodeLogCut, copyFormat), revision } };
+  }
+  return { snapshot: { ...read(keyValue, decodeClusterSnapshot), revision }, cut: undefined };
+}
+
+/** Index of the last entry that may be deleted, because a snapshot contains it. */
+export function goneIndexOf({ snapshot, cut }: Pick<StoreView, "snapshot" | "cut">): number {
+  return snapshot?.index ?? cut?.index ?? 0;
+}
+
+/** Reads the records in the answer to `lookAtCopies` or to a failed `writeCopy`. */
+export function copiesOf({ results }: TransactionResult, keys: StoreKeys): readonly SeenCopy[] {
+  const range = results.at(-1);
+  if (range?.type !== "range") return [];
+  return range.keyValues.map((keyValue) => ({
+    memberId: keys.holderOf(keyValue.key),
+    revision: keyValue.modRevision,
+    record: read(keyValue, decodeCopyRecord, copyFormat),
+  }));
 }
 
 /** Reads the value of the leader's key. */
@@ -299,14 +384,14 @@ function firstOf(result: OperationResult | undefined): KeyValue | undefined {
   return result?.type === "range" ? result.keyValues[0] : undefined;
 }
 
-/** Decodes a record. Throws an `EngineError` that names the key. */
-function read<Value>({ key, value }: KeyValue, decode: (bytes: Uint8Array) => Value): Value {
+/** Decodes a record. Throws an `EngineError` that names the key. `newest`: the newest format that `decode` reads. */
+function read<Value>({ key, value }: KeyValue, decode: (bytes: Uint8Array) => Value, newest = formatVersion): Value {
   try {
     return decode(value);
   } catch (error) {
     const version = versionOf(value);
-    if (version !== undefined && version > formatVersion) {
-      const problem = `the key ${key} in etcd has format ${version}, this hawser reads up to ${formatVersion}`;
+    if (version !== undefined && version > newest) {
+      const problem = `the key ${key} in etcd has format ${version}, this hawser reads up to ${newest}`;
       throw new EngineError("ERR_STORE_VERSION", `${problem}; use the version that wrote it`, { cause: error });
     }
     const problem = `the key ${key} in etcd is damaged: ${error instanceof Error ? error.message : String(error)}`;

@@ -80,7 +80,7 @@ describe("batches", () => {
     }
   });
 
-  test("of a server leave nothing that was dropped behind", () => {
+  test("keep nothing of dropped messages in a server", () => {
     const output = new ServerOutput(limits);
     const recipient = { connectionId: 1, version: 2 } as const;
     const answer: ServerMessage = { type: "KeepAliveResponse", timestamp: 5 };

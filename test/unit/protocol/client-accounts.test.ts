@@ -12,7 +12,7 @@ function client(address: string): { readonly address: string; readonly publicKey
 }
 
 describe("accounts", () => {
-  test("of clients that are gone are kept until their buckets are full, and no longer", () => {
+  test("are kept until their buckets are full if their clients are gone", () => {
     const accounts = new ClientAccounts(admission({ connectionsPerSecond: 1 }), limits);
     for (let number = 0; number < 100; number++) {
       expect(accounts.connected(number, client(`192.0.2.${number}`), 0)).toBeUndefined();
@@ -64,7 +64,7 @@ describe("accounts", () => {
     expect(accounts.charge(1, { requestsPerSecond: 1 }, 0)).toMatchObject({ retryAfterMs: 1_001 });
   });
 
-  test("of addresses that are none do no harm", () => {
+  test("accept texts that are no addresses", () => {
     const accounts = new ClientAccounts(admission({ connectionsPerSecond: 1 }), limits);
     for (const [number, address] of ["", "::", "::1", "1:2:3:4:5:6:7:8:9:10", "fe80::1%eth0", "a.b"].entries()) {
       accounts.connected(number, client(address), 0);

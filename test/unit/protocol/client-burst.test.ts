@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ClientEffect } from "../../../runtime/protocol/client/client-events.ts";
 import type { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
-import { countWork } from "./counted-work.ts";
+import { countWork } from "../../support/counted-work.ts";
 
 /** A burst must take linear time. */
 const protocol = await import("../../../runtime/protocol/client/client-session.ts");

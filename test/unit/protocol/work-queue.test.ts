@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
 import type { SessionInfo } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { countWork } from "./counted-work.ts";
+import { countWork } from "../../support/counted-work.ts";
 
 const { WorkQueue } = await import("../../../runtime/protocol/replicated/work-queue.ts");
 
@@ -180,4 +180,13 @@ test("a piece of work costs as much with 10,000 sessions as with 1,000", async (
   const eachOfMany = (await workWith(10_000)) / 10_000;
   expect(eachOfFew).toBeGreaterThan(10);
   expect(eachOfMany / eachOfFew).toBeLessThan(1.5);
+});
+
+test("work for a capability that no session has costs as much beside 10,000 sessions as beside 100", async () => {
+  const workBeside = async (count: number) => {
+    const site = siteOf();
+    for (let id = 0; id < count; id++) site.create(`s${id}`);
+    return countWork(() => expect(site.queue.cancel(site.add("nobody's") ?? 0, site.send)).toBe(true));
+  };
+  expect(await workBeside(10_000)).toBe(await workBeside(100));
 });

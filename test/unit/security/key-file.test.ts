@@ -93,13 +93,16 @@ describe("key files", () => {
     expect(() => writeKeyFiles(keys, place)).toThrow(failure("ERR_KEY_FILE_UNWRITABLE"));
   });
 
-  test.each([0o640, 0o604, 0o620, 0o644, 0o777, 0o601])("of mode %o are refused: their owner is not alone", (mode) => {
-    const path = file(secretCertificate(keys), mode);
-    expect(() => readKeyPair(path)).toThrow(failure("ERR_KEY_FILE_EXPOSED", `chmod 600 ${path}`));
-    expect(readPublicKey(path)).toBe(keys.publicKey);
-  });
+  test.each([0o640, 0o604, 0o620, 0o644, 0o777, 0o601])(
+    "are refused with mode %o: others could read or change them",
+    (mode) => {
+      const path = file(secretCertificate(keys), mode);
+      expect(() => readKeyPair(path)).toThrow(failure("ERR_KEY_FILE_EXPOSED", `chmod 600 ${path}`));
+      expect(readPublicKey(path)).toBe(keys.publicKey);
+    },
+  );
 
-  test("of root may be read by their group, as files of container secrets are, and by nobody else", () => {
+  test("may be read by their group if they belong to root, as container secrets do, and by nobody else", () => {
     const [root, user] = [0, 1000];
     expect(isExposed({ mode: 0o100440, uid: root }, user)).toBe(false);
     expect(isExposed({ mode: 0o100400, uid: root }, user)).toBe(false);
@@ -204,7 +207,7 @@ ${section(...both)}`;
 });
 
 describe("public keys", () => {
-  test("of a directory are those of its .pub files", () => {
+  test("come from the .pub files of a directory", () => {
     writeKeyFiles(keys, { directory, name: "a", force: false });
     writeKeyFiles(other, { directory, name: "b", force: false });
     writeFileSync(join(directory, "README"), "who is who");
@@ -214,7 +217,7 @@ describe("public keys", () => {
     expect(() => readPublicKeys(directory)).toThrow(failure("ERR_KEY_FILE_MALFORMED", "c.pub holds no public key"));
   });
 
-  test("of nobody are none, with a warning", async () => {
+  test("are missing if the directory has no .pub file, with a warning", async () => {
     const warned = once(process, "warning");
     expect([...readPublicKeys(directory)]).toEqual([]);
     const [warning] = await warned;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
 import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { type ReplicatedState, restoreSnapshot, snapshotChunks } from "../../../runtime/server/snapshot.ts";
+import { type ReplicatedState, restoreSnapshot, snapshotChunks, viewOf } from "../../../runtime/server/snapshot.ts";
 
 test("no chunk is longer than its bound, whatever sessions can do, but for one record that is", async () => {
   const state = replicatedState([
@@ -20,7 +20,7 @@ test("no chunk is longer than its bound, whatever sessions can do, but for one r
   state.table.applyEntry({ index: 1, proposedAt: 0, records });
 
   const chunks: Uint8Array[] = [];
-  for await (const chunk of snapshotChunks(state)) chunks.push(chunk);
+  for await (const chunk of snapshotChunks(viewOf(state))) chunks.push(chunk);
   const long = chunks.filter(({ length }) => length > limits.snapshotChunkBytesMax + 1024);
   expect(long.map(({ length }) => Math.floor(length / 1024))).toEqual([1024]);
   expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(limits.entryBytesMax);
@@ -33,6 +33,19 @@ test("no chunk is longer than its bound, whatever sessions can do, but for one r
     })(),
   });
   expect([...restored.table.sessions.keys()]).toEqual(records.map(({ sessionId }) => sessionId));
+});
+
+test("a view is stored as the same bytes as a snapshot without one", async () => {
+  const chunks = Array.from({ length: 900 }, (_, length) => new Uint8Array(length).fill(length));
+  const state = replicatedState(chunks);
+  const viewed = { ...state, stateMachine: { ...state.stateMachine, snapshotView: () => chunks } };
+  const stored = async (from: ReplicatedState) => {
+    const all: Uint8Array[] = [];
+    for await (const chunk of snapshotChunks(viewOf(from))) all.push(chunk);
+    return Buffer.concat(all);
+  };
+  expect(viewOf(viewed).isStable).toBe(true);
+  expect((await stored(viewed)).equals(await stored(state))).toBe(true);
 });
 
 /** A replicated state whose application returns these chunks. */

@@ -48,7 +48,7 @@ export const clientMutations: readonly Mutation[] = [
     name: "commands-not-copied",
     doc: "a waiting command is kept in the caller's own buffer",
     file: "shared/own-bytes.ts",
-    original: "if (length > SHARED_BYTES_MAX) return new Uint8Array(given);",
-    mutated: "if (length > 0) return given;",
+    original: "const { length } = given;",
+    mutated: "const { length } = given;\n  if (length > 0) return given;",
   },
 ];

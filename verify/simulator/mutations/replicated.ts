@@ -47,9 +47,16 @@ export const replicatedMutations: readonly Mutation[] = [
   {
     name: "snapshot-without-owners",
     doc: "a member that restarts has forgotten the owners of sessions",
-    file: "replicated/session-table.ts",
-    original: "        owner: session.owner,\n",
+    file: "replicated/table-view.ts",
+    original: "      owner: session.owner,\n",
     mutated: "",
+  },
+  {
+    name: "snapshot-of-two-moments",
+    doc: "a snapshot that is written while commands go on has sessions as they are later",
+    file: "replicated/table-view.ts",
+    original: "this.#unread.set(session, copyOf(session));",
+    mutated: "{}",
   },
   {
     name: "results-not-copied",

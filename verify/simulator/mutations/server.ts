@@ -100,8 +100,8 @@ export const serverMutations: readonly Mutation[] = [
     name: "owner-not-checked",
     doc: "every client that knows a session's id can continue it",
     file: "server/server-handshakes.ts",
-    original: "?.owner !== client.publicKey) {",
-    mutated: "?.owner !== client.publicKey && Number.isNaN(now)) {",
+    original: "?.owner !== ownerOf(client)) {",
+    mutated: "?.owner !== ownerOf(client) && Number.isNaN(now)) {",
   },
   {
     name: "nonce-of-another-key",

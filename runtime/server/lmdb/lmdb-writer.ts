@@ -1,6 +1,6 @@
 import type { Database } from "lmdb";
+import { StoreWriteError } from "../log-store.ts";
 import type { LmdbFiles } from "./lmdb-files.ts";
-import { StoreWriteError } from "./log-store.ts";
 
 /**
  * Writes to the store outside of the event loop, one transaction after the other. While a snapshot is saved, its upkeep

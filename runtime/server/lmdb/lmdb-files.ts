@@ -2,9 +2,11 @@ import { type Stats, statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
 import type { Database, RootDatabase } from "lmdb";
-import { packageError } from "../shell/optional-package.ts";
-import { EngineError } from "./consensus.ts";
-import { syncDirectory, unusableDirectory } from "./data-directory.ts";
+import { packageError } from "../../shell/optional-package.ts";
+import { EngineError } from "../consensus.ts";
+import { syncDirectory, unusableDirectory } from "../data-directory.ts";
+import { StoreWriteError } from "../log-store.ts";
+import { lmdbLimits } from "./limits.ts";
 import {
   corrupt,
   type DataFileFacts,
@@ -13,8 +15,6 @@ import {
   inspectDataFile,
   restoreDataFile,
 } from "./lmdb-data-file.ts";
-import { lmdbLimits } from "./lmdb-limits.ts";
-import { StoreWriteError } from "./log-store.ts";
 
 export type LmdbPackage = typeof import("lmdb");
 
@@ -63,7 +63,12 @@ export class LmdbFiles {
     let root: RootDatabase<Buffer, string> | undefined;
     try {
       root = openRoot(directory, lmdb);
-      assertOurs(directory, root);
+      const tables = [...root.getKeys()];
+      assertOurs(directory, tables);
+      // Opening a missing table would make a new one.
+      if (facts?.hasTables && tables.length < tableNames.size) {
+        throw corrupt(join(directory, dataFile), "some of its tables are missing");
+      }
       const files = new LmdbFiles(directory, root, facts);
       if (facts === undefined) await syncDirectory(directory);
       return files;
@@ -204,8 +209,8 @@ function openRoot(directory: string, { open }: LmdbPackage): RootDatabase<Buffer
   });
 }
 
-function assertOurs(directory: string, root: RootDatabase<Buffer, string>): void {
-  for (const table of root.getKeys()) {
+function assertOurs(directory: string, tables: readonly string[]): void {
+  for (const table of tables) {
     if (tableNames.has(table)) continue;
     throw new EngineError(
       "ERR_DATA_DIRECTORY_UNUSABLE",

@@ -1,36 +1,41 @@
 import { join } from "node:path";
-import { EngineError, type Entry } from "./consensus.ts";
-import { prepareDataDirectory } from "./data-directory.ts";
-import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
-import { nextTurn } from "./entry-delivery.ts";
+import { EngineError, type Entry } from "../consensus.ts";
+import { prepareDataDirectory } from "../data-directory.ts";
+import { type DirectoryLock, lockDirectory } from "../directory-lock.ts";
+import { nextTurn } from "../entry-delivery.ts";
+import { type StoredLog, StoreWriteError } from "../log-store.ts";
+import * as records from "../stored-records.ts";
+import { lmdbLimits } from "./limits.ts";
 import { corrupt, dataFile } from "./lmdb-data-file.ts";
 import { LmdbFiles, loadLmdb } from "./lmdb-files.ts";
-import { lmdbLimits } from "./lmdb-limits.ts";
-import { commitErrorOf, LmdbWriter, supersededError } from "./lmdb-writer.ts";
-import { type LogStore, type StoredLog, StoreWriteError } from "./log-store.ts";
-import * as records from "./stored-records.ts";
+import { commitErrorOf, LmdbWriter, supersededError, type WritePurpose } from "./lmdb-writer.ts";
 
 /**
- * A log in a data directory. The store has these tables, and every record has a checksum (`stored-records.ts`):
+ * A log in LMDB, except for its newest entries, which are in write-ahead files (`ahead-store.ts`). The methods are those of
+ * `LogStore`, with differences that they describe. The store has these tables, and every record has a checksum
+ * (`stored-records.ts`):
  *
  * - `log`: index → StoredEntry, without gaps.
  * - `chunks`: [snapshot index, number] → StoredChunk.
- * - `member`: "claim" → StoredMember and "snapshot" → StoredSnapshot.
+ * - `member`: "claim" → AheadMember, or StoredMember if there are no write-ahead files; "snapshot" → StoredSnapshot.
  *
- * The chunks of a snapshot are written first, each separately. Then one record makes them the present snapshot, and the
+ * The chunks of a snapshot are written first, a few in each transaction. Then one record makes them the present snapshot, and the
  * data that it replaces is deleted piece by piece. If the process dies meanwhile, it leaves either chunks without such
  * a record, or entries that the snapshot contains. The next claim deletes both.
  *
  * The LMDB file is copy-on-write, so a killed process cannot leave half a record, and damage is never the result of a
  * crash. If the store finds damage, it serves nothing and changes nothing.
  */
-export class LmdbStore implements LogStore {
+export class LmdbStore {
   readonly #directory: string;
   #lock: DirectoryLock | undefined;
   #files: LmdbFiles | undefined;
   #writer: LmdbWriter | undefined;
   #closing: Promise<void> | undefined;
+  /** Holds the records of one `append` until they are written. */
+  #appended = Buffer.alloc(0);
   #term = 0;
+  #aheadFiles: readonly string[] = [];
   /** Indexes of the oldest and the newest stored entry. If the first is greater than the last, the log is empty. */
   #firstIndex = 1;
   #lastIndex = 0;
@@ -45,6 +50,11 @@ export class LmdbStore implements LogStore {
 
   constructor(directory: string) {
     this.#directory = directory;
+  }
+
+  /** Ids of the write-ahead files that can have entries which the store lacks, oldest first. */
+  get aheadFiles(): readonly string[] {
+    return this.#aheadFiles;
   }
 
   async open(): Promise<StoredLog> {
@@ -84,13 +94,16 @@ export class LmdbStore implements LogStore {
   async claim(term: number): Promise<number> {
     if (this.#damage !== undefined) throw this.#damage;
     const { member, directory } = this.#opened();
-    const record = Buffer.from(records.encodeMember(term));
-    const claim = () => void member.put(claimKey, record, term);
     let isOurs: boolean;
     try {
-      isOurs = await (this.#term === 0
-        ? member.ifNoExists(claimKey, claim)
-        : member.ifVersion(claimKey, this.#term, claim));
+      isOurs = member.transactionSync(() => {
+        const former = member.getEntry(claimKey);
+        if ((former?.version ?? 0) !== this.#term) return false;
+        // The former process may have named other files since the store was opened.
+        if (former !== undefined) this.#aheadFiles = records.decodeMember(former.value).files;
+        void member.put(claimKey, this.#memberRecord(term, this.#aheadFiles), term);
+        return true;
+      });
     } catch (error) {
       const cause = await commitErrorOf(error);
       if (damageCodes.has(cause.code)) throw this.#corrupt(cause.message, cause);
@@ -109,39 +122,82 @@ export class LmdbStore implements LogStore {
   }
 
   confirmClaim(): void {
+    this.#opened().assertInPlace();
+    this.assertNotSuperseded();
+  }
+
+  /** Throws if the store holds a later claim than this process's own. */
+  assertNotSuperseded(): void {
     const files = this.#opened();
-    files.assertInPlace();
     files.refresh();
-    if (files.member.getEntry(claimKey)?.version !== this.#term) throw supersededError(this.#directory);
+    if (!files.member.doesExist(claimKey, this.#term)) throw supersededError(this.#directory);
   }
 
-  async append(entry: Entry): Promise<void> {
+  /** Takes entries from the write-ahead files, all or none of them. Calls must not overlap. */
+  async append(entries: readonly records.SummedEntry[], purpose: WritePurpose): Promise<void> {
     const { log } = this.#opened();
-    const record = asBuffer(records.encodeEntry(entry));
-    await this.#ready().write("entries", record.length, () => void log.put(entry.index, record));
-    this.#lastIndex = entry.index;
+    const room = entries.reduce((sum, { payload }) => sum + payload.length + records.envelopeBytesMax, 0);
+    if (this.#appended.length < room) this.#appended = Buffer.allocUnsafeSlow(2 * room);
+    let byteLength = 0;
+    const encoded = entries.map((entry) => {
+      const start = byteLength;
+      byteLength = records.encodeEntryInto(entry, this.#appended, start);
+      return this.#appended.subarray(start, byteLength);
+    });
+    await this.#ready().write(purpose, byteLength, () => {
+      for (const [position, { index }] of entries.entries()) void log.put(index, encoded[position] as Buffer);
+    });
+    this.#lastIndex = entries.at(-1)?.index ?? this.#lastIndex;
   }
 
+  /** Records durably which write-ahead files can have entries that the store lacks, oldest first. */
+  async nameFiles(ids: readonly string[]): Promise<void> {
+    const { member } = this.#opened();
+    const record = this.#memberRecord(this.#term, ids);
+    await this.#ready().write("upkeep", record.length, () => void member.put(claimKey, record, this.#term));
+    this.#aheadFiles = ids;
+  }
+
+  /** Throws a `StoreWriteError` if the disk has no room for another file of this length. */
+  assertRoom(bytes: number): void {
+    const refusal = this.#opened().refusalOf("entries", bytes);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** The store must have entry `index` when `chunks` ends. */
   async saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const files = this.#opened();
     const writer = this.#ready();
-    const header = { index, term: this.#termOf(index) };
+    let header: records.SnapshotHeader;
     let chunkCount = 0;
+    let waiting: Buffer[] = [];
+    let waitingBytes = 0;
+    const writeWaiting = async () => {
+      const first = chunkCount - waiting.length;
+      await writer.write("upkeep", waitingBytes, () => {
+        for (const [position, record] of waiting.entries()) void files.chunks.put([index, first + position], record);
+      });
+      waiting = [];
+      waitingBytes = 0;
+    };
     try {
       for await (const chunk of chunks) {
-        const key: [number, number] = [index, chunkCount];
         const record = asBuffer(records.encodeChunk(index, chunkCount, chunk));
-        await writer.write("upkeep", record.length, () => void files.chunks.put(key, record));
+        waiting.push(record);
+        waitingBytes += record.length;
         chunkCount++;
+        if (waitingBytes >= lmdbLimits.transactionChunkBytes) await writeWaiting();
       }
-      const record = asBuffer(records.encodeSnapshot({ ...header, chunkCount }));
+      await writeWaiting();
+      header = { index, term: this.#termOf(index), chunkCount };
+      const record = asBuffer(records.encodeSnapshot(header));
       await writer.write("upkeep", record.length, () => void files.member.put(snapshotKey, record, index));
     } catch (error) {
       // The next claim deletes what cannot be deleted now. The caller needs the reason why the snapshot failed.
       await this.#dropLeftovers(writer).catch(() => {});
       throw error;
     }
-    this.#snapshot = { ...header, chunkCount };
+    this.#snapshot = header;
     await this.#dropLeftovers(writer);
   }
 
@@ -169,11 +225,13 @@ export class LmdbStore implements LogStore {
       return;
     }
     const version = records.versionOf(claim);
-    if (version !== undefined && version > records.formatVersion) {
-      const message = `${this.#dataPath()} has format ${version}, this hawser reads up to ${records.formatVersion}; use a newer hawser`;
+    if (version !== undefined && version > records.memberFormatMax) {
+      const message = `${this.#dataPath()} has format ${version}, this hawser reads up to ${records.memberFormatMax}; use a newer hawser`;
       throw new EngineError("ERR_STORE_VERSION", message);
     }
-    this.#term = this.#read("the record of the member", () => records.decodeMember(claim));
+    const member = this.#read("the record of the member", () => records.decodeMember(claim));
+    this.#term = member.term;
+    this.#aheadFiles = member.files;
     if (header !== undefined) {
       this.#snapshot = this.#read("the record of the snapshot", () => records.decodeSnapshot(header));
       this.#readTerm = this.#snapshot.term;
@@ -182,6 +240,12 @@ export class LmdbStore implements LogStore {
     this.#firstIndex = first ?? snapshotIndex + 1;
     this.#lastIndex = last ?? snapshotIndex;
     if (first !== undefined) this.#assertComplete(files, snapshotIndex);
+    else if (this.#read("the log", () => files.entryCount()) > 0)
+      throw this.#corrupt("the entries of the log are missing");
+  }
+
+  #memberRecord(term: number, files: readonly string[]): Buffer {
+    return asBuffer(records.encodeMember({ term, files }));
   }
 
   /**

@@ -1,10 +1,12 @@
 import { resolve } from "node:path";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import type { ConsensusEngine } from "./consensus.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import type { ConsensusEngine } from "../consensus.ts";
+import { SingleMemberEngine } from "../single-member-engine.ts";
+import { DirectoryDisk } from "./ahead-disk.ts";
+import { AheadStore } from "./ahead-store.ts";
 import { LmdbStore } from "./lmdb-store.ts";
-import { SingleMemberEngine } from "./single-member-engine.ts";
 
-export { EngineError, type EngineErrorCode } from "./consensus.ts";
+export { EngineError, type EngineErrorCode } from "../consensus.ts";
 
 /** Options of `lmdbEngine`. */
 export interface LmdbEngineOptions {
@@ -19,8 +21,11 @@ export interface LmdbEngineOptions {
 /**
  * Creates an engine with a durable log on the disk of one machine. Needs the package `lmdb`.
  *
- * Each entry is flushed to the disk before its proposal resolves. If the process is killed, the next start finds every
- * acknowledged entry, once and in the same order. Every start begins a new term.
+ * Each entry is flushed to the disk before its proposal resolves. If the process is killed or the power fails, the next start
+ * finds every acknowledged entry, once and in the same order. Every start begins a new term.
+ *
+ * New entries are in write-ahead files first, up to 12 MiB. A good stop moves them into LMDB, so that released versions of
+ * hawser can use the directory.
  *
  * If the disk is full except for `limits.diskReserveBytes`, proposals fail with `UnavailableError` until there is space
  * again. The engine ends with `onFatal` after any other failure of the disk, and if a second process takes over the
@@ -35,5 +40,6 @@ export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
   if (typeof directory !== "string" || directory === "" || directory.includes("\0")) {
     throw new InvalidArgumentError(`directory must be a path, not ${JSON.stringify(directory)}`);
   }
-  return new SingleMemberEngine(new LmdbStore(resolve(directory)));
+  const path = resolve(directory);
+  return new SingleMemberEngine(new AheadStore(new LmdbStore(path), new DirectoryDisk(path)));
 }

@@ -1,7 +1,7 @@
 import { open, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { EngineError } from "./consensus.ts";
-import { unusableDirectory } from "./data-directory.ts";
+import { EngineError } from "../consensus.ts";
+import { unusableDirectory } from "../data-directory.ts";
 
 /**
  * Facts about the store's file, which are read before the store opens it. If the file is damaged at its beginning or
@@ -16,6 +16,8 @@ export interface DataFileFacts {
   readonly size: number;
   /** The length of a file with all of its pages. A valid file may be shorter if its last pages are free. */
   readonly fullSize: number;
+  /** Whether the store has its tables, because each of the first transactions has made one. */
+  readonly hasTables: boolean;
 }
 
 /**
@@ -47,7 +49,7 @@ export async function inspectDataFile(directory: string): Promise<DataFileFacts 
     const message = `cannot use data directory ${directory}: ${path} is not a hawser store; move it away or give another directory`;
     throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", message);
   }
-  return { size, fullSize: fullSizeOf(path, start, magicAt) ?? size };
+  return { size, ...(factsOf(path, start, magicAt) ?? { fullSize: size, hasTables: false }) };
 }
 
 /**
@@ -73,7 +75,7 @@ export function corrupt(path: string, damage: string, cause?: unknown): EngineEr
 export const dataFile = "data.mdb";
 
 /** Returns `undefined` for another format, which the store itself will report. */
-function fullSizeOf(path: string, start: Buffer, magicAt: number): number | undefined {
+function factsOf(path: string, start: Buffer, magicAt: number): Omit<DataFileFacts, "size"> | undefined {
   // If the first page is damaged, this may be the magic number of the second page, which lies further behind.
   if (magicAt > pageHeaderBytesMax) throw corrupt(path, "its first page is not one of a store");
   const view = new DataView(start.buffer, start.byteOffset, start.length);
@@ -101,7 +103,7 @@ function fullSizeOf(path: string, start: Buffer, magicAt: number): number | unde
   const newest = first > second ? magicAt : secondAt;
   const pages = view.getBigUint64(newest + lastPageOffset, isLittleEndian) + 1n;
   if (pages > pagesMax) throw corrupt(path, `its last page is ${pages - 1n}`);
-  return Number(pages) * pageSize;
+  return { fullSize: Number(pages) * pageSize, hasTables: first + second >= 2n * tableCount - 1n };
 }
 
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
@@ -116,5 +118,6 @@ const pageSizeOffset = 24;
 const lastPageOffset = 120;
 const transactionOffset = 128;
 const metaBytes = 136;
+const tableCount = 3n;
 /** More pages than any disk has: 2^40 pages of 4 KiB are 4 PiB. */
 const pagesMax = 1n << 40n;

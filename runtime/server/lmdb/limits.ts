@@ -1,0 +1,45 @@
+/** Limits of the embedded store and of its directory. */
+export class LmdbLimits {
+  /**
+   * Number of records that one transaction of the embedded store deletes. A small number keeps the deletion of a long
+   * log from delaying proposals.
+   */
+  readonly transactionDeletionsMax: number = 128;
+  /**
+   * Bytes of a snapshot that one transaction of the embedded store writes. Each transaction waits for the disk, so few
+   * long ones are faster. But new entries need the disk meanwhile.
+   */
+  readonly transactionChunkBytes: number = 4 * MiB;
+  /**
+   * Disk space that the embedded store leaves free. It may use half of this space for its own deletions, which need
+   * some pages to free many. The store must never meet a full disk, because the `lmdb` package can crash the process
+   * when a write fails.
+   */
+  readonly diskReserveBytes: number = 16 * MiB;
+  /**
+   * Length of a write-ahead file. It must have room for the longest entry. There are one or two of them, and a third for
+   * a moment, so the disk needs up to three times this. A longer file is replaced less often, and takes longer to make.
+   */
+  readonly aheadFileBytes: number = 4 * MiB;
+  /**
+   * Entries and bytes that the store takes from the write-ahead files in one transaction. Its preparation holds up the
+   * event loop, and new entries wait while the disk flushes it.
+   */
+  readonly transferEntriesMax: number = 256;
+  readonly transferBytesMax: number = MiB / 4;
+  /**
+   * A record of at most this length is written on the event loop, which saves two changes of thread, if recent flushes
+   * took at most `flushOnLoopMaxMs`. Everything else waits meanwhile.
+   */
+  readonly flushOnLoopBytesMax: number = 4_096;
+  readonly flushOnLoopMaxMs: number = 0.5;
+  /**
+   * How long a second process waits for an answer from the process that holds the data directory. The answer only adds
+   * that process's id to the error message.
+   */
+  readonly directoryLockAnswerMs: number = 1_000;
+}
+
+const MiB = 1024 * 1024;
+
+export const lmdbLimits: LmdbLimits = new LmdbLimits();

@@ -1,0 +1,22 @@
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { expect, onTestFinished, test } from "vitest";
+import { describeWithReleasedSources, runReleased } from "./released-code.ts";
+
+describeWithReleasedSources("the released hawser, with a data directory of this one", (sources) => {
+  test("has every entry after a good stop, and refuses the directory after a crash", { timeout: 60_000 }, async () => {
+    const place = mkdtempSync(join(tmpdir(), "hawser-older-"));
+    onTestFinished(() => rmSync(place, { recursive: true }));
+    const [stopped, crashed] = [join(place, "stopped"), join(place, "crashed")];
+    const engine = lmdbEngine({ directory: stopped });
+    await engine.start({ onEntry() {}, onLeadership() {}, onSnapshot: async () => {}, onFatal() {} });
+    for (const payload of ["a", "b"]) await engine.propose(Buffer.from(payload));
+    cpSync(stopped, crashed, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    await engine.stop();
+    const program = "programs/list-entries.child.ts";
+    expect(runReleased(sources(), program, stopped)).toBe("a b\n");
+    expect(runReleased(sources(), program, crashed)).toBe("ERR_STORE_VERSION\n");
+  });
+});

@@ -1,0 +1,126 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ConsensusEngine, type ServerReport, type StateMachine, startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { memoryEngine } from "hawser/server/memory";
+import { afterEach, expect, onTestFinished, test } from "vitest";
+import { limits } from "../../runtime/limits.ts";
+import { Notebook } from "../support/notebook.ts";
+import { open, serve, submit } from "./scenarios/stage.ts";
+
+const { snapshotAheadBytesMax } = limits;
+afterEach(() => void Object.assign(limits, { snapshotAheadBytesMax }));
+
+/** A notebook that gives a view of itself. */
+class ViewedNotebook extends Notebook {
+  snapshotView(): Iterable<Uint8Array> {
+    return [...this.notes].map((note) => Buffer.from(note));
+  }
+}
+
+/** An engine that stores only the first chunks of a snapshot, until `goOn` is called. */
+class PausedSnapshots {
+  readonly engine: ConsensusEngine;
+  readonly saved: Promise<void>[] = [];
+  goOn = () => {};
+  readonly #mayGoOn = new Promise<void>((resolve) => {
+    this.goOn = resolve;
+  });
+
+  constructor(engine: ConsensusEngine, chunkCount: number) {
+    const mayGoOn = this.#mayGoOn;
+    async function* paused(chunks: AsyncIterable<Uint8Array>) {
+      let count = 0;
+      for await (const chunk of chunks) {
+        if (count === chunkCount) await mayGoOn;
+        count += 1;
+        yield chunk;
+      }
+    }
+    this.engine = {
+      get leadership() {
+        return engine.leadership;
+      },
+      start: (application) => engine.start(application),
+      propose: (payload) => engine.propose(payload),
+      readBarrier: () => engine.readBarrier(),
+      saveSnapshot: (index, chunks) => {
+        const saved = engine.saveSnapshot(index, paused(chunks));
+        this.saved.push(saved);
+        return saved;
+      },
+      stop: () => engine.stop(),
+    };
+  }
+}
+
+test("commands are applied while a view is stored, and the snapshot has the state of its moment", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-view-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const { engine, saved, goOn } = new PausedSnapshots(lmdbEngine({ directory }), 0);
+  const notebook = new ViewedNotebook();
+  const server = await serve({ engine, stateMachine: notebook, snapshotEntries: 5 });
+  const client = await open(server.address);
+  for (let count = 1; count <= 30; count++) expect(await submit(client, `add ${count}`)).toBe(String(count));
+  expect(saved.length).toBe(1);
+  goOn();
+  await saved[0];
+  expect(await submit(client, "add 31")).toBe("31");
+  await client.close();
+  await server.stop();
+
+  const restored = new Notebook();
+  await serve({ engine: lmdbEngine({ directory }), stateMachine: restored });
+  expect(restored.notes).toEqual(notebook.notes);
+});
+
+test("without a view, commands wait for the disk only if the state is longer than what is read ahead", async () => {
+  const { engine, saved, goOn } = new PausedSnapshots(memoryEngine(), 0);
+  const server = await serve({ engine, snapshotEntries: 5 });
+  const client = await open(server.address);
+  for (let count = 1; count <= 20; count++) expect(await submit(client, `add ${count}`)).toBe(String(count));
+  expect(saved.length).toBe(1);
+  goOn();
+
+  Object.assign(limits, { snapshotAheadBytesMax: 0 });
+  const long = new PausedSnapshots(memoryEngine(), 1);
+  const second = await open((await serve({ engine: long.engine, snapshotEntries: 5 })).address);
+  const big = "x".repeat(limits.snapshotChunkBytesMax);
+  while (long.saved.length === 0) await submit(second, `add ${big}`);
+  const late = submit(second, "add late").then(() => "answered");
+  expect(await Promise.race([late, new Promise((resolve) => setTimeout(resolve, 100, "waiting"))])).toBe("waiting");
+  long.goOn();
+  expect(await late).toBe("answered");
+});
+
+test("a view that cannot be taken is reported, and commands go on", async () => {
+  const reports: ServerReport[] = [];
+  const onReport = (report: ServerReport) => void reports.push(report);
+  const mistakes: Partial<StateMachine>[] = [
+    {
+      snapshotView() {
+        throw new Error("there is no view");
+      },
+    },
+    { snapshotView: (async () => []) as never },
+  ];
+  for (const mistake of mistakes) {
+    const stateMachine = Object.assign(new Notebook(), mistake);
+    const client = await open((await serve({ stateMachine, snapshotEntries: 2, onReport })).address);
+    for (let count = 1; count <= 3; count++) expect(await submit(client, `add ${count}`)).toBe(String(count));
+  }
+  const errors = reports.flatMap((report) => (report.type === "snapshotFailed" ? [String(report.error)] : []));
+  expect(errors).toContain("Error: there is no view");
+  expect(errors).toContain("TypeError: snapshotView must not be async: the state machine returned a promise");
+});
+
+test("a view that would be taken too late is refused at the start", async () => {
+  class Late extends Notebook {
+    *snapshotView() {
+      yield* this.snapshot();
+    }
+  }
+  const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), stateMachine: new Late() };
+  await expect(startServer(options)).rejects.toThrow("snapshotView() of stateMachine is a generator method");
+});

@@ -1,0 +1,36 @@
+import { createHash } from "node:crypto";
+import type { SnapshotFile } from "../../runtime/server/etcd/copy-records.ts";
+
+/** A complete snapshot on a disk. */
+export interface ModelFile {
+  readonly storeId: string;
+  readonly index: number;
+  readonly digest: string;
+  readonly payloads: readonly string[];
+}
+
+/** One member's disk for snapshots. It outlives the member's processes. */
+export class ModelDisk {
+  readonly files: Map<string, ModelFile> = new Map();
+
+  /** Writes the state after the last of these payloads. */
+  write(storeId: string, payloads: readonly string[]): SnapshotFile {
+    const digest = createHash("sha256")
+      .update(JSON.stringify([storeId, payloads]))
+      .digest("hex");
+    const file = { storeId, index: payloads.length, digest, payloads };
+    this.files.set(digest, file);
+    return fileOf(file);
+  }
+
+  /** Deletes the other files of a store. */
+  keep(storeId: string, digests: readonly string[]): void {
+    for (const file of this.files.values()) {
+      if (file.storeId === storeId && !digests.includes(file.digest)) this.files.delete(file.digest);
+    }
+  }
+}
+
+export function fileOf({ index, digest }: ModelFile): SnapshotFile {
+  return { index, digest, byteLength: 1 };
+}

@@ -1,0 +1,34 @@
+import type { Chance } from "../shared/chance.ts";
+import type { EventQueue } from "../shared/event-queue.ts";
+import type { MemberDisks } from "./member-disks.ts";
+import type { ModelCluster } from "./model-cluster.ts";
+import type { ModelDisk } from "./model-disk.ts";
+import type { Truth } from "./truth.ts";
+
+/** The parts of the world that a simulated server uses. */
+export interface ServerWorld {
+  readonly queue: EventQueue;
+  readonly chance: Chance;
+  readonly nowMs: () => number;
+  readonly cluster: ModelCluster;
+  /** The recorded history of the store with this identity. */
+  readonly truthOf: (storeId: string) => Truth;
+  /** Called when a member has ended by itself. */
+  readonly failed: (memberId: string, storeId: string | undefined, error: Error) => void;
+  readonly trace: ((line: string) => void) | undefined;
+  readonly settings: ServerSettings;
+  readonly disks: MemberDisks;
+}
+
+/** The member's disk for snapshots, and whether they are in etcd as well. */
+export interface DiskSettings {
+  readonly disk: ModelDisk;
+  readonly inEtcd: boolean | undefined;
+}
+
+export interface ServerSettings {
+  readonly electionTimeoutMs: number;
+  readonly barrier: "write" | "read";
+  /** The mean time in which the application applies an entry. */
+  readonly applyMs: number;
+}
