@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundle } from "./bundle/bundle.ts";
+import { bundle, bundlePage } from "./bundle/bundle.ts";
 import { clientCompilers } from "./bundle/client-compilers.ts";
-import { type BundleFigures, sizesTable } from "./bundle/tables.ts";
+import { type BundleFigures, pageSentence, sizesTable } from "./bundle/tables.ts";
 import { compileSchemas } from "./codec/compiled.ts";
 import { recordFigures } from "./figures.ts";
 import { manyMessages } from "./many-messages/many-messages.ts";
@@ -45,7 +45,10 @@ try {
       "200: gzipped": many?.gzipped,
     })),
   );
-  recordFigures("bundle", { libraries: figures });
+  const page = bundlePage();
+  console.log(pageSentence(page));
+  recordFigures("bundle", { libraries: figures, page });
+  writeTable("bench/README.md", "bench:page", pageSentence(page));
   writeTable("bench/README.md", "bench:bundle", sizesTable(figures));
 } finally {
   rmSync(folder, { recursive: true });

@@ -5,6 +5,10 @@ import { checkLibrary } from "./codec/check.ts";
 import { compileSchemas } from "./codec/compiled.ts";
 import { type LibraryName, libraries, libraryNames } from "./codec/library.ts";
 import { measureLibrary } from "./codec/process.ts";
+import { protocols } from "./codec/protocols/all.ts";
+import { checkProtocol } from "./codec/protocols/check.ts";
+import { type MessageFigures, measureProtocol } from "./codec/protocols/measure-protocols.ts";
+import { printProtocols, protocolTable } from "./codec/protocols/table.ts";
 import { strictnessOf } from "./codec/strictness.ts";
 import { caseTables, printCases } from "./codec/tables.ts";
 import { recordFigures } from "./figures.ts";
@@ -19,6 +23,7 @@ const help = `npm run bench -- codec [--quick] [--only LIBRARY[,LIBRARY]]
 --quick   one short round, to see that it works
 --only    some libraries beside hawser instead of all:
 ${libraryNames.map((name) => `            ${name.padEnd(18)}${libraries[name].about}`).join("\n")}
+${protocols.map(({ name, package: rival }) => `            ${rival.padEnd(18)}messages of ${name}`).join("\n")}
 
 Tables go to standard output. A run of everything also writes bench/figures.json and the tables in bench/README.md.`;
 
@@ -31,17 +36,45 @@ async function main(): Promise<void> {
     console.log(help);
     return;
   }
-  const named = values.only?.split(",").map(asLibraryName);
-  const names = libraryNames.filter((name) => named === undefined || name === "hawser" || named.includes(name));
+  const plan = values.quick ? quick : full;
+  const only = values.only?.split(",");
+  for (const name of only ?? []) requireKnown(name);
+  const isWanted = (name: string): boolean => only === undefined || only.includes(name);
+  const figures = libraryNames.some(isWanted) ? await measureLibraries(isWanted, plan) : [];
+  const protocolFigures = await measureProtocols(isWanted, plan);
+  if (values.quick || only !== undefined) return;
+  recordFigures("codec", { libraries: figures });
+  writeTable("bench/README.md", "bench:codec-cases", caseTables(figures));
+  writeTable("bench/README.md", "bench:codec-protocols", protocolTable(protocolFigures));
+}
+
+async function measureLibraries(
+  isWanted: (name: string) => boolean,
+  plan: typeof full,
+): Promise<readonly LibraryFigures[]> {
+  const names = libraryNames.filter((name) => name === "hawser" || name === "hawser-into" || isWanted(name));
   await compileSchemas(names);
   for (const name of names) await checkLibrary(name);
   console.error(`${names.length} libraries bring back every message`);
-
-  const figures = await measure(names, values.quick ? quick : full);
+  const figures = await measure(names, plan);
   printCases(figures);
-  if (values.quick || named !== undefined) return;
-  recordFigures("codec", { libraries: figures });
-  writeTable("bench/README.md", "bench:codec-cases", caseTables(figures));
+  return figures;
+}
+
+/** hawser's codecs for existing protocols, beside the packages that programs use for them. */
+async function measureProtocols(
+  isWanted: (name: string) => boolean,
+  plan: typeof full,
+): Promise<readonly MessageFigures[]> {
+  const wanted = protocols.filter((protocol) => isWanted(protocol.package));
+  for (const protocol of wanted) checkProtocol(protocol);
+  const figures: MessageFigures[] = [];
+  for (const protocol of wanted) {
+    console.error(`${protocol.name}: hawser and ${protocol.package}`);
+    figures.push(...(await measureProtocol(protocol, plan)));
+  }
+  if (figures.length > 0) printProtocols(figures);
+  return figures;
 }
 
 /** The libraries take turns, so that a slow minute of the machine affects all of them. */
@@ -78,8 +111,7 @@ function medians(rounds: readonly (readonly CaseFigures[])[]): readonly CaseFigu
   });
 }
 
-function asLibraryName(text: string): LibraryName {
-  const name = libraryNames.find((each) => each === text);
-  if (name === undefined) throw new Error(`"${text}" is no library: use some of ${libraryNames.join(", ")}`);
-  return name;
+function requireKnown(name: string): void {
+  const known = [...libraryNames, ...protocols.map((protocol) => protocol.package)];
+  if (!known.includes(name)) throw new Error(`"${name}" is no library: use some of ${known.join(", ")}`);
 }

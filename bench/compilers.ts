@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { buildSync } from "esbuild";
 
-type CompiledLibrary = "hawser" | "protobufjs" | "protobuf-es" | "bebop" | "flatbuffers";
+type CompiledLibrary = "hawser" | "protobufjs" | "protobuf-es" | "pbf" | "bebop" | "flatbuffers";
 
 /** Compiles a schema to a JavaScript module. Both arguments are paths. */
 export type Compile = (schema: string, module: string) => Promise<void>;
@@ -33,6 +33,14 @@ export const compilers: Readonly<Record<CompiledLibrary, Compile>> = {
     writeFileSync(join(folder, "buf.gen.yaml"), `version: v2\nplugins: [${plugin}]\n`);
     npx(folder, ["@bufbuild/buf@1.75.0", "@bufbuild/protoc-gen-es@2.17.0"], ["buf", "generate"]);
     copyFileSync(join(folder, "messages_pb.js"), module);
+  }),
+
+  pbf: inFolder(async (folder, schema, module) => {
+    const [{ compileRaw }, { resolve: readSchema }] = await Promise.all([import("pbf/compile"), import("pbf/resolve")]);
+    const changed = join(folder, "messages.proto");
+    // The library reads 64-bit integers as floating-point numbers, and nonces need all bits.
+    writeFileSync(changed, readFileSync(schema, "utf8").replaceAll("sfixed64 nonce", "bytes nonce"));
+    writeFileSync(module, compileRaw(readSchema(changed)));
   }),
 
   bebop: inFolder(async (folder, schema, module) => {

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { dataLines } from "../test/support/data-lines.ts";
 import { writeCharts } from "./charts/write.ts";
 
 /**
@@ -8,10 +7,22 @@ import { writeCharts } from "./charts/write.ts";
  * unchanged.
  */
 export function recordFigures(name: string, figures: object): void {
-  const recorded: object = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
+  const recorded: Readonly<Record<string, object>> = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   const machine = { node: process.version, cpu: cpus()[0]?.model ?? "unknown", cores: cpus().length };
-  writeFileSync(file, dataLines({ ...recorded, [name]: { machine, ...figures } }));
+  writeFileSync(file, rowLines({ ...recorded, [name]: { machine, ...figures } }));
   writeCharts();
+}
+
+/** JSON with one line for each row of a table, and for each library. */
+function rowLines(figures: Readonly<Record<string, object>>): string {
+  const parts = Object.entries(figures).map(([name, part]) => {
+    const tables = Object.entries(part).map(([key, value]) => {
+      const rows = Array.isArray(value) ? value.map((row) => `\n      ${JSON.stringify(row)}`) : undefined;
+      return `\n    ${JSON.stringify(key)}: ${rows === undefined ? JSON.stringify(value) : `[${rows}\n    ]`}`;
+    });
+    return `\n  ${JSON.stringify(name)}: {${tables}\n  }`;
+  });
+  return `{${parts}\n}\n`;
 }
 
 const file = new URL("./figures.json", import.meta.url);

@@ -15,9 +15,12 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   codec: { file: "codec.ts" },
   codegen: { file: "codegen.ts" },
   curve: { file: "curve.ts" },
+  languages: { file: "languages.ts" },
   loopback: { file: "rates.ts" },
   rpc: { file: "rpc.ts", runsBuild: true },
   sessions: { file: "sessions.ts", runsBuild: true },
+  snapshots: { file: "snapshots.ts" },
+  state: { file: "state.ts", runsBuild: true },
   telemetry: { file: "telemetry.ts" },
   transport: { file: "transport.ts" },
 };

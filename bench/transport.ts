@@ -58,8 +58,8 @@ async function measure(stacks: readonly StackName[], plan: typeof full): Promise
   }
   printIdle(idle);
 
-  // These peers misuse ZMTP, so only hawser's stacks are tested: the transports alone, and a complete server.
-  const attacked = stacks.filter((stack) => stack.startsWith("hawser-"));
+  // These peers misuse ZMTP, so only hawser's stacks over ZMTP are tested: the transports alone, and a complete server.
+  const attacked = stacks.filter((stack) => stack.startsWith("hawser-z"));
   if (stacks.includes("hawser-zmtp")) attacked.push("hawser-memory");
   const hostile = await measureHostile({ stacks: attacked, ...plan.hostile }, progress);
   printHostile(hostile);

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { buildSync, type Metafile } from "esbuild";
+import { type BuildOptions, buildSync, type Metafile } from "esbuild";
 
 /** The bytes of a minified bundle, and of the bundle after gzip. */
 export interface Size {
@@ -15,23 +15,7 @@ export interface BundleSize extends Size {
 
 /** Bundles a client for Node like a real program: one minified module without unused code. */
 export function bundle(entry: string): BundleSize {
-  const { outputFiles, metafile } = buildSync({
-    absWorkingDir: root,
-    entryPoints: [entry],
-    outfile: "client.js",
-    bundle: true,
-    minify: true,
-    format: "esm",
-    platform: "node",
-    target: "node20",
-    mainFields: ["module", "main"],
-    conditions: ["hawser-source"],
-    nodePaths: [`${root}bench/node_modules`],
-    legalComments: "none",
-    metafile: true,
-    write: false,
-  });
-  const contents = outputFiles[0]!.contents;
+  const { contents, metafile } = build(entry, { platform: "node", target: "node20" });
   const minified = messagesBytes(metafile);
   const gzipped = gzippedBytes(contents);
   return {
@@ -39,6 +23,36 @@ export function bundle(entry: string): BundleSize {
     gzipped,
     messages: { minified, gzipped: gzipped - gzippedBytes(contents.subarray(0, contents.length - minified)) },
   };
+}
+
+/** Bundles hawser's whole client like a web page: `connect`, with sessions and the transport over WebSocket. */
+export function bundlePage(): Size {
+  const { contents } = build(`${root}bench/bundle/clients/page.ts`, { platform: "browser", target: "es2022" });
+  return { minified: contents.length, gzipped: gzippedBytes(contents) };
+}
+
+function build(entry: string, options: Pick<BuildOptions, "platform" | "target">): Built {
+  const { outputFiles, metafile } = buildSync({
+    ...options,
+    absWorkingDir: root,
+    entryPoints: [entry],
+    outfile: "client.js",
+    bundle: true,
+    minify: true,
+    format: "esm",
+    mainFields: ["module", "main"],
+    conditions: ["hawser-source"],
+    nodePaths: [`${root}bench/node_modules`],
+    legalComments: "none",
+    metafile: true,
+    write: false,
+  });
+  return { contents: outputFiles[0]!.contents, metafile };
+}
+
+interface Built {
+  readonly contents: Uint8Array;
+  readonly metafile: Metafile;
 }
 
 /**

@@ -21,6 +21,12 @@ export function sizesTable(figures: readonly BundleFigures[]): string {
   return [head, `| --- |${" ---: |".repeat(8)}`, ...rows].join("\n");
 }
 
+/** The sentence about a page for bench/README.md. */
+export function pageSentence({ minified, gzipped }: Size): string {
+  const [all, sent] = totals({ minified, gzipped });
+  return `A web page that imports \`connect\` loads ${all} bytes, which are ${sent} after gzip.`;
+}
+
 function cellsOf(size: BundleSize, messageCount: number): readonly string[] {
   const each = (bytes: number): string => Math.round(bytes / messageCount).toLocaleString("en");
   return [...totals(size), each(size.messages.minified), each(size.messages.gzipped)];

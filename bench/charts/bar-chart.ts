@@ -36,7 +36,7 @@ export function drawBars(chart: BarChart): string {
     body.push(text(MARGIN, y + GROUP_HEIGHT - 8, "group", group.label));
     y += GROUP_HEIGHT;
     for (const bar of group.bars) {
-      body.push(...drawBar(bar, y, axis));
+      body.push(drawBar(bar, y, axis));
       y += ROW_HEIGHT;
     }
   }
@@ -89,7 +89,8 @@ function axisOf({ scale, groups }: BarChart): Axis {
   return { xOf, ticks: decades.map((value) => ({ x: xOf(value), label: short(value) })) };
 }
 
-function drawBar({ label, value, upTo, text: figures, isOurs }: Bar, y: number, { xOf }: Axis): readonly string[] {
+/** One line for each bar, so that a new figure changes one line. */
+function drawBar({ label, value, upTo, text: figures, isOurs }: Bar, y: number, { xOf }: Axis): string {
   const kind = isOurs ? "ours" : "theirs";
   const middle = y + ROW_HEIGHT / 2 + 4;
   const rect = (end: string, more: string): string => {
@@ -102,7 +103,7 @@ function drawBar({ label, value, upTo, text: figures, isOurs }: Bar, y: number, 
     ...(upTo === undefined ? [] : [rect(xOf(upTo), " pale")]),
     rect(xOf(value), ""),
     text((Number(end) + 6).toFixed(1), middle, isOurs ? "strong" : "", figures),
-  ];
+  ].join("");
 }
 
 function text(x: number | string, y: number, kind: string, content: string): string {

@@ -22,6 +22,7 @@ export interface RecordedFigures {
     readonly handshakes: readonly HandshakeFigures[];
   };
   readonly cluster?: Part & { readonly rows: readonly ClusterFigures[] };
+  readonly state?: Part & { readonly rows: readonly StateFigures[] };
   readonly transport?: (Part & { readonly echoes: readonly EchoFigures[] }) | undefined;
 }
 
@@ -131,6 +132,23 @@ export interface KeepAliveFigures {
   readonly perSecond: number;
   /** The server's processor time as a share of one core. */
   readonly cpuPercent: number;
+}
+
+/** A snapshot of a large state beside commands, and the next start. */
+export interface StateFigures {
+  readonly mebibytes: number;
+  /** Whether the state machine gives a view of itself, or has only the method `snapshot`. */
+  readonly kind: string;
+  /** The slowest command of the seconds before the snapshot. */
+  readonly calmMaxMs: number;
+  /** The times of the commands that were due during the snapshot. */
+  readonly duringP50Ms: number;
+  readonly duringP99Ms: number;
+  readonly duringMaxMs: number;
+  readonly snapshotMs: number;
+  /** The greatest growth of the server's own memory during the snapshot. */
+  readonly grownMebibytes: number;
+  readonly restartMebibytesPerSecond: number;
 }
 
 /** The figures in bench/figures.json. */

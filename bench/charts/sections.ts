@@ -7,6 +7,7 @@ import type {
   Machine,
   RecordedFigures,
   ScaleFigures,
+  StateFigures,
 } from "./recorded.ts";
 
 /** One chart. */
@@ -24,11 +25,12 @@ export interface Section {
 
 /** All sections. If figures are missing, a section says how to measure them. */
 export function sectionsOf(figures: RecordedFigures): readonly Section[] {
-  const { rpc, codec, sessions, cluster, curve, transport } = figures;
+  const { rpc, codec, sessions, state, cluster, curve, transport } = figures;
   return [
     rpc === undefined ? missing("rpc") : rpcSection(rpc.rows, rpc.machine, rpc.diskSyncsPerSecond),
     codec === undefined ? missing("codec") : codecSection(codec.libraries, codec.machine),
     sessions === undefined ? missing("sessions") : sessionsSection(sessions.rows, sessions.machine),
+    state === undefined ? missing("state") : stateSection(state.rows),
     curve === undefined ? missing("curve") : curveSection(curve.echoes, curve.handshakes),
     cluster === undefined ? missing("cluster") : clusterSection(cluster.rows, cluster.machine),
     transport === undefined ? missing("transport") : transportSection(transport.echoes, transport.machine),
@@ -120,6 +122,28 @@ function codecSection(libraries: readonly LibraryFigures[], machine: Machine): S
     return [name, ...cells, `${count(refused)} of ${count(all)}`];
   });
   return section("codec", [times], table(["library", "encode ns", "decode ns", "refuses of cut frames"], rows));
+}
+
+function stateSection(rows: readonly StateFigures[]): Section {
+  const heads = [
+    "state",
+    "state machine",
+    "slowest command: before, during",
+    "median, p99 during",
+    "snapshot",
+    "memory grows by",
+    "restart reads",
+  ];
+  const cells = rows.map((row) => [
+    `${count(row.mebibytes)} MiB`,
+    row.kind === "view" ? "with `snapshotView`" : "without",
+    `${count(row.calmMaxMs)} ms, ${count(row.duringMaxMs)} ms`,
+    `${tenths(row.duringP50Ms)} ms, ${count(row.duringP99Ms)} ms`,
+    `${tenths(row.snapshotMs / 1_000)} s`,
+    `${count(row.grownMebibytes)} MiB`,
+    `${count(row.restartMebibytesPerSecond)} MiB a second`,
+  ]);
+  return section("state", [], table(heads, cells));
 }
 
 function sessionsSection(rows: readonly ScaleFigures[], machine: Machine): Section {

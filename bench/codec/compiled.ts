@@ -27,6 +27,7 @@ const compiled = [
   { library: "hawser", schema: "version-1.yaml" },
   { library: "protobufjs", schema: "messages.proto" },
   { library: "protobuf-es", schema: "messages.proto" },
+  { library: "pbf", schema: "messages.proto" },
   { library: "bebop", schema: "messages.bop" },
   { library: "flatbuffers", schema: "messages.fbs" },
 ] as const;

@@ -1,21 +1,21 @@
 import type { CaseFigures, LibraryFigures } from "../charts/recorded.ts";
 
-/** Prints one table for each case. Ratios are factors of hawser's time. */
+/** Prints one table for each case. Ratios are factors of the time that hawser takes for the same. */
 export function printCases(figures: readonly LibraryFigures[]): void {
   for (const { name } of figures[0]?.cases ?? []) {
     console.log(name);
-    const base = caseOf(figures, "hawser", name);
     console.table(
-      figures.map(({ library, ownsResult }) => {
+      figures.map((each) => {
+        const { library, ownsResult } = each;
         const { bytes, encodeNs, decodeNs, roundTripNs } = caseOf(figures, library, name);
         return {
           library,
           "encode ns": Math.round(encodeNs),
           "decode ns": Math.round(decodeNs),
           "round trip ns": Math.round(roundTripNs),
-          "encode to hawser": ratio(encodeNs, base.encodeNs),
-          "decode to hawser": ratio(decodeNs, base.decodeNs),
-          "round trip to hawser": ratio(roundTripNs, base.roundTripNs),
+          "encode to hawser": factorOf(figures, each, name, "encodeNs").toFixed(2),
+          "decode to hawser": factorOf(figures, each, name, "decodeNs").toFixed(2),
+          "round trip to hawser": factorOf(figures, each, name, "roundTripNs").toFixed(2),
           bytes,
           "owns result": ownsResult ? "yes" : "no",
         };
@@ -32,12 +32,14 @@ export function caseTables(figures: readonly LibraryFigures[]): string {
 /** The factors of hawser's time for encoding and decoding, and the refused inputs of each library. */
 function librariesTable(figures: readonly LibraryFigures[]): string {
   const heads = shown.map((name) => `${name}: encode | decode | bytes`).join(" | ");
-  const rows = figures.map(({ library, strictness: { wrongMessages, cutFrames } }) => {
+  const rows = figures.map((each) => {
+    const { library, strictness } = each;
+    const { wrongMessages, cutFrames } = strictness;
     const cells = shown.map((name) => {
-      const base = caseOf(figures, "hawser", name);
       const { encodeNs, decodeNs, bytes } = caseOf(figures, library, name);
-      if (library === "hawser") return `${nanoseconds(encodeNs)} | ${nanoseconds(decodeNs)} | ${bytes}`;
-      return `${times(encodeNs, base.encodeNs)} | ${times(decodeNs, base.decodeNs)} | ${bytes}`;
+      if (isHawser(library)) return `${nanoseconds(encodeNs)} | ${nanoseconds(decodeNs)} | ${bytes}`;
+      const factor = (part: "encodeNs" | "decodeNs") => times(factorOf(figures, each, name, part));
+      return `${factor("encodeNs")} | ${factor("decodeNs")} | ${bytes}`;
     });
     const cut = `${((100 * cutFrames.refused) / cutFrames.all).toFixed(cutFrames.refused === cutFrames.all ? 0 : 1)} %`;
     return `| ${library} | ${cells.join(" | ")} | ${wrongMessages.refused} of ${wrongMessages.all} | ${cut} |`;
@@ -58,13 +60,11 @@ function casesTable(figures: readonly LibraryFigures[]): string {
   const names = (figures[0]?.cases ?? []).map(({ name }) => name);
   const rows = names.map((name) => {
     const cells = (["encodeNs", "decodeNs"] as const).map((part) => {
-      const base = caseOf(figures, "hawser", name)[part];
       const fastest = fastestOther(figures, name, part);
-      const value = timeOf(fastest, name, part);
-      const cell = `${nanoseconds(base)} | ${fastest.library} ${times(value, base)}`;
-      if (value >= base * aheadMin) return cell;
-      const into = times(caseOf(figures, "hawser-into", name)[part], base);
-      notes.push(part === "encodeNs" ? encodeNote(fastest, into) : decodeNote(fastest));
+      const factor = factorOf(figures, fastest, name, part);
+      const cell = `${nanoseconds(caseOf(figures, "hawser", name)[part])} | ${fastest.library} ${times(factor)}`;
+      if (factor >= aheadMin) return cell;
+      notes.push(part === "encodeNs" ? encodeNote(fastest) : decodeNote(fastest));
       return `${cell} [${notes.length}]`;
     });
     return `| ${name} | ${cells.join(" | ")} |`;
@@ -78,28 +78,39 @@ function casesTable(figures: readonly LibraryFigures[]): string {
   ].join("\n");
 }
 
-function encodeNote({ library, ownsResult, strictness: { wrongMessages } }: LibraryFigures, into: string): string {
-  const strictness = `${library} refuses ${wrongMessages.refused} of ${wrongMessages.all} wrong messages, hawser all`;
-  if (ownsResult) return `${strictness}.`;
-  return `${strictness}; it writes into one buffer over and over, as hawser-into does, which takes ${into}.`;
+function encodeNote({ library, strictness: { wrongMessages } }: LibraryFigures): string {
+  return `${library} refuses ${wrongMessages.refused} of ${wrongMessages.all} wrong messages, hawser all.`;
 }
 
 function decodeNote({ library, strictness: { cutFrames } }: LibraryFigures): string {
   const [refused, all] = [cutFrames.refused, cutFrames.all].map((count) => count.toLocaleString("en"));
-  if (library === "msgpackr")
-    return "msgpackr shares the names of a map's keys with the sender, and the frame lacks them.";
   return `${library} refuses ${refused} of ${all} frames that end too early, hawser all.`;
 }
 
 function fastestOther(figures: readonly LibraryFigures[], name: string, part: "encodeNs" | "decodeNs"): LibraryFigures {
   const others = figures.filter(({ library }) => !library.startsWith("hawser") && !library.startsWith("hand"));
-  const [fastest] = others.toSorted((a, b) => timeOf(a, name, part) - timeOf(b, name, part));
+  const factor = (each: LibraryFigures) => factorOf(figures, each, name, part);
+  const [fastest] = others.toSorted((a, b) => factor(a) - factor(b));
   if (fastest === undefined) throw new Error("no library stands beside hawser");
   return fastest;
 }
 
-function timeOf(figures: LibraryFigures, name: string, part: "encodeNs" | "decodeNs"): number {
-  return caseOf([figures], figures.library, name)[part];
+/**
+ * How many times as long a library takes as hawser. One that writes every message into the same buffer is compared with hawser's
+ * function that does so too.
+ */
+function factorOf(
+  figures: readonly LibraryFigures[],
+  { library, ownsResult }: LibraryFigures,
+  name: string,
+  part: "encodeNs" | "decodeNs" | "roundTripNs",
+): number {
+  const same = ownsResult || part === "decodeNs" ? "hawser" : "hawser-into";
+  return caseOf(figures, library, name)[part] / caseOf(figures, same, name)[part];
+}
+
+function isHawser(library: string): boolean {
+  return library === "hawser" || library === "hawser-into";
 }
 
 function caseOf(figures: readonly LibraryFigures[], library: string, name: string): CaseFigures {
@@ -108,12 +119,8 @@ function caseOf(figures: readonly LibraryFigures[], library: string, name: strin
   return found;
 }
 
-function ratio(value: number, base: number): string {
-  return (value / base).toFixed(2);
-}
-
-function times(value: number, base: number): string {
-  return `× ${ratio(value, base)}`;
+function times(factor: number): string {
+  return `× ${factor.toFixed(2)}`;
 }
 
 function nanoseconds(value: number): string {

@@ -2,5 +2,13 @@
 declare module "*/compiled/hawser.js";
 declare module "*/compiled/protobufjs.js";
 declare module "*/compiled/protobuf-es.js";
+declare module "*/compiled/pbf.js";
 declare module "*/compiled/bebop.js";
 declare module "*/compiled/flatbuffers.js";
+
+declare module "schemapack" {
+  const schemapack: {
+    build(schema: unknown): { encode(value: unknown): Uint8Array; decode(bytes: Uint8Array): unknown };
+  };
+  export default schemapack;
+}

@@ -1,11 +1,11 @@
-/** Runs one real client beside the crowd, and measures its commands: `observer.child.ts PORT`. */
+/** Runs one real client beside the crowd, and measures its commands: `observer.child.ts PORT [BYTES]`. */
 import { connect } from "hawser/client";
 import { percentile } from "../measure.ts";
 import { answerQuestions } from "../transport/question.ts";
 import type { CommandTimes, ObserverQuestion } from "./questions.ts";
 
 const client = await connect({ members: { a: `tcp://127.0.0.1:${process.argv[2]}` } });
-const payload = new Uint8Array(64);
+const payload = new Uint8Array(Number(process.argv[3] ?? 64));
 /** Times are in milliseconds since the Unix epoch. */
 let times: { readonly dueAt: number; readonly tookMs: number }[] = [];
 let firstAnswerAt = Number.POSITIVE_INFINITY;

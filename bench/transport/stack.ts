@@ -27,6 +27,11 @@ const loaders = {
     (await import("./hawser.ts")).hawserStack((await import("hawser/transport/zeromq")).zeromq),
   "hawser-zmtp": async (): Promise<Stack> =>
     (await import("./hawser.ts")).hawserStack((await import("hawser/transport/zmtp")).zmtp),
+  "hawser-websocket": async (): Promise<Stack> =>
+    (await import("./hawser.ts")).hawserStack(
+      (await import("hawser/transport/websocket/server")).webSocketServer(),
+      "ws",
+    ),
   "hawser-zmtp-curve": async (): Promise<Stack> =>
     (await import("./hawser.ts")).hawserStack((await import("./curve.ts")).zmtpWithCurve),
   nats: async (): Promise<Stack> => (await import("../rpc/nats.ts")).nats,
@@ -35,6 +40,7 @@ const loaders = {
   "socket.io": async (): Promise<Stack> => (await import("../rpc/socket-io.ts")).socketIo,
   "hawser-memory": async (): Promise<Stack> => (await import("../rpc/hawser.ts")).hawserMemory,
   "hawser-lmdb": async (): Promise<Stack> => (await import("../rpc/hawser.ts")).hawserLmdb,
+  "disk-flush": async (): Promise<Stack> => (await import("../rpc/disk.ts")).diskFlush,
 };
 
 /** The stacks that only transmit messages, in the order of the tables. The first one is the reference. */
@@ -45,6 +51,7 @@ export const stackNames: readonly StackName[] = [
   "zeromq",
   "hawser-zeromq",
   "hawser-zmtp",
+  "hawser-websocket",
 ];
 
 /** The stacks for requests and answers. The first one is the reference. */
@@ -59,6 +66,7 @@ export const rpcStackNames: readonly StackName[] = [
   "hawser-zmtp",
   "hawser-memory",
   "hawser-lmdb",
+  "disk-flush",
 ];
 
 /** Descriptions for `--help`. */
@@ -69,6 +77,7 @@ export const stackDescriptions: Readonly<Record<StackName, string>> = {
   zeromq: "CLIENT and SERVER of the zeromq package, without hawser",
   "hawser-zeromq": "hawser/transport/zeromq",
   "hawser-zmtp": "hawser/transport/zmtp",
+  "hawser-websocket": "hawser/transport/websocket, with the sockets of the ws package on both sides",
   "hawser-zmtp-curve": "hawser/transport/zmtp with CURVE",
   nats: "NATS request and reply by the @nats-io/transport-node package, with a broker between",
   "grpc-unary": "@grpc/grpc-js, a call for each request",
@@ -76,4 +85,5 @@ export const stackDescriptions: Readonly<Record<StackName, string>> = {
   "socket.io": "socket.io over WebSocket, with acknowledgements",
   "hawser-memory": "hawser complete: sessions, commands applied once, a log in memory",
   "hawser-lmdb": "hawser complete, each answer after its command was flushed to the disk",
+  "disk-flush": "no service: the disk alone writes and flushes one message after the other",
 };

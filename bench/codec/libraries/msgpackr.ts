@@ -28,7 +28,16 @@ export const msgpackr: Library = {
   ownsResult: true,
 };
 
-/** Payloads are Buffers, which the library packs as bytes without a type. */
+/**
+ * Capabilities are a Map, because the names in it are data: the library would take the keys of an object for a part of its structure, and
+ * leave them out of the frame. Payloads are Buffers, which the library packs as bytes without a type.
+ */
 function own(message: ClientMessage | ServerMessage): Fields {
-  return { type: message.type, ...withFields(fieldsOf(message), { payload: Buffer.from, result: Buffer.from }) };
+  return { type: message.type, ...withFields(fieldsOf(message), changes) };
 }
+
+const changes = {
+  capabilities: (entries: object) => new Map(Object.entries(entries)),
+  payload: Buffer.from,
+  result: Buffer.from,
+};

@@ -1,0 +1,35 @@
+/** Measures one side of a protocol in its own process. The arguments are the protocol, the side and two durations. */
+import { nanosecondsPerCall } from "../../measure.ts";
+import { protocols } from "./all.ts";
+import { frameOf } from "./check.ts";
+import type { SideFigures } from "./measure-protocols.ts";
+
+const [, , name = "", side = "", warmUpMs = "", roundMs = ""] = process.argv;
+const contests = protocols.find((protocol) => protocol.name === name)?.contests ?? [];
+
+const works = contests.map((contest) => {
+  const { encode, decode, message } = side === "hawser" ? contest.hawser : contest.rival;
+  const frame = frameOf(contest.hawser);
+  return {
+    encode: encode === undefined ? undefined : () => encode(message as never),
+    decode: decode === undefined ? undefined : () => decode(frame),
+  };
+});
+
+/** All messages first, so that the measured code has seen every kind, as in a real program. */
+const everything = (): void => {
+  for (const { encode, decode } of works) {
+    encode?.();
+    decode?.();
+  }
+};
+nanosecondsPerCall(everything, Number(warmUpMs) * 4, 1);
+
+const measure = (run: (() => unknown) | undefined): number | undefined => {
+  if (run === undefined) return undefined;
+  globalThis.gc?.();
+  return nanosecondsPerCall(run, Number(warmUpMs), Number(roundMs));
+};
+process.send?.(
+  works.map(({ encode, decode }): SideFigures => ({ encodeNs: measure(encode), decodeNs: measure(decode) })),
+);

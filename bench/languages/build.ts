@@ -1,0 +1,70 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** Runs a program with arguments, and returns what it prints. */
+export type Program = (args: readonly string[]) => string;
+
+const here = import.meta.dirname;
+const go = join(here, "go");
+const python = join(here, "python");
+const interpreter = join(python, "generated/venv/bin/python");
+
+/** Builds the program for Go, with the code of all compilers. */
+export function buildGo(): Program {
+  hawser(go, "go");
+  const plugin = "generated/protoc-gen-go";
+  run(go, "go", "build", "-o", plugin, "google.golang.org/protobuf/cmd/protoc-gen-go");
+  const out = ["--go_out=.", "--go_opt=module=hawser.bench/languages"];
+  protoc(go, `--plugin=protoc-gen-go=${plugin}`, ...out);
+  run(go, "go", "build", "-o", "generated/languages", ".");
+  return (args) => run(go, "generated/languages", ...args);
+}
+
+/** Makes what the program for Python imports. */
+export function buildPython(): Program {
+  hawser(python, "python,kaitai");
+  protoc(python, "--python_out=generated");
+  for (const family of ["client", "server"]) {
+    const compile = `
+      import compiler from "kaitai-struct-compiler";
+      import { parse } from "yaml";
+      import { readFileSync, writeFileSync } from "node:fs";
+      const schema = parse(readFileSync("generated/kaitai/zraft_v2_${family}.ksy", "utf8"));
+      for (const [name, text] of Object.entries(await compiler.compile("python", schema, null, false)))
+        writeFileSync("generated/" + name.replace(/^\\//, ""), text);`;
+    run(python, process.execPath, "--input-type=module", "--eval", compile);
+  }
+  return (args) => run(python, interpreter, "compare.py", ...args);
+}
+
+function hawser(folder: string, emit: string): void {
+  const schema = join(here, "../../schema/messages.yaml");
+  const args = ["generate", schema, "--out", join(folder, "generated"), "--emit", emit];
+  run(here, process.execPath, ...process.execArgv, join(here, "../../cli/main.ts"), ...args);
+}
+
+/** protobuf's compiler is in a package for Python. */
+function protoc(folder: string, ...args: readonly string[]): void {
+  installPython();
+  run(folder, interpreter, "-m", "grpc_tools.protoc", "-I", here, ...args, "messages.proto");
+}
+
+function installPython(): void {
+  const needed = readFileSync(join(python, "requirements.txt"), "utf8");
+  const done = join(python, "generated/requirements.txt");
+  if (existsSync(done) && readFileSync(done, "utf8") === needed) return;
+  mkdirSync(join(python, "generated"), { recursive: true });
+  run(python, "python3", "-m", "venv", "generated/venv");
+  run(python, interpreter, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "-r", "requirements.txt");
+  writeFileSync(done, needed);
+}
+
+function run(folder: string, command: string, ...args: readonly string[]): string {
+  return execFileSync(command, args, {
+    cwd: folder,
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "inherit"],
+    maxBuffer: 2 ** 26,
+  });
+}
