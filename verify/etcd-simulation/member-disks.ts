@@ -64,7 +64,8 @@ export class MemberDisks {
   lose(memberId: string): void {
     if (!this.mayLoseOne) return;
     this.#userOf(memberId)?.crash();
-    this.of(memberId).files.clear();
+    const disk = this.of(memberId);
+    for (const digest of disk.files.keys()) disk.lose(digest);
     this.damaged(memberId);
   }
 
@@ -73,7 +74,7 @@ export class MemberDisks {
     const isCopy = key.startsWith(this.#keys.copies.key);
     if (key !== this.#keys.snapshot && !isCopy) return;
     const record = isCopy ? decodeCopyRecord(value) : undefined;
-    if (record?.type === "copy" && !record.isLost) this.#robbed.delete(this.#keys.holderOf(key));
+    if (record?.type === "copy" && !record.isLost) this.#promised(this.#keys.holderOf(key), record.digest);
     this.check();
     const { copies, goneIndex, isCut } = this.#present;
     if (isCopy || !isCut || goneIndex === 0) return;
@@ -93,6 +94,16 @@ export class MemberDisks {
     const holders = usableCopies(copies, goneIndex).length;
     const missing = `${holders} members promise what the log no longer has, up to entry ${goneIndex}`;
     check(holders + this.#robbed.size >= 2, "copies", () => missing);
+  }
+
+  /**
+   * A promise that was true when it was sent can take effect after the loss of its file, and after the start of the
+   * next process. The others cannot tell this from a loss at that moment, so it counts as one.
+   */
+  #promised(memberId: string, digest: string): void {
+    const { files, lost } = this.of(memberId);
+    if (this.#robbed.has(memberId) && lost.has(digest) && !files.has(digest)) this.damaged(memberId);
+    else this.#robbed.delete(memberId);
   }
 
   /** Whether a member's record may still promise a lost file. A new process must correct it before it has started. */

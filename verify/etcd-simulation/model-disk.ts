@@ -12,6 +12,8 @@ export interface ModelFile {
 /** One member's disk for snapshots. It outlives the member's processes. */
 export class ModelDisk {
   readonly files: Map<string, ModelFile> = new Map();
+  /** The digests of the files that a fault has destroyed. */
+  readonly lost: Set<string> = new Set();
 
   /** Writes the state after the last of these payloads. */
   write(storeId: string, payloads: readonly string[]): SnapshotFile {
@@ -21,6 +23,11 @@ export class ModelDisk {
     const file = { storeId, index: payloads.length, digest, payloads };
     this.files.set(digest, file);
     return fileOf(file);
+  }
+
+  lose(digest: string): void {
+    this.files.delete(digest);
+    this.lost.add(digest);
   }
 
   /** Deletes the other files of a store. */

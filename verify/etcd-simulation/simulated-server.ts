@@ -395,7 +395,7 @@ export class SimulatedServer {
         () => `no entry follows the snapshot of entry ${file.index}, so its time is unknown`,
       );
       if (this.#world.disks.mayLoseOne && this.#world.chance.happens(DAMAGE)) {
-        this.#snapshots?.disk.files.delete(file.digest);
+        this.#snapshots?.disk.lose(file.digest);
         this.#world.disks.damaged(this.memberId);
         this.#step({ type: "fileLost", digest: file.digest });
         this.#step({ type: "restoreFailed", failure: undefined });
