@@ -1,23 +1,25 @@
-import { type OwnType, readTextTag } from "hawser/wire";
+import { type OwnType, readTextTag, type WrittenFrame } from "hawser/wire";
 
 /**
- * A name: labels with their lengths, up to an empty one. The last labels can be a pointer to where the same ones stand already. The
- * writer uses one wherever it can.
+ * A name: labels with their lengths, up to an empty one. The last labels can be a pointer to where the same ones stand
+ * already. The writer uses one wherever it can. In the text, a backslash comes before each dot or backslash within a
+ * label, as in zone files.
  */
 export const domainName: OwnType<string> = {
   read(frame, start, end) {
-    let name = "";
+    let count = 0;
+    let nameLength = -1;
     let at = start;
     let limit = end;
     /** Where the name ends in its own place, once a pointer has led elsewhere. */
     let after = -1;
     for (;;) {
       if (at >= limit) throw new Error("does not end");
-      const length = frame[at] ?? 0;
-      if (length === 0) return { value: name, end: after === -1 ? at + 1 : after };
+      const length = frame[at] as number;
+      if (length === 0) return { value: readTextTag(characters, 0, count), end: after === -1 ? at + 1 : after };
       if (length >= pointer) {
         if (at + 2 > limit) throw new Error("does not end");
-        const target = ((length & 0x3f) << 8) | (frame[at + 1] ?? 0);
+        const target = ((length & 0x3f) << 8) | (frame[at + 1] as number);
         // Only pointers to earlier bytes are allowed, so that every name ends.
         if (target >= at) throw new Error("points forward, not to an earlier name");
         if (after === -1) after = at + 2;
@@ -27,91 +29,111 @@ export const domainName: OwnType<string> = {
       }
       if (length > labelLengthMax)
         throw new Error(`has a label of ${length} bytes, at most ${labelLengthMax} are allowed`);
-      if (at + 1 + length > limit) throw new Error("does not end");
-      const label = readTextTag(frame, at + 1, at + 1 + length);
-      name = name === "" ? label : `${name}.${label}`;
-      if (name.length > nameLengthMax) throw new Error(`has more than ${nameLengthMax} characters`);
-      at += 1 + length;
+      const labelEnd = at + 1 + length;
+      if (labelEnd > limit) throw new Error("does not end");
+      nameLength += 1 + length;
+      if (nameLength > nameLengthMax) throw new Error(`has more than ${nameLengthMax} characters`);
+      if (count > 0) characters[count++] = dot;
+      for (at++; at < labelEnd; at++) {
+        const character = frame[at] as number;
+        if (character === dot || character === backslash) characters[count++] = backslash;
+        characters[count++] = character;
+      }
     }
   },
 
   sizeMax: (name) => name.length + 2,
 
-  write(name, target, start, { start: frameStart, memory }) {
-    if (name.length > nameLengthMax)
-      throw new Error(`has ${name.length} characters, at most ${nameLengthMax} are allowed`);
-    let at = start;
-    let rest = name;
-    // The first name of a message finds none before it.
-    const isFirst = memory.size === 0;
-    if (isFirst && start - frameStart <= pointerMax) {
-      const end = writeLabels(name, target, start);
-      if (end !== undefined) {
-        memory.set(name, start - frameStart);
-        return end;
-      }
+  write(name, target, start, frame) {
+    if (typeof name !== "string") throw new Error("is not a string");
+    // Most messages have one name. So the first is not remembered until a second one comes.
+    const firstStart = frame.start + headerBytes;
+    if (start === firstStart) return writeLabels(name, target, start);
+    if (frame.memory.size === 0 && start > firstStart) {
+      writeShortened(domainName.read(target, firstStart, start).value, target, firstStart, frame);
     }
-    if (memory.size === 1) rememberEndings(memory);
-    while (rest !== "") {
-      const known = isFirst ? undefined : memory.get(rest);
-      if (known !== undefined) {
-        target[at] = pointer | (known >> 8);
-        target[at + 1] = known & 0xff;
-        return at + 2;
-      }
-      if (at - frameStart <= pointerMax && (at === start || !isFirst)) memory.set(rest, at - frameStart);
-      const dot = rest.indexOf(".");
-      const length = dot === -1 ? rest.length : dot;
-      if (length === 0 || length > labelLengthMax)
-        throw new Error(`has a label of ${length} characters, not 1 to ${labelLengthMax}`);
-      target[at] = length;
-      for (let index = 0; index < length; index++) {
-        const character = rest.charCodeAt(index);
-        if (character > 0xff) throw new Error("has letters beyond Latin-1; encode them with Punycode");
-        target[at + 1 + index] = character;
-      }
-      at += 1 + length;
-      rest = dot === -1 ? "" : rest.slice(dot + 1);
-      if (dot !== -1 && rest === "") throw new Error("ends with a dot; leave it out");
-    }
-    target[at] = 0;
-    return at + 1;
+    const known = frame.memory.get(name);
+    return known === undefined ? writeShortened(name, target, start, frame) : writePointer(known, target, start);
   },
 };
 
-/** Writes a whole name without a look for earlier ones. Returns where it ends, or `undefined` if a part of it is wrong or missing. */
-function writeLabels(name: string, target: Uint8Array, start: number): number | undefined {
-  const end = start + 1 + name.length;
+/** Writes a whole name without a pointer, and returns where it ends. */
+function writeLabels(name: string, target: Uint8Array, start: number): number {
+  const { length } = name;
   let lengthAt = start;
-  for (let at = start + 1; at <= end; at++) {
-    const character = at === end ? dot : name.charCodeAt(at - start - 1);
-    if (character > 0xff) return undefined;
-    if (character !== dot) {
-      target[at] = character;
+  let at = start + 1;
+  for (let index = 0; index < length; index++, at++) {
+    let character = name.charCodeAt(index);
+    if (character === dot) {
+      if (index === length - 1) throw new Error("ends with a dot; leave it out");
+      lengthAt = endLabel(target, lengthAt, at);
       continue;
     }
-    const length = at - lengthAt - 1;
-    if (length === 0 || length > labelLengthMax) return undefined;
-    target[lengthAt] = length;
-    lengthAt = at;
+    if (character === backslash) {
+      character = name.charCodeAt(++index);
+      if (character !== dot && character !== backslash)
+        throw new Error("has a backslash that no dot or backslash follows");
+    }
+    if (character > 0xff) throw new Error("has letters beyond Latin-1; encode them with Punycode");
+    target[at] = character;
   }
-  target[end] = 0;
-  return end + 1;
+  if (at - start - 1 > nameLengthMax)
+    throw new Error(`has ${at - start - 1} characters, at most ${nameLengthMax} are allowed`);
+  if (length > 0) lengthAt = endLabel(target, lengthAt, at);
+  target[lengthAt] = 0;
+  return lengthAt + 1;
 }
 
-/** Adds the endings of the first name, which only a second name needs: most messages have one. */
-function rememberEndings(memory: Map<string, number>): void {
-  for (const [name, place] of [...memory]) {
-    for (let dot = name.indexOf("."); dot !== -1; dot = name.indexOf(".", dot + 1)) {
-      if (place + dot + 1 <= pointerMax) memory.set(name.slice(dot + 1), place + dot + 1);
+function endLabel(target: Uint8Array, lengthAt: number, end: number): number {
+  const length = end - lengthAt - 1;
+  if (length === 0 || length > labelLengthMax)
+    throw new Error(`has a label of ${length} characters, not 1 to ${labelLengthMax}`);
+  target[lengthAt] = length;
+  return end;
+}
+
+/**
+ * Writes a name with a pointer for the longest ending that the frame has already, and remembers the longer
+ * endings. Returns where the name ends.
+ */
+function writeShortened(name: string, target: Uint8Array, start: number, frame: WrittenFrame): number {
+  writeLabels(name, labels, 0);
+  let at = start;
+  for (let index = 0; index < name.length; index++) {
+    const ending = name.slice(index);
+    const known = frame.memory.get(ending);
+    if (known !== undefined) return writePointer(known, target, at);
+    if (at - frame.start <= pointerMax) frame.memory.set(ending, at - frame.start);
+    const length = labels[at - start] as number;
+    target[at++] = length;
+    for (const labelEnd = at + length; at < labelEnd; at++) {
+      const character = labels[at - start] as number;
+      target[at] = character;
+      index += character === dot || character === backslash ? 2 : 1;
     }
   }
+  target[at] = 0;
+  return at + 1;
+}
+
+function writePointer(place: number, target: Uint8Array, at: number): number {
+  target[at] = pointer | (place >> 8);
+  target[at + 1] = place & 0xff;
+  return at + 2;
 }
 
 const dot = 0x2e;
+const backslash = 0x5c;
 
+/** The first name of a message follows its header. */
+const headerBytes = 12;
 /** The two highest bits of a length say that it is a pointer. */
 const pointer = 0xc0;
 const pointerMax = 0x3fff;
 const labelLengthMax = 63;
 const nameLengthMax = 253;
+
+/** The text of the name that is being read. One string for all labels costs less than joining them. */
+const characters = new Uint8Array(2 * nameLengthMax);
+/** The whole name that is being written. It stands apart, because the target must not change behind a pointer. */
+const labels = new Uint8Array(nameLengthMax + 2);

@@ -32,7 +32,7 @@ types:
   Name:
     type: function<domainName>
     example: www.example.com
-    doc: A name, without a dot at its end. The root is empty.
+    doc: A name, without a dot at its end. The root is empty. A backslash comes before a dot or a backslash within a label.
 
   ResponseCode:
     doc: Whether the query succeeded.

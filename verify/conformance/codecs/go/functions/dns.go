@@ -3,7 +3,7 @@ package dns
 import (
 	"errors"
 	"fmt"
-	"strings"
+	"regexp"
 )
 
 // DomainNameValue has no dot at its end. The root is empty.
@@ -11,6 +11,13 @@ type DomainNameValue = string
 
 // pointer is a length whose two highest bits say that it is none.
 const pointer = 0xc0
+
+var escapedLetter = regexp.MustCompile(`\\([.\\])`)
+var firstLabel = regexp.MustCompile(`^((?:[^.\\]|\\[.\\])*)(\.|$)`)
+
+func lettersOf(text string) []rune {
+	return []rune(escapedLetter.ReplaceAllString(text, "$1"))
+}
 
 // readDomainName reads labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already.
 func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
@@ -52,9 +59,12 @@ func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
 			name = append(name, '.')
 		}
 		for _, char := range frame[at+1 : at+1+length] {
+			if char == '.' || char == '\\' {
+				name = append(name, '\\')
+			}
 			name = append(name, string(rune(char))...)
 		}
-		if len([]rune(string(name))) > 253 {
+		if len(lettersOf(string(name))) > 253 {
 			return "", at, errors.New("has more than 253 characters")
 		}
 		at += 1 + length
@@ -63,7 +73,7 @@ func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
 
 // appendDomainName remembers where the names stand that the frame has already.
 func appendDomainName(frame []byte, value DomainNameValue, memory map[string]int) ([]byte, error) {
-	if len([]rune(value)) > 253 {
+	if len(lettersOf(value)) > 253 {
 		return frame, errors.New("has more than 253 characters")
 	}
 	for rest := value; rest != ""; {
@@ -73,8 +83,11 @@ func appendDomainName(frame []byte, value DomainNameValue, memory map[string]int
 		if len(frame) < 0x4000 {
 			memory[rest] = len(frame)
 		}
-		label, others, hasDot := strings.Cut(rest, ".")
-		letters := []rune(label)
+		match := firstLabel.FindStringSubmatch(rest)
+		if match == nil {
+			return frame, errors.New("has a backslash that no dot or backslash follows")
+		}
+		letters, others, hasDot := lettersOf(match[1]), rest[len(match[0]):], match[2] != ""
 		if len(letters) < 1 || len(letters) > 63 {
 			return frame, fmt.Errorf("has a label of %d characters, not 1 to 63", len(letters))
 		}

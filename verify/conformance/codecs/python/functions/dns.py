@@ -1,11 +1,15 @@
 """Functions for schema/protocols/dns.yaml."""
 
+import re
 from typing import TypeAlias
 
 DomainName: TypeAlias = str
 
 POINTER = 0xC0
 """The two highest bits of a length say that it is a pointer."""
+
+ESCAPED = re.compile(r"\\([.\\])")
+LABEL = re.compile(r"((?:[^.\\]|\\[.\\])*)(\.|\Z)")
 
 
 def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
@@ -17,7 +21,8 @@ def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
             raise ValueError("does not end")
         length = frame[at]
         if length == 0:
-            return ".".join(labels), at + 1 if after is None else after
+            name = ".".join(re.sub(r"([.\\])", r"\\\1", label) for label in labels)
+            return name, at + 1 if after is None else after
         if length >= POINTER:
             if at + 2 > end:
                 raise ValueError("does not end")
@@ -40,8 +45,8 @@ def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
 
 def write_domain_name(value: str, at: int, memory: dict[str, int]) -> bytes:
     """`memory` has the names that the frame has already, and where they stand."""
-    if len(value) > 253:
-        raise ValueError(f"has {len(value)} characters, at most 253 are allowed")
+    if len(ESCAPED.sub(r"\1", value)) > 253:
+        raise ValueError("has more than 253 characters")
     data = b""
     rest = value
     while rest:
@@ -49,7 +54,10 @@ def write_domain_name(value: str, at: int, memory: dict[str, int]) -> bytes:
             return data + (POINTER << 8 | memory[rest]).to_bytes(2, "big")
         if at + len(data) < 0x4000:
             memory[rest] = at + len(data)
-        label, dot, rest = rest.partition(".")
+        match = LABEL.match(rest)
+        if match is None:
+            raise ValueError("has a backslash that no dot or backslash follows")
+        label, dot, rest = ESCAPED.sub(r"\1", match[1]), match[2], rest[match.end() :]
         if not 1 <= len(label) <= 63:
             raise ValueError(f"has a label of {len(label)} characters, not 1 to 63")
         if dot and not rest:
