@@ -1,4 +1,5 @@
 import { readU16 } from "./integers.ts";
+import { readTextTag } from "./strings.ts";
 import type { Target } from "./target.ts";
 import { invalidValue } from "./wire-error.ts";
 
@@ -8,8 +9,19 @@ import { invalidValue } from "./wire-error.ts";
  */
 
 export function readIpv4(bytes: Uint8Array, offset: number): string {
-  return `${bytes[offset]}.${bytes[offset + 1]}.${bytes[offset + 2]}.${bytes[offset + 3]}`;
+  let count = 0;
+  for (let index = 0; index < 4; index++) {
+    const number = bytes[offset + index] as number;
+    if (number >= 100) characters[count++] = zero + (number >= 200 ? 2 : 1);
+    if (number >= 10) characters[count++] = zero + (((number / 10) | 0) % 10);
+    characters[count++] = zero + (number % 10);
+    characters[count++] = dot;
+  }
+  return readTextTag(characters, 0, count - 1);
 }
+
+/** The text of the address that is being read. One string costs less than joining seven. */
+const characters = /* @__PURE__ */ new Uint8Array(16);
 
 export function writeIpv4(target: Target, offset: number, value: string, path: string): void {
   if (typeof value !== "string" || !setIpv4(target.bytes, offset, value, 0))
@@ -21,14 +33,14 @@ function setIpv4(bytes: Uint8Array, offset: number, text: string, first: number)
   let count = 0;
   let number = -1;
   for (let index = first; index <= text.length; index++) {
-    const digit = text.charCodeAt(index) - zero;
+    const digit = (index < text.length ? text.charCodeAt(index) : dot) - zero;
     if (digit >= 0 && digit <= 9) {
       // A zero before other digits means an octal number to some programs.
       if (number === 0) return false;
       number = number === -1 ? digit : number * 10 + digit;
       if (number > 255) return false;
     } else {
-      if (number === -1 || count === 4 || (index < text.length && digit !== dot - zero)) return false;
+      if (number === -1 || count === 4 || digit !== dot - zero) return false;
       bytes[offset + count++] = number;
       number = -1;
     }

@@ -7,6 +7,9 @@ import { invalidUtf8, invalidValue } from "./wire-error.ts";
 /** Up to this number of characters a loop in JavaScript is faster than a call into the engine. */
 const shortWriteMax = 40;
 
+/** The same for bytes. */
+const shortCopyMax = 8;
+
 /** Number of map keys in a list of recent ones, a power of two. A protocol's maps use only a few names. */
 const recentKeysMax = 256;
 
@@ -128,6 +131,8 @@ export function readTextTag(bytes: Uint8Array, start: number, end: number): stri
     const text = readShortAscii(bytes, start, end);
     if (text !== undefined) return text;
   }
+  const text = decodeUtf8(bytes, start, end);
+  if (text.length === end - start && !text.includes(replacement)) return text;
   let tag = "";
   for (let offset = start; offset < end; offset++) tag += String.fromCharCode(bytes[offset] as number);
   return tag;
@@ -177,8 +182,12 @@ let recentOffset = 0;
 /** Copies `value` to `start` and returns the offset of its end. */
 export function writeBytes(target: Target, start: number, value: Uint8Array, path: string, at: number): number {
   if (!isBytes(value)) throw invalidValue(path, at, value, "a Uint8Array");
-  target.bytes.set(value, start);
-  return start + value.length;
+  const { bytes } = target;
+  const { length } = value;
+  // Bytes that were transferred to another thread look empty, and `set` refuses them.
+  if (length > shortCopyMax || length === 0) bytes.set(value, start);
+  else for (let index = 0; index < length; index++) bytes[start + index] = value[index] as number;
+  return start + length;
 }
 
 /** Copies exactly `size` bytes. */
