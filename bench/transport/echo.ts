@@ -34,7 +34,7 @@ export async function measureEchoes(plan: EchoPlan, progress: (text: string) => 
       }
     }
   }
-  await Promise.all(pairs.flatMap(({ server, client }) => [client.stop(), server.stop()]));
+  await Promise.all(pairs.flatMap(({ server, client }) => [client.stop(), server.finish()]));
   return plan.cells.flatMap((cell) =>
     plan.stacks.map((stack) => ({ ...cell, stack, ...medians(results.get(keyOf(stack, cell)) ?? []) })),
   );

@@ -60,6 +60,17 @@ export class Peer<Asked extends { readonly kind: string } = Question, Answered =
     this.#child.kill("SIGCONT");
   }
 
+  /** Lets the process end by itself, so that it removes its files and ends its own children. Kills it if it does not. */
+  async finish(): Promise<void> {
+    if (!alive.has(this.#child)) return;
+    const exited = once(this.#child, "exit");
+    const timer = setTimeout(() => this.#child.kill("SIGKILL"), 5_000);
+    this.resume();
+    this.#child.disconnect();
+    await exited;
+    clearTimeout(timer);
+  }
+
   /** Ends the process by SIGKILL, or by another signal that it can handle. */
   async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     if (!alive.has(this.#child)) return;
