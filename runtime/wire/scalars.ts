@@ -79,26 +79,37 @@ function checkNumber(value: number, path: string, offset: number): number {
   return value;
 }
 
-/** The two hexadecimal digits of each byte. */
-const hexDigits: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
-
 /** Reads the text form of the 16 bytes at `offset`, in lower case. Any 16 bytes are a valid UUID. */
 export function readUuid(bytes: Uint8Array, offset: number): string {
-  let text = "";
-  for (let index = 0; index < 16; index++) {
-    if (index === 4 || index === 6 || index === 8 || index === 10) text += "-";
-    text += hexDigits[bytes[offset + index] as number];
+  for (let index = 0, at = 0; index < 16; index++) {
+    if (followsDash(index)) uuidCharacters[at++] = dash;
+    const byte = bytes[offset + index] as number;
+    uuidCharacters[at++] = hexDigits.charCodeAt(byte >> 4);
+    uuidCharacters[at++] = hexDigits.charCodeAt(byte & 15);
   }
-  return text;
+  return String.fromCharCode(...uuidCharacters);
 }
-
-const uuidPattern = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
 
 /** Writes a UUID with digits of either case. The bytes have the order of the text, in both byte orders. */
-export function writeUuid(target: Target, offset: number, value: string, path: string): void {
+export function writeUuid({ bytes }: Target, offset: number, value: string, path: string): void {
   if (typeof value !== "string" || !uuidPattern.test(value)) throw invalidValue(path, offset, value, "a UUID");
-  const digits = value.replaceAll("-", "");
-  for (let index = 0; index < 16; index++) {
-    target.bytes[offset + index] = Number.parseInt(digits.slice(index * 2, index * 2 + 2), 16);
+  for (let index = 0, at = 0; index < 16; index++, at += 2) {
+    if (followsDash(index)) at++;
+    bytes[offset + index] = (digitOf(value.charCodeAt(at)) << 4) | digitOf(value.charCodeAt(at + 1));
   }
 }
+
+function followsDash(index: number): boolean {
+  return index === 4 || index === 6 || index === 8 || index === 10;
+}
+
+/** The value of a hexadecimal digit. The lowest bits of "a" and "A" are 1. */
+function digitOf(character: number): number {
+  return (character & 15) + (character > 0x39 ? 9 : 0);
+}
+
+const dash = 0x2d;
+const hexDigits = "0123456789abcdef";
+const uuidPattern = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
+/** The text of the UUID that is being read. Joined pieces would have to be copied before a map can look them up. */
+const uuidCharacters: number[] = [];
