@@ -21,8 +21,8 @@ export interface BatcherOptions {
 /**
  * Group commit: one proposal is in flight at a time. Records that arrive meanwhile form the next batch, with all
  * sessions taking turns if they do not fit. Under load each commit thus carries the commands that arrived during the
- * previous one. A lone command waits only for the end of the present turn of the event loop, and at most for
- * `limits.batchWaitMaxMs`.
+ * previous one. Otherwise a record waits for the end of the present turn of the event loop, and at most for
+ * `limits.batchWaitMaxMs`. It does not wait while a single session sends one command after the other.
  *
  * The commands of a session are committed in order: if one fails, the later ones fail too.
  */
@@ -31,6 +31,8 @@ export class Batcher {
   readonly #queue = new ProposalQueue();
   /** When the oldest record that waits for the end of the turn arrived; undefined if none waits. */
   #scheduledAt: number | undefined;
+  /** The session of the last batch, if that batch was one command. */
+  #loneSessionId: string | undefined;
   #inFlight = false;
   #isOverflowing = false;
   #idle: (() => void)[] = [];
@@ -56,7 +58,11 @@ export class Batcher {
       });
       return false;
     }
-    if (!this.#inFlight && this.#scheduledAt === undefined) {
+    if (this.#inFlight || this.#scheduledAt !== undefined) return true;
+    if (record.sessionId === this.#loneSessionId && isOneCommand(record)) {
+      // No other record is likely to come, so the next call of `hurry` begins the batch.
+      this.#scheduledAt = Number.NEGATIVE_INFINITY;
+    } else {
       // The batch begins after this turn of the event loop, so that it includes everything that arrives in the
       // same turn.
       this.#scheduledAt = now;
@@ -98,6 +104,8 @@ export class Batcher {
     this.#inFlight = true;
     while (!this.#queue.isEmpty) {
       const { records, since } = this.#queue.take();
+      const first = records[0] as LogRecord;
+      this.#loneSessionId = records.length === 1 && isOneCommand(first) ? first.sessionId : undefined;
       const leadership = this.#leadership;
       try {
         await this.#propose(records);
@@ -109,7 +117,7 @@ export class Batcher {
       }
     }
     this.#inFlight = false;
-    for (const resolve of this.#idle.splice(0)) resolve();
+    if (this.#idle.length > 0) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
   #fail(records: readonly LogRecord[], error: unknown): void {
@@ -125,11 +133,15 @@ export class Batcher {
    * outcome is ignored.
    */
   addEmptyEntry(): void {
-    this.#propose([]).catch(() => {});
+    new Promise((resolve) => resolve(this.#propose([]))).catch(() => {});
   }
 
-  async #propose(records: readonly LogRecord[]): Promise<void> {
+  #propose(records: readonly LogRecord[]): Promise<unknown> {
     const proposedAt = this.#options.unixMs();
-    await this.#options.engine.propose(encodeLogMessage({ type: "LogEntry", proposedAt, records }, 1));
+    return this.#options.engine.propose(encodeLogMessage({ type: "LogEntry", proposedAt, records }, 1));
   }
+}
+
+function isOneCommand(record: LogRecord): boolean {
+  return record.type === "Commands" && record.payloads.length === 1;
 }

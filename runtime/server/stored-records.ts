@@ -233,7 +233,8 @@ function verify(stored: number, computed: number): void {
 
 /** CRC-32 of the numbers, each as eight big-endian bytes, followed by the bytes. */
 function checksumOf(numbers: readonly number[], bytes?: Uint8Array): number {
-  for (const [position, number] of numbers.entries()) {
+  for (let position = 0; position < numbers.length; position++) {
+    const number = numbers[position] as number;
     scratch.setUint32(8 * position, Math.floor(number / 2 ** 32));
     scratch.setUint32(8 * position + 4, number % 2 ** 32);
   }

@@ -106,6 +106,7 @@ export class SessionTable {
     const context = { index, atUnixMs, send: this.#sendCopy, work: this.#workContext };
     for (const record of entry.records) {
       this.#apply(record, context, effects);
+      if (this.#dispatched.size === 0) continue;
       for (const sessionId of this.#dispatched) effects.push({ type: "dispatch", sessionId });
       this.#dispatched.clear();
     }

@@ -131,3 +131,19 @@ function command(payloadBytes: number, count = 1): LogRecord {
   const payloads = Array.from({ length: count }, () => new Uint8Array(payloadBytes));
   return { type: "Commands", sessionId: "s1", firstRequestId: 1, lowestPendingRequestId: 1, payloads };
 }
+
+test("a command waits for others of its turn, unless its session was alone in the batch before", async () => {
+  const sizes: number[] = [];
+  const propose = async (payload: Uint8Array) => {
+    return { index: sizes.push(decodeLogMessage(payload).message.records.length), term: 1 };
+  };
+  const batcher = new Batcher({ engine: { propose }, unixMs: () => 0, failed: () => {} });
+  for (const turn of ["a", "abc", "abc", "a", "bca"]) {
+    for (const sessionId of turn) {
+      batcher.add({ ...command(1), sessionId }, 0);
+      batcher.hurry(0);
+    }
+    await batcher.idle();
+  }
+  expect(sizes).toEqual([1, 1, 2, 3, 1, 3]);
+});
