@@ -43,7 +43,8 @@ export class DirectoryDisk implements AheadDisk {
       try {
         // Each flush is short, because the flushes of new entries wait for it.
         for (let at = 0; at < content.length; at += fillBytes) {
-          await file.write(content, at, Math.min(fillBytes, content.length - at), at);
+          const piece = content.subarray(at, at + fillBytes);
+          assertWhole(piece, (await file.write(piece, 0, piece.length, at)).bytesWritten);
           await file.datasync();
         }
         await file.sync();
