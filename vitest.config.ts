@@ -26,7 +26,8 @@ const config: ViteUserConfig = defineConfig({
   test: {
     testTimeout: 60_000,
     setupFiles: ["test/support/seeded-properties.ts"],
-    maxWorkers: availableParallelism(),
+    // Tests often wait for a timer or a program, so one worker more than processors keeps them all busy.
+    maxWorkers: availableParallelism() + 1,
     projects: [
       { extends: true, test: { name: "heart", include: [all], exclude: thorough } },
       { extends: true, test: { name: "thorough", include: thorough } },

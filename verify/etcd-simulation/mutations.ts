@@ -5,6 +5,8 @@ export interface Mutation {
   readonly name: string;
   /** Describes the bug. */
   readonly doc: string;
+  /** A world that has shown this rare bug. It is tried first, which saves the search while it still does. */
+  readonly seed?: number;
   readonly edits: readonly Edit[];
 }
 
@@ -163,6 +165,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "doubt-means-refused",
+    seed: 539,
     doc: "an append that nobody knows about is reported as refused when its time is over",
     edits: [
       {
@@ -196,11 +199,13 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "start-without-end",
+    seed: 306,
     doc: "a start waits for an etcd that is gone as long as it takes",
     edits: [{ file: "start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
   },
   {
     name: "truncated-means-refused",
+    seed: 113,
     doc: "an empty place in a log that goes on behind it is taken for an entry that never was",
     edits: [
       {
@@ -212,6 +217,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "later-term-means-refused",
+    seed: 99,
     doc: "an append is refused at the sight of a later term, whatever the log holds by then",
     edits: [
       { file: "log-appender.ts", original: "term > append.term && head <= append.head", mutated: "term > append.term" },
@@ -273,6 +279,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "moved-without-copies",
+    seed: 60,
     doc: "the snapshot in etcd is given up before members have one",
     edits: [
       {
@@ -284,6 +291,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "lost-file-still-promised",
+    seed: 212,
     doc: "a member that comes back with an empty disk leaves its promise",
     edits: [
       {

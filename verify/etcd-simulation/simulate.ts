@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { anySeed } from "../../test/support/seed.ts";
+import { seedsToSearch } from "../shared/mutated-copy.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { withMutation } from "./mutated-copy.ts";
 import { mutations } from "./mutations.ts";
@@ -71,12 +72,14 @@ async function findMutations(seeds: number): Promise<number> {
   for (const mutation of mutations) {
     const run = await withMutation(mutation);
     let found: string | undefined;
-    let seed = 0;
-    while (found === undefined && seed < seeds) found = run(++seed).violation?.message;
+    for (const seed of seedsToSearch(seeds, mutation.seed)) {
+      const { violation } = run(seed);
+      if (violation === undefined) continue;
+      found = `world ${seed}, ${violation.message.slice(0, 100)}`;
+      break;
+    }
     if (found === undefined) missed += 1;
-    process.stdout.write(
-      `${mutation.name}: ${found === undefined ? "not found" : `world ${seed}, ${found.slice(0, 100)}`}\n`,
-    );
+    process.stdout.write(`${mutation.name}: ${found ?? "not found"}\n`);
   }
   return missed === 0 ? 0 : 1;
 }

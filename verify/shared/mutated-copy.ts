@@ -42,6 +42,12 @@ export async function importWithEdits<Module>({ folder, edits, copied, module }:
   }
 }
 
+/** The worlds in which to look for a bug: a known one first, then all from 1 on. */
+export function* seedsToSearch(count: number, known: number | undefined): Iterable<number> {
+  if (known !== undefined && known <= count) yield known;
+  for (let seed = 1; seed <= count; seed++) yield seed;
+}
+
 /** Applies an edit to the text of a file. */
 export function edited(text: string, { file, original, mutated }: Edit): string {
   const count = text.split(original).length - 1;

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { seedsToSearch } from "../shared/mutated-copy.ts";
 import { withMutation } from "./mutated-copy.ts";
 import { type Mutation, mutations } from "./mutations.ts";
 import type { Violation } from "./violation.ts";
@@ -13,6 +14,7 @@ interface Finding extends Pick<Mutation, "name" | "doc"> {
 
 /** Every bug must be found within this many worlds. */
 const SEEDS_MAX = 1_000;
+const writesTable = process.argv.includes("--write");
 
 await findAll();
 
@@ -23,15 +25,15 @@ async function findAll(): Promise<void> {
     findings.push(finding);
     process.stdout.write(`${finding.name}: ${finding.seeds ?? "not found"} ${finding.promise ?? ""}\n`);
   }
-  if (process.argv.includes("--write")) writeTable(findings);
+  if (writesTable) writeTable(findings);
   if (findings.some(({ seeds }) => seeds === undefined)) process.exitCode = 1;
 }
 
-/** Runs worlds from seed 1 on until one shows the bug. */
+/** Runs worlds until one shows the bug. The table counts worlds, so its search always begins with the first. */
 async function findMutation(mutation: Mutation): Promise<Finding> {
   const runWorld = await withMutation(mutation);
   const { name, doc } = mutation;
-  for (let seed = 1; seed <= SEEDS_MAX; seed++) {
+  for (const seed of seedsToSearch(SEEDS_MAX, writesTable ? undefined : mutation.seed)) {
     const { violation } = runWorld(seed);
     if (violation === undefined) continue;
     const promise = violation.name === "Violation" ? (violation as Violation).promise : violation.message;

@@ -23,7 +23,7 @@ export function checkedSchemas(): readonly CheckedSchema[] {
   return files.map((file) => {
     const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
     if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages: tries(5_000) };
+    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages: tries(10_000) };
   });
 }
 

@@ -39,6 +39,7 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "impatient-handshakes",
+    seed: 74,
     doc: "a client reconnects before the time that the server has set",
     file: "client/client-session.ts",
     original: "this.#route.delayMs(retryAfterMs,",

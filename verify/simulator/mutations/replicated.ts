@@ -25,6 +25,7 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "expiry-not-overtaken",
+    seed: 328,
     doc: "a session expires although a record of its client reached the log first",
     file: "replicated/session-table.ts",
     original: "if (session.activeIndex > record.unlessActiveAfter)",
@@ -46,6 +47,7 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-without-owners",
+    seed: 85,
     doc: "a member that restarts has forgotten the owners of sessions",
     file: "replicated/table-view.ts",
     original: "      owner: session.owner,\n",

@@ -41,6 +41,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "denied-without-barrier",
+    seed: 97,
     doc: "a member denies an unknown session without checking that it still leads",
     file: "server/server-handshakes.ts",
     original: '      this.#reads.add({ type: "continue", recipient, sessionId, nonce });',
@@ -48,6 +49,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "expiry-by-a-deposed-leader",
+    seed: 97,
     doc: "a leader ends a session after its lease, before the log contains the end",
     file: "server/server-endpoint.ts",
     original: '      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });',
@@ -56,6 +58,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "continued-while-ending",
+    seed: 196,
     doc: "a session is continued although its end is already proposed",
     file: "server/server-handshakes.ts",
     original: "    } else if (session.ending) {",
@@ -91,6 +94,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "end-in-doubt-forgotten",
+    seed: 97,
     doc: "a session is continued although an earlier proposal of its end may still enter the log",
     file: "server/server-endpoint.ts",
     original: 'else if (failure.type === "ambiguous") this.#live.doubt(session, record, this.#now);',
@@ -147,6 +151,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "rates-begin-anew-with-a-decision",
+    seed: 129,
     doc: "a client that gets its own rates gets a whole new burst",
     file: "server/token-bucket.ts",
     original: "this.#tokens = allowance.burst - taken;",
@@ -154,6 +159,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "refused-counts-against-all",
+    seed: 670,
     doc: "the refused requests of one client reduce the share of the others",
     file: "server/client-accounts.ts",
     original: "    const excess = exceeded(own,",
@@ -168,6 +174,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "backlog-unnoticed",
+    seed: 68,
     doc: "a leader ends sessions whose messages have arrived but are not processed yet",
     file: "server/server-endpoint.ts",
     original: "this.#live.looked(event.isBehind ?? false, this.#now);",
