@@ -24,35 +24,56 @@ interface Plan {
   readonly roundMs: number;
 }
 
-/** Both sides take turns, each time in a new process. */
+/**
+ * Each round has a new process for each side. They take short turns at each message, because the speed of a shared
+ * machine changes within seconds.
+ */
 export async function measureProtocol(protocol: Protocol, plan: Plan): Promise<readonly MessageFigures[]> {
-  const rounds: Record<"hawser" | "rival", (readonly SideFigures[])[]> = { hawser: [], rival: [] };
+  const turns = protocol.contests.map(({ name }) => ({
+    name,
+    hawser: [] as SideFigures[],
+    rival: [] as SideFigures[],
+  }));
   for (let round = 1; round <= plan.rounds; round++) {
-    for (const side of ["hawser", "rival"] as const) rounds[side].push(await measureSide(protocol.name, side, plan));
+    const hawser = await startSide(protocol.name, "hawser", plan);
+    const rival = await startSide(protocol.name, "rival", plan);
+    for (const [index, figures] of turns.entries()) {
+      for (let spentMs = 0; spentMs < plan.roundMs; spentMs += TURN_MS) {
+        figures.hawser.push(await hawser.measure(index));
+        figures.rival.push(await rival.measure(index));
+      }
+    }
+    await Promise.all([hawser.end(), rival.end()]);
   }
-  return protocol.contests.map(({ name }, index) => ({
+  return turns.map(({ name, hawser, rival }) => ({
     protocol: protocol.name,
     package: protocol.package,
     message: name,
-    hawser: medians(rounds.hawser.map((figures) => figures[index] ?? {})),
-    rival: medians(rounds.rival.map((figures) => figures[index] ?? {})),
+    hawser: medians(hawser),
+    rival: medians(rival),
   }));
 }
 
-async function measureSide(name: string, side: string, { warmUpMs, roundMs }: Plan): Promise<readonly SideFigures[]> {
+async function startSide(name: string, side: string, { warmUpMs }: Plan) {
   const path = fileURLToPath(new URL("./protocol.child.ts", import.meta.url));
-  const child = fork(path, [name, side, String(warmUpMs), String(roundMs)], {
-    execArgv: [...process.execArgv, "--expose-gc"],
-  });
-  const [figures] = await Promise.race([
-    once(child, "message"),
-    once(child, "exit").then(([code]): never => {
-      throw new Error(`the process that measures ${name} ended with ${code}`);
-    }),
-  ]);
-  if (child.connected) child.disconnect();
-  if (child.exitCode === null) await once(child, "exit");
-  return figures;
+  const child = fork(path, [name, side, String(warmUpMs), String(TURN_MS)]);
+  const exited = once(child, "exit");
+  const answer = async (): Promise<SideFigures> => {
+    const message = await Promise.race([once(child, "message"), exited.then(() => undefined)]);
+    if (message === undefined) throw new Error(`the process that measures ${name} ended with ${child.exitCode}`);
+    return message[0];
+  };
+  await answer();
+  return {
+    measure(index: number) {
+      child.send(index);
+      return answer();
+    },
+    end() {
+      child.disconnect();
+      return exited;
+    },
+  };
 }
 
 function medians(rounds: readonly SideFigures[]): SideFigures {
@@ -62,3 +83,5 @@ function medians(rounds: readonly SideFigures[]): SideFigures {
   };
   return { encodeNs: middle("encodeNs"), decodeNs: middle("decodeNs") };
 }
+
+const TURN_MS = 10;

@@ -1,10 +1,13 @@
-/** Measures one side of a protocol in its own process. The arguments are the protocol, the side and two durations. */
+/**
+ * Measures one side of a protocol in its own process, a message at a time when it is asked. The arguments are the
+ * protocol, the side and two durations.
+ */
 import { nanosecondsPerCall } from "../../measure.ts";
 import { protocols } from "./all.ts";
 import { frameOf } from "./check.ts";
 import type { SideFigures } from "./measure-protocols.ts";
 
-const [, , name = "", side = "", warmUpMs = "", roundMs = ""] = process.argv;
+const [, , name = "", side = "", warmUpMs = "", turnMs = ""] = process.argv;
 const contests = protocols.find((protocol) => protocol.name === name)?.contests ?? [];
 
 const works = contests.map((contest) => {
@@ -25,11 +28,11 @@ const everything = (): void => {
 };
 nanosecondsPerCall(everything, Number(warmUpMs) * 4, 1);
 
-const measure = (run: (() => unknown) | undefined): number | undefined => {
-  if (run === undefined) return undefined;
-  globalThis.gc?.();
-  return nanosecondsPerCall(run, Number(warmUpMs), Number(roundMs));
-};
-process.send?.(
-  works.map(({ encode, decode }): SideFigures => ({ encodeNs: measure(encode), decodeNs: measure(decode) })),
-);
+const measure = (run: (() => unknown) | undefined): number | undefined =>
+  run === undefined ? undefined : nanosecondsPerCall(run, Number(turnMs), Number(turnMs));
+
+process.on("message", (index: number) => {
+  const { encode, decode } = works[index] ?? {};
+  process.send?.({ encodeNs: measure(encode), decodeNs: measure(decode) } satisfies SideFigures);
+});
+process.send?.({});
