@@ -6,8 +6,21 @@ export function withoutSecrets(message: string): string {
   return message
     .replaceAll(urlCredentials, `//${hidden}@`)
     .replaceAll(behindScheme, (text) => (signsOfNoUrl.test(text) ? hidden : text))
-    .replaceAll(keyLike, (text) => (isNoKey.test(text) || !signsWithin.test(text) ? text : hidden))
+    .replaceAll(tokenLike, (text) => (isJumbled(text, 1 / 3) ? hidden : text))
+    .replaceAll(keyLike, (text) => (looksRandom(text) ? hidden : text))
     .replaceAll(longHexadecimal, hidden);
+}
+
+/** Two independent tests, because each alone misses about one key in a few thousand. */
+function looksRandom(text: string): boolean {
+  if (keyFileName.test(text)) return false;
+  return isJumbled(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));
+}
+
+/** Whether a text has letters of both cases, and more than this share of them is not part of a word. */
+function isJumbled(text: string, share: number): boolean {
+  const letters = (part: string) => part.replace(/[^a-z]/gi, "").length;
+  return /[a-z]/.test(text) && threeCapitals.test(text) && letters(text.replace(words, "")) > share * letters(text);
 }
 
 const hidden = "(hidden)";
@@ -17,11 +30,17 @@ const urlCredentials = /\/\/[^\s"'/][^\s"']*@/g;
 const behindScheme = /(?<=:\/\/(?:\(hidden\)@)?)[^\s"'()][^\s"']{19,}/g;
 /** Matches characters that no valid address contains, and the end of a Base64 text. */
 const signsOfNoUrl = /[+^!*<>{}$()#]|=(?=:\d+$|$)/;
+/** Matches tokens in the Base64 for URLs, whose underscores are not part of Z85. */
+const tokenLike = /[\w-]{32,}/g;
 /** Matches half a CURVE key or more: a row of characters of Z85. Tokens in Base64 look the same. */
 const keyLike = /[a-z0-9.\-:+=^!/*?&<>()[\]{}@%$#]{20,}/gi;
 /** Matches characters that nearly every key contains but hardly any name does. Brackets around a word do not count. */
 const signsWithin = /[a-z0-9].*[+=^!*?&<>()[\]{}%$#].*[a-z0-9]|=$/i;
-/** Matches URLs, in which IPv6 addresses have brackets, and the names of key files. */
-const isNoKey = /:\/\/|\.(?:key|pub)$/;
+/** Matches the beginning of a URL, in which an IPv6 address has brackets. */
+const urlScheme = /\b[a-z][a-z\d]+:\/\//;
+const keyFileName = /\.(?:key|pub)$/;
+/** A path such as /Users/Bob with a UUID behind it has fewer capitals. */
+const threeCapitals = /(?:[A-Z][^A-Z]*){3}/;
+const words = /[A-Z]?[a-z]{3,}|[A-Z]{5,}/g;
 /** Matches tokens as `openssl rand -hex 16` writes them, and longer ones. */
 const longHexadecimal = /\b[0-9a-f]{32,}\b/gi;

@@ -1,20 +1,28 @@
-import { randomBytes } from "node:crypto";
-import { generateKeyPair } from "hawser/keys";
 import { describe, expect, test } from "vitest";
 import { withoutSecrets } from "../../../runtime/protocol/shared/without-secrets.ts";
+import { sampleSecret, sampleSecretKeys } from "../../support/sample-secrets.ts";
 
 describe("a message", () => {
-  const { secretKey } = generateKeyPair();
+  const [secretKey = ""] = sampleSecretKeys(1);
   test.each([
     ["a key", secretKey],
     ["a key as an option", `--${secretKey}`],
     ["half a key and more", `KEY=${secretKey.slice(0, 25)}`],
-    ["a token in hexadecimal", randomBytes(32).toString("hex")],
-    ["a token in Base64", randomBytes(32).toString("base64")],
+    ["a token in hexadecimal", sampleSecret(0).toString("hex")],
+    ["a token in Base64", sampleSecret(0).toString("base64")],
+    ["a token in Base64 for URLs", sampleSecret(0).toString("base64url")],
+    ["a key with signs only at its beginning", "?=lyW/yA:jO3D7B2g15Cv@iKZutkvD1x0r:HZ8f"],
+    ["a key without signs", "lyW/yA:jO3D7B2g15Cv@iKZutkvD1x0r:HZ8fq.T"],
+    ["a key that contains the end of a scheme", "lyW/yA:jO3D7B2g15C{v@iKZutkvD1x0r:H-ab://"],
   ])("with %s does not show it", (_what, secret) => {
     const message = withoutSecrets(`address "${secret}" cannot be used: write it like tcp://[::1]:7000`);
     expect(message).not.toContain(secret.slice(8, 24));
     expect(message).toMatch(/^address ".*" cannot be used: write it like tcp:\/\/\[::1\]:7000$/);
+  });
+
+  test("shows none of 20,000 keys", () => {
+    const shown = sampleSecretKeys(20_000).filter((key) => withoutSecrets(`"${key}"`).includes(key.slice(8, 24)));
+    expect(shown).toEqual([]);
   });
 
   test.each(["AkeGtH7YMFUzQYd<p3iG*c-y0]>]/7ryq!uk#-.u", "MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxIQ=="])(
@@ -39,6 +47,8 @@ describe("a message", () => {
     "write it like tcp://127.0.0.1:7000 (or tcp://[::1]:7000)",
     "key file /home/alice/projects(old)/hawser/keys/alice.key cannot be read",
     "session 0b9f3c1e-6a52-4d7e-9a3b-2f1c5d7e8a90 is none",
+    "/Users/Bob/0b9f3c1e-6a52-4d7e-9a3b-2f1c5d7e8a90 is in use",
+    "/tmp/hawser-QxZaBW/README.md cannot be read since 2026-01-01T00:00:00.000Z",
     "memberId is a-long-name-of-a-member.in.a.cluster.example.com",
     "give the key by the environment (keyPairFromEnvironment): it is text",
     "frame 7a72616674010300000019b76daa800 is short",

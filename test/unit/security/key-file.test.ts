@@ -25,6 +25,7 @@ import {
 } from "../../../runtime/security/index.ts";
 import { isExposed } from "../../../runtime/security/key-file.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { sampleSecretKeys } from "../../support/sample-secrets.ts";
 
 let directory: string;
 beforeEach(() => {
@@ -233,7 +234,6 @@ describe("public keys", () => {
 });
 
 describe("a key in the place of its file's name", () => {
-  const somePairs = Array.from({ length: 20 }, generateKeyPair);
   const readers = [readKeyPair, readPublicKey, readPublicKeys] as readonly ((path: never) => unknown)[];
   const everything = (error: unknown) =>
     `${inspect(error, { depth: 9, showHidden: true })} ${JSON.stringify(error)} ${error instanceof Error && error.stack}`;
@@ -257,7 +257,7 @@ describe("a key in the place of its file's name", () => {
     ["the bytes of the file", (key: string) => Buffer.from(secretCertificate(keyPairOf(key)))],
     ["the bytes of the file in UTF-16", (key: string) => Buffer.from(secretCertificate(keyPairOf(key)), "utf16le")],
   ])("%s is shown nowhere", (_what, misplaced) => {
-    for (const { secretKey } of somePairs) {
+    for (const secretKey of sampleSecretKeys(20)) {
       for (const read of readers) {
         const error = errorOf(read, misplaced(secretKey));
         expect(error).toEqual(failure("ERR_KEY_FILE_UNREADABLE", "keyPairFromEnvironment"));
