@@ -1,3 +1,4 @@
+import { Fifo } from "../protocol/collections/fifo.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
 import { onAbort } from "./signals.ts";
 
@@ -10,9 +11,7 @@ import { onAbort } from "./signals.ts";
  */
 export class Capacity {
   readonly #room: () => number;
-  /** Waiting callers. Entries before `#first` were already admitted. */
-  #waiting: Waiter[] = [];
-  #first = 0;
+  readonly #waiting = new Fifo<Waiter>();
   /** Callers that were admitted in this turn and have not made their call yet. */
   #permits = 0;
   #isTurnWatched = false;
@@ -53,9 +52,9 @@ export class Capacity {
 
   /** Admits as many waiting callers as there is room for. Call this whenever room may have grown. */
   admit(): void {
-    if (this.#first === this.#waiting.length) return;
-    for (let room = this.#room() - this.#permits; room > 0 && this.#first < this.#waiting.length; ) {
-      const { admit } = this.#take();
+    if (this.#waiting.size === 0) return;
+    for (let room = this.#room() - this.#permits; room > 0 && this.#waiting.size > 0; ) {
+      const admit = this.#waiting.shift()?.admit;
       if (admit === undefined) continue;
       room -= 1;
       this.#permit();
@@ -65,17 +64,7 @@ export class Capacity {
 
   /** Admits every waiting caller, because the client has ended. Their next calls fail and give the reason. */
   end(): void {
-    while (this.#first < this.#waiting.length) this.#take().admit?.();
-  }
-
-  #take(): Waiter {
-    const waiter = this.#waiting[this.#first] as Waiter;
-    this.#first += 1;
-    if (this.#first * 2 >= this.#waiting.length) {
-      this.#waiting = this.#waiting.slice(this.#first);
-      this.#first = 0;
-    }
-    return waiter;
+    for (const { admit } of this.#waiting.takeAll()) admit?.();
   }
 
   #permit(): void {

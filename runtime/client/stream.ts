@@ -1,3 +1,5 @@
+import { Fifo } from "../protocol/collections/fifo.ts";
+
 /** Options of a stream. */
 export interface StreamOptions<Item> {
   /** Number of items that may wait for a reader. Beyond it the oldest item is dropped. */
@@ -18,7 +20,7 @@ export interface StreamOptions<Item> {
  */
 export class Stream<Item> implements AsyncIterable<Item> {
   readonly #options: StreamOptions<Item>;
-  #items: Item[] = [];
+  readonly #items = new Fifo<Item>();
   /** Readers that wait for an item, in the order in which they came. */
   #waiting: Waiting<Item>[] = [];
   #dropped = 0;
@@ -43,7 +45,7 @@ export class Stream<Item> implements AsyncIterable<Item> {
       return;
     }
     this.#items.push(item);
-    if (this.#items.length <= this.#options.itemsMax) return;
+    if (this.#items.size <= this.#options.itemsMax) return;
     this.#items.shift();
     this.#dropped += 1;
   }
@@ -67,7 +69,7 @@ export class Stream<Item> implements AsyncIterable<Item> {
 
   #next(reader: Reader): Promise<IteratorResult<Item, undefined>> {
     if (reader.isDone) return Promise.resolve(done);
-    if (this.#items.length > 0) {
+    if (this.#items.size > 0) {
       const item = this.#items.shift() as Item;
       this.#options.taken?.(item);
       return Promise.resolve({ done: false, value: item });
@@ -82,7 +84,7 @@ export class Stream<Item> implements AsyncIterable<Item> {
     this.#waiting = this.#waiting.filter((waiting) => waiting.reader !== reader);
     for (const { resolve } of leaving) resolve(done);
     if (this.#options.left !== undefined) {
-      this.#items = [];
+      this.#items.takeAll();
       this.end();
       this.#options.left();
     }

@@ -1,3 +1,4 @@
+import { Fifo } from "../protocol/collections/fifo.ts";
 import type { Entry } from "./consensus.ts";
 import { limits } from "./limits.ts";
 
@@ -13,8 +14,8 @@ import { limits } from "./limits.ts";
 export class EntryDelivery {
   readonly #apply: (entry: Entry) => void | Promise<void>;
   readonly #failed: (error: unknown) => void;
-  #waiting: Entry[] = [];
-  readonly #watchers: { readonly index: number; resolve(): void; reject(error: unknown): void }[] = [];
+  readonly #waiting = new Fifo<Entry>();
+  readonly #watchers = new Fifo<{ readonly index: number; resolve(): void; reject(error: unknown): void }>();
   #appliedIndex = 0;
   #deliveredIndex = 0;
   #running = false;
@@ -48,7 +49,7 @@ export class EntryDelivery {
   push(entries: Iterable<Entry>): void {
     if (this.#ended !== undefined) return;
     for (const entry of entries) this.#waiting.push(entry);
-    if (this.#running || this.#waiting.length === 0) return;
+    if (this.#running || this.#waiting.size === 0) return;
     this.#running = true;
     // Node's queueMicrotask costs several times as much, and every lone command comes this way.
     void Promise.resolve().then(() => this.#run());
@@ -69,29 +70,23 @@ export class EntryDelivery {
   end(error: unknown): void {
     if (this.#ended !== undefined) return;
     this.#ended = { error };
-    this.#waiting = [];
-    for (const watcher of this.#watchers.splice(0)) watcher.reject(error);
+    this.#waiting.takeAll();
+    for (const watcher of this.#watchers.takeAll()) watcher.reject(error);
   }
 
   async #run(): Promise<void> {
     try {
       let burstBegan = performance.now();
-      while (this.#waiting.length > 0) {
-        // The queue is taken as a whole, because removing entries one by one from its front takes quadratic time.
-        const taken = this.#waiting;
-        this.#waiting = [];
-        for (const entry of taken) {
-          this.#deliveredIndex = entry.index;
-          const applied = this.#apply(entry);
-          if (applied !== undefined) await applied;
-          if (this.#ended !== undefined) return;
-          this.#appliedIndex = entry.index;
-          this.#notify();
-          if (performance.now() - burstBegan < limits.applyBurstMs) continue;
-          await nextTurn();
-          if (this.#ended !== undefined) return;
-          burstBegan = performance.now();
-        }
+      for (let entry = this.#waiting.shift(); entry !== undefined; entry = this.#waiting.shift()) {
+        this.#deliveredIndex = entry.index;
+        const applied = this.#apply(entry);
+        if (applied !== undefined) await applied;
+        if (this.#ended !== undefined) return;
+        this.#appliedIndex = entry.index;
+        this.#notify();
+        if (performance.now() - burstBegan < limits.applyBurstMs) continue;
+        await nextTurn();
+        burstBegan = performance.now();
       }
     } catch (error) {
       if (this.#ended !== undefined) return;
@@ -104,7 +99,7 @@ export class EntryDelivery {
 
   /** The committed index only grows, so the watcher that came first waits for the lowest index. */
   #notify(): void {
-    while (this.#watchers[0] !== undefined && this.#watchers[0].index <= this.#appliedIndex) {
+    while (this.#watchers.first !== undefined && this.#watchers.first.index <= this.#appliedIndex) {
       this.#watchers.shift()?.resolve();
     }
   }

@@ -1,5 +1,6 @@
 import type { Capabilities, LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
+import { Fifo } from "../protocol/collections/fifo.ts";
 import { limits } from "./limits.ts";
 
 /** Records that are proposed together. */
@@ -23,7 +24,7 @@ export class ProposalQueue {
   #arrivedAt = 0;
   #arrivedCommands = 0;
   /** Waiting records by session, in the order of the sessions' turns. No line is empty. */
-  readonly #lines = new Map<SessionId, Line>();
+  readonly #lines = new Map<SessionId, Fifo<Waiting>>();
   #byteLength = 0;
 
   get isEmpty(): boolean {
@@ -70,7 +71,9 @@ export class ProposalQueue {
     this.#arrivedCommands = this.#arrived.reduce((sum, record) => sum + commandCount(record), 0);
     for (const sessionId of sessionIds) {
       const line = this.#lines.get(sessionId);
-      if (line !== undefined && !line.keep(isKept)) this.#lines.delete(sessionId);
+      if (line === undefined) continue;
+      for (const waiting of line.takeAll()) if (isKept(waiting.record)) line.push(waiting);
+      if (line.size === 0) this.#lines.delete(sessionId);
     }
     return taken;
   }
@@ -90,9 +93,9 @@ export class ProposalQueue {
   }
 
   #queue(record: LogRecord, now: number): void {
-    const line = this.#lines.get(record.sessionId);
-    if (line === undefined) this.#lines.set(record.sessionId, new Line(record, now));
-    else line.add(record, now);
+    const line = this.#lines.get(record.sessionId) ?? new Fifo<Waiting>();
+    line.push({ record, since: now });
+    this.#lines.set(record.sessionId, line);
   }
 
   #takeTurns(): Batch {
@@ -101,7 +104,7 @@ export class ProposalQueue {
     let byteLength = 0;
     let commands = 0;
     for (const [sessionId, line] of this.#lines) {
-      const { record, since: recordSince } = line.first;
+      const { record, since: recordSince } = line.first as Waiting;
       byteLength += weight(record);
       commands += commandCount(record);
       const isTooMuch = byteLength > limits.batchBytesMax || commands > limits.batchRecordsMax;
@@ -112,45 +115,10 @@ export class ProposalQueue {
       // A map is iterated in the order of insertion, including entries added meanwhile. So inserting the line
       // again moves its next turn to the end.
       this.#lines.delete(sessionId);
-      if (line.takeFirst()) this.#lines.set(sessionId, line);
+      line.shift();
+      if (line.size > 0) this.#lines.set(sessionId, line);
     }
     return { records, since };
-  }
-}
-
-/** The waiting records of one session, at least one. */
-class Line {
-  #waiting: Waiting[];
-  /** Records before this position were already taken. */
-  #first = 0;
-
-  constructor(record: LogRecord, since: number) {
-    this.#waiting = [{ record, since }];
-  }
-
-  get first(): Waiting {
-    return this.#waiting[this.#first] as Waiting;
-  }
-
-  add(record: LogRecord, since: number): void {
-    this.#waiting.push({ record, since });
-  }
-
-  /** Drops the records that `isKept` refuses. Returns false if none is left. */
-  keep(isKept: (record: LogRecord) => boolean): boolean {
-    this.#waiting = this.#waiting.slice(this.#first).filter(({ record }) => isKept(record));
-    this.#first = 0;
-    return this.#waiting.length > 0;
-  }
-
-  /** Drops the first record. Returns false if it was the last one. */
-  takeFirst(): boolean {
-    this.#first += 1;
-    if (this.#first * 2 >= this.#waiting.length) {
-      this.#waiting = this.#waiting.slice(this.#first);
-      this.#first = 0;
-    }
-    return this.#waiting.length > 0;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { RequestId } from "../../../generated/protocol/messages.ts";
+import { Fifo } from "../collections/fifo.ts";
 
 /**
  * Tracks which server requests the application has handled. The application may handle several at a time and finish
@@ -6,12 +7,11 @@ import type { RequestId } from "../../../generated/protocol/messages.ts";
  * finished.
  *
  * Shape: `#given` holds rising ids. They may have gaps, because a process that continues a session does not get the
- * requests that the earlier process acknowledged. Ids before `#first` are acknowledged.
+ * requests that the earlier process acknowledged.
  */
 export class HandledRequests {
   readonly #done = new Set<RequestId>();
-  #given: RequestId[] = [];
-  #first = 0;
+  readonly #given = new Fifo<RequestId>();
 
   /** Notes a request that was delivered to the application. */
   delivered(requestId: RequestId): void {
@@ -23,19 +23,11 @@ export class HandledRequests {
    * changed.
    */
   handled(requestId: RequestId): RequestId | undefined {
-    const oldest = this.#given[this.#first];
+    const oldest = this.#given.first;
     if (oldest === undefined || requestId < oldest) return undefined;
     this.#done.add(requestId);
     let newest: RequestId | undefined;
-    for (let next = this.#given[this.#first]; next !== undefined && this.#done.delete(next); ) {
-      newest = next;
-      this.#first += 1;
-      next = this.#given[this.#first];
-    }
-    if (this.#first * 2 >= this.#given.length) {
-      this.#given = this.#given.slice(this.#first);
-      this.#first = 0;
-    }
+    while (this.#given.first !== undefined && this.#done.delete(this.#given.first)) newest = this.#given.shift();
     return newest;
   }
 }

@@ -1,3 +1,4 @@
+import { Fifo } from "../../protocol/collections/fifo.ts";
 import { limits } from "../limits.ts";
 import type { RoutingId } from "../transport.ts";
 
@@ -5,8 +6,7 @@ import type { RoutingId } from "../transport.ts";
 export class Outbox {
   readonly routingId: RoutingId;
   readonly #bytesMax: number;
-  #frames: Uint8Array[] = [];
-  #head = 0;
+  readonly #frames = new Fifo<Uint8Array>();
   #bytes = 0;
   /** Number of attempts in a row that found the pipe full. Only the dispatcher uses this. */
   attempts = 0;
@@ -23,7 +23,7 @@ export class Outbox {
   }
 
   get isEmpty(): boolean {
-    return this.#head === this.#frames.length;
+    return this.#frames.size === 0;
   }
 
   /** Adds a frame. Returns false if more than `bytesMax` bytes would wait, because the peer does not read. */
@@ -37,31 +37,17 @@ export class Outbox {
 
   /** The oldest frame. */
   get first(): Uint8Array | undefined {
-    return this.#frames[this.#head];
+    return this.#frames.first;
   }
 
   /** Removes the oldest frame. */
   removeFirst(): void {
-    const frame = this.#frames[this.#head];
-    if (frame === undefined) return;
-    this.#bytes -= frame.byteLength + limits.waitingFrameOverheadBytes;
-    this.#frames[this.#head] = taken;
-    this.#head += 1;
-    if (this.isEmpty) this.discard();
-    else if (this.#head === compactAt) {
-      this.#frames = this.#frames.slice(this.#head);
-      this.#head = 0;
-    }
+    const frame = this.#frames.shift();
+    if (frame !== undefined) this.#bytes -= frame.byteLength + limits.waitingFrameOverheadBytes;
   }
 
   discard(): void {
-    this.#frames = [];
-    this.#head = 0;
+    this.#frames.takeAll();
     this.#bytes = 0;
   }
 }
-
-/** Replaces a removed frame, so that the garbage collector can free its bytes. */
-const taken: Uint8Array = new Uint8Array(0);
-/** Number of places of removed frames at which the array is shortened. */
-const compactAt = 4_096;

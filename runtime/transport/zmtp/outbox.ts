@@ -1,3 +1,4 @@
+import { Fifo } from "../../protocol/collections/fifo.ts";
 import { limits } from "../limits.ts";
 import { headerBytesMax, sealedFrameOf, writeHeader } from "./framing.ts";
 import type { Seal } from "./mechanism.ts";
@@ -9,13 +10,7 @@ import type { Seal } from "./mechanism.ts";
 export class Outbox {
   readonly #bytesMax: number;
   #commands: Uint8Array[] = [];
-  /**
-   * Waiting messages, from `#head` up to `#tail`. The array is reused, because letting a new one grow costs as much as
-   * everything else here.
-   */
-  #messages: Uint8Array[] = [];
-  #head = 0;
-  #tail = 0;
+  readonly #messages = new Fifo<Uint8Array>();
   #bytes = 0;
 
   /** Limits `bytes` to `bytesMax`. */
@@ -24,7 +19,7 @@ export class Outbox {
   }
 
   get isEmpty(): boolean {
-    return this.#head === this.#tail && this.#commands.length === 0;
+    return this.#messages.size === 0 && this.#commands.length === 0;
   }
 
   /** Number of waiting bytes. Each frame counts `limits.waitingFrameOverheadBytes` more than its length. */
@@ -37,8 +32,7 @@ export class Outbox {
     const bytes = this.#bytes + message.byteLength + limits.waitingFrameOverheadBytes;
     if (bytes > this.#bytesMax) return false;
     this.#bytes = bytes;
-    this.#messages[this.#tail] = message;
-    this.#tail += 1;
+    this.#messages.push(message);
     return true;
   }
 
@@ -54,9 +48,7 @@ export class Outbox {
   /** Drops every waiting frame. */
   discard(): void {
     this.#commands = [];
-    this.#messages = [];
-    this.#head = 0;
-    this.#tail = 0;
+    this.#messages.takeAll();
     this.#bytes = 0;
   }
 
@@ -68,7 +60,7 @@ export class Outbox {
     const pieces: Uint8Array[] = [];
     slab.end = slab.start;
     if (this.#commands.length > 0) pieces.push(this.#takeCommands());
-    if (withMessages && this.#head < this.#tail) this.#takeMessages(slab, pieces, seal);
+    if (withMessages && this.#messages.size > 0) this.#takeMessages(slab, pieces, seal);
     return pieces;
   }
 
@@ -85,10 +77,9 @@ export class Outbox {
     const overheadBytes = seal?.overheadBytes ?? 0;
     let start = slab.start;
     let end = start;
-    let head = this.#head;
     let taken = 0;
-    while (head < this.#tail && taken < limits.sendBurstBytes) {
-      const message = messages[head] as Uint8Array;
+    while (messages.size > 0 && taken < limits.sendBurstBytes) {
+      const message = messages.first as Uint8Array;
       const length = message.byteLength;
       if (length > copiedMessageBytesMax) {
         if (end + headerBytesMax > bytes.byteLength) break;
@@ -103,27 +94,12 @@ export class Outbox {
         else seal.sealInto(0, message, bytes, end);
         end += overheadBytes + length;
       }
-      messages[head] = left;
-      head += 1;
+      messages.shift();
       taken += length + limits.waitingFrameOverheadBytes;
     }
     if (end > start) pieces.push(bytes.subarray(start, end));
     slab.end = end;
     this.#bytes -= taken;
-    this.#forgetUntil(head);
-  }
-
-  #forgetUntil(head: number): void {
-    this.#head = head;
-    if (head === this.#tail) {
-      if (head > keptPlacesMax) this.#messages = [];
-      this.#head = 0;
-      this.#tail = 0;
-    } else if (head > keptPlacesMax) {
-      this.#messages = this.#messages.slice(head, this.#tail);
-      this.#head = 0;
-      this.#tail = this.#messages.length;
-    }
   }
 }
 
@@ -148,12 +124,6 @@ export class SendSlab {
   }
 }
 
-/** Replaces a sent message, so that the garbage collector can free its bytes. */
-const left: Uint8Array = new Uint8Array(0);
 /** Longer messages are not copied, because two more pieces then cost less than a copy. */
 const copiedMessageBytesMax = 8 * 1024;
 const slabBytes = 256 * 1024;
-/**
- * Number of places of sent messages that are kept for later ones. This is 8 KiB for a connection that is busy at times.
- */
-const keptPlacesMax = 1_024;
