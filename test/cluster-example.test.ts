@@ -5,9 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { EtcdMissingError, findEtcd } from "../examples/cluster/etcd-process.ts";
 import { type ClusterView, screenLines } from "../examples/cluster/screen.ts";
+import { sourceFlags } from "./support/node-flags.ts";
+import { eventually } from "./support/until.ts";
 
 /** Runs `npm run cluster` like a user. */
 const root = join(import.meta.dirname, "..");
@@ -36,14 +38,14 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
 
   function cluster(...args: string[]): ChildProcess {
     const script = join(root, "examples/cluster/cluster.ts");
-    return spawn(process.execPath, ["--conditions=hawser-source", "--import", "tsx", script, ...args], {
+    return spawn(process.execPath, [...sourceFlags, script, ...args], {
       cwd: root,
       env: { ...process.env, TMPDIR: directory },
       stdio: ["ignore", "pipe", "inherit"],
     });
   }
 
-  test("--once shows that everything it says is so", { timeout: 180_000 }, async () => {
+  test("--once shows that everything it says is so", async () => {
     const child = cluster("--once");
     const lines: string[] = [];
     if (child.stdout) createInterface({ input: child.stdout }).on("line", (line) => lines.push(line));
@@ -70,7 +72,7 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
     child.stdout.on("data", (bytes: Buffer) => {
       screen += stripVTControlCharacters(bytes.toString());
     });
-    const shows = (text: string) => vi.waitFor(() => expect(screen).toContain(text), { timeout: 60_000 });
+    const shows = (text: string) => eventually(() => expect(screen).toContain(text));
     return { child, shows };
   }
 
@@ -90,7 +92,7 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
     return { child, shows };
   }
 
-  test("q ends it, also while a server cannot start", { timeout: 120_000 }, async () => {
+  test("q ends it, also while a server cannot start", async () => {
     const { child } = await clusterThatCannotStart();
     const processes = processesOf(directory);
     const ended = once(child, "close");
@@ -100,7 +102,7 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
     expect(directoriesOfEtcd(directory)).toEqual([]);
   });
 
-  test("one Ctrl+C after q ends it at once", { timeout: 120_000 }, async () => {
+  test("one Ctrl+C after q ends it at once", async () => {
     const { child, shows } = await clusterThatCannotStart();
     const processes = processesOf(directory);
     const ended = once(child, "close");
@@ -114,17 +116,14 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
   test.each([
     ["q", 0],
     ["\x03", 130],
-  ])("the key %j ends it while etcd starts", { timeout: 120_000 }, async (key, status) => {
+  ])("the key %j ends it while etcd starts", async (key, status) => {
     const { child, shows } = clusterInTerminal();
     await shows("Starting three members");
-    const processes = await vi.waitFor(
-      () => {
-        const found = processesOf(directory);
-        expect(found).not.toEqual([]);
-        return found;
-      },
-      { timeout: 60_000 },
-    );
+    const processes = await eventually(() => {
+      const found = processesOf(directory);
+      expect(found).not.toEqual([]);
+      return found;
+    });
     const ended = once(child, "close");
     child.stdin?.write(key);
     expect(await ended).toEqual([status, null]);
@@ -133,15 +132,15 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
 
   async function nothingLeft(processes: readonly number[]): Promise<void> {
     const left = () => [...processes.filter(isAlive), ...processesOf(directory), ...directoriesOfEtcd(directory)];
-    await vi.waitFor(() => expect(left()).toEqual([]), { timeout: 10_000 });
+    await eventually(() => expect(left()).toEqual([]));
   }
 
-  test.each(["SIGTERM", "SIGKILL"] as const)("after %s nothing of it runs", { timeout: 120_000 }, async (signal) => {
+  test.each(["SIGTERM", "SIGKILL"] as const)("after %s nothing of it runs", async (signal) => {
     const child = cluster();
     const lines: string[] = [];
     if (child.stdout) createInterface({ input: child.stdout }).on("line", (line) => lines.push(line));
     // Without a terminal the demo prints one line each second.
-    await vi.waitFor(() => expect(lines.at(-1)).toMatch(/server-\d leads in term .* answered \d/), { timeout: 60_000 });
+    await eventually(() => expect(lines.at(-1)).toMatch(/server-\d leads in term .* answered \d/));
     const processes = processesOf(directory);
     expect(processes.length).toBeGreaterThanOrEqual(6);
     const ended = once(child, "close");

@@ -18,7 +18,7 @@ function read(file: string): string {
   return readFileSync(join(root, file), "utf8");
 }
 
-test("programs in documents compile under this project's own rules", { timeout: 120_000 }, () => {
+test("programs in documents compile under this project's own rules", () => {
   const folder = mkdtempSync(join(import.meta.dirname, "tmp-programs-"));
   try {
     let count = 0;

@@ -17,7 +17,7 @@ function npm(script: string, ...args: string[]): SpawnSyncReturns<string> {
   return spawnSync("npm", ["run", "--silent", script, "--", ...args], { cwd: root, encoding: "utf8" });
 }
 
-test("npm start -- --once shows that everything it says is so", { timeout: 120_000 }, async () => {
+test("npm start -- --once shows that everything it says is so", async () => {
   const address = `tcp://127.0.0.1:${await freePort()}`;
   const result = npm("start", "--once", "--address", address, "--data", join(directory, "demo"));
   expect(result.stdout).toContain("kill -9");
@@ -30,7 +30,7 @@ test("npm start -- --once shows that everything it says is so", { timeout: 120_0
 test.each([
   ["example examples/counter/demo.ts", "✓ it is refused"],
   ["example examples/work-queue/demo.ts", "✓ Anna did them all"],
-])("npm run %s shows that everything it says is so", { timeout: 120_000 }, (script, claim) => {
+])("npm run %s shows that everything it says is so", (script, claim) => {
   const [name = "", ...args] = script.split(" ");
   const result = npm(name, ...args);
   expect(result.stdout).toContain(claim);
@@ -52,7 +52,7 @@ describe("npm run kv", () => {
     expect(await server.end("SIGTERM")).toBe(0);
   });
 
-  test("set, get and watch", { timeout: 60_000 }, async () => {
+  test("set, get and watch", async () => {
     expect(npm("kv", "--address", address, "get", "greeting")).toMatchObject({
       status: 1,
       stderr: "greeting has no value\n",

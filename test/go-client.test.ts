@@ -13,7 +13,7 @@ const missing = process.env["CI"] === undefined && spawnSync("go", ["version"]).
 const folder = mkdtempSync(join(tmpdir(), "hawser-go-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("a client in Go goes on with its session after the server was killed", { timeout: 300_000 }, async ({ skip }) => {
+test("a client in Go goes on with its session after the server was killed", async ({ skip }) => {
   if (missing) skip("there is no go");
   const program = join(folder, "client");
   const build = spawnSync("go", ["build", "-o", program, "."], { cwd: example, encoding: "utf8" });
@@ -51,7 +51,7 @@ test("a client in Go goes on with its session after the server was killed", { ti
   }
 });
 
-test("a client in Go says in a line that nobody is there", { timeout: 300_000 }, async ({ skip }) => {
+test("a client in Go says in a line that nobody is there", async ({ skip }) => {
   if (missing) skip("there is no go");
   const { stderr, status } = spawnSync("go", ["run", ".", `127.0.0.1:${await freePort()}`], {
     cwd: example,

@@ -6,6 +6,7 @@ import { generateKeyPair } from "hawser/keys";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { writeKeyFiles } from "../runtime/security/key-file-writing.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
+import { sourceFlags } from "./support/node-flags.ts";
 
 /** Tests how `npm run kv` parses its arguments, and its advice when it gets no session. */
 const root = join(import.meta.dirname, "..");
@@ -18,7 +19,7 @@ beforeAll(async () => {
   address = `tcp://127.0.0.1:${await freePort()}`;
   server = new ChildServer(script, ["--address", address, "--data", join(directory, "open")]);
   await server.start();
-}, 60_000);
+});
 
 afterAll(async () => {
   await server.end("SIGTERM");
@@ -26,7 +27,7 @@ afterAll(async () => {
 });
 
 function kv(...args: readonly string[]): { readonly status: number | null; readonly said: string } {
-  const program = ["--conditions=hawser-source", "--import", "tsx", "examples/key-value/kv.ts"];
+  const program = [...sourceFlags, "examples/key-value/kv.ts"];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...program, ...args], {
     cwd: root,
     encoding: "utf8",
@@ -34,20 +35,20 @@ function kv(...args: readonly string[]): { readonly status: number | null; reado
   return { status, said: stdout + stderr };
 }
 
-test("keys and values may begin with a dash", { timeout: 60_000 }, () => {
+test("keys and values may begin with a dash", () => {
   expect(kv("--address", address, "set", "balance", "-5h")).toEqual({ status: 0, said: "balance = -5h\n" });
   expect(kv("set", "-a", "--", "--address", "--address", address)).toMatchObject({ status: 2 });
   expect(kv("--address", address, "set", "-a", "--", "--address")).toEqual({ status: 0, said: "-a = --address\n" });
   expect(kv("get", "balance", "--address", address)).toEqual({ status: 0, said: "-5h\n" });
 });
 
-test("where nobody listens, it says how to start a server", { timeout: 60_000 }, async () => {
+test("where nobody listens, it says how to start a server", async () => {
   const { status, said } = kv("--address", `tcp://127.0.0.1:${await freePort()}`, "get", "x");
   expect(said).toMatch(/ECONNREFUSED.*\nnpm start starts a server\n$/);
   expect(status).toBe(1);
 });
 
-test("where a server listens that wants keys, it does not", { timeout: 60_000 }, async () => {
+test("where a server listens that wants keys, it does not", async () => {
   const where = `tcp://127.0.0.1:${await freePort()}`;
   const files = writeKeyFiles(generateKeyPair(), { directory, name: "server", force: false });
   const keys = ["--curve-keys", files.secretPath, "--curve-clients", files.publicPath];

@@ -7,7 +7,7 @@ const isMissing = findPostgres() === undefined;
 if (isMissing && process.env["CI"] !== undefined)
   throw new Error("PostgreSQL was not found: sudo apt-get install postgresql");
 
-test.skipIf(isMissing)("a client with a generated codec talks to PostgreSQL", { timeout: 120_000 }, () => {
+test.skipIf(isMissing)("a client with a generated codec talks to PostgreSQL", () => {
   const { stdout, status } = spawnSync("npm", ["run", "--silent", "example", "examples/postgresql/demo.ts"], {
     cwd: join(import.meta.dirname, ".."),
     encoding: "utf8",

@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), "hawser-python-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("python3", () => {
-  test("is a client of a server with LMDB, twice", { timeout: 60_000 }, async ({ skip }) => {
+  test("is a client of a server with LMDB, twice", async ({ skip }) => {
     const address = `127.0.0.1:${await freePort()}`;
     const script = new URL("../examples/key-value/server.ts", import.meta.url);
     const server = new ChildServer(script, ["--address", `tcp://${address}`, "--data", join(folder, "data")]);
@@ -39,7 +39,7 @@ describe("python3", () => {
     }
   });
 
-  test("is a client of a server that speaks version 1 only", { timeout: 60_000 }, async ({ skip }) => {
+  test("is a client of a server that speaks version 1 only", async ({ skip }) => {
     await using server = await startServer({
       memberId: "node-1",
       address: "tcp://127.0.0.1:0",
@@ -53,7 +53,7 @@ describe("python3", () => {
     expect(code).toBe(0);
   });
 
-  test("says in a line that nobody is there", { timeout: 60_000 }, async ({ skip }) => {
+  test("says in a line that nobody is there", async ({ skip }) => {
     const { code, output } = await run(skip, "client.py", `127.0.0.1:${await freePort()}`);
     expect(output).toMatch(/^.*refused\n$/i);
     expect(code).toBe(1);

@@ -13,7 +13,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test("the first server and client print what a newcomer waits for", { timeout: 120_000 }, async () => {
+test("the first server and client print what a newcomer waits for", async () => {
   const port = await freePort();
   const readme = readFileSync(join(import.meta.dirname, "../README.md"), "utf8");
   const programs = [...readme.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, program = ""]) => program);

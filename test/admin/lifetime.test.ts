@@ -6,17 +6,18 @@ import { type Application, limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
 import { ask, changed, cleanup, serve } from "../support/admin-stage.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { answerOn, connected, talk } from "./raw-connection.ts";
 
 describe("slow and many", () => {
-  test("a request that does not come in time is dropped", { timeout: 30_000 }, async () => {
+  test("a request that does not come in time is dropped", async () => {
     const { admin } = await serve();
     const begunAt = performance.now();
     expect(await talk(admin.address, "GET / HTTP/1.1\r\nHost: loc")).toMatch(/^HTTP\/1\.1 408 /);
     expect(performance.now() - begunAt).toBeLessThan(limits.adminRequestTimeoutMs + 5_000);
   });
 
-  test("an answer that is not read in time is dropped", { timeout: 30_000 }, async () => {
+  test("an answer that is not read in time is dropped", async () => {
     const { admin } = await serve();
     const socket = await connected(admin.address);
     socket.pause();
@@ -69,12 +70,10 @@ describe("the end", () => {
     await expect(connected(address)).rejects.toMatchObject({ code: "ECONNREFUSED" });
   });
 
-  test("leaves nothing that keeps a process alive after SIGTERM", { timeout: 30_000 }, async () => {
-    const child = spawn(
-      process.execPath,
-      ["--conditions=hawser-source", "--import", "tsx", join(import.meta.dirname, "endpoint.child.ts")],
-      { stdio: ["ignore", "pipe", "inherit"] },
-    );
+  test("leaves nothing that keeps a process alive after SIGTERM", async () => {
+    const child = spawn(process.execPath, [...sourceFlags, join(import.meta.dirname, "endpoint.child.ts")], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
     cleanup(() => child.kill("SIGKILL"));
     const ended = once(child, "exit");
     const [line] = await Promise.race([once(child.stdout, "data"), ended]);

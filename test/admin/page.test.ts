@@ -14,7 +14,7 @@ describeWithBrowser("the page", () => {
   let browser: Browser | undefined;
   beforeAll(async () => {
     browser = await launchBrowser();
-  }, 60_000);
+  });
   afterAll(() => browser?.close());
 
   function newContext(options: BrowserContextOptions = {}): Promise<BrowserContext> {

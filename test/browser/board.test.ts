@@ -22,7 +22,7 @@ describeWithBrowser("the shared board", () => {
     const [ready, launched] = await Promise.all([program.said("Open "), launchBrowser()]);
     browser = launched;
     site = /http:\S+/.exec(ready)?.[0] ?? "";
-  }, 60_000);
+  });
   afterAll(async () => {
     await browser?.close();
     program.process.kill("SIGTERM");

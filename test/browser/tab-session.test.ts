@@ -64,7 +64,7 @@ describeWithBrowser("the session of a tab", () => {
     // Playwright's own arguments keep a browser from treating pages as it does for users.
     const unusual = ["back-forward-cache", "background-timer-throttling", "renderer-backgrounding"];
     browser = await launchBrowser({ ignoreDefaultArgs: unusual.map((name) => `--disable-${name}`) });
-  }, 60_000);
+  });
   afterEach(() => context?.close());
   afterAll(async () => {
     await browser?.close();

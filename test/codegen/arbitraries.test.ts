@@ -54,9 +54,9 @@ beforeAll(async () => {
   for (const file of schemas) built.set(file, await build(documentOf(readFileSync(join(root, file), "utf8")), file));
   await build(documentOf(yamlOf(manyMessages(), 2)), "trade.yaml");
   built.set("combinations", await build(someCombined(seededRandom(seed), tries(50)), "combinations.yaml"));
-}, 60_000);
+});
 
-test("they compile under this project's own rules", { timeout: 120_000 }, () => {
+test("they compile under this project's own rules", () => {
   const settings = { extends: join(root, "tsconfig.json"), include: ["."] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(settings));
   const tsc = join(root, "node_modules/typescript/bin/tsc");
@@ -65,15 +65,11 @@ test("they compile under this project's own rules", { timeout: 120_000 }, () => 
   expect(status).toBe(0);
 });
 
-test.each([...schemas, "combinations"])(
-  `what they make of %s is written and read (HAWSER_SEED=${seed})`,
-  { timeout: 60_000 },
-  (file) => {
-    expectSurvival(built.get(file) as Built, RUNS);
-  },
-);
+test.each([...schemas, "combinations"])(`what they make of %s is written and read (HAWSER_SEED=${seed})`, (file) => {
+  expectSurvival(built.get(file) as Built, RUNS);
+});
 
-test(`what they make of random schemas is written and read (HAWSER_SEED=${seed})`, { timeout: 120_000 }, async () => {
+test(`what they make of random schemas is written and read (HAWSER_SEED=${seed})`, async () => {
   const edits = new RandomEdits(seededRandom(seed));
   const sources = ["versions.yaml", "every-type.yaml", "text-tags.yaml", "signed.yaml"];
   for (let count = 0; count < SCHEMAS; ) {

@@ -85,7 +85,7 @@ describe("hawser", () => {
     expect(readdirSync(directory)).not.toContain("bad-out");
   });
 
-  test("generate writes what differs, and --check says what would be written", { timeout: 300_000 }, () => {
+  test("generate writes what differs, and --check says what would be written", () => {
     const args = ["generate", "small.yaml", "--out", "out"];
     const missing = hawser(...args, "--check");
     expect(missing).toMatchObject({ status: 1, stdout: "" });

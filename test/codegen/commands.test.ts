@@ -243,7 +243,7 @@ describe.each(allCommands)("hawser $name", ({ name, summary, usage }) => {
   });
 });
 
-test("colours are there where somebody asks for them, and not where there is no terminal", { timeout: 60_000 }, () => {
+test("colours are there where somebody asks for them, and not where there is no terminal", () => {
   const cli = join(root, "cli/main.ts");
   for (const args of [
     ["check", "bad.yaml"],

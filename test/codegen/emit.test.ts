@@ -56,7 +56,7 @@ test("what has nothing in one version takes no bytes there", async () => {
   const nothing = codec.encodeClientMessage({ type: "Remark" }, 1);
   expect(Buffer.from(nothing as Uint8Array).toString("hex")).toBe("01" + "02");
   expect(codec.decodeClientMessage(nothing)).toEqual({ version: 1, message: { type: "Remark", note: undefined } });
-}, 60_000);
+});
 
 test("what was decoded can be encoded for a version without the fields that have their defaults", async () => {
   const codec = await build("defaults.yaml");
@@ -84,13 +84,13 @@ test("what was decoded can be encoded for a version without the fields that have
     const refused = expect.objectContaining({ code: "ERR_WIRE_NOT_IN_VERSION", path: `Zoom.${name}` });
     expect(() => codec.encodeClientMessage({ ...message, [name]: value }, 1), name).toThrow(refused);
   }
-}, 60_000);
+});
 
 describe("a schema of two versions", () => {
   let codec: Codec;
   beforeAll(async () => {
     codec = await build("versions.yaml");
-  }, 60_000);
+  });
 
   const older = { type: "Order", id: 7, state: "Open", payment: { type: "Cash" }, note: "hi", express: true };
   const newer = { ...older, priority: 3, source: "web", coupon: undefined };
@@ -150,7 +150,7 @@ describe("a schema of every type", () => {
   let codec: Codec;
   beforeAll(async () => {
     codec = await build("every-type.yaml");
-  }, 60_000);
+  });
 
   const every = {
     type: "Every",
@@ -276,7 +276,7 @@ describe("a schema whose tags are texts, and whose messages reach to the end of 
   let codec: Codec;
   beforeAll(async () => {
     codec = await build("text-tags.yaml");
-  }, 60_000);
+  });
 
   const frame = (message: object, version = 2) =>
     Buffer.from(codec.encodeClientMessage(message, version) as Uint8Array).toString("latin1");

@@ -92,7 +92,7 @@ function expectWhole({ parts, problem }: FrameReading, frame: Uint8Array): void 
 }
 
 describe.each(schemas)("%s", (file) => {
-  test(`frames mean what the decoder says (HAWSER_SEED=${seed})`, { timeout: 120_000 }, async () => {
+  test(`frames mean what the decoder says (HAWSER_SEED=${seed})`, async () => {
     const model = modelOf(file);
     const decoders = await decodersOf(file);
     const functions = await functionsOf(model, file);

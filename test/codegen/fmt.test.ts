@@ -102,7 +102,7 @@ describe(`schemas that others have laid out (HAWSER_SEED=${seed})`, () => {
     }
   });
 
-  test.each(valid)("%s, with comments and empty lines all over", { timeout: 60_000 }, (file) => {
+  test.each(valid)("%s, with comments and empty lines all over", (file) => {
     const random = seededRandom(seed ^ 0xc0);
     for (let readable = 0, tried = 0; readable < tries(2); tried++) {
       expect(tried).toBeLessThan(tries(100));

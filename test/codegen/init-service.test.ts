@@ -35,7 +35,7 @@ beforeAll(async () => {
   made = npm(clone, "run", "--silent", "hawser", "--", "init", service, "--with", "python,go");
   install();
   environment = { ...process.env, ADDRESS: `tcp://127.0.0.1:${await freePort()}` };
-}, 600_000);
+});
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -89,7 +89,7 @@ test("init says what it has written, and what comes next", () => {
   ]);
 });
 
-test("its server runs, its client is served, and SIGTERM ends it in good order", { timeout: 300_000 }, async () => {
+test("its server runs, its client is served, and SIGTERM ends it in good order", async () => {
   const server = spawn("npm", ["start"], { cwd: service, env: environment, stdio: ["ignore", "pipe", "ignore"] });
   const ended = once(server, "exit");
   for await (const line of createInterface({ input: server.stdout })) {
@@ -112,15 +112,13 @@ test("its server runs, its client is served, and SIGTERM ends it in good order",
   expect(await ended).toEqual([0, null]);
 });
 
-test("its own test passes", { timeout: 300_000 }, () => {
+test("its own test passes", () => {
   const { status, stdout } = npm(service, "test");
   expect(stdout).toContain("what is added is in stock");
   expect(status).toBe(0);
 });
 
-test("a message that is added to the schema alone is shown by the compiler, where it has no case", {
-  timeout: 300_000,
-}, () => {
+test("a message that is added to the schema alone is shown by the compiler, where it has no case", () => {
   const [message = "", handling = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
   insert("schema.yaml", "  result:\n", `${message}\n`);
   const missing = npm(service, "test");

@@ -147,7 +147,7 @@ describe("loadSchema", () => {
         }
         renderDiagnostics(result.diagnostics);
       }),
-      { numRuns: 150 },
+      { numRuns: tries(150) },
     );
   });
 

@@ -184,7 +184,7 @@ describe.each(schemas)("the examples of %s", (file) => {
   let codecs: ReadonlyMap<string, BuiltCodec>;
   beforeAll(async () => {
     codecs = await buildCodec(document, folder);
-  }, 60_000);
+  });
 
   test("are what the generated codec makes of the schema's examples", () => {
     const { html, markdown } = new Manual(document);
@@ -213,7 +213,7 @@ describe.each(schemas)("the examples of %s", (file) => {
   });
 });
 
-test(`whatever a schema becomes, its manual can be read (HAWSER_SEED=${seed})`, { timeout: 60_000 }, () => {
+test(`whatever a schema becomes, its manual can be read (HAWSER_SEED=${seed})`, () => {
   const edits = new RandomEdits(seededRandom(seed));
   const sources = ["emit/versions.yaml", "emit/every-type.yaml", "emit/text-tags.yaml", "manual/hostile.yaml"];
   const texts = sources.map((name) => readFileSync(join(import.meta.dirname, name), "utf8"));

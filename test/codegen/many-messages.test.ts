@@ -39,7 +39,7 @@ beforeAll(async () => {
     writeFileSync(join(folder, name), text);
   }
   codec = await import(join(folder, "codec.ts"));
-}, 60_000);
+});
 
 test("it is as large as it says, and the same each time", () => {
   expect(model.all.families.map((family) => messagesOf(family).length)).toEqual([100, 100]);
@@ -48,7 +48,7 @@ test("it is as large as it says, and the same each time", () => {
   expect(yamlOf(manyMessages(), 2)).toBe(yamlOf(manyMessages(), 2));
 });
 
-test("what is generated compiles under this project's own rules", { timeout: 60_000 }, () => {
+test("what is generated compiles under this project's own rules", () => {
   writeFileSync(
     join(folder, "tsconfig.json"),
     JSON.stringify({ extends: join(root, "tsconfig.json"), include: ["."] }),

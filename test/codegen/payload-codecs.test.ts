@@ -80,7 +80,7 @@ test("codecs of a schema whose frames say their version write the one that they 
     expect(first?.decode(Uint8Array.of(2, 1, 7))).toEqual(message);
   }
   expect(Object.keys(call("clientCodec", 1) as object)).toEqual(["command"]);
-}, 60_000);
+});
 
 test("names of a schema do not get in the way", async () => {
   const codec = await build(schema("{ tag: u8 }", ["read", "write", "client", "server", "command"]));
@@ -91,12 +91,12 @@ test("names of a schema do not get in the way", async () => {
     clientCodec: { command: { encode: codec["encodeCommandMessage"] } },
     serverCodec: { command: { decode: codec["decodeCommandMessage"] } },
   });
-}, 60_000);
+});
 
 test("a schema without families of a session has no codec for either side of one", async () => {
   const codec = await build(schema("{ tag: u8 }", ["greeting"]));
   expect(Object.keys(codec).filter((name) => name.endsWith("Codec"))).toEqual(["greetingMessageCodec"]);
-}, 60_000);
+});
 
 test("a program that does not use them has none of them in its bundle", () => {
   const program = (names: string) =>

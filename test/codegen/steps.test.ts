@@ -59,39 +59,34 @@ test("a number of whole bytes that begins within a byte follows the order of the
   expect(parts.map(({ isLowFirst = false }) => isLowFirst)).toEqual([false, true, true, true, true, true, true, false]);
 });
 
-test.each(names)(
-  `%s: the codec does what the interpreter does (HAWSER_SEED=${seed})`,
-  { timeout: 60_000 },
-  async (name) => {
-    const document = documentOf(name);
-    const model = lowerSchema(document);
-    const [version] = model.versions;
-    if (version === undefined) throw new Error(`${name} has no version`);
-    const file = join(schemas, `${name}.yaml`);
-    const functions = document.functions === undefined ? {} : await loadFunctions(file, document.functions);
-    const random = seededRandom(seed);
-    const messages = new RandomMessages(random, version);
-    for (const [family, codec] of await buildCodec(document, folder, schemas)) {
-      for (let count = 0; count < tries(100); count++) {
-        const message = messages.message(family);
-        const frame = outcome(() => codec.encode(message, 1));
-        // Random sizes can be greater than their numbers say.
-        if (!(frame instanceof Uint8Array)) continue;
-        const { bytes } = writeFrame(version, family, message as ValueRecord, functions);
-        expect(Buffer.from(frame).toString("hex")).toBe(Buffer.from(bytes).toString("hex"));
-        expect(codec.decode(frame)).toEqual(message);
-        if (codec.frameLength !== undefined)
-          expect(codec.frameLength(Buffer.concat([frame, frame]))).toBe(frame.length);
-        const damaged = damage(frame, random);
-        const { value, problem } = readFrame(damaged, model, family, functions);
-        const { code, path, offset, message: text } = problem ?? {};
-        const expected = problem === undefined ? value : { code, path, offset, message: text };
-        const subject = Buffer.from(damaged).toString("hex");
-        expect({ subject, found: outcome(() => codec.decode(damaged)) }).toEqual({ subject, found: expected });
-      }
+test.each(names)(`%s: the codec does what the interpreter does (HAWSER_SEED=${seed})`, async (name) => {
+  const document = documentOf(name);
+  const model = lowerSchema(document);
+  const [version] = model.versions;
+  if (version === undefined) throw new Error(`${name} has no version`);
+  const file = join(schemas, `${name}.yaml`);
+  const functions = document.functions === undefined ? {} : await loadFunctions(file, document.functions);
+  const random = seededRandom(seed);
+  const messages = new RandomMessages(random, version);
+  for (const [family, codec] of await buildCodec(document, folder, schemas)) {
+    for (let count = 0; count < tries(100); count++) {
+      const message = messages.message(family);
+      const frame = outcome(() => codec.encode(message, 1));
+      // Random sizes can be greater than their numbers say.
+      if (!(frame instanceof Uint8Array)) continue;
+      const { bytes } = writeFrame(version, family, message as ValueRecord, functions);
+      expect(Buffer.from(frame).toString("hex")).toBe(Buffer.from(bytes).toString("hex"));
+      expect(codec.decode(frame)).toEqual(message);
+      if (codec.frameLength !== undefined) expect(codec.frameLength(Buffer.concat([frame, frame]))).toBe(frame.length);
+      const damaged = damage(frame, random);
+      const { value, problem } = readFrame(damaged, model, family, functions);
+      const { code, path, offset, message: text } = problem ?? {};
+      const expected = problem === undefined ? value : { code, path, offset, message: text };
+      const subject = Buffer.from(damaged).toString("hex");
+      expect({ subject, found: outcome(() => codec.decode(damaged)) }).toEqual({ subject, found: expected });
     }
-  },
-);
+  }
+});
 
 test("a value behind a single bit begins in the byte of that bit", async () => {
   const file = "../../../../verify/conformance/schemas/bits";
@@ -109,7 +104,7 @@ function damage(frame: Uint8Array, random: () => number): Uint8Array {
   return frame.with(at, random() < 0.3 ? 0 : Math.floor(random() * 256));
 }
 
-test("what is generated compiles under this project's own rules", { timeout: 60_000 }, async () => {
+test("what is generated compiles under this project's own rules", async () => {
   for (const name of names) await buildCodec(documentOf(name), folder, schemas);
   const tsConfigFilePath = join(import.meta.dirname, "../../tsconfig.json");
   const project = new Project({ tsConfigFilePath, skipAddingFilesFromTsConfig: true });

@@ -55,7 +55,7 @@ describe.each(schemas)("%s", async (file) => {
   const model = lowerSchema(document);
   const functions = await functionsOf(model, file);
 
-  test("codecs and vectors agree", { timeout: 60_000 }, async () => {
+  test("codecs and vectors agree", async () => {
     const schemaFolder = join(root, dirname(file));
     expectAgreement(model, functions, await buildCodec(document, folder, schemaFolder));
   });
@@ -79,7 +79,7 @@ describe.each(schemas)("%s", async (file) => {
   });
 });
 
-test("every rule is broken by some frame", { timeout: 60_000 }, async () => {
+test("every rule is broken by some frame", async () => {
   const broken = new Set<string>();
   for (const file of schemas) {
     const model = lowerSchema(documentOf(readFileSync(join(root, file), "utf8"), file));
@@ -104,7 +104,7 @@ test.each(codecs)(
   },
 );
 
-test(`codecs and vectors of random schemas agree (HAWSER_SEED=${seed})`, { timeout: 120_000 }, async () => {
+test(`codecs and vectors of random schemas agree (HAWSER_SEED=${seed})`, async () => {
   const random = seededRandom(seed);
   const edits = new RandomEdits(random);
   const sources = ["versions.yaml", "every-type.yaml", "text-tags.yaml", "signed.yaml"];
@@ -117,7 +117,7 @@ test(`codecs and vectors of random schemas agree (HAWSER_SEED=${seed})`, { timeo
   }
 });
 
-test(`a version that stays as it is keeps its vectors (HAWSER_SEED=${seed})`, { timeout: 60_000 }, () => {
+test(`a version that stays as it is keeps its vectors (HAWSER_SEED=${seed})`, () => {
   const text = readFileSync(join(root, "test/evolution/schemas/two-frozen.yaml"), "utf8");
   const before = documentOf(text, "two-frozen.yaml");
   const edits = new RandomEdits(seededRandom(seed + 1));

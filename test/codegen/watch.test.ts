@@ -1,16 +1,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
 const cli = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
-const tsx = pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
 
 // Every test starts a process, which takes longer on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
@@ -37,7 +36,7 @@ class Watching {
 
   constructor(...args: readonly string[]) {
     const { FORCE_COLOR: _, ...env } = process.env;
-    this.process = spawn(process.execPath, ["--import", tsx, cli, "watch", ...args], { cwd: directory, env });
+    this.process = spawn(process.execPath, [...sourceFlags, cli, "watch", ...args], { cwd: directory, env });
     const { stdout, stderr } = this.process;
     if (stdout === null || stderr === null) throw new Error("the process has no output");
     this.#lines = [stdout, stderr].map((input) => createInterface({ input })[Symbol.asyncIterator]());

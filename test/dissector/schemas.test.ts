@@ -74,7 +74,7 @@ for (const { name, describes, read } of readers) {
     beforeAll(() => {
       const all = [...golden, ...refused, ...random];
       frames = shown(all, (hexes, family) => read(hexes, model.protocol, script, family));
-    }, 120_000);
+    });
 
     test("every golden vector is shown as its message", () => {
       const wrong = golden.flatMap((vector) => {

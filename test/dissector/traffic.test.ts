@@ -35,7 +35,7 @@ const transports = [
 
 describeWithTshark.each(transports)("a client over $client, a server over $server", (transport) => {
   describe.each([1, 2] as const)("version %i", (version) => {
-    test("every message is shown with every field", { timeout: 60_000 }, async () => {
+    test("every message is shown with every field", async () => {
       const address = await serve(transport.server);
       const relay = await RecordingRelay.start(address);
       cleanups.push(() => relay.close());
@@ -57,7 +57,7 @@ describeWithTshark.each(transports)("a client over $client, a server over $serve
 });
 
 describeWithTshark("dumpcap on the loopback interface", () => {
-  test("shows the same", { timeout: 60_000 }, async ({ skip }) => {
+  test("shows the same", async ({ skip }) => {
     const address = await serve("zeromq");
     const relay = await RecordingRelay.start(address);
     cleanups.push(() => relay.close());

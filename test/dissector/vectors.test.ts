@@ -36,7 +36,7 @@ describeWithTshark("golden vectors", () => {
   let frames: readonly (readonly Item[])[] = [];
   beforeAll(() => {
     frames = shown(golden);
-  }, 120_000);
+  });
 
   test("each is one frame", () => {
     expect(frames).toHaveLength(golden.length);
@@ -56,7 +56,7 @@ describeWithTshark("negative vectors", () => {
   let frames: readonly (readonly Item[])[] = [];
   beforeAll(() => {
     frames = shown(refused);
-  }, 120_000);
+  });
 
   test.each(refused.map((vector, index) => ({ ...vector, index })))("$id", ({ code, path, offset, index }) => {
     const frame = frames[index] ?? [];

@@ -11,6 +11,7 @@ import { doctorCommand } from "../../cli/doctor.ts";
 import { colourful, type Paint, plain } from "../../codegen/paint.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { Practice } from "../support/practice.ts";
 import { type Outcome, root } from "../support/run-program.ts";
 import { slowed } from "../support/slowed-engine.ts";
@@ -211,15 +212,11 @@ type Doctor = ChildProcessByStdio<null, Readable, Readable>;
 /** Runs the command in a new process, while this one runs the servers. */
 function startDoctor(args: readonly string[]): Doctor {
   const { FORCE_COLOR: _force, NO_COLOR: _no, HAWSER_SECRET_KEY: _key, ...inherited } = process.env;
-  return spawn(
-    process.execPath,
-    ["--conditions=hawser-source", "--import", "tsx", join(root, "cli/main.ts"), "doctor", ...args],
-    {
-      cwd: root,
-      env: inherited,
-      stdio: ["ignore", "pipe", "pipe"],
-    },
-  );
+  return spawn(process.execPath, [...sourceFlags, join(root, "cli/main.ts"), "doctor", ...args], {
+    cwd: root,
+    env: inherited,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
 }
 
 async function outcomeOf(child: Doctor): Promise<Outcome> {

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { sourceFlags } from "../support/node-flags.ts";
 import type { Practice } from "../support/practice.ts";
 
 /**
@@ -10,7 +11,7 @@ import type { Practice } from "../support/practice.ts";
  * full, so the kernel drops packets like a firewall.
  */
 export async function startDeafListener(practice: Practice): Promise<string> {
-  const child = spawn(process.execPath, ["--import", "tsx", join(import.meta.dirname, "deaf-listener.child.ts")], {
+  const child = spawn(process.execPath, [...sourceFlags, join(import.meta.dirname, "deaf-listener.child.ts")], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   practice.later(() => kill(child));

@@ -12,7 +12,7 @@ describeWithEtcd("several members on one etcd", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
-  }, 60_000);
+  });
   afterAll(() => etcd?.end());
 
   test("rules 1, 4, 5: all members apply the same entries in the same order, through all changes of leader", async () => {

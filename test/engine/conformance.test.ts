@@ -33,7 +33,7 @@ describeWithEtcd("etcd engine", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
-  }, 60_000);
+  });
   afterAll(() => etcd?.end());
   // On a busy machine the tests delay their member for longer than the default limit for a silent leader.
   const electionTimeoutMs = 5_000;
@@ -46,7 +46,7 @@ describeWithEtcd("etcd engine with snapshots on its own disk", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
-  }, 60_000);
+  });
   afterAll(() => etcd?.end());
   conforms(async () => {
     const directory = await mkdtemp(join(tmpdir(), "hawser-engine-"));

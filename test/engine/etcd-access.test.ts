@@ -22,7 +22,7 @@ describeWithEtcd("an etcd that does not trust everybody", () => {
     await leader.engine.propose(Buffer.from("x"));
     await Promise.all(members.map(({ application }) => application.until(() => application.payloads.includes("x"))));
     checkRules(members);
-  }, 60_000);
+  });
 
   test("a user of the prefix alone, whose tokens expire: everything works, snapshots and all", async () => {
     const { endpoints } = await startEtcd(1, { flags: ["--auth-token-ttl", "1"] });
@@ -53,7 +53,7 @@ describeWithEtcd("an etcd that does not trust everybody", () => {
     expect(other.application.payloads).toEqual(["round 1", "round 2", "round 3", "round 4"]);
     const elsewhere = rejectionOf(startMember({ ...options, memberId: "c", prefix: "elsewhere/" }));
     expect(await elsewhere).toMatchObject({ code: "ERR_STORE_DENIED" });
-  }, 60_000);
+  });
 });
 
 async function commitAndSave({ engine, application }: StartedMember, payload: string): Promise<void> {

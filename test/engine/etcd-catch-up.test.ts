@@ -15,7 +15,7 @@ describeWithEtcd("catching up", () => {
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
     endpoint = etcd.endpoints[0] ?? "";
-  }, 60_000);
+  });
   afterAll(() => etcd?.end());
 
   test("a snapshot takes the place of the entries before it, and of the snapshot before it", async () => {
@@ -69,7 +69,7 @@ describeWithEtcd("catching up", () => {
     await away.application.until(() => away.application.payloads.at(-1) === "live");
   });
 
-  test("a member that was away for 2,500 entries applies each of them", { timeout: 60_000 }, async () => {
+  test("a member that was away for 2,500 entries applies each of them", async () => {
     const prefix = newPrefix();
     const leader = await startLeader(prefix);
     const { member: away, link } = await startBehindLink(prefix);
@@ -82,7 +82,7 @@ describeWithEtcd("catching up", () => {
     await away.application.until(() => away.application.payloads.at(-1) === "live");
   });
 
-  test("an application that is slow holds back its own member only", { timeout: 60_000 }, async () => {
+  test("an application that is slow holds back its own member only", async () => {
     const prefix = newPrefix();
     const leader = await startLeader(prefix);
     let release = () => {};

@@ -15,7 +15,7 @@ describeWithEtcd("requests to etcd", () => {
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
     endpoint = etcd.endpoints[0] ?? "";
-  }, 60_000);
+  });
   afterAll(() => etcd?.end());
 
   test("a transaction takes effect as a whole, or not at all, and says which", async () => {
@@ -206,7 +206,7 @@ describeWithEtcd("TLS", () => {
     expect(unnamed.reason).toBe("unavailable");
     const distrustful = await failureOf(clientOf(endpoints, { tls: { cert, key } }).transact(put("a", "2"), 2000));
     expect(distrustful).toMatchObject({ outcome: "refused", message: expect.stringMatching(/certificate/) });
-  }, 60_000);
+  });
 
   test("a certificate is for the address of the endpoint, which no name in it stands for, and Node has no complaint", async () => {
     const warnings: Error[] = [];
@@ -226,7 +226,7 @@ describeWithEtcd("TLS", () => {
       expect(refused.message).toContain("127.0.0.1 is not in the cert's list");
     }
     expect(warnings).toEqual([]);
-  }, 60_000);
+  });
 
   test("what is no certificate is refused at once", () => {
     expect(() => clientOf(["https://127.0.0.1:2379"], { tls: { ca: "/etc/ca.pem" } })).toThrow(/PEM/);
@@ -265,7 +265,7 @@ describeWithEtcd("a user name and a password", () => {
         reason: "denied",
       });
     }
-  }, 60_000);
+  });
 
   test("is not asked for where etcd has no users, and is when it gets some", async () => {
     const { endpoints } = await startEtcd(1);
@@ -273,7 +273,7 @@ describeWithEtcd("a user name and a password", () => {
     expect(await client.transact(put("hawser/a", "1"), 1000)).toMatchObject({ succeeded: true });
     await enableUsers(endpoints[0] ?? "", "hawser/");
     expect(await client.transact(put("hawser/a", "2"), 1000)).toMatchObject({ succeeded: true });
-  }, 60_000);
+  });
 });
 
 function clientOf(endpoints: readonly string[], options: Partial<EtcdClientOptions> = {}): EtcdClient {

@@ -30,7 +30,7 @@ describeWithEtcd("when etcd fails", () => {
     await committing(engine, "b");
     await engine.readBarrier();
     expect(application.payloads.filter((payload) => payload === "b")).toHaveLength(1);
-  }, 60_000);
+  });
 
   test("connections are cut: what is under way is settled, the leader stays and goes on", async () => {
     const { member, proxy } = await startBehindProxy();
@@ -45,7 +45,7 @@ describeWithEtcd("when etcd fails", () => {
     expect(new Set(application.payloads).size).toBe(100);
     expect(application.events.filter((event) => !event.startsWith("entry"))).toHaveLength(1);
     checkRules([member]);
-  }, 60_000);
+  });
 
   test("a connection leads nowhere: the leader steps down, settles everything, and leads again", async () => {
     const { member, proxy } = await startBehindProxy();
@@ -64,7 +64,7 @@ describeWithEtcd("when etcd fails", () => {
     const during = application.payloads.indexOf("during");
     expect([-1, 1]).toContain(during);
     checkRules([member]);
-  }, 60_000);
+  });
 
   test("etcd loses its quorum: nothing is committed or read, nobody leads; with the quorum all goes on", async () => {
     const etcd = await startEtcd(3);
@@ -81,7 +81,7 @@ describeWithEtcd("when etcd fails", () => {
     await leader.application.until(() => leader.engine.leadership.role === "follower");
     for (const { engine } of members) {
       // The member is not ready, because it knows no leader.
-      await expect.poll(() => engine.leadership, { timeout: 20_000 }).toEqual({ role: "follower", leader: undefined });
+      await expect.poll(() => engine.leadership).toEqual({ role: "follower", leader: undefined });
     }
     etcd.member("a").start();
     const next = await leaderOf(members);
@@ -90,7 +90,7 @@ describeWithEtcd("when etcd fails", () => {
       Promise.all(members.map(({ application }) => application.until(() => application.payloads.includes(payload))));
     await isEverywhere("after");
     checkRules(members);
-  }, 60_000);
+  });
 
   test("etcd is gone for good: stop settles everything and comes to an end", async () => {
     const etcd = await startEtcd(1);
@@ -103,7 +103,7 @@ describeWithEtcd("when etcd fails", () => {
       code: expect.stringMatching(/^ERR_(AMBIGUOUS_COMMIT|UNAVAILABLE|NOT_LEADER)$/),
     });
     expect(application.events.at(-1)).toBe("follower");
-  }, 60_000);
+  });
 
   test("etcd's leader is killed: the member goes on within its attempts", async () => {
     const etcd = await startEtcd(3);
@@ -124,7 +124,7 @@ describeWithEtcd("when etcd fails", () => {
     await reading(member.engine);
     expect(member.application.payloads.filter((payload) => payload === "after")).toHaveLength(1);
     checkRules([member]);
-  }, 60_000);
+  });
 
   test("etcd's store is full: writes are refused with the way out, and go on after it", async () => {
     const etcd = await startEtcd(1, { flags: ["--quota-backend-bytes", `${16 * 1024 * 1024}`] });
@@ -141,7 +141,7 @@ describeWithEtcd("when etcd fails", () => {
     await reading(engine);
     expect(application.payloads).toEqual(["before", "after"]);
     checkRules([member]);
-  }, 60_000);
+  });
 
   test("etcd's store fills up: it is reported from 80 % of the quota on", async () => {
     const etcd = await startEtcd(1);
@@ -155,7 +155,7 @@ describeWithEtcd("when etcd fails", () => {
     await startMember(options);
     await expect.poll(() => reports.length).toBe(1);
     expect(reports).toEqual([{ type: "storageFillsUp", storageBytes: expect.any(Number), storageQuotaBytes: 20_000 }]);
-  }, 60_000);
+  });
 
   test("etcd was emptied under the members: they end, and a new log is not begun under old state", async () => {
     const etcd = await startEtcd(1);
@@ -174,7 +174,7 @@ describeWithEtcd("when etcd fails", () => {
     // A member that starts on the empty store begins with an empty state.
     const { engine } = await led(await startMember({ endpoints: etcd.endpoints, memberId: "c" }));
     expect(await engine.propose(bytes("new"))).toMatchObject({ index: 1 });
-  }, 60_000);
+  });
 
   test("one member of etcd was emptied: etcd does not take it back, and all goes on without it", async () => {
     const etcd = await startEtcd(3);
@@ -184,13 +184,13 @@ describeWithEtcd("when etcd fails", () => {
     await emptied.kill();
     await emptied.wipe();
     emptied.start();
-    await expect.poll(() => emptied.state, { timeout: 20_000 }).toBe("down");
+    await expect.poll(() => emptied.state).toBe("down");
     expect(emptied.lastLines.join()).toContain("already been bootstrapped");
     await committing(member.engine, "after");
     await member.engine.readBarrier();
     expect(member.application.payloads).toEqual(["before", "after"]);
     checkRules([member]);
-  }, 60_000);
+  });
 
   test("etcd was restored from an older backup: members that know more end", async () => {
     const etcd = await startEtcd(1);
@@ -204,7 +204,7 @@ describeWithEtcd("when etcd fails", () => {
     await rejectionOf(engine.propose(bytes("3")));
     await application.until(() => application.fatalErrors.length > 0);
     expect(application.fatalErrors[0]).toMatchObject({ code: "ERR_STORE_REPLACED" });
-  }, 60_000);
+  });
 
   test("a value of the log is damaged: it is never applied, the member ends and says which", async () => {
     const etcd = await startEtcd(1);
@@ -221,7 +221,7 @@ describeWithEtcd("when etcd fails", () => {
     expect(error).toMatchObject({ code: "ERR_STORE_CORRUPT" });
     expect(error.message).toContain(key);
     expect(application.payloads).not.toContain("3");
-  }, 60_000);
+  });
 });
 
 /** A leading member whose connection to etcd can be broken. */

@@ -22,7 +22,7 @@ describeWithEtcd("a learner among the endpoints", () => {
     await committing(member.engine, "after");
     const other = await startMember({ endpoints: [learner, voter], memberId: "b" });
     expect(other.application.payloads).toEqual(["after"]);
-  }, 60_000);
+  });
 });
 
 /** Adds a member without a vote to a cluster of one. Returns the learner's endpoint. */
@@ -47,7 +47,7 @@ async function startLearner(voter: string): Promise<string> {
   learner.start();
   // A learner answers status requests, but is never healthy because it does not serve.
   await expect
-    .poll(() => administer(learner.clientUrl, "maintenance/status", {}).catch(() => undefined), { timeout: 30_000 })
+    .poll(() => administer(learner.clientUrl, "maintenance/status", {}).catch(() => undefined))
     .toMatchObject({ isLearner: true });
   return learner.clientUrl;
 }

@@ -18,7 +18,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
   beforeAll(async () => {
     Object.assign(limits, { etcdCutIntervalMs: 50, etcdStartTimeoutMs: 3_000 });
     etcd = await startEtcdCluster(1);
-  }, 60_000);
+  });
   afterAll(async () => {
     Object.assign(limits, normal);
     await etcd?.end();
@@ -193,7 +193,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
         return startMember({ ...options, snapshots }, application);
       },
       async until(below: string, holds: (found: readonly string[]) => boolean): Promise<void> {
-        await expect.poll(async () => holds(await keys(below)), { timeout: 10_000 }).toBe(true);
+        await expect.poll(async () => holds(await keys(below))).toBe(true);
       },
     };
   }

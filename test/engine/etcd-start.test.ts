@@ -112,7 +112,7 @@ describeWithEtcd("the start, with etcd", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
-  }, 60_000);
+  });
   afterAll(() => etcd?.end());
 
   test("etcd passes the test of its guard, and keeps nothing of it", async () => {
@@ -168,7 +168,7 @@ describeWithEtcd("the start, with etcd", () => {
     const back = await startCut();
     proxy.set("pass");
     await back.start;
-  }, 60_000);
+  });
 
   test("a cluster without a majority is no store to start on", async () => {
     const cluster = await startEtcd(3);
@@ -176,7 +176,7 @@ describeWithEtcd("the start, with etcd", () => {
     const error = await rejectionOf(check(cluster.endpoints, { timeoutMs: 3_000 }));
     expect(error).toMatchObject({ code: "ERR_STORE_UNAVAILABLE" });
     expect(error.message).toMatch(/^etcd has taken no write within 3000 ms: .*A majority of its members must run$/);
-  }, 60_000);
+  });
 
   test("a wrong password is told at once", async () => {
     const { endpoints } = await startEtcd(1);
@@ -188,7 +188,7 @@ describeWithEtcd("the start, with etcd", () => {
     expect(error.message).toContain("Correct username and password");
     const { start: unnamed } = starting({ endpoints });
     expect(await unnamed).toMatchObject({ code: "ERR_STORE_DENIED" });
-  }, 60_000);
+  });
 });
 
 async function check(

@@ -2,42 +2,39 @@ import { setTimeout as delay } from "node:timers/promises";
 import { open } from "lmdb";
 import { describe, expect, test } from "vitest";
 import { Child } from "../support/child-process.ts";
+import { tries } from "../support/effort.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
 import { bytes } from "./recorder.ts";
 
 // Kills processes under load. A payload counts as acknowledged when the child prints it after `propose` has resolved.
 
-const rounds = 20;
+const rounds = tries(10);
 
 describe("kill -9 under load", () => {
   test.each([
     ["without snapshots", ""],
     ["with snapshots all the time", "snapshots"],
-  ])(
-    `${rounds} rounds %s: every acknowledged proposal is there, once, at its index`,
-    { timeout: 240_000 },
-    async (_how, snapshots) => {
-      const directory = await makeDirectory();
-      const acknowledged = new Map<number, string>();
-      for (let round = 0; round < rounds; round++) {
-        const child = new Child("engine/load.child.ts", [directory, `round${round}`, snapshots]);
-        await child.said("leads");
-        await delay(Math.random() * 150);
-        await child.kill();
-        remember(child.lines, acknowledged);
-        const payloads = await readBack(directory, round);
-        for (const [index, payload] of acknowledged) {
-          // The state machine keeps all payloads in the order of their index, which starts at 1.
-          if (payloads[index - 1] !== payload)
-            expect(payloads[index - 1], `round ${round}, entry ${index}`).toBe(payload);
-        }
-        expect(new Set(payloads).size, `round ${round}: no payload twice`).toBe(payloads.length);
+  ])(`${rounds} rounds %s: every acknowledged proposal is there, once, at its index`, async (_how, snapshots) => {
+    const directory = await makeDirectory();
+    const acknowledged = new Map<number, string>();
+    for (let round = 0; round < rounds; round++) {
+      const child = new Child("engine/load.child.ts", [directory, `round${round}`, snapshots]);
+      await child.said("leads");
+      await delay(Math.random() * 150);
+      await child.kill();
+      remember(child.lines, acknowledged);
+      const payloads = await readBack(directory, round);
+      for (const [index, payload] of acknowledged) {
+        // The state machine keeps all payloads in the order of their index, which starts at 1.
+        if (payloads[index - 1] !== payload)
+          expect(payloads[index - 1], `round ${round}, entry ${index}`).toBe(payload);
       }
-      expect(acknowledged.size).toBeGreaterThan(rounds);
-    },
-  );
+      expect(new Set(payloads).size, `round ${round}: no payload twice`).toBe(payloads.length);
+    }
+    expect(acknowledged.size).toBeGreaterThan(rounds);
+  });
 
-  test("in the middle of a snapshot leaves the former one, the log, and no litter", { timeout: 120_000 }, async () => {
+  test("in the middle of a snapshot leaves the former one, the log, and no litter", async () => {
     const directory = await makeDirectory();
     let killedInside = 0;
     for (let round = 0; round < 8; round++) {
@@ -69,7 +66,7 @@ describe("kill -9 under load", () => {
 });
 
 describe("an orderly restart after a crash", () => {
-  test("is not blocked by what the dead process left", { timeout: 60_000 }, async () => {
+  test("is not blocked by what the dead process left", async () => {
     const directory = await makeDirectory();
     for (let term = 1; term <= 3; term++) {
       const child = new Child("engine/hold.child.ts", [directory]);

@@ -142,7 +142,7 @@ describe("one process per directory", () => {
     expect(error.message).toContain("is in use by another process");
   });
 
-  test("one gets it if many start at once, whatever dead ones left behind", { timeout: 60_000 }, async () => {
+  test("one gets it if many start at once, whatever dead ones left behind", async () => {
     const directory = await makeDirectory();
     const dead = await holder(directory);
     await dead.kill();
@@ -156,7 +156,7 @@ describe("one process per directory", () => {
     expect(readdirSync(directory).sort()).toEqual(["data.mdb", "lock.mdb"]);
   });
 
-  test("one gets it if several processes start at once", { timeout: 60_000 }, async () => {
+  test("one gets it if several processes start at once", async () => {
     const directory = await makeDirectory();
     for (let round = 0; round < 4; round++) {
       const children = Array.from({ length: 4 }, () => new Child("engine/hold.child.ts", [directory]));
@@ -171,7 +171,7 @@ describe("one process per directory", () => {
 });
 
 describe("the fence, when a second process got past the lock", () => {
-  test("the first one writes and reads nothing more, for good", { timeout: 60_000 }, async () => {
+  test("the first one writes and reads nothing more, for good", async () => {
     const directory = await makeDirectory();
     const first = await holder(directory);
     first.tell("propose a");
@@ -187,7 +187,7 @@ describe("the fence, when a second process got past the lock", () => {
     expect((await startEngine(directory)).application.payloads).toEqual(["a", "c"]);
   });
 
-  test("rule 7: a read finds it out as well as a write", { timeout: 60_000 }, async () => {
+  test("rule 7: a read finds it out as well as a write", async () => {
     const directory = await makeDirectory();
     const first = await holder(directory);
     first.tell("propose a");
@@ -199,9 +199,7 @@ describe("the fence, when a second process got past the lock", () => {
     expect(await first.said("fatal")).toBe(`fatal ERR_STORE_FAILED ${takenOver(directory)}`);
   });
 
-  test("two under load never interleave: one log, every acknowledged entry in it once", {
-    timeout: 60_000,
-  }, async () => {
+  test("two under load never interleave: one log, every acknowledged entry in it once", async () => {
     const directory = await makeDirectory();
     const first = new Child("engine/load.child.ts", [directory, "first"]);
     onTestFinished(() => first.kill());

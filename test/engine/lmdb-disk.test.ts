@@ -74,9 +74,7 @@ describe("a disk that is full", () => {
   });
 });
 
-test("a disk that fails otherwise ends the engine; what it refused is not in the log", {
-  timeout: 60_000,
-}, async () => {
+test("a disk that fails otherwise ends the engine; what it refused is not in the log", async () => {
   const directory = await makeDirectory();
   // Files are limited to 5 MiB. To the store this looks like a broken disk, because there is free space but writes
   // fail. The write-ahead files are shorter, so the failure comes when the store takes their entries.

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tries } from "../support/effort.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
@@ -9,7 +10,7 @@ import { MadeUpDisk } from "./made-up-disk.ts";
 
 // A process notes each write and flush. From these notes the test makes disks as power cuts may leave them.
 
-test("after a power cut every accepted proposal is there, once and in order", { timeout: 120_000 }, async (context) => {
+test("after a power cut every accepted proposal is there, once and in order", async (context) => {
   if (process.platform !== "linux") context.skip("only Linux lets a program note the writes of another one");
   const place = await makeDirectory();
   const [library, notes, noted] = ["note-writes.so", "notes", "noted"].map((name) => join(place, name)) as [
@@ -22,7 +23,7 @@ test("after a power cut every accepted proposal is there, once and in order", { 
   if (compiler.error !== undefined && process.env["CI"] === undefined) context.skip("gcc is not installed");
   expect(compiler.stderr).toBe("");
   const program = join(import.meta.dirname, "mark.child.ts");
-  const writer = spawnSync(process.execPath, ["--conditions=hawser-source", "--import", "tsx", program, noted, "600"], {
+  const writer = spawnSync(process.execPath, [...sourceFlags, program, noted, "600"], {
     env: { ...process.env, NOTED: noted, NOTES: notes, LD_PRELOAD: library, UV_USE_IO_URING: "0" },
     encoding: "utf8",
   });

@@ -13,6 +13,7 @@ import { DiagnosticSink } from "../../codegen/schema/diagnostics.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { readSchemaSource } from "../../codegen/schema/schema-source.ts";
+import { tries } from "../support/effort.ts";
 import { RandomEdits, type SchemaData } from "../support/random-edits.ts";
 import { RandomMessages } from "../support/random-message.ts";
 import { anySeed } from "../support/seed.ts";
@@ -26,13 +27,13 @@ const seed = anySeed();
 const folder = mkdtempSync(join(import.meta.dirname, "tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const EDITED = 300;
+const EDITED = tries(300);
 const MESSAGES = 40;
 
 type Codec = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 
 describe.each(["one-frozen.yaml", "two-frozen.yaml"])("%s", (name) => {
-  test(`an edit that is not refused breaks nothing (HAWSER_SEED=${seed})`, { timeout: 300_000 }, async () => {
+  test(`an edit that is not refused breaks nothing (HAWSER_SEED=${seed})`, async () => {
     const text = readFileSync(join(import.meta.dirname, "schemas", name), "utf8");
     const before = documentOf(text);
     if (before === undefined) throw new Error(`${name} is no schema`);

@@ -27,7 +27,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-test("docs/evolution.md shows what the commands print", { timeout: 60_000 }, async () => {
+test("docs/evolution.md shows what the commands print", async () => {
   const text = readFileSync(page, "utf8");
   const parts = text.split(/^(```\w+\n[\s\S]*?^```\n)/m);
   const shown: string[] = [];

@@ -4,12 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ConnectOptions } from "hawser/client";
 import { generateKeyPair, type KeyPair, readPublicKey } from "hawser/keys";
-import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { afterAll, afterEach, describe, expect, test } from "vitest";
 import { freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { KeyValueClient } from "../../examples/key-value/key-value-client.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
 import { publicCertificate } from "../../runtime/security/certificate.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { sourceFlags } from "../support/node-flags.ts";
+import { eventually } from "../support/until.ts";
 
 /** Tests examples/key-value/server.ts as a system service, as docs/operations.md describes it. */
 const directory = mkdtempSync(join(tmpdir(), "hawser-service-"));
@@ -18,7 +20,7 @@ afterEach(() => Promise.all(running.splice(0).map((process) => process.kill())))
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const script = join(import.meta.dirname, "../../examples/key-value/server.ts");
-const program = ["--conditions=hawser-source", "--import", "tsx", script];
+const program = [...sourceFlags, script];
 
 test.skipIf(!isInstalled("python3", "systemd-notify"))(
   "systemd is told when it serves",
@@ -66,7 +68,7 @@ test("keys of clients come and go at SIGHUP, and a file that holds none changes 
   await expect(KeyValueClient.connect({ ...options(alice), connectTimeoutMs: 1_000 })).rejects.toThrow(
     "is not on the list",
   );
-}, 60_000);
+});
 
 describe("a server that cannot listen names the flag that helps", () => {
   test("at an address that is in use", async () => {
@@ -74,12 +76,12 @@ describe("a server that cannot listen names the flag that helps", () => {
     await serve(["--address", address, "--data", join(directory, "first")]).says("serving at");
     const second = serve(["--address", address, "--data", join(directory, "second")]);
     await second.says("or choose another port by --address");
-  }, 60_000);
+  });
 
   test("where other machines could come in without a key", async () => {
     const server = serve(["--address", "tcp://0.0.0.0:0", "--data", join(directory, "open")]);
     await server.says("give the server keys (--curve-keys and --curve-clients), or set --insecure");
-  }, 60_000);
+  });
 });
 
 test.skipIf(!isInstalled("etcd"))(
@@ -113,7 +115,7 @@ function start(command: string, args: readonly string[], environment = process.e
   return {
     lines,
     signal: (name) => process.kill(started.pid ?? 0, name),
-    says: (words) => vi.waitFor(() => expect(lines.join("\n")).toContain(words), { timeout: 30_000 }),
+    says: (words) => eventually(() => expect(lines.join("\n")).toContain(words)),
   };
 }
 

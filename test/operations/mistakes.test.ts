@@ -1,18 +1,19 @@
 import type { ServerReport } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type EtcdCluster, findEtcd, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { ask, open, type Served, serve } from "../support/admin-stage.ts";
+import { eventually } from "../support/until.ts";
 
 /**
  * Tests wrong settings of servers that share an etcd. Each is reported, and clients of the correct servers are not
  * affected.
  */
-describe.skipIf(!hasEtcd())("servers that share an etcd", { timeout: 60_000 }, () => {
+describe.skipIf(!hasEtcd())("servers that share an etcd", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
     etcd = await startEtcdCluster(1);
-  }, 60_000);
+  });
   afterAll(() => etcd.end());
 
   test("another service under the same prefix is refused, and told what to do", async () => {
@@ -34,7 +35,7 @@ describe.skipIf(!hasEtcd())("servers that share an etcd", { timeout: 60_000 }, (
   test("a member that does not know its leader is not ready, and says why", async () => {
     const { goesOn } = await startLeader("stranger/");
     const { served, reports } = await start("stranger/", "b", { b: MEMBERS.b });
-    await vi.waitFor(() => expect(reports).toContainEqual({ type: "ledByStranger", leader: "a" }));
+    await eventually(() => expect(reports).toContainEqual({ type: "ledByStranger", leader: "a" }));
     expect(await ask(served.admin, "/readyz")).toMatchObject({
       status: 503,
       body: expect.stringContaining("the option members lacks it"),
@@ -47,7 +48,7 @@ describe.skipIf(!hasEtcd())("servers that share an etcd", { timeout: 60_000 }, (
   test("a second process under one name is not ready, says why, and leads when the first one has ended", async () => {
     const { right, goesOn } = await startLeader("name/");
     const { served, reports } = await start("name/", "a", MEMBERS);
-    await vi.waitFor(() => expect(reports).toContainEqual({ type: "nameTaken" }));
+    await eventually(() => expect(reports).toContainEqual({ type: "nameTaken" }));
     expect(await ask(served.admin, "/readyz")).toMatchObject({
       status: 503,
       body: expect.stringContaining("another process runs under the name of this member"),
@@ -55,7 +56,7 @@ describe.skipIf(!hasEtcd())("servers that share an etcd", { timeout: 60_000 }, (
     await goesOn();
     expect(right.reports).not.toContainEqual({ type: "nameTaken" });
     await right.served.server.stop();
-    await vi.waitFor(() => expect(served.server.leadership.role).toBe("leader"), { timeout: 20_000 });
+    await eventually(() => expect(served.server.leadership.role).toBe("leader"));
     expect(await ask(served.admin, "/readyz")).toMatchObject({ status: 200 });
   });
 
@@ -63,18 +64,18 @@ describe.skipIf(!hasEtcd())("servers that share an etcd", { timeout: 60_000 }, (
     await startLeader("gone/");
     const { served } = await start("gone/", "b", MEMBERS);
     const readiness = () => ask(served.admin, "/readyz");
-    await vi.waitFor(async () => expect(await readiness()).toMatchObject({ status: 200 }));
+    await eventually(async () => expect(await readiness()).toMatchObject({ status: 200 }));
     await Promise.all(etcd.members.map((member) => member.kill()));
     const gone = { status: 503, body: expect.stringContaining("cannot reach the store of the log") };
-    await vi.waitFor(async () => expect(await readiness()).toMatchObject(gone), { timeout: 20_000 });
+    await eventually(async () => expect(await readiness()).toMatchObject(gone));
     await Promise.all(etcd.members.map((member) => member.restart()));
-    await vi.waitFor(async () => expect(await readiness()).toMatchObject({ status: 200 }), { timeout: 20_000 });
+    await eventually(async () => expect(await readiness()).toMatchObject({ status: 200 }));
   });
 
   /** The leader of a service, and a function that checks whether it serves clients. */
   async function startLeader(prefix: string) {
     const right = await start(prefix, "a", MEMBERS);
-    await vi.waitFor(() => expect(right.served.server.leadership.role).toBe("leader"), { timeout: 20_000 });
+    await eventually(() => expect(right.served.server.leadership.role).toBe("leader"));
     const client = await open(right.served);
     const goesOn = async () => expect(await client.submit(Buffer.from("add x"))).toBeInstanceOf(Uint8Array);
     return { right, goesOn };

@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ConnectOptions } from "hawser/client";
 import { readKeyPair, readPublicKey } from "hawser/keys";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { SteadyClient } from "../../examples/cluster/steady-client.ts";
 import { KeyValueClient } from "../../examples/key-value/key-value-client.ts";
+import { eventually } from "../support/until.ts";
 import { Machines } from "./machines.ts";
 
 /**
@@ -24,7 +25,7 @@ const sections = page
 const programs = ["etcd", "etcdctl", "openssl", "curl", "bash"];
 const missing = programs.filter((program) => !isInstalled(program));
 
-describe.skipIf(missing.length > 0)("docs/operations.md", { timeout: 120_000 }, () => {
+describe.skipIf(missing.length > 0)("docs/operations.md", () => {
   let directory: string;
   let machines: Machines;
   let client: SteadyClient | undefined;
@@ -38,7 +39,7 @@ describe.skipIf(missing.length > 0)("docs/operations.md", { timeout: 120_000 }, 
     await client?.close();
     await machines[Symbol.asyncDispose]();
     rmSync(directory, { recursive: true });
-  }, 30_000);
+  });
 
   test.each(sections)("$title", async ({ title, blocks }) => {
     await before[title]?.();
@@ -104,7 +105,7 @@ describe.skipIf(missing.length > 0)("docs/operations.md", { timeout: 120_000 }, 
 
 async function goesOn(client: SteadyClient): Promise<void> {
   const enough = client.figures.answered + 200;
-  await vi.waitFor(() => expect(client.figures.answered).toBeGreaterThan(enough), { timeout: 40_000 });
+  await eventually(() => expect(client.figures.answered).toBeGreaterThan(enough));
   expect(client.figures).toMatchObject({ failed: 0, appliedTwice: 0 });
 }
 

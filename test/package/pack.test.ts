@@ -31,7 +31,7 @@ beforeAll(() => {
   files = packed.files.map(({ path }) => path);
   unpackedSize = packed.unpackedSize;
   install();
-}, 120_000);
+});
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -82,7 +82,7 @@ test("publint has nothing to say", () => {
   });
   expect(result.stdout).toContain("All good!");
   expect(result.status).toBe(0);
-}, 60_000);
+});
 
 test("types resolve for every consumer", () => {
   const schemas = ["./messages.yaml", "./meta-schema.json", "./model-schema.json", "./vectors-schema.json"];
@@ -92,7 +92,7 @@ test("types resolve for every consumer", () => {
   expect(result.stdout).toContain('"hawser/server/lmdb"');
   expect(result.stdout).toContain('"hawser/server/etcd"');
   expect(result.status).toBe(0);
-}, 60_000);
+});
 
 test("a program in strict TypeScript compiles against it and runs", () => {
   writeFileSync(
@@ -151,7 +151,7 @@ await connect({ members: { a: server.address }, curve }).catch((error: Error) =>
     stderr: "",
     status: 0,
   });
-}, 60_000);
+});
 
 test("hawser/prometheus needs no other package, and hawser/opentelemetry names the one that it needs", () => {
   const program = `

@@ -26,7 +26,7 @@ const cases = (["scala", "typescript"] as const).flatMap((kind) =>
   ),
 );
 
-test.each(cases)("a client in $kind over $transport outlives $signal", { timeout: 60_000 }, async (world) => {
+test.each(cases)("a client in $kind over $transport outlives $signal", async (world) => {
   const { kind, transport, signal } = world;
   const directory = join(folder, `${kind}-${transport}-${signal}`);
   const address = `tcp://127.0.0.1:${await freePort()}`;
@@ -62,7 +62,6 @@ const tooLong = [limits.payloadBytesMax + 1, limits.frameBytesMax + 1, 8 * MiB];
 
 test.each(cases.filter(({ signal }) => signal === "SIGTERM"))(
   "commands over the limits of $transport end alone for a client in $kind",
-  { timeout: 60_000 },
   async (world) => {
     const { kind, transport } = world;
     const create = transports[transport];
@@ -83,9 +82,7 @@ test.each(cases.filter(({ signal }) => signal === "SIGTERM"))(
   },
 );
 
-test("a client that sends nothing but what is too long holds up nobody, and costs no memory", {
-  timeout: 60_000,
-}, async () => {
+test("a client that sends nothing but what is too long holds up nobody, and costs no memory", async () => {
   const server = new ChildServer(new URL("./memory-server.child.ts", import.meta.url), []);
   const address = await server.start();
   onTestFinished(() => void server.end("SIGKILL"));

@@ -34,9 +34,6 @@ test.each([
   ["zeromq", createZeromqTransport, 1],
 ] as const)(
   "a client that asks a follower in a circle does so rarely over %s",
-  {
-    timeout: 60_000,
-  },
   async (_name, createTransport, dials) => {
     const transport = counting(createTransport());
     await using server = await startServer({

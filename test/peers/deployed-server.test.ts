@@ -20,7 +20,7 @@ const MiB = 2 ** 20;
 test.each([
   ["zmtp", createZmtpTransport],
   ["zeromq", createZeromqTransport],
-] as const)("a client takes a long answer of a deployed server over %s", { timeout: 60_000 }, async (_name, create) => {
+] as const)("a client takes a long answer of a deployed server over %s", async (_name, create) => {
   const address = await serve(create({ frameBytesMax: 64 * MiB, queueBytesMax: 64 * MiB }));
   const client = await connect({ members: { a: address }, transport: create() });
   const [long, short] = await Promise.all([client.query(new Uint8Array(1)), client.submit(Buffer.from("x"))]);
@@ -32,49 +32,45 @@ test.each([
 test.each([
   ["zmtp", createZmtpTransport],
   ["zeromq", createZeromqTransport],
-] as const)(
-  "a client goes on when a deployed server is restarted over %s",
-  { timeout: 60_000 },
-  async (_name, create) => {
-    const directory = mkdtempSync(join(tmpdir(), "hawser-deployed-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    const address = `tcp://127.0.0.1:${await freePort()}`;
-    const start = async () => {
-      const manner = new DeployedServerManner();
-      const server = await startServer({
-        memberId: "a",
-        address,
-        engine: lmdbEngine({ directory }),
-        stateMachine: new Journal(),
-        transport: inDeployedManner(create(), manner),
-        protocolVersionMax: 1,
-      });
-      return async () => {
-        manner.isStopping = true;
-        await server.stop();
-      };
+] as const)("a client goes on when a deployed server is restarted over %s", async (_name, create) => {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-deployed-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const address = `tcp://127.0.0.1:${await freePort()}`;
+  const start = async () => {
+    const manner = new DeployedServerManner();
+    const server = await startServer({
+      memberId: "a",
+      address,
+      engine: lmdbEngine({ directory }),
+      stateMachine: new Journal(),
+      transport: inDeployedManner(create(), manner),
+      protocolVersionMax: 1,
+    });
+    return async () => {
+      manner.isStopping = true;
+      await server.stop();
     };
-    let stop = await start();
-    const client = await connect({ members: { a: address }, transport: create() });
-    const lines = Array.from({ length: 30 }, (_, count) => `line ${count}`);
-    const submitted: Promise<unknown>[] = [];
-    for (const [count, line] of lines.entries()) {
-      const answer = client.submit(Buffer.from(line));
-      submitted.push(answer);
-      if (count < 10) await answer;
-      if (count !== 20) continue;
-      await stop();
-      stop = await start();
-    }
-    await Promise.all(submitted);
-    const journal = await readJournal(async (text) => Buffer.from(await client.query(Buffer.from(text))).toString());
-    expect(journal).toEqual(lines);
-    await client.close();
+  };
+  let stop = await start();
+  const client = await connect({ members: { a: address }, transport: create() });
+  const lines = Array.from({ length: 30 }, (_, count) => `line ${count}`);
+  const submitted: Promise<unknown>[] = [];
+  for (const [count, line] of lines.entries()) {
+    const answer = client.submit(Buffer.from(line));
+    submitted.push(answer);
+    if (count < 10) await answer;
+    if (count !== 20) continue;
     await stop();
-  },
-);
+    stop = await start();
+  }
+  await Promise.all(submitted);
+  const journal = await readJournal(async (text) => Buffer.from(await client.query(Buffer.from(text))).toString());
+  expect(journal).toEqual(lines);
+  await client.close();
+  await stop();
+});
 
-test("an answer that is longer than a client takes fails that call alone", { timeout: 60_000 }, async () => {
+test("an answer that is longer than a client takes fails that call alone", async () => {
   const address = await serve(createZmtpTransport({ frameBytesMax: 64 * MiB, queueBytesMax: 64 * MiB }));
   const client = await connect({ members: { a: address }, transport: createZmtpTransport({ frameBytesMax: MiB }) });
   const seen: string[] = [];

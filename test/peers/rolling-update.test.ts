@@ -18,7 +18,7 @@ describeWithEtcd("while a cluster is updated", () => {
   test.each([
     ["zmtp", createZmtpTransport],
     ["zeromq", createZeromqTransport],
-  ] as const)("a deployed client in Scala goes on over %s", { timeout: 120_000 }, async (_name, createTransport) => {
+  ] as const)("a deployed client in Scala goes on over %s", async (_name, createTransport) => {
     const { endpoints } = await startEtcd(1);
     const prefix = newPrefix();
     const addresses: Record<string, string> = {};

@@ -21,7 +21,7 @@ const HEAP_BYTES_MAX = 1_000_000;
 /** The memory that results share, of which one piece is always in use. */
 const SLAB_BYTES = 64 * 1024;
 
-test("a million decoded and refused frames leave nothing behind", { timeout: 90_000 }, async () => {
+test("a million decoded and refused frames leave nothing behind", async () => {
   const child = new Child("property/codec-heap.child.ts", []);
   const figures: Figures = JSON.parse(await child.said("{"));
   expect(await child.ended()).toEqual({ code: 0, signal: null });

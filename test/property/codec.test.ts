@@ -31,7 +31,7 @@ describe.each(codecs)("$family.name $version.number", (codec) => {
     }
   });
 
-  test(`bytes give a message or one WireError (HAWSER_SEED=${seed})`, { timeout: 60_000 }, () => {
+  test(`bytes give a message or one WireError (HAWSER_SEED=${seed})`, () => {
     const random = seededRandom(seed ^ 0x5eed);
     const messages = new RandomMessages(random, version);
     let refused = 0;

@@ -22,6 +22,7 @@ import {
   serverKeys,
   shakeHands,
 } from "../support/curve-ends.ts";
+import { tries } from "../support/effort.ts";
 
 /** Tests CURVE with an attacker between the two ends who can change all bytes. */
 const sodium = loadSodium();
@@ -206,7 +207,7 @@ describe("cookies", () => {
           if (age >= limits.cookieKeyLifetimeMs) expect(found).toBeUndefined();
         },
       ),
-      { numRuns: 200 },
+      { numRuns: tries(200) },
     );
   });
 

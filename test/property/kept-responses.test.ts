@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { type CachedResponse, KeptResponses } from "../../runtime/protocol/replicated/kept-responses.ts";
+import { tries } from "../support/effort.ts";
 
 /** A third of the limit for a session, so that a few of them exceed it. */
 const long = new Uint8Array(limits.cachedResponseBytesMax / 3);
@@ -68,7 +69,7 @@ test("keeps, finds, forgets and drops what a map would, in whatever order ids co
         for (let id = -21; id < 82; id++) expect(kept.get(id)?.requestId).toBe(model.responses.get(id)?.requestId);
       }
     }),
-    { numRuns: 200 },
+    { numRuns: tries(200) },
   );
 });
 

@@ -4,6 +4,7 @@ import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts"
 import { limits } from "../../runtime/limits.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
 import type { CommandContext, StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
+import { tries } from "../support/effort.ts";
 
 /** Outboxes are full after a few pieces of work. */
 const lowered = { ...limits, serverRequestsPendingMax: limits.workHeldMax + 2 };
@@ -186,6 +187,6 @@ test("work is with one session that can do it, waits only when none can take it,
         cluster.acknowledge(String(holder));
       }
     }),
-    { numRuns: 300 },
+    { numRuns: tries(300) },
   );
 });

@@ -42,7 +42,7 @@ describe("whatever frames come, however they are cut", () => {
       fc.property(fc.array(shortFrame, { maxLength: 6 }), (frames) => {
         expect(read(singleBytes(streamOf(frames)))).toEqual(described(frames));
       }),
-      { numRuns: 200 },
+      { numRuns: tries(200) },
     );
   });
 
@@ -200,7 +200,7 @@ describe("memory", () => {
           hasReserved ||= allocate.mock.calls.length > 0;
         }
       }),
-      { numRuns: 100 },
+      { numRuns: tries(100) },
     );
     expect(hasReserved).toBe(true);
     allocate.mockRestore();

@@ -11,9 +11,7 @@ import { Ledger } from "./programs/ledger.ts";
 import { describeWithReleasedSources, runReleased } from "./released-code.ts";
 
 describeWithEtcd("a store in etcd", () => {
-  test("that the released code has written is opened whole, one of a newer hawser is refused", {
-    timeout: 60_000,
-  }, async () => {
+  test("that the released code has written is opened whole, one of a newer hawser is refused", async () => {
     const keys: readonly StoredKey[] = JSON.parse(readFileSync(join(fixtures, "etcd/store.json"), "utf8"));
     const [endpoint = ""] = (await startEtcd(1)).endpoints;
     const engine = () => etcdEngine({ endpoints: [endpoint], memberId: "a" });
@@ -42,7 +40,7 @@ describeWithEtcd("a store in etcd", () => {
         const range = await administer(endpoints[0] ?? "", "kv/range", { key: base64("hawser/snapshot") });
         return "kvs" in (range as object);
       };
-      await expect.poll(isMoved, { timeout: 10_000 }).toBe(true);
+      await expect.poll(isMoved).toBe(true);
       await server.stop();
       const service = JSON.stringify({ endpoints, memberId: "b" });
       const problem = "hawser/snapshot in etcd has format 2, this hawser reads up to 1";

@@ -17,11 +17,11 @@ import { describeWithReleasedCode } from "./released-code.ts";
 
 /** These tests run the released code. They are slower than the other tests, which only open its files. */
 describeWithReleasedCode("the released code", (packages) => {
-  test("every export of the package is there, and programs can use it as they did", { timeout: 180_000 }, () => {
+  test("every export of the package is there, and programs can use it as they did", () => {
     expect(brokenExports(packages())).toEqual([]);
   });
 
-  test("programs of its examples and documents compile unchanged", { timeout: 180_000 }, () => {
+  test("programs of its examples and documents compile unchanged", () => {
     expect(compileOldPrograms(packages())).toBe("");
   });
 
@@ -29,16 +29,14 @@ describeWithReleasedCode("the released code", (packages) => {
     ["key-value", ["--once"]],
     ["counter", []],
     ["work-queue", []],
-  ])("its example %s runs unchanged", { timeout: 180_000 }, async (name, args) => {
+  ])("its example %s runs unchanged", async (name, args) => {
     const address = name === "key-value" ? ["--address", `tcp://127.0.0.1:${await freePort()}`] : [];
     const printed = await runBeside(packages().today, `examples/${name}/demo.ts`, ...args, ...address);
     expect(printed).not.toContain("NOT SO");
     expect(printed).toContain("✓");
   });
 
-  test("codecs that it has generated work with today's hawser/wire, and today's write the same bytes", {
-    timeout: 180_000,
-  }, async () => {
+  test("codecs that it has generated work with today's hawser/wire, and today's write the same bytes", async () => {
     const printed = await runBeside(
       packages().today,
       "programs/check-codecs.child.ts",
@@ -47,7 +45,7 @@ describeWithReleasedCode("the released code", (packages) => {
     expect(printed).toMatch(/^\d{4,} vectors\n$/);
   });
 
-  test("its client talks with today's servers", { timeout: 180_000 }, async () => {
+  test("its client talks with today's servers", async () => {
     const keys = copyKeys();
     await using open = await serve({});
     await using closed = await serve({ keys });
@@ -56,7 +54,7 @@ describeWithReleasedCode("the released code", (packages) => {
     expect(printed.trim().split("\n")).toEqual(expected);
   });
 
-  test("today's client talks with its servers", { timeout: 180_000 }, async () => {
+  test("today's client talks with its servers", async () => {
     const keys = copyKeys();
     const [open, closed] = [await startReleased({}), await startReleased({ keys })];
     const said: string[] = [];
@@ -64,7 +62,7 @@ describeWithReleasedCode("the released code", (packages) => {
     expect(said).toEqual(expected);
   });
 
-  test("a data directory goes from it to today's server and back", { timeout: 180_000 }, async () => {
+  test("a data directory goes from it to today's server and back", async () => {
     const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const service = { directory, snapshotEntries: 5 };
@@ -84,7 +82,7 @@ describeWithReleasedCode("the released code", (packages) => {
   });
 
   describeWithEtcd("its members and today's", () => {
-    test("lead the same cluster in turns", { timeout: 180_000 }, async () => {
+    test("lead the same cluster in turns", async () => {
       const { endpoints } = await startEtcd(1);
       const addresses = [await freePort(), await freePort()].map((port) => `tcp://127.0.0.1:${port}`);
       const members = { old: addresses[0] ?? "", new: addresses[1] ?? "" };

@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
 
 /** The released commit, as defined in docs/compatibility.md. */
 const releasedCommit = "fcb8afe1ac111d8a5728241b00fa4fd5b75839cd";
@@ -28,7 +29,7 @@ export function describeWithReleasedSources(name: string, tests: (sources: () =>
 
 /** Runs a program in the released sources, with `programs/` of today's tests. Returns its output. */
 export function runReleased(sources: string, program: string, ...args: readonly string[]): string {
-  const all = ["--conditions=hawser-source", "--import", "tsx", program, ...args];
+  const all = [...sourceFlags, program, ...args];
   return execFileSync(process.execPath, all, { cwd: sources, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
 }
 
@@ -57,7 +58,7 @@ function describeWithHistory<Prepared>(
     beforeAll(() => {
       folder = mkdtempSync(join(tmpdir(), "hawser-released-"));
       prepared = prepare(folder);
-    }, 300_000);
+    });
     afterAll(() => rmSync(folder, { recursive: true }), 60_000);
     tests(() => prepared ?? notInstalled());
   });

@@ -17,7 +17,7 @@ describeWithReleasedSources("schemas that the released hawser has locked", (sour
       for (const version of versions)
         runReleased(sources(), "codegen/cli.ts", "freeze", version, `${schemas}/${name}.yaml`);
     }
-  }, 180_000);
+  });
 
   test.each(locked)("$name is what its lock says, and stays locked", async ({ name, versions }) => {
     const schema = copyOf(name);

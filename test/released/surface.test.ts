@@ -10,9 +10,9 @@ describeWithReleasedSources("the released hawser", (sources) => {
   beforeAll(async () => {
     released = JSON.parse(runReleased(sources(), "programs/print-surface.child.ts"));
     today = await surfaceOfServer();
-  }, 180_000);
+  });
 
-  test("today's commands have its options", { timeout: 300_000 }, () => {
+  test("today's commands have its options", () => {
     const help = runReleased(sources(), "codegen/cli.ts", "--help");
     const names = [...help.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name = ""]) => name);
     expect(names).toContain("doctor");

@@ -58,7 +58,7 @@ async function inPage(address: string): Promise<Story> {
 }
 
 describeWithBrowser("in every runtime", () => {
-  test("the client's conversations go as they are written", { timeout: 240_000 }, async () => {
+  test("the client's conversations go as they are written", async () => {
     const folder = join(import.meta.dirname, "../transcript/client");
     const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
     const entry = join(folder, "../client-replay.ts");
@@ -69,7 +69,7 @@ describeWithBrowser("in every runtime", () => {
     expect(await opened.page.evaluate(replay), "Chromium").toEqual(texts);
   });
 
-  test("a client keeps its session, and each command is applied once", { timeout: 240_000 }, async () => {
+  test("a client keeps its session, and each command is applied once", async () => {
     await bundle(join(import.meta.dirname, "program-in-process.ts"));
     const address = `ws://127.0.0.1:${await freePort()}/hawser`;
     const server = new ChildServer(new URL("../service/journal.child.ts", import.meta.url), [

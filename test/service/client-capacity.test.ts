@@ -70,7 +70,7 @@ test("without it, a burst over the limit is refused at once", async () => {
 
 test("payloads of the greatest length have room too, one after the other", async () => {
   const client = await start();
-  const long = Buffer.alloc(limits.payloadBytesMax, "add ");
+  const long = Buffer.from("add ".padEnd(limits.payloadBytesMax, "x"));
   const results = await Promise.all(
     Array.from({ length: 40 }, async () => {
       await client.capacity();

@@ -9,6 +9,7 @@ import { connect, isSessionError } from "hawser/client";
 import { type CommandContext, type Server, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, expect, test } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
 import { Notebook } from "../support/notebook.ts";
 
 const cleanups: (() => unknown)[] = [];
@@ -46,9 +47,7 @@ function temporaryFile(): string {
   return join(directory, "session");
 }
 
-test("killed and started again, a client goes on with its session, and no answer belongs to another command", {
-  timeout: 120_000,
-}, async () => {
+test("killed and started again, a client goes on with its session, and no answer belongs to another command", async () => {
   const echo = new Echo();
   const server = await serve(echo);
   const file = temporaryFile();
@@ -149,8 +148,9 @@ test("server requests that the process before did not acknowledge come again", a
 
 function startChild(address: string, file: string): ChildProcess {
   const script = fileURLToPath(new URL("./restarting-client.child.ts", import.meta.url));
-  const flags = ["--conditions=hawser-source", "--import", "tsx"];
-  const child = spawn(process.execPath, [...flags, script, address, file], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [...sourceFlags, script, address, file], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   cleanups.push(async () => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     child.kill("SIGKILL");

@@ -8,7 +8,6 @@ import { ChildServer } from "../support/child-server.ts";
 
 test.each(["zmtp", "zeromq"] as const)(
   "over %s: an answer that came while the process stood still wins over the timeout",
-  { timeout: 60_000 },
   async (transport) => {
     const directory = mkdtempSync(join(tmpdir(), "hawser-standstill-"));
     const file = join(directory, "answered");

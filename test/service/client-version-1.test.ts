@@ -33,7 +33,7 @@ async function serveVersion1(answerBytes: number): Promise<{ address: string; qu
   return server;
 }
 
-test("an answer that is longer than what we send is taken, and the others go on", { timeout: 60_000 }, async () => {
+test("an answer that is longer than what we send is taken, and the others go on", async () => {
   await using server = await serveVersion1(20 * 2 ** 20);
   const client = await connect({ members: { a: server.address } });
   const [long, short] = await Promise.all([client.query(Buffer.from("list")), client.submit(Buffer.from("x"))]);

@@ -66,7 +66,7 @@ test.each(["an iterator that waits", "a stream that waits"])(
   },
 );
 
-test("jobs that fail come again, and all are done in the end", { timeout: 60_000 }, async () => {
+test("jobs that fail come again, and all are done in the end", async () => {
   const client = await start({ acknowledge: "explicit" });
   const count = 2 * limits.serverRequestsInFlightMax;
   const sent = send(client, count);

@@ -20,12 +20,11 @@ const CLIENTS = 5;
 const IN_FLIGHT = 12;
 /** A small number, so that many kills hit a snapshot. */
 const SNAPSHOT_ENTRIES = 40;
-const TIMEOUT_MS = 240_000;
 
 const directory = mkdtempSync(join(tmpdir(), "hawser-crash-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test(`${KILLS} kills under load from ${CLIENTS} clients`, { timeout: TIMEOUT_MS }, async () => {
+test(`${KILLS} kills under load from ${CLIENTS} clients`, async () => {
   const seed = anySeed();
   console.log(`crash test: HAWSER_SEED=${seed}`);
   const random = seededRandom(seed);
@@ -37,7 +36,7 @@ test(`${KILLS} kills under load from ${CLIENTS} clients`, { timeout: TIMEOUT_MS 
   ]);
   await server.start();
   // If processes start slowly, the server is down most of the time, and clients reconnect with growing pauses.
-  const options = { members: { "node-1": address }, requestTimeoutMs: TIMEOUT_MS };
+  const options = { members: { "node-1": address }, requestTimeoutMs: 600_000 };
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => connect(options)));
   const sessionIds = clients.map((client) => client.sessionId);
 

@@ -5,9 +5,7 @@ import { open, submit } from "./scenarios/stage.ts";
 
 const LEASE_MS = 6_000;
 
-test("a server that is paused for longer than a lease keeps the sessions of those who are alive", {
-  timeout: 60_000,
-}, async () => {
+test("a server that is paused for longer than a lease keeps the sessions of those who are alive", async () => {
   const server = new Child("service/short-lease.child.ts", [String(LEASE_MS)]);
   try {
     const clients = await Promise.all(Array.from({ length: 8 }, async () => open(await server.said("tcp:"))));

@@ -80,7 +80,7 @@ describeWithEtcd("with etcd", () => {
   test.each([
     ["the log", 1_000],
     ["a snapshot", ENTRIES_OF_RUN],
-  ])("time goes on from the last entry after a restart from %s", { timeout: 60_000 }, async (_, entries) => {
+  ])("time goes on from the last entry after a restart from %s", async (_, entries) => {
     const { endpoints } = await startEtcd(1);
     await checkThatTimeNeverGoesBack(() => etcdEngine({ endpoints, memberId: "a" }), entries);
   });

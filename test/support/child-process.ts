@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { sourceFlags } from "./node-flags.ts";
 
 /** Runs a test program (`*.child.ts`, by its path in `test/`) in its own process, and reads its output line by line. */
 export class Child {
@@ -14,7 +15,7 @@ export class Child {
   /** `shell` is a command that ends in `exec "$@"`. It starts the program with other limits. */
   constructor(program: string, args: readonly string[], shell?: string) {
     const path = fileURLToPath(new URL(program, new URL("../", import.meta.url)));
-    const node = [process.execPath, "--conditions=hawser-source", "--import", "tsx", path, ...args];
+    const node = [process.execPath, ...sourceFlags, path, ...args];
     const [command = "", ...rest] = shell === undefined ? node : ["/bin/sh", "-c", shell, "sh", ...node];
     this.process = spawn(command, rest, { stdio: ["pipe", "pipe", "pipe"] });
     this.process.stderr?.on("data", (bytes: Buffer) => {

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { sourceFlags } from "./node-flags.ts";
 
 /** Runs a server program in its own process. Its first line of output means that it serves. */
 export class ChildServer {
@@ -19,8 +20,7 @@ export class ChildServer {
 
   /** Resolves with the first line, when the program serves. */
   async start(): Promise<string> {
-    const flags = ["--conditions=hawser-source", "--import", "tsx"];
-    const child = spawn(process.execPath, [...flags, this.#script, ...this.#args], {
+    const child = spawn(process.execPath, [...sourceFlags, this.#script, ...this.#args], {
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.#child = child;

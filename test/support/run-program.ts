@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { createRequire } from "node:module";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
+import { sourceFlags } from "./node-flags.ts";
 
 /** The exit code of a program, and its output. */
 export interface Outcome {
@@ -23,7 +23,7 @@ export function runProgram(
   }: { readonly env?: Readonly<Record<string, string>>; readonly input?: string | Uint8Array } = {},
 ): Outcome {
   const { FORCE_COLOR: _force, NO_COLOR: _no, ...inherited } = process.env;
-  const { status, stdout, stderr } = spawnSync(process.execPath, ["--import", tsx, program, ...args], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...sourceFlags, program, ...args], {
     cwd,
     encoding: "utf8",
     env: { ...inherited, ...env },
@@ -31,5 +31,3 @@ export function runProgram(
   });
   return { status, stdout, stderr };
 }
-
-const tsx = pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;

@@ -1,3 +1,6 @@
-/** Properties that are tested with fast-check have the seed that `HAWSER_SEED` gives, too. */
+import fc from "fast-check";
+import { tries } from "./effort.ts";
+
+/** Properties that are tested with fast-check follow `HAWSER_SEED` and `HAWSER_EFFORT`, too. */
 const seed = process.env["HAWSER_SEED"];
-if (seed !== undefined) (await import("fast-check")).configureGlobal({ seed: Number(seed) });
+fc.configureGlobal({ numRuns: tries(100), ...(seed === undefined ? {} : { seed: Number(seed) }) });

@@ -16,6 +16,7 @@ import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "
 import { openTelemetry } from "hawser/opentelemetry";
 import { afterEach, expect, test } from "vitest";
 import { histogramBounds, type MetricName, metrics } from "../../runtime/telemetry/metrics.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { attach, ToySource, toyServer } from "./figures.ts";
 
 const cleanups: (() => unknown)[] = [];
@@ -168,7 +169,7 @@ test("a program without telemetry loads none of its modules", () => {
     await server.stop();
     const loaded = Object.keys(createRequire(import.meta.url).cache);
     console.log(loaded.filter((path) => path.includes("opentelemetry") || path.includes("telemetry/sources")));`;
-  const args = ["--conditions=hawser-source", "--import", "tsx", "--input-type=module", "--eval", program];
+  const args = [...sourceFlags, "--input-type=module", "--eval", program];
   const ran = spawnSync(process.execPath, args, { cwd: join(import.meta.dirname, "../.."), encoding: "utf8" });
   expect(ran).toMatchObject({ stdout: "[]\n", stderr: "", status: 0 });
 });

@@ -59,9 +59,7 @@ describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
     ];
     await expect.poll(staying, { timeout: shownOutWithinMs }).toEqual([]);
     for (const { socket } of guests) socket.destroy();
-    await expect
-      .poll(async () => (await measure(child)).descriptors, { timeout: 5_000 })
-      .toBeLessThanOrEqual(before.descriptors);
+    await expect.poll(async () => (await measure(child)).descriptors).toBeLessThanOrEqual(before.descriptors);
     await served(neighbours);
   });
 
@@ -86,9 +84,7 @@ describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
     expect((during.resident - before.resident) / silentGuests).toBeLessThan(silentGuestBytesMax);
     expect(guests.filter(({ closed }) => closed)).toEqual([]);
     await expect.poll(() => guests.filter(({ closed }) => !closed).length, { timeout: 2 * crowdTimeoutMs }).toBe(0);
-    await expect
-      .poll(async () => (await measure(child)).descriptors, { timeout: 5_000 })
-      .toBeLessThanOrEqual(before.descriptors);
+    await expect.poll(async () => (await measure(child)).descriptors).toBeLessThanOrEqual(before.descriptors);
     await served(neighbours);
   });
 

@@ -164,7 +164,7 @@ test("a client that is gone without a word is lost", async () => {
   // The guest answers no ping.
   await server.lost.next();
   expect(await bystander.echo("after")).toBe("after");
-}, 20_000);
+});
 
 test("a client that floods and resets takes only itself down", async () => {
   const { server, bystander, port } = await listen();

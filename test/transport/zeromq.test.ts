@@ -154,7 +154,7 @@ describe("what it costs", () => {
     await Promise.all(clients.map((client) => client.echo("still here")));
   });
 
-  test("20,000 round trips at odd moments never stall", { timeout: 60_000 }, async () => {
+  test("20,000 round trips at odd moments never stall", async () => {
     const server = await stage.listen(zeromq, { echoes: true });
     const clients = Array.from({ length: 4 }, () => stage.connect(zeromq, server.listener.address));
     let state = 1;

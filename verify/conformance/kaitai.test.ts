@@ -41,7 +41,7 @@ describe.each(subjects.map((subject) => [subject.id, subject] as const))("%s", (
 
 const targets = ["cpp_stl", "csharp", "go", "java", "lua", "nim", "perl", "php", "python", "ruby", "rust"];
 
-test.each(targets)("every .ksy compiles to %s", { timeout: 60_000 }, async (target) => {
+test.each(targets)("every .ksy compiles to %s", async (target) => {
   for (const { ksy } of subjects) {
     // The compiler does not support validation for Nim, and throws an exception.
     const parsed = parse(ksy, (key: unknown, value: unknown) =>
@@ -65,7 +65,7 @@ const directions = [
 ];
 
 describe.each(directions)("random messages of the $family", ({ family, messages, encode }) => {
-  test.each<ProtocolVersion>([1, 2])("are read in version %i", { timeout: 120_000 }, async (version) => {
+  test.each<ProtocolVersion>([1, 2])("are read in version %i", async (version) => {
     const subject = subjectNamed(`zraft_v${version}_${family}`);
     const read = await kaitaiReader(subject.ksy);
     const arbitrary: fc.Arbitrary<unknown> = messages(version);

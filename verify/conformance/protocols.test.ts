@@ -54,7 +54,7 @@ test.each(all)("readers of %s take all random frames that hawser's decoder takes
   }
 });
 
-test.each(languages.map(({ target }) => target))("every .ksy compiles to %s", { timeout: 120_000 }, async (target) => {
+test.each(languages.map(({ target }) => target))("every .ksy compiles to %s", async (target) => {
   for (const { ksy } of readers) {
     // The compiler does not support validation for Nim.
     const parsed = parse(ksy, (key: unknown, value: unknown) =>
@@ -64,7 +64,7 @@ test.each(languages.map(({ target }) => target))("every .ksy compiles to %s", { 
   }
 });
 
-test("Python readers find the same", { timeout: 300_000 }, async ({ skip }) => {
+test("Python readers find the same", async ({ skip }) => {
   const python = languages.find((language) => language.name === "Python");
   if (python === undefined) throw new Error("there is no Python");
   const { buildWriters: _, ...reading } = python;

@@ -9,7 +9,7 @@ import { runWorld } from "./world.ts";
 
 const root = join(import.meta.dirname, "../..");
 
-test("a hundred worlds break no rule", { timeout: 300_000 }, () => {
+test("a hundred worlds break no rule", () => {
   for (let seed = 1; seed <= 100; seed++) expect(runWorld(seed).violation, `seed ${seed}`).toBeUndefined();
 });
 

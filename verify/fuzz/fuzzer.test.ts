@@ -50,7 +50,7 @@ describe("the fuzzer finds", () => {
   });
   afterAll(() => code.remove());
 
-  test("what four right bytes, one after the other, lead to", { timeout: 60_000 }, () => {
+  test("what four right bytes, one after the other, lead to", () => {
     const fuzzer = fuzzed("hidden", 500_000);
     expect(fuzzer.findings).toMatchObject([{ error: new TypeError("at the end of the rope") }]);
     expect(Buffer.from(fuzzer.findings[0]?.frame ?? []).toString()).toBe("rope");
@@ -127,7 +127,7 @@ test("no input grows without bound", () => {
 });
 
 /** Loading the generator and instrumenting all code takes seconds on a busy machine. */
-describe("npm run verify -- fuzz", { timeout: 60_000 }, () => {
+describe("npm run verify -- fuzz", () => {
   const program = "../verify/fuzz/main.ts";
 
   test("ends with what it did when it is told to", async () => {

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { endWithThisProcess } from "../../examples/cluster/etcd-process.ts";
+import { sourceFlags } from "../../test/support/node-flags.ts";
 
 /** The settings of a process of the fault test. */
 export interface ChildProcessOptions<Message> {
@@ -24,7 +25,7 @@ export class NemesisChild<Message, Order extends object> {
 
   constructor({ script, settings, log, received, ended }: ChildProcessOptions<Message>) {
     const program = fileURLToPath(new URL(script, new URL("../", import.meta.url)));
-    const args = ["--conditions=hawser-source", "--import", "tsx", program, JSON.stringify(settings)];
+    const args = [...sourceFlags, program, JSON.stringify(settings)];
     const errors = openSync(log, "a");
     // The process is detached, so that Ctrl+C only reaches the parent.
     const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", errors, "ipc"], detached: true });

@@ -14,7 +14,7 @@ describeWithBrowser("the manual in a browser", () => {
   let browser: Browser | undefined;
   beforeAll(async () => {
     browser = await launchBrowser();
-  }, 60_000);
+  });
   afterAll(() => browser?.close());
 
   async function read(schema: string, width = 1_200): Promise<Page> {

@@ -25,6 +25,7 @@ import {
 } from "../../../runtime/security/index.ts";
 import { isExposed } from "../../../runtime/security/key-file.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { tries } from "../../support/effort.ts";
 import { sampleSecretKeys } from "../../support/sample-secrets.ts";
 
 let directory: string;
@@ -202,7 +203,7 @@ ${section(...both)}`;
           expect(String(error)).not.toContain(keys.secretKey);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: tries(300) },
     );
   });
 });

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 /** Checks the compiler's message if a codec does not fit its state machine. */
 const root = join(import.meta.dirname, "../../..");
 
-test("a codec that lacks snapshot is told so, before anything else is", { timeout: 60_000 }, () => {
+test("a codec that lacks snapshot is told so, before anything else is", () => {
   const project = new Project({ tsConfigFilePath: join(root, "tsconfig.json"), skipAddingFilesFromTsConfig: true });
   const program = `
     import { type PayloadCodec, typed } from "hawser/server";

@@ -1,0 +1,28 @@
+/**
+ * Lets Node import TypeScript, for the hundreds of programs that tests start. With tsx each of them takes twice as long
+ * to start. `NODE_OPTIONS=--enable-source-maps` gives their stacks the lines of the sources.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { register } from "node:module";
+import { fileURLToPath } from "node:url";
+
+const cache = fileURLToPath(new URL("../../node_modules/.cache/hawser/typescript/", import.meta.url));
+
+// Node loads this file a second time, in the thread that runs the hook.
+if (!import.meta.url.endsWith("?hook")) register(`${import.meta.url}?hook`);
+
+export async function load(url, context, next) {
+  if (!url.endsWith(".ts")) return next(url, context);
+  const text = readFileSync(new URL(url), "utf8");
+  const path = cache + createHash("sha256").update(url).update(text).digest("hex");
+  if (!existsSync(path)) {
+    const { transform } = await import("esbuild");
+    const { code } = await transform(text, { loader: "ts", target: "node20", sourcefile: url, sourcemap: "inline" });
+    mkdirSync(cache, { recursive: true });
+    // Other programs read the cache meanwhile, and tests kill programs at any moment.
+    writeFileSync(`${path}.${process.pid}`, code);
+    renameSync(`${path}.${process.pid}`, path);
+  }
+  return { format: "module", source: readFileSync(path), shortCircuit: true };
+}
