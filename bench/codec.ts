@@ -1,22 +1,23 @@
 /** `npm run bench -- codec` compares hawser's generated codec with other libraries. See bench/README.md. */
 import { parseArgs } from "node:util";
-import type { CaseFigures, LibraryFigures } from "./charts/recorded.ts";
+import type { LibraryFigures } from "./charts/recorded.ts";
 import { checkLibrary } from "./codec/check.ts";
 import { compileSchemas } from "./codec/compiled.ts";
 import { type LibraryName, libraries, libraryNames } from "./codec/library.ts";
-import { measureLibrary } from "./codec/process.ts";
+import { worksOf } from "./codec/library-work.ts";
+import { cases } from "./codec/messages.ts";
 import { protocols } from "./codec/protocols/all.ts";
 import { checkProtocol } from "./codec/protocols/check.ts";
 import { type MessageFigures, measureProtocol } from "./codec/protocols/measure-protocols.ts";
 import { printProtocols, protocolTable } from "./codec/protocols/table.ts";
 import { strictnessOf } from "./codec/strictness.ts";
 import { caseTables, printCases } from "./codec/tables.ts";
+import { type Plan, takeTurns } from "./codec/turns.ts";
 import { recordFigures } from "./figures.ts";
-import { median } from "./measure.ts";
 import { writeTable } from "./readme.ts";
 
-const full = { rounds: 5, warmUpMs: 80, roundMs: 80 };
-const quick: typeof full = { rounds: 1, warmUpMs: 30, roundMs: 20 };
+const full: Plan = { rounds: 5, warmUpMs: 80, roundMs: 40 };
+const quick: Plan = { rounds: 1, warmUpMs: 30, roundMs: 20 };
 
 const help = `npm run bench -- codec [--quick] [--only LIBRARY[,LIBRARY]]
 
@@ -48,10 +49,7 @@ async function main(): Promise<void> {
   writeTable("bench/README.md", "bench:codec-protocols", protocolTable(protocolFigures));
 }
 
-async function measureLibraries(
-  isWanted: (name: string) => boolean,
-  plan: typeof full,
-): Promise<readonly LibraryFigures[]> {
+async function measureLibraries(isWanted: (name: string) => boolean, plan: Plan): Promise<readonly LibraryFigures[]> {
   const names = libraryNames.filter((name) => name === "hawser" || name === "hawser-into" || isWanted(name));
   await compileSchemas(names);
   for (const name of names) await checkLibrary(name);
@@ -62,10 +60,7 @@ async function measureLibraries(
 }
 
 /** hawser's codecs for existing protocols, beside the packages that programs use for them. */
-async function measureProtocols(
-  isWanted: (name: string) => boolean,
-  plan: typeof full,
-): Promise<readonly MessageFigures[]> {
+async function measureProtocols(isWanted: (name: string) => boolean, plan: Plan): Promise<readonly MessageFigures[]> {
   const wanted = protocols.filter((protocol) => isWanted(protocol.package));
   for (const protocol of wanted) checkProtocol(protocol);
   const figures: MessageFigures[] = [];
@@ -77,38 +72,20 @@ async function measureProtocols(
   return figures;
 }
 
-/** The libraries take turns, so that a slow minute of the machine affects all of them. */
-async function measure(names: readonly LibraryName[], plan: typeof full): Promise<readonly LibraryFigures[]> {
-  const rounds = new Map<LibraryName, (readonly CaseFigures[])[]>(names.map((name) => [name, []]));
-  for (let round = 1; round <= plan.rounds; round++) {
-    for (const name of names) {
-      console.error(`${(performance.now() / 1_000).toFixed(0)} s: round ${round} of ${plan.rounds}, ${name}`);
-      rounds.get(name)?.push(await measureLibrary(name, plan));
-    }
-  }
+async function measure(names: readonly LibraryName[], plan: Plan): Promise<readonly LibraryFigures[]> {
+  const script = new URL("./codec/library.child.ts", import.meta.url);
+  const sides = names.map((name) => [name]);
+  const times = await takeTurns(script, sides, cases.length, plan);
   return Promise.all(
-    names.map(async (library) => {
-      const { ownsResult } = await libraries[library].load();
-      const strictness = await strictnessOf(library);
-      return { library, ownsResult, strictness, cases: medians(rounds.get(library) ?? []) };
+    names.map(async (name, side) => {
+      const library = await libraries[name].load();
+      const figures = worksOf(library).map(({ bytes, messages }, index) => {
+        const { encodeNs = Number.NaN, decodeNs = Number.NaN, roundTripNs = Number.NaN } = times[side]?.[index] ?? {};
+        return { name: cases[index]!.name, bytes: Math.round(bytes / messages), encodeNs, decodeNs, roundTripNs };
+      });
+      return { library: name, ownsResult: library.ownsResult, strictness: await strictnessOf(name), cases: figures };
     }),
   );
-}
-
-function medians(rounds: readonly (readonly CaseFigures[])[]): readonly CaseFigures[] {
-  return (rounds[0] ?? []).map(({ name, bytes }, index) => {
-    const middle = (part: "encodeNs" | "decodeNs" | "roundTripNs"): number => {
-      const values = rounds.map((round) => round[index]?.[part] ?? Number.NaN);
-      return Number(median(values).toFixed(1));
-    };
-    return {
-      name,
-      bytes,
-      encodeNs: middle("encodeNs"),
-      decodeNs: middle("decodeNs"),
-      roundTripNs: middle("roundTripNs"),
-    };
-  });
 }
 
 function requireKnown(name: string): void {
