@@ -5,6 +5,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
+import { sourceFlags } from "../test/support/node-flags.ts";
 
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   conformance: () => import("./conformance/main.ts"),
@@ -20,9 +21,10 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 
 /** The runs that every change must pass. These use all processors, so they follow one another. */
-const broadRuns: readonly string[] = ["protocol", "tests", "newer-etcd", "conformance"];
-/** These use one processor each, so as many run at once as there are processors. The longest come first. */
+const broadRuns: readonly string[] = ["protocol", "tests", "newer-etcd"];
+/** These mostly use one processor each, so as many run at once as there are processors. The longest come first. */
 const narrowRuns: readonly string[] = [
+  "conformance",
   "simulate-etcd --mutations --seeds 1500",
   "simulate-mutations",
   "nemesis --seconds 40",
@@ -60,7 +62,7 @@ async function runAll(): Promise<boolean> {
 async function passes(run: string): Promise<boolean> {
   const isBroad = broadRuns.includes(run);
   if (isBroad) console.log(`\n${run}`);
-  const args = [...process.execArgv, import.meta.filename, ...run.split(" ")];
+  const args = [...sourceFlags, "--enable-source-maps", import.meta.filename, ...run.split(" ")];
   const child = spawn(process.execPath, args, { stdio: isBroad ? "inherit" : ["ignore", "pipe", "pipe"] });
   // What programs print at the same time is shown one after the other.
   const printed: Buffer[] = [];

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { register } from "node:module";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const cache = fileURLToPath(new URL("../../node_modules/.cache/hawser/typescript/", import.meta.url));
@@ -15,10 +16,12 @@ if (!import.meta.url.endsWith("?hook")) register(`${import.meta.url}?hook`);
 export async function load(url, context, next) {
   if (!url.endsWith(".ts")) return next(url, context);
   const text = readFileSync(new URL(url), "utf8");
-  const path = cache + createHash("sha256").update(url).update(text).digest("hex");
+  // The folder is no part of the key, so that copies of the sources find their files in the cache.
+  const sourcefile = basename(url);
+  const path = cache + createHash("sha256").update(sourcefile).update(text).digest("hex");
   if (!existsSync(path)) {
     const { transform } = await import("esbuild");
-    const { code } = await transform(text, { loader: "ts", target: "node20", sourcefile: url, sourcemap: "inline" });
+    const { code } = await transform(text, { loader: "ts", target: "node20", sourcefile, sourcemap: "inline" });
     mkdirSync(cache, { recursive: true });
     // Other programs read the cache meanwhile, and tests kill programs at any moment.
     writeFileSync(`${path}.${process.pid}`, code);
