@@ -87,7 +87,8 @@ export class AheadStore implements LogStore {
     const room = entry.payload.length + envelopeBytesMax;
     let current = this.#current;
     if (current === undefined || current.used + room > current.image.length) current = await this.#turnOver();
-    this.confirmClaim();
+    if (this.#failure !== undefined) throw this.#failure;
+    this.#store.assertWritable();
     const record = current.content.record(entry, current.image, current.used);
     try {
       const flushed = current.file.write(record, current.used);
@@ -249,6 +250,7 @@ export type SettledStore = Pick<
   | "append"
   | "assertNotSuperseded"
   | "assertRoom"
+  | "assertWritable"
   | "claim"
   | "close"
   | "confirmClaim"
