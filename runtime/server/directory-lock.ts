@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from "node:crypto";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { readdir, rm, stat } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
@@ -23,6 +23,11 @@ import { lmdbLimits } from "./lmdb/limits.ts";
  * On Windows a named pipe, named after the directory, does the same, because it can have only one owner.
  */
 export interface DirectoryLock {
+  /**
+   * Whether it is certain that no other process has taken the lock. Another process gets past a flag only when its file is
+   * gone, and the file never comes back. A pipe gives no such proof.
+   */
+  isUncontested(): boolean;
   release(): Promise<void>;
 }
 
@@ -49,9 +54,10 @@ async function lockByFlags(directory: string): Promise<DirectoryLock> {
       }
       // Another starting process may have found this flag after its file was created but before it listened. It
       // would then have taken the flag for dead and removed it.
-      if (await exists(join(directory, flag.name))) {
+      const path = join(directory, flag.name);
+      if (existsSync(path)) {
         flag.state.holds = true;
-        return { release: () => flag.lower().finally(() => address.close()) };
+        return { isUncontested: () => existsSync(path), release: () => flag.lower().finally(() => address.close()) };
       }
       await flag.lower();
     }
@@ -177,7 +183,7 @@ async function lockByPipe(directory: string): Promise<DirectoryLock> {
     const [, pid] = (await ask(path)).split(" ");
     throw inUse(directory, { pid });
   }
-  return { release: () => close(server) };
+  return { isUncontested: () => false, release: () => close(server) };
 }
 
 function inUse(directory: string, { pid }: Holder): EngineError {
@@ -211,10 +217,6 @@ function listen(server: Server, path: string): Promise<void> {
 
 function close(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
-}
-
-async function exists(path: string): Promise<boolean> {
-  return (await stat(path).catch(() => undefined)) !== undefined;
 }
 
 function isCode(error: unknown, code: string): boolean {

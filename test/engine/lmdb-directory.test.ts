@@ -4,7 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { DirectoryDisk } from "../../runtime/server/lmdb/ahead-disk.ts";
+import { AheadStore } from "../../runtime/server/lmdb/ahead-store.ts";
 import { type LmdbEngineOptions, lmdbEngine } from "../../runtime/server/lmdb/index.ts";
+import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
+import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -197,6 +201,40 @@ describe("the fence, when a second process got past the lock", () => {
     first.tell("read");
     expect(await first.said("failed")).toBe(`failed ERR_UNAVAILABLE ${takenOver(directory)}`);
     expect(await first.said("fatal")).toBe(`fatal ERR_STORE_FAILED ${takenOver(directory)}`);
+  });
+
+  test("a process whose socket was removed goes on while no other process takes over", async () => {
+    const directory = await makeDirectory();
+    const { engine } = await startEngine(directory);
+    removeFlags(directory);
+    expect(await engine.propose(bytes("a"))).toEqual({ index: 1, term: 1 });
+    expect(await engine.readBarrier()).toEqual({ index: 1 });
+  });
+
+  test.each([
+    ["its socket", [], "another process has taken over"],
+    ["its socket and its lock file", ["lock.mdb"], "lock.mdb was replaced while in use"],
+  ])("an entry is not acknowledged if the process lost %s during the write", async (_what, removed, problem) => {
+    const directory = await makeDirectory();
+    const disk = new DirectoryDisk(directory);
+    const create = disk.create.bind(disk);
+    disk.create = async (id, content) => {
+      const file = await create(id, content);
+      const write = async (record: Uint8Array, position: number) => {
+        removeFlags(directory);
+        for (const name of removed) rmSync(join(directory, name));
+        await holder(directory);
+        await file.write(record, position);
+      };
+      return { write, close: file.close };
+    };
+    const engine = new SingleMemberEngine(new AheadStore(new LmdbStore(directory), disk));
+    onTestFinished(() => engine.stop());
+    await engine.start(new Recorder());
+    expect(await rejectionOf(engine.propose(bytes("a")))).toMatchObject({
+      name: "AmbiguousCommitError",
+      cause: { message: expect.stringContaining(problem) },
+    });
   });
 
   test("two under load never interleave: one log, every acknowledged entry in it once", async () => {

@@ -87,8 +87,8 @@ export class AheadStore implements LogStore {
     const room = entry.payload.length + envelopeBytesMax;
     let current = this.#current;
     if (current === undefined || current.used + room > current.image.length) current = await this.#turnOver();
-    if (this.#failure !== undefined) throw this.#failure;
-    this.#store.assertWritable();
+    // The fence is the look after the write. This one spares the entry an unknown outcome.
+    this.confirmClaim();
     const record = current.content.record(entry, current.image, current.used);
     try {
       const flushed = current.file.write(record, current.used);
@@ -250,7 +250,6 @@ export type SettledStore = Pick<
   | "append"
   | "assertNotSuperseded"
   | "assertRoom"
-  | "assertWritable"
   | "claim"
   | "close"
   | "confirmClaim"

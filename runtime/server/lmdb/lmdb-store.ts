@@ -35,8 +35,6 @@ export class LmdbStore {
   /** Holds the records of one `append` until they are written. */
   #appended = Buffer.alloc(0);
   #term = 0;
-  /** When the store last held this process's claim, in monotonic milliseconds. */
-  #claimSeenAt = Number.NEGATIVE_INFINITY;
   #aheadFiles: readonly string[] = [];
   /** Indexes of the oldest and the newest stored entry. If the first is greater than the last, the log is empty. */
   #firstIndex = 1;
@@ -128,21 +126,15 @@ export class LmdbStore {
     this.assertNotSuperseded();
   }
 
-  /**
-   * Like `confirmClaim`, for an entry that is about to be written. The look at the claim only spares the entry an unknown
-   * outcome, because the fence is the look after the write. So a busy store skips it, which saves a twelfth of its time.
-   */
-  assertWritable(): void {
-    this.#opened().assertInPlace();
-    if (performance.now() - this.#claimSeenAt > claimFreshMs) this.assertNotSuperseded();
-  }
-
-  /** Throws if the store holds a later claim than this process's own. */
+  /** Throws if another process has claimed the store, or may have done so unseen. */
   assertNotSuperseded(): void {
     const files = this.#opened();
+    // This look is several times cheaper than a read of the store, and every lone command pays for it.
+    if (this.#lock?.isUncontested()) return;
     files.refresh();
     if (!files.member.doesExist(claimKey, this.#term)) throw supersededError(this.#directory);
-    this.#claimSeenAt = performance.now();
+    // A claim in another data file, or by way of another lock file, cannot be seen from here.
+    files.assertInPlace();
   }
 
   /** Takes entries from the write-ahead files, all or none of them. Calls must not overlap. */
@@ -406,9 +398,6 @@ interface ChunkRange {
   readonly start?: [number, number];
   readonly end?: [number, number];
 }
-
-/** Another process needs longer than this to open the store and to claim it. */
-const claimFreshMs = 0.5;
 
 /** Keys of the table `member`. */
 const claimKey = "claim";
