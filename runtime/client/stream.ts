@@ -84,7 +84,7 @@ export class Stream<Item> implements AsyncIterable<Item> {
     this.#waiting = this.#waiting.filter((waiting) => waiting.reader !== reader);
     for (const { resolve } of leaving) resolve(done);
     if (this.#options.left !== undefined) {
-      this.#items.takeAll();
+      this.#items.clear();
       this.end();
       this.#options.left();
     }

@@ -70,7 +70,7 @@ export class EntryDelivery {
   end(error: unknown): void {
     if (this.#ended !== undefined) return;
     this.#ended = { error };
-    this.#waiting.takeAll();
+    this.#waiting.clear();
     for (const watcher of this.#watchers.takeAll()) watcher.reject(error);
   }
 

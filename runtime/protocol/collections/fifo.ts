@@ -1,5 +1,5 @@
 /**
- * A queue whose operations take constant time on average. The `shift` of a long array moves all of its items.
+ * A queue whose operations take constant time on average, unlike `shift` of an array, which moves all of its items.
  *
  * Shape: the items lie in an array from `#head` up to `#tail`. A short array is used again when the queue is empty,
  * because letting a new one grow costs more than everything else here.
@@ -38,10 +38,14 @@ export class Fifo<Item> {
   /** Removes and returns all items, oldest first. */
   takeAll(): Item[] {
     const items = this.#items.slice(this.#head, this.#tail) as Item[];
+    this.clear();
+    return items;
+  }
+
+  clear(): void {
     this.#items = [];
     this.#head = 0;
     this.#tail = 0;
-    return items;
   }
 }
 

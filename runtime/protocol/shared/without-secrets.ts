@@ -11,7 +11,7 @@ export function withoutSecrets(message: string): string {
     .replaceAll(longHexadecimal, hidden);
 }
 
-/** Two independent tests, because each alone misses about one key in a few thousand. */
+/** Two independent tests, because each alone misses too many keys. */
 function looksRandom(text: string): boolean {
   if (keyFileName.test(text)) return false;
   return isJumbled(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));

@@ -47,7 +47,7 @@ export class Outbox {
   }
 
   discard(): void {
-    this.#frames.takeAll();
+    this.#frames.clear();
     this.#bytes = 0;
   }
 }

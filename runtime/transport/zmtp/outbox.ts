@@ -48,7 +48,7 @@ export class Outbox {
   /** Drops every waiting frame. */
   discard(): void {
     this.#commands = [];
-    this.#messages.takeAll();
+    this.#messages.clear();
     this.#bytes = 0;
   }
 
