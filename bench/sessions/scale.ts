@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { connect } from "hawser/client";
+import { limits } from "hawser/server";
 import type { KeepAliveFigures, ScaleFigures } from "../charts/recorded.ts";
 import { median } from "../measure.ts";
 import { Peer } from "../transport/process.ts";
@@ -69,7 +71,8 @@ function startServerPeer(directory: string, port: number, leaseMs: number = LONG
 }
 
 async function measureGrowth(server: ServerPeer, crowd: CrowdPeer, sessions: number, connections: number) {
-  // The first sessions cause one-time allocations, which must not count for later ones.
+  // The first sessions and the first megabytes of the log cause one-time allocations, which must not count for later sessions.
+  await fillWriteAheadFiles(server.port);
   await crowd.ask({ kind: "warmUp", sessions: FIRST_SESSIONS, connections: FIRST_CONNECTIONS });
   const empty = await server.ask({ kind: "memory" });
   const created = await crowd.ask({ kind: "create", sessions, connections: Math.min(64, sessions) });
@@ -86,6 +89,13 @@ async function measureGrowth(server: ServerPeer, crowd: CrowdPeer, sessions: num
     heapBytesPerConnected: detached.heapBytes + attached.heapBytes,
     residentBytesPerConnected: detached.residentBytes + attached.residentBytes,
   };
+}
+
+async function fillWriteAheadFiles(port: number): Promise<void> {
+  const client = await connect({ members: { a: `tcp://127.0.0.1:${port}` } });
+  const command = new Uint8Array(64 * 1_024);
+  for (let sent = 0; sent < 2 * limits.aheadFileBytes; sent += command.length) await client.submit(command);
+  await client.close();
 }
 
 function grownBy(before: MemoryFigures, after: MemoryFigures, count: number): MemoryFigures {
