@@ -22,7 +22,7 @@ export class Peer<Asked extends { readonly kind: string } = Question, Answered =
   ): Promise<Peer<Asked, Answered>> {
     const path = fileURLToPath(new URL(script, import.meta.url));
     const command = [process.execPath, ...process.execArgv, "--expose-gc", path, ...args.map(String)];
-    const [program = "", ...rest] = [...placement(script), ...command];
+    const [program = "", ...rest] = [...placement(script, args), ...command];
     const child = spawn(program, rest, {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       // Hides the zeromq package's warning about draft sockets, which every process would print.
@@ -88,11 +88,14 @@ export function killPeers(): void {
 /**
  * Gives the server its own core, and the other processes the remaining ones. Otherwise the figures would depend on the
  * scheduler. If this is impossible, the system decides.
+ *
+ * The bare disk is measured on the server's core too, because a flush is faster on the core that gets the disk's interrupts.
  */
-function placement(script: string): readonly string[] {
+function placement(script: string, args: readonly unknown[]): readonly string[] {
   const cores = cpus().length;
   if (cores < 2 || spawnSync("taskset", ["--version"]).status !== 0) return [];
-  return ["taskset", "--cpu-list", script.includes("server.child") ? "0" : `1-${cores - 1}`];
+  const isOnServerCore = script.includes("server.child") || args.includes("disk-flush");
+  return ["taskset", "--cpu-list", isOnServerCore ? "0" : `1-${cores - 1}`];
 }
 
 async function nextWord<Word>(child: ChildProcess, about: string): Promise<Word> {
