@@ -5,6 +5,9 @@ import { isSafe, unsafe } from "./number-meaning.ts";
 import type { Stretch } from "./stretches.ts";
 import { outOfRange, truncatedValue, type WireProblem } from "./wire-problem.ts";
 
+/** A problem further on, which decoders report before one with the present value. It is worked out only when it is needed. */
+export type PendingProblem = () => WireProblem;
+
 /** The place up to which a frame is read. Everything behind it is still to be read, up to the end of the innermost scope. */
 export class FrameCursor {
   readonly frame: Uint8Array;
@@ -33,13 +36,17 @@ export class FrameCursor {
   }
 
   /** The problem of the first stretch that is incomplete. It comes before problems of the value in front of the stretches. */
-  missing(stretches: readonly Stretch[], start: number = this.byte): WireProblem | undefined {
-    let offset = start;
-    for (const { path, size } of stretches) {
-      if (size > this.end - offset) return truncatedValue(path, offset, this.end, size);
-      offset += size;
-    }
-    return undefined;
+  missing(first: Stretch | undefined, start: number = this.byte): PendingProblem | undefined {
+    const { end } = this;
+    if (first === undefined || first.totalSize <= end - start) return undefined;
+    return () => {
+      let [stretch, offset] = [first, start];
+      while (stretch.size <= end - offset && stretch.next !== undefined) {
+        offset += stretch.size;
+        stretch = stretch.next;
+      }
+      return truncatedValue(stretch.path, offset, end, stretch.size);
+    };
   }
 
   /** Takes the next bytes, which are known to be there. */

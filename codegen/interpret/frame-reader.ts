@@ -18,12 +18,12 @@ import type {
 } from "../model/model.ts";
 import { bytesAt } from "./bits.ts";
 import { constantOf, isSame, scalarOf } from "./forms.ts";
-import type { FrameCursor } from "./frame-cursor.ts";
+import type { FrameCursor, PendingProblem } from "./frame-cursor.ts";
 import { bytesText, countText, hexText, quotedText } from "./frame-part.ts";
 import { checksum, type OwnFunctions } from "./functions.ts";
 import { isAmong, type Known, known, type Names } from "./names.ts";
 import { meaningOf } from "./number-meaning.ts";
-import { leadingStretches, type Stretch, sharesByte } from "./stretches.ts";
+import { type Stretch, sharesByte, stretchesOf } from "./stretches.ts";
 import type { Value, ValueRecord } from "./value.ts";
 import { checkedBehind, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
 import {
@@ -84,10 +84,12 @@ export class FrameReader {
 
   // ------------------------------------------------------------------- steps
 
-  /** Reads a value. `behind` are the stretches that follow it. */
-  #read(step: Step, place: Place, outer: Names, behind: readonly Stretch[] = []): Known {
+  /** Reads a value. `behind` is the stretch that follows it. */
+  #read(step: Step, place: Place, outer: Names, behind?: Stretch): Known {
     const base = baseOf(step, this.#version);
-    const typed = { ...place, step, checks: checksOf(step, this.#version), at: this.#cursor.byte };
+    // A spread with further properties would take a quarter of the time for a value.
+    const { path, doc, unit } = place;
+    const typed = { path, doc, unit, step, checks: checksOf(step, this.#version), at: this.#cursor.byte };
     // Types do not know the fields around them.
     const names = step.kind === "named" ? new Map() : outer;
     switch (base.kind) {
@@ -100,7 +102,7 @@ export class FrameReader {
       case "list":
         return known(this.#list(base, typed, names));
       case "sequence":
-        return known(this.#sequence(base, place.path, names));
+        return known(this.#sequence(base, path, names));
       case "optional":
         return this.#optional(base, typed, names);
       case "choice":
@@ -114,7 +116,7 @@ export class FrameReader {
       case "lacking":
         return known(undefined);
       case "held":
-        return known(this.#held(place.path));
+        return known(this.#held(path));
       case "function":
         return known(this.#values.function(base, typed));
     }
@@ -187,7 +189,7 @@ export class FrameReader {
     return value === true ? this.#read(step, { path, unit }, names) : known(undefined);
   }
 
-  #scope({ extent, step }: ScopeStep, place: TypedPlace, names: Names, behind: readonly Stretch[]): Value | undefined {
+  #scope({ extent, step }: ScopeStep, place: TypedPlace, names: Names, behind: Stretch | undefined): Value | undefined {
     const { path, at } = place;
     const { count, isBefore } = this.#values.byteCount(extent, place, names);
     if (count === null) return null;
@@ -202,7 +204,7 @@ export class FrameReader {
       this.#cursor.end = outerEnd;
       return value;
     } catch (problem) {
-      throw pending ?? problem;
+      throw pending?.() ?? problem;
     }
   }
 
@@ -326,7 +328,7 @@ export class FrameReader {
     const value: Record<string, Value | undefined> = type === undefined ? {} : { type: type.name };
     const present = parts.filter(({ step }) => step.kind !== "lacking");
     const firstShared = present.findIndex(({ step }) => sharesByte(step, this.#version));
-    const whole = firstShared === -1 ? present : present.slice(0, firstShared);
+    const stretches = stretchesOf(firstShared === -1 ? present : present.slice(0, firstShared), path, this.#version);
     const outerEnd = this.#cursor.end;
     const checks: (() => void)[] = [];
     for (const [index, part] of present.entries()) {
@@ -335,12 +337,13 @@ export class FrameReader {
         continue;
       }
       const at = this.#cursor.byte;
-      const behind = leadingStretches(whole, index + 1, path, this.#version);
+      const behind = stretches[index + 1];
       const place = { path: `${path}.${part.name}`, doc: part.doc, unit: part.unit };
-      const read = this.#read(part.step, place, names, behind);
-      names.set(part.name, { ...read, at });
-      if (isProperty(part)) value[part.name] = read.value;
-      if (part.role !== undefined) this.#role(part.role, { ...read, at }, place.path, names, checks, behind);
+      const { value: found, number } = this.#read(part.step, place, names, behind);
+      const read = { value: found, number, at };
+      names.set(part.name, read);
+      if (isProperty(part)) value[part.name] = found;
+      if (part.role !== undefined) this.#role(part.role, read, place.path, names, checks, behind);
     }
     if (isMessage) this.#fillByte(path);
     if (present.some(({ role }) => role?.kind === "length")) {
@@ -359,12 +362,12 @@ export class FrameReader {
     path: string,
     names: Names,
     checks: (() => void)[],
-    behind: readonly Stretch[],
+    behind: Stretch | undefined,
   ): void {
     const { at, value } = read;
     if (role.kind === "constant") {
       const expected = constantOf(role.value);
-      if (!isSame(value, expected)) throw this.#cursor.missing(behind) ?? otherValue(path, at, value, expected);
+      if (!isSame(value, expected)) throw this.#cursor.missing(behind)?.() ?? otherValue(path, at, value, expected);
     }
     if (role.kind === "length") {
       const count = scaled(Number(read.number), role.scale);
@@ -376,9 +379,9 @@ export class FrameReader {
     if (role.kind === "check") {
       const start = this.#cursor.byte;
       const compute = checksum(this.#functions, role.function);
-      const verify = (first: number, end: number, pending?: WireProblem) => {
+      const verify = (first: number, end: number, pending?: PendingProblem) => {
         const expected = compute(this.#cursor.frame.subarray(first, end));
-        if (!isSame(value, expected)) throw pending ?? otherValue(path, at, value, expected);
+        if (!isSame(value, expected)) throw pending?.() ?? otherValue(path, at, value, expected);
       };
       const from = role.from === undefined ? undefined : (names.get(role.from)?.at ?? 0);
       if (from !== undefined) verify(from, at, this.#cursor.missing(behind));

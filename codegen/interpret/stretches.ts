@@ -5,28 +5,36 @@ import type { Part, Step, VersionModel } from "../model/model.ts";
 export interface Stretch {
   readonly path: string;
   readonly size: number;
+  /** The adjacent stretch behind this one. */
+  readonly next: Stretch | undefined;
+  /** The size of this stretch and of all that follow by `next`. */
+  readonly totalSize: number;
 }
 
-/** The stretches from a part on, up to the first one of unknown length. */
-export function leadingStretches(
+/** The stretch with which each part begins. The parts share their chains, so that many fields cost no more than few each. */
+export function stretchesOf(
   parts: readonly Part[],
-  from: number,
   owner: string,
   version: VersionModel,
-): readonly Stretch[] {
-  const stretches: Stretch[] = [];
-  for (let index = from; index < parts.length; index++) {
-    const part = parts[index];
-    if (part?.name === undefined) break;
-    const base = baseOf(part.step, version);
-    const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
-    const whole = isScalar ? fixedBits(base) : undefined;
-    const bits = whole ?? announcedBits(base);
-    if (bits !== undefined) stretches.push({ path: `${owner}.${part.name}`, size: bits / 8 });
-    // What follows a length must be looked for within it.
-    if (whole === undefined || part.role?.kind === "length") break;
-  }
-  return stretches;
+): readonly (Stretch | undefined)[] {
+  let following: Stretch | undefined;
+  const stretches = parts.toReversed().map((part) => {
+    following = stretchOf(part, owner, version, following);
+    return following;
+  });
+  return stretches.reverse();
+}
+
+function stretchOf(part: Part, owner: string, version: VersionModel, following?: Stretch): Stretch | undefined {
+  if (part.name === undefined) return undefined;
+  const base = baseOf(part.step, version);
+  const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
+  const whole = isScalar ? fixedBits(base) : undefined;
+  const bits = whole ?? announcedBits(base);
+  if (bits === undefined) return undefined;
+  // A chain ends at a value of unknown length. What follows a length must be looked for within it.
+  const next = whole === undefined || part.role?.kind === "length" ? undefined : following;
+  return { path: `${owner}.${part.name}`, size: bits / 8, next, totalSize: bits / 8 + (next?.totalSize ?? 0) };
 }
 
 /** The size of the number or flag that stands right before a value. */

@@ -13,14 +13,14 @@ import type {
 import { bytesAt } from "./bits.ts";
 import { requireChecks } from "./checks.ts";
 import { shownContent, textOf } from "./forms.ts";
-import type { FrameCursor } from "./frame-cursor.ts";
+import type { FrameCursor, PendingProblem } from "./frame-cursor.ts";
 import { lengthText, quotedText } from "./frame-part.ts";
 import { type OwnFunctions, ownType } from "./functions.ts";
 import type { Known, Names } from "./names.ts";
 import { meaningOf, measureOf, measureText } from "./number-meaning.ts";
 import type { Stretch } from "./stretches.ts";
 import type { Value } from "./value.ts";
-import { invalidUtf8, lengthOutOfRange, refusedByFunction, truncatedValue, type WireProblem } from "./wire-problem.ts";
+import { invalidUtf8, lengthOutOfRange, refusedByFunction, truncatedValue } from "./wire-problem.ts";
 
 /** A value that is to be read, and what the schema says about it. */
 export interface Place {
@@ -59,7 +59,7 @@ export class ValueReader {
     this.#functions = functions;
   }
 
-  number(step: NumberStep, place: TypedPlace, behind: readonly Stretch[]): Known {
+  number(step: NumberStep, place: TypedPlace, behind: Stretch | undefined): Known {
     const { path, at } = place;
     const from = this.#cursor.bit;
     const number = this.#cursor.integer(step, path, at);
@@ -70,12 +70,12 @@ export class ValueReader {
         ? measureText(meaning.text, meaning.value, place.unit, measureOf(place.step, this.#version))
         : meaning.text;
     this.#cursor.note(from, { path, doc: meaning.doc ?? this.docOf(place) }, text, { order: step.order, number });
-    if (meaning.problem !== undefined) throw pending ?? meaning.problem;
+    if (meaning.problem !== undefined) throw pending?.() ?? meaning.problem;
     if (meaning.value !== null) this.check(place, { value: meaning.checked, size: undefined }, pending);
     return { value: meaning.value, number };
   }
 
-  float({ bits, order }: FloatStep, place: TypedPlace, behind: readonly Stretch[]): Value {
+  float({ bits, order }: FloatStep, place: TypedPlace, behind: Stretch | undefined): Value {
     const from = this.#cursor.bit;
     this.#cursor.require(bits, place.path, place.at);
     const bytes = this.#cursor.take(bits / 8);
@@ -89,7 +89,7 @@ export class ValueReader {
     return value;
   }
 
-  bytes(step: BytesStep, place: TypedPlace, names: Names, behind: readonly Stretch[]): Value {
+  bytes(step: BytesStep, place: TypedPlace, names: Names, behind: Stretch | undefined): Value {
     const { path, at } = place;
     const { extent, form, fill } = step;
     const { count, isBefore } = this.byteCount(extent, place, names);
@@ -105,7 +105,7 @@ export class ValueReader {
       const doc = extent.kind === "fixed" ? this.docOf(place) : isBefore ? undefined : place.doc;
       this.#cursor.note(from, { path, doc }, shownContent(form, content, text));
     }
-    if (form !== "bytes" && text === undefined) throw pending ?? invalidUtf8(path, at);
+    if (form !== "bytes" && text === undefined) throw pending?.() ?? invalidUtf8(path, at);
     this.check(place, { value: text, size: content.length }, pending);
     return text ?? content;
   }
@@ -175,13 +175,13 @@ export class ValueReader {
 
   check(
     { checks, path, at }: TypedPlace,
-    checked: Pick<Parameters<typeof requireChecks>[1], "value" | "size">,
-    pending?: WireProblem,
+    { value, size }: Pick<Parameters<typeof requireChecks>[1], "value" | "size">,
+    pending?: PendingProblem,
   ): void {
     try {
-      requireChecks(checks, { ...checked, path, at });
+      requireChecks(checks, { value, size, path, at });
     } catch (problem) {
-      throw pending ?? problem;
+      throw pending?.() ?? problem;
     }
   }
 
@@ -204,6 +204,6 @@ export function scaled(number: number, { times, more }: Scale): number {
 }
 
 /** The stretches whose presence is checked with a value. Behind one that can be null, or that a byte ends, each is checked on its own. */
-export function checkedBehind(extent: Extent, behind: readonly Stretch[]): readonly Stretch[] {
-  return extent.kind === "stop" || (extent.kind === "prefix" && extent.null !== undefined) ? [] : behind;
+export function checkedBehind(extent: Extent, behind: Stretch | undefined): Stretch | undefined {
+  return extent.kind === "stop" || (extent.kind === "prefix" && extent.null !== undefined) ? undefined : behind;
 }

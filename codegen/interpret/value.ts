@@ -39,7 +39,7 @@ export function jsonOfValue(value: Value): unknown {
   if (value instanceof WrittenMessage) return jsonOfValue(value.message);
   if (isList(value)) return value.map(jsonOfValue);
   if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value).flatMap(([name, item]) => (item === undefined ? [] : [[name, item] as const]));
+  const entries = Object.entries(value).filter((entry): entry is [string, Value] => entry[1] !== undefined);
   return Object.fromEntries(entries.map(([name, item]) => [name, jsonOfValue(item)]));
 }
 

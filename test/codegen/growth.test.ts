@@ -5,6 +5,8 @@ import { countWork } from "../support/counted-work.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
 const { generate } = await import("../../codegen/generate.ts");
+const { readFrame } = await import("../../codegen/interpret/read-frame.ts");
+const { lowerSchema } = await import("../../codegen/model/lower.ts");
 const { loadSchema } = await import("../../codegen/schema/load.ts");
 
 /** The work of the generator grows no faster than the schema. */
@@ -40,6 +42,20 @@ test.each(outputNames)(
     expect(more / some).toBeLessThan(3.3);
   },
 );
+
+test.each([
+  ["a whole frame", 0],
+  ["a frame that is cut off", 1],
+])("reading %s with three times as many fields takes about three times the work", async (_what, cut) => {
+  const workOf = (count: number) => {
+    const fields = Array.from({ length: count }, (_, index) => `f${index}: { type: u8, example: 1, doc: "F." }`);
+    const model = lowerSchema(documentOf(minimalSchema({ fields: fields.join("\n") })));
+    return countWork(() => readFrame(new Uint8Array(1 + count - cut).fill(1), model, "client", {}), "codegen");
+  };
+  const [some, more] = [await workOf(100), await workOf(300)];
+  expect(some).toBeGreaterThan(1_000);
+  expect(more / some).toBeLessThan(3.3);
+});
 
 /** Blocks of the generator's code that are executed for one output of a schema with so many messages and types. */
 function workFor(name: OutputName, count: number): Promise<number> {
