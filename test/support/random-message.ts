@@ -36,6 +36,8 @@ export class RandomMessages {
   readonly #random: () => number;
   readonly #version: VersionModel;
   readonly #examples: ExampleValues;
+  /** Working these out for each number would take a quarter of the time. */
+  readonly #bounds = new Map<Step, Bounds>();
 
   constructor(random: () => number, version: VersionModel) {
     this.#random = random;
@@ -62,7 +64,9 @@ export class RandomMessages {
   }
 
   bytes(length: number): Uint8Array {
-    return Uint8Array.from({ length }, () => this.integer(0, 255));
+    const bytes = new Uint8Array(length);
+    for (let index = 0; index < length; index++) bytes[index] = this.integer(0, 255);
+    return bytes;
   }
 
   #fields(parts: readonly Part[], context: Around): Fields {
@@ -89,7 +93,7 @@ export class RandomMessages {
     const inner = step.kind === "named" ? around(context.family) : context;
     switch (base.kind) {
       case "number":
-        return this.#number(base, checks);
+        return this.#number(base, step);
       case "float": {
         const value = (this.#random() - 0.5) * 10 ** this.integer(-6, 6);
         return base.bits === 32 ? Math.fround(value) : value;
@@ -153,28 +157,21 @@ export class RandomMessages {
     return extent.kind === "prefix" && extent.null !== undefined && this.#random() < 0.2;
   }
 
-  #number(step: NumberStep, checks: readonly Checks[]): Value {
+  #number(step: NumberStep, place: Step): Value {
     if (step.value === "boolean") return this.#random() < 0.5;
     if (step.value === "name") {
       const names = step.names ?? [];
       return names.length === 0 ? { unknown: this.integer(0, 255) } : this.pick(names).name;
     }
     if (step.null !== undefined && this.#random() < 0.2) return null;
-    const widest = numberRange(step);
-    const ranges = [widest, ...checks.flatMap(({ range }) => range ?? [])];
-    const min =
-      ranges
-        .map((range) => range.min ?? widest.min)
-        .toSorted(ascending)
-        .at(-1) ?? widest.min;
-    const max = ranges.map((range) => range.max ?? widest.max).toSorted(ascending)[0] ?? widest.max;
-    const edges = [min, max, min + 1n, max - 1n, 0n, 1n, -1n].filter((edge) => edge >= min && edge <= max);
-    const refused = [...checks.flatMap(({ not = [] }) => not), ...(step.null === undefined ? [] : [step.null])];
+    const bounds = this.#bounds.get(place) ?? boundsOf(step, checksOf(place, this.#version));
+    this.#bounds.set(place, bounds);
+    const { min, max, edges, refused } = bounds;
     for (;;) {
       const value =
         this.#random() < 0.4
           ? this.pick(edges)
-          : min + (BigInt(Math.floor(this.#random() * 2 ** 48)) * (max - min)) / 2n ** 48n;
+          : min + ((BigInt(Math.floor(this.#random() * 2 ** 48)) * (max - min)) >> 48n);
       if (!refused.some((one) => String(one) === String(value))) return step.value === "bigint" ? value : Number(value);
     }
   }
@@ -190,10 +187,9 @@ export class RandomMessages {
     const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, checks, 300, context);
     for (;;) {
       const value = form === "bytes" ? this.bytes(size) : this.#text(size);
-      const content = Buffer.from(value);
       const isRefused = checks.some(({ not = [] }) => not.some((refused) => refused === value));
-      const endsEarly = extent.kind === "stop" && content.includes(extent.byte);
-      if (!isRefused && !endsEarly && (!isFilled || content.at(-1) !== fill)) return value;
+      const endsEarly = extent.kind === "stop" && Buffer.from(value).includes(extent.byte);
+      if (!isRefused && !endsEarly && (!isFilled || Buffer.from(value).at(-1) !== fill)) return value;
     }
   }
 
@@ -231,9 +227,11 @@ export class RandomMessages {
 
   /** A text of this many bytes, in ASCII or with characters of two to four bytes. */
   #text(byteLength: number): string {
-    if (this.#random() < 0.6)
-      return String.fromCharCode(...Array.from({ length: byteLength }, () => this.integer(32, 126)));
     let text = "";
+    if (this.#random() < 0.6) {
+      while (text.length < byteLength) text += String.fromCharCode(this.integer(32, 126));
+      return text;
+    }
     for (let left = byteLength; left > 0; ) {
       const character = this.pick(["a", "é", "€", "😀", "\u0000", "\ufeff"]);
       const size = Buffer.byteLength(character);
@@ -242,6 +240,25 @@ export class RandomMessages {
     }
     return text;
   }
+}
+
+/** The values that a number may have in its place, and those at the edges. */
+interface Bounds {
+  readonly min: bigint;
+  readonly max: bigint;
+  readonly edges: readonly bigint[];
+  readonly refused: readonly unknown[];
+}
+
+function boundsOf(step: NumberStep, checks: readonly Checks[]): Bounds {
+  const widest = numberRange(step);
+  const ranges = [widest, ...checks.flatMap(({ range }) => range ?? [])];
+  const mins = ranges.map((range) => range.min ?? widest.min);
+  const min = mins.toSorted(ascending).at(-1) ?? widest.min;
+  const max = ranges.map((range) => range.max ?? widest.max).toSorted(ascending)[0] ?? widest.max;
+  const edges = [min, max, min + 1n, max - 1n, 0n, 1n, -1n].filter((edge) => edge >= min && edge <= max);
+  const refused = [...checks.flatMap(({ not = [] }) => not), ...(step.null === undefined ? [] : [step.null])];
+  return { min, max, edges, refused };
 }
 
 /** Only numbers say something about later parts. */

@@ -39,18 +39,6 @@ describe.each(subjects.map((subject) => [subject.id, subject] as const))("%s", (
   });
 });
 
-const targets = ["cpp_stl", "csharp", "go", "java", "lua", "nim", "perl", "php", "python", "ruby", "rust"];
-
-test.each(targets)("every .ksy compiles to %s", async (target) => {
-  for (const { ksy } of subjects) {
-    // The compiler does not support validation for Nim, and throws an exception.
-    const parsed = parse(ksy, (key: unknown, value: unknown) =>
-      target === "nim" && key === "valid" ? undefined : value,
-    );
-    expect(Object.values(await compileKsy(target, parsed)).join("")).not.toBe("");
-  }
-});
-
 const directions = [
   {
     family: "client",

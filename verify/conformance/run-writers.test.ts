@@ -1,9 +1,11 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { judgeWritten } from "./run-writers.ts";
-import { allSubjects, type Subject } from "./subjects.ts";
+import { type Subject, subjectsOf } from "./subjects.ts";
 
 /** Tests that the comparison accepts the frames of the vectors, and finds every difference. */
-const subject = allSubjects().find(({ id }) => id === "zraft_v2_client");
+const schema = readFileSync(new URL("../../schema/messages.yaml", import.meta.url), "utf8");
+const subject = subjectsOf("messages.yaml", schema).find(({ id }) => id === "zraft_v2_client");
 if (subject === undefined) throw new Error("there is no zraft_v2_client");
 const [canonical, loose] = [subject.vectors.find(({ decodeOnly }) => !decodeOnly), subject.vectors.find(isLoose)];
 if (canonical === undefined || loose === undefined)

@@ -2,7 +2,6 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { type BuiltCodec, buildCodec } from "../../test/support/build-codec.ts";
 import type { FrameVector, Subject } from "./subjects.ts";
@@ -66,8 +65,8 @@ function problemWith({ subject, line, message, hex }: WrittenFrame, codec: Built
   if (codec === undefined) return "has no codec";
   if (line.startsWith("!")) return `was not written: ${line.slice(1)}`;
   if (hex !== undefined && line !== hex) return `was written as ${line}, expected ${hex}`;
-  const { document, version, family } = subject;
-  const expected = withDefaults(lowerSchema(document), version, family.name, message);
+  const { model, version, family } = subject;
+  const expected = withDefaults(model, version, family.name, message);
   try {
     const found = codec.decode(Buffer.from(line, "hex"));
     return isDeepStrictEqual(plain(found), plain(expected)) ? undefined : `was written as ${line}, another message`;

@@ -1,11 +1,14 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { projectTasks } from "../../cli/project/tasks.ts";
-import type { GenerateOptions } from "../../codegen/emit/generated-file.ts";
+import type { GeneratedFile, GenerateOptions } from "../../codegen/emit/generated-file.ts";
 import { emitKaitai, ksyId } from "../../codegen/emit/kaitai/emit-kaitai.ts";
 import { emitVectors } from "../../codegen/emit/vectors/emit-vectors.ts";
+import { vectorSource } from "../../codegen/emit/vectors/vector-source.ts";
+import { hexOf, jsonOfValue } from "../../codegen/interpret/value.ts";
+import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
-import type { Family, VersionModel } from "../../codegen/model/model.ts";
+import type { Family, Model, VersionModel } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { expectedReading, type Reading } from "./reading.ts";
@@ -16,6 +19,7 @@ export interface Subject {
   readonly id: string;
   readonly ksy: string;
   readonly document: SchemaDocument;
+  readonly model: Model;
   readonly version: VersionModel;
   readonly family: Family;
   readonly vectors: readonly FrameVector[];
@@ -57,22 +61,18 @@ export function allSubjects(): Subject[] {
   });
   // For the schema with reserved words, one frame of each message is enough, because it only tests whether the readers
   // compile.
-  const words = subjectsOf("taken-words.yaml", takenWordsSchema()).map((subject) => ({
-    ...subject,
-    vectors: subject.vectors.filter(({ id }) => !id.includes("/")),
-    refusals: [],
-  }));
+  const words = subjectsOf("taken-words.yaml", takenWordsSchema(), exampleVectors);
   const all = [...subjects, ...words];
   return all.map((subject) => ({ ...subject, ...withHandMade(subject) }));
 }
 
 /** The subjects of one schema, with its generated vectors. */
-export function subjectsOf(sourceName: string, text: string): Subject[] {
+export function subjectsOf(sourceName: string, text: string, emit: typeof emitVectors = emitVectors): Subject[] {
   const loaded = loadSchema(text, sourceName);
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
   const model = lowerSchema(loaded.document);
   const options: GenerateOptions = { emit: [], wireImport: "", importExtension: ".ts", sourceName };
-  const vectorFiles = new Map(emitVectors(model, options).map(({ name, text }) => [name, text]));
+  const vectorFiles = new Map(emit(model, options).map(({ name, text }) => [name, text]));
   const ksyFiles = new Map(emitKaitai(model, options).map(({ name, text }) => [name, text]));
   return model.versions.flatMap((version) =>
     version.families.flatMap((family) => {
@@ -89,6 +89,7 @@ export function subjectsOf(sourceName: string, text: string): Subject[] {
           id,
           ksy,
           document: loaded.document,
+          model,
           version,
           family,
           vectors: golden.map((vector) => frameVector(vector, version, family)),
@@ -97,6 +98,20 @@ export function subjectsOf(sourceName: string, text: string): Subject[] {
       ];
     }),
   );
+}
+
+/** Files of vectors that have only the example of each message. */
+function exampleVectors(model: Model): readonly GeneratedFile[] {
+  return model.versions.map((version) => {
+    const source = vectorSource(model, version, {});
+    const vectors = [...source.families.values()].flat().flatMap(({ family, name }) =>
+      source.examples.ofMessage(family, name).map(({ value }) => {
+        const hex = hexOf(writeFrame(version, family, value, {}).bytes);
+        return { id: `${family}.${name}`, family, hex, message: jsonOfValue(value) };
+      }),
+    );
+    return { name: `vectors/${model.protocol}-v${version.number}.json`, text: JSON.stringify({ vectors }) };
+  });
 }
 
 interface WrittenVector {

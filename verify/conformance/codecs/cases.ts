@@ -99,7 +99,8 @@ function randomCases(
         if (frame instanceof WireError) continue;
         const columns = ["random"] as const;
         if (index >= closelyMax) {
-          cases.push({ ...common, id: `random ${index}`, columns, frame });
+          // A spread of `common` would take longer than making the message.
+          cases.push({ family, version: common.version, id: `random ${index}`, columns, frame });
           continue;
         }
         const read = codec.decode(frame) as ValueRecord;

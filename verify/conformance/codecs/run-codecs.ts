@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { createWriteStream, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -22,6 +22,7 @@ export async function runCodecs(
   schemas: readonly CheckedSchema[],
   seed: number,
 ): Promise<readonly Outcome[]> {
+  if (!["TypeScript", python.name, go.name].some(isChosen)) return [];
   const folder = mkdtempSync(join(tmpdir(), "hawser-codecs-"));
   const modules = mkdtempSync(join(import.meta.dirname, "tmp-"));
   try {
@@ -108,7 +109,7 @@ async function checkWith(
   cases: readonly Case[],
 ): Promise<void> {
   const file = join(folder, "cases.json");
-  const lines = createWriteStream(file);
+  const lines: string[] = [];
   const written: Case[] = [];
   for (const one of cases) {
     const message = expressed(language, schema, one);
@@ -118,10 +119,9 @@ async function checkWith(
     const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
     // A number without a name is an object in TypeScript alone.
     const path = refusal?.path.replace(/\.unknown$/, "");
-    const expected = { code: refusal?.code, path, offset: refusal?.offset };
-    lines.write(`${JSON.stringify({ ...message, hex, decodeOnly, ...expected })}\n`);
+    lines.push(JSON.stringify({ hex, decodeOnly, code: refusal?.code, path, offset: refusal?.offset, ...message }));
   }
-  await new Promise((resolve) => lines.end(resolve));
+  writeFileSync(file, lines.map((line) => `${line}\n`).join(""));
   const { output, errors, status } = await run(folder, [...language.check(folder, schema), file]);
   if (status !== 0) {
     tally.failures.push(`${schema.file}: ${errors.slice(0, 2_000)}`);
