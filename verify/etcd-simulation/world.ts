@@ -26,6 +26,9 @@ export interface WorldResult {
 export function runWorld(seed: number, trace?: (line: string) => void): WorldResult {
   const normal = { ...limits };
   const world = new World(seed, trace);
+  const { stackTraceLimit } = Error;
+  // Failed requests are errors, whose stack traces would take a quarter of the time. They are only needed for a trace.
+  if (trace === undefined) Error.stackTraceLimit = 0;
   let violation: Error | undefined;
   try {
     Object.assign(limits, world.limits);
@@ -33,6 +36,7 @@ export function runWorld(seed: number, trace?: (line: string) => void): WorldRes
   } catch (error) {
     violation = error instanceof Error ? error : new Error(String(error));
   } finally {
+    Error.stackTraceLimit = stackTraceLimit;
     Object.assign(limits, normal);
   }
   return { seed, violation, counts: world.counts };

@@ -117,9 +117,16 @@ export class Coverage {
     return isNew;
   }
 
-  /** The rough numbers of all counters, for comparing two executions. */
+  /** The rough numbers of all counters that were passed, for comparing two executions. */
   snapshot(): string {
-    return this.modules.map(({ hits }) => Buffer.from(Array.from(hits, sizeBit)).toString("latin1")).join("");
+    let text = "";
+    for (const { hits } of this.modules) {
+      for (let counter = 0; counter < hits.length; counter++) {
+        if (hits[counter] !== 0) text += `${counter}:${sizeBit(hits[counter] as number)},`;
+      }
+      text += ";";
+    }
+    return text;
   }
 
   /** All rough numbers that were seen for each counter of a module; 0 if the code was never reached. */

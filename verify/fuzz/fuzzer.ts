@@ -34,7 +34,8 @@ export class Fuzzer {
     this.coverage = new Coverage(target.modules);
     this.attackCoverage = new Coverage(target.modules);
     this.#chance = new Chance(seedFor(seed, target.name));
-    for (const input of [...target.seeds, ...kept]) this.#try(input);
+    // These inputs are short already, and trimming them would take longer than a short run.
+    for (const input of [...target.seeds, ...kept]) this.#try(input, false);
     if (this.corpus.size === 0) this.corpus.add(new Uint8Array());
   }
 
@@ -62,7 +63,7 @@ export class Fuzzer {
       .filter(reachesNewCode);
   }
 
-  #try(input: Uint8Array): { readonly frame: Uint8Array; readonly decoded: Decoded } | undefined {
+  #try(input: Uint8Array, trims = true): { readonly frame: Uint8Array; readonly decoded: Decoded } | undefined {
     this.executions += 1;
     this.coverage.clear();
     let decoded: Decoded | undefined;
@@ -73,8 +74,8 @@ export class Fuzzer {
       return undefined;
     }
     if (this.coverage.observe()) {
-      const reached = this.#reached(input);
-      this.corpus.add(trimmed(input, (candidate) => this.#reached(candidate) === reached));
+      const reached = this.coverage.snapshot();
+      this.corpus.add(trims ? trimmed(input, (candidate) => this.#reached(candidate) === reached) : input);
     }
     return decoded && { frame: input, decoded };
   }

@@ -9,7 +9,7 @@ import { examined, type Finding, Fuzzer } from "./fuzzer.ts";
 import { hex } from "./hex.ts";
 import { InstrumentedCode } from "./instrument.ts";
 import { Progress } from "./progress.ts";
-import { loadTargets } from "./targets.ts";
+import { loadTargets, type Target } from "./targets.ts";
 
 const help = `npm run verify -- fuzz [--seconds N] [--seed N] [--target NAME] [--keep]
 npm run verify -- fuzz --replay FILE
@@ -46,11 +46,11 @@ async function main(): Promise<number> {
   const seed = wholeNumber("--seed", values.seed, anySeed());
   const stop = new AbortController();
   process.once("SIGINT", () => stop.abort()).once("SIGTERM", () => stop.abort());
-  const fuzzers = await load(values.target, seed);
-  const seconds = wholeNumber("--seconds", values.seconds, 60);
-  console.log(`seed ${seed}, ${seconds} s for ${fuzzers.length} targets`);
   // Most inputs are refused, and long stack traces would take half of the time. A replay shows the whole trace.
   Error.stackTraceLimit = 2;
+  const fuzzers = (await load(values.target)).map((target) => new Fuzzer(target, seed, readCorpus(target.name)));
+  const seconds = wholeNumber("--seconds", values.seconds, 60);
+  console.log(`seed ${seed}, ${seconds} s for ${fuzzers.length} targets`);
   const progress = new Progress(fuzzers);
   await run(fuzzers, seconds * 1_000, progress, stop.signal);
   progress.print();
@@ -58,13 +58,13 @@ async function main(): Promise<number> {
   return fuzzers.some(({ findings }) => findings.length > 0) ? 1 : 0;
 }
 
-async function load(prefix: string, seed: number): Promise<readonly Fuzzer[]> {
+async function load(prefix: string): Promise<readonly Target[]> {
   const work = new Work();
   const code = new InstrumentedCode(work);
   try {
     const targets = await loadTargets(code, work, prefix);
     if (targets.length === 0) throw new Error(`no target is named ${prefix}; without --target all of them run`);
-    return targets.map((target) => new Fuzzer(target, seed, readCorpus(target.name)));
+    return targets;
   } finally {
     code.remove();
   }
@@ -104,9 +104,9 @@ function describe({ target, frame, attack, error }: Finding): string {
 
 async function replay(file: string): Promise<number> {
   const { target: name, frame, attack } = readFinding(file);
-  const [fuzzer] = await load(name, 0);
-  if (fuzzer === undefined) throw new Error(`${file}: no target is named ${name}`);
-  const error = examined(fuzzer.target, frame, attack);
+  const [target] = await load(name);
+  if (target === undefined) throw new Error(`${file}: no target is named ${name}`);
+  const error = examined(target, frame, attack);
   if (error === undefined) {
     console.log(`${name} keeps its promises for ${hex(frame)}`);
     return 0;
