@@ -1,10 +1,11 @@
 import { availableParallelism } from "node:os";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { withholdCertificates } from "./test/support/registry.ts";
 
 /**
  * `npm test` runs the project `heart`: what most changes can break, on a real disk and real sockets, in two minutes. The
- * project `thorough` has the rest: whatever takes long, starts programs of others (etcd, a browser, compilers), or needs a
- * process of its own to count executed code or to measure memory.
+ * other projects have the thorough tests: whatever takes long, starts programs of others (etcd, a browser, compilers), or
+ * needs a process of its own to count executed code or to measure memory.
  */
 const thorough = [
   "test/{admin,browser,dissector,operations,package,peers,released,runtimes,telemetry}/**/*.test.ts",
@@ -21,7 +22,16 @@ const thorough = [
   "test/unit/server/typed-errors.test.ts",
   "verify/**/*.test.ts",
 ];
+/** Thorough tests that may share a process. Most of them load the generator, which takes seconds and is slow at first. */
+const shared = [
+  "test/codegen/{arbitraries,browser,commands,explain,fmt,keygen,manual,many-messages,vectors,zmtp-schemas}.test.ts",
+  "test/{codegen/manual,dissector}/*.test.ts",
+  "test/evolution/{commands,random-edits}.test.ts",
+  "verify/{conformance,fuzz,nemesis,shared,soak}/**/*.test.ts",
+];
 const all = "{test,verify}/**/*.test.ts";
+
+withholdCertificates();
 
 const config: ViteUserConfig = defineConfig({
   resolve: { conditions: ["hawser-source", "node"] },
@@ -37,7 +47,8 @@ const config: ViteUserConfig = defineConfig({
     projects: [
       // The files share their processes, because loading the same modules for each would take a third of the time.
       { extends: true, test: { name: "heart", include: [all], exclude: thorough, isolate: false } },
-      { extends: true, test: { name: "thorough", include: thorough } },
+      { extends: true, test: { name: "isolated", include: thorough, exclude: shared } },
+      { extends: true, test: { name: "shared", include: shared, isolate: false } },
     ],
   },
 });

@@ -21,10 +21,11 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 
 /** The runs that every change must pass. These use all processors, so they follow one another. */
-const broadRuns: readonly string[] = ["protocol", "tests", "newer-etcd"];
+const broadRuns: readonly string[] = ["protocol", "tests"];
 /** These mostly use one processor each, so as many run at once as there are processors. The longest come first. */
 const narrowRuns: readonly string[] = [
   "conformance",
+  "newer-etcd",
   "simulate-etcd --mutations --seeds 1500",
   "simulate-mutations",
   "nemesis --seconds 40",

@@ -4,5 +4,5 @@
  */
 import { startVitest } from "vitest/node";
 
-const vitest = await startVitest("test", process.argv.slice(2), { run: true, project: ["thorough"] });
+const vitest = await startVitest("test", process.argv.slice(2), { run: true, project: ["isolated", "shared"] });
 await vitest.close();

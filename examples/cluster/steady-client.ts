@@ -20,6 +20,8 @@ export interface SteadyClientOptions {
   readonly members: Readonly<Record<string, string>>;
   /** The client's keys, if the servers require them. */
   readonly curve?: ConnectOptions["curve"];
+  /** Pause of a worker between an answer and its next command. Default: 20, because seven processes share the machine. */
+  readonly pauseMs?: number;
   note(event: string): void;
 }
 
@@ -31,6 +33,7 @@ export interface SteadyClientOptions {
 export class SteadyClient {
   readonly #store: KeyValueClient;
   readonly #note: (event: string) => void;
+  readonly #pauseMs: number;
   readonly #gap: GapWatch = new GapWatch();
   readonly #gaps: Set<GapWatch> = new Set([this.#gap]);
   readonly #applied = new NumbersSeen();
@@ -44,21 +47,22 @@ export class SteadyClient {
   #appliedTwice = 0;
   #isStopping = false;
 
-  private constructor(store: KeyValueClient, note: (event: string) => void) {
+  private constructor(store: KeyValueClient, note: (event: string) => void, pauseMs: number) {
     this.#store = store;
     this.#note = note;
+    this.#pauseMs = pauseMs;
     this.#watching = this.#watch();
     this.#workers = Array.from({ length: IN_FLIGHT }, () => this.#work());
   }
 
   /** Resolves when the client has a session and works. */
-  static async start({ members, curve, note }: SteadyClientOptions): Promise<SteadyClient> {
+  static async start({ members, curve, note, pauseMs = 20 }: SteadyClientOptions): Promise<SteadyClient> {
     // Sends a keep-alive twice a second: the connections of a paused server stay open, and only its silence shows the
     // pause.
     const patience = { keepAliveIntervalMs: 500, connectionTimeoutMs: 1_000 };
     const store = await KeyValueClient.connect({ members, curve, ...patience });
     for (const key of KEYS) await store.watch(key);
-    return new SteadyClient(store, note);
+    return new SteadyClient(store, note, pauseMs);
   }
 
   get figures(): ClientFigures {
@@ -102,7 +106,7 @@ export class SteadyClient {
       try {
         await this.#store.set(KEYS[number % KEYS.length] ?? "", String(number));
         this.#hasAnswer(number);
-        await delay(PAUSE_MS);
+        await delay(this.#pauseMs);
       } catch (error) {
         if (this.#isStopping) return;
         this.#hasFailed(error);
@@ -182,7 +186,5 @@ const KEYS: readonly string[] = Array.from({ length: 16 }, (_, at) => `counter-$
 const END = "end";
 
 const IN_FLIGHT = 20;
-/** Pause of a worker between an answer and its next command, because seven processes share the machine. */
-const PAUSE_MS = 20;
 const PAUSE_AFTER_FAILURE_MS = 500;
 const GAP_NOTED_MS = 500;

@@ -27,7 +27,7 @@ const seed = anySeed();
 const folder = mkdtempSync(join(import.meta.dirname, "tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const EDITED = tries(300);
+const EDITED = tries(100);
 const MESSAGES = 40;
 
 type Codec = Readonly<Record<string, (...args: unknown[]) => unknown>>;

@@ -179,7 +179,7 @@ const CLONE = join(import.meta.dirname, "../..");
  * Replaces a quota of gigabytes. It is small enough for the test to fill, and large enough for the commands of the
  * page.
  */
-const QUOTA_BYTES = 128 * 2 ** 20;
+const QUOTA_BYTES = 48 * 2 ** 20;
 const HEALTH_ATTEMPTS = 300;
 const HEALTH_INTERVAL_MS = 100;
 

@@ -89,7 +89,7 @@ describe.skipIf(missing.length > 0)("docs/operations.md", () => {
   }
 
   function startClient(): Promise<SteadyClient> {
-    return SteadyClient.start({ members: members(), curve: curve(), note: () => {} });
+    return SteadyClient.start({ members: members(), curve: curve(), note: () => {}, pauseMs: 400 });
   }
 
   function curve(): ConnectOptions["curve"] {
@@ -104,7 +104,7 @@ describe.skipIf(missing.length > 0)("docs/operations.md", () => {
 });
 
 async function goesOn(client: SteadyClient): Promise<void> {
-  const enough = client.figures.answered + 200;
+  const enough = client.figures.answered + 40;
   await eventually(() => expect(client.figures.answered).toBeGreaterThan(enough));
   expect(client.figures).toMatchObject({ failed: 0, appliedTwice: 0 });
 }

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { useRegistry } from "../support/registry.ts";
 import { anySeed } from "../support/seed.ts";
 import { outputOfSmallService, runSmallService } from "./small-service.ts";
 
@@ -10,6 +11,7 @@ import { outputOfSmallService, runSmallService } from "./small-service.ts";
  * Runs every command of docs/install.md like a user with a clone in `../hawser`. A local repository with the files of
  * this checkout replaces the original one.
  */
+useRegistry();
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "hawser-install-"));
 const clone = join(folder, "hawser");
@@ -18,6 +20,7 @@ const blocks = [...readFileSync(join(root, "docs/install.md"), "utf8").matchAll(
   ([, block = ""]) => block,
 );
 const [inClone = "", ...inProjects] = blocks;
+const pack = "npm pack ../hawser";
 
 /** All packages come from a registry. */
 const minutes = 20 * 60_000;
@@ -33,6 +36,7 @@ beforeAll(() => {
   mkdirSync(tools);
   type(`npm install --prefix ${tools} pnpm@${PNPM} yarn@${YARN}`, tools);
   type(inClone, clone);
+  type(pack, tools);
 }, minutes);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }), minutes);
@@ -53,7 +57,8 @@ test.each(tried)("in a project, by $command", { timeout: minutes }, ({ block, in
   const project = join(folder, `project-${index}`);
   mkdirSync(project);
   type("npm init --yes", project);
-  type(block, project);
+  // Several ways begin with the same command, which builds the package. It has run once for all of them.
+  type(block.replace(pack, `cp ${tools}/hawser-*.tgz .`), project);
   expect(runSmallService(project, ["npx", "--no-install", "hawser"])).toEqual(outputOfSmallService);
 });
 

@@ -3,8 +3,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { useRegistry } from "../support/registry.ts";
 
 /** Tests the npm package: packs it, runs the usual checkers, installs it and uses it. */
+useRegistry();
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "hawser-package-"));
 const consumer = join(folder, "consumer");

@@ -23,20 +23,11 @@ await neighbour.echo("hello");
 await server.connected.next();
 const before = { handles: handles(), descriptors: descriptors() };
 
-let isOver = false;
 let echoes = 0;
-const chatter = (async () => {
-  for (; !isOver; echoes++) {
-    if ((await neighbour.echo(String(echoes))) !== String(echoes)) throw new Error("an answer was somebody else's");
-  }
-})();
-
 await reconnect(Number(warmUps));
 const bytesBefore = await memory();
 await reconnect(Number(count));
 const bytesAfter = await memory();
-isOver = true;
-await chatter;
 // The other end of the last connection closes by itself.
 for (const endsAt = performance.now() + 5_000; performance.now() < endsAt && descriptors() > before.descriptors; ) {
   await nextTurn();
@@ -48,18 +39,25 @@ await neighbour.connection.close();
 await server.listener.close();
 
 async function reconnect(times: number): Promise<void> {
-  for (let time = 0; time < times; time++) {
-    const client = new ClientEnd(transport, server.listener.address);
-    await client.echo("hello");
-    await client.connection.close();
-    await server.connected.next();
-    await server.lost.next();
-    if (stranger === undefined) continue;
-    const refused = new ClientEnd(stranger, server.listener.address);
-    await refused.lost.next();
-    await refused.connection.close();
-    await server.refused.next();
-  }
+  for (let time = 0; time < times; time++) await Promise.all([visit(), chat()]);
+}
+
+async function visit(): Promise<void> {
+  const client = new ClientEnd(transport, server.listener.address);
+  await client.echo("hello");
+  await client.connection.close();
+  await server.connected.next();
+  await server.lost.next();
+  if (stranger === undefined) return;
+  const refused = new ClientEnd(stranger, server.listener.address);
+  await refused.lost.next();
+  await refused.connection.close();
+  await server.refused.next();
+}
+
+async function chat(): Promise<void> {
+  const text = String(echoes++);
+  if ((await neighbour.echo(text)) !== text) throw new Error("an answer was somebody else's");
 }
 
 function handles(): readonly string[] {
