@@ -6,6 +6,7 @@ import { Child } from "../../test/support/child-process.ts";
 import { Chance } from "../shared/chance.ts";
 import { Work } from "./coverage.ts";
 import { Fuzzer } from "./fuzzer.ts";
+import { hex } from "./hex.ts";
 import { InstrumentedCode, type InstrumentedModule } from "./instrument.ts";
 import { INPUT_BYTES_MAX, mutated } from "./mutator.ts";
 import type { Target, WireFault } from "./targets.ts";
@@ -72,7 +73,11 @@ describe("the fuzzer finds", () => {
   });
 
   test("the same with the same seed", () => {
-    const inputs = [1, 1, 2].map((seed) => fuzzed("hidden", 3_000, seed).corpus.inputs);
+    const inputs = [1, 1, 2].map((seed) => {
+      const tried: string[] = [];
+      fuzzed("hidden", 300, seed, (frame) => tried.push(hex(frame)));
+      return tried;
+    });
     expect(inputs[1]).toEqual(inputs[0]);
     expect(inputs[2]).not.toEqual(inputs[0]);
   });
@@ -87,7 +92,7 @@ describe("the fuzzer finds", () => {
     expect(reached(again)).toEqual(reached(fuzzer));
   });
 
-  function fuzzed(fault: string, executions: number, seed = 1): Fuzzer {
+  function fuzzed(fault: string, executions: number, seed = 1, tries?: (frame: Uint8Array) => void): Fuzzer {
     const refused = toy.exports["Refused"] as new () => WireFault;
     const never = () => expect.fail("nothing is ever decoded");
     const target: Target = {
@@ -104,7 +109,10 @@ describe("the fuzzer finds", () => {
         ignorableFields: new Set(),
         encodeOnlyFields: new Set(),
       },
-      decode: toy.exports[fault] as Target["decode"],
+      decode(frame) {
+        tries?.(frame);
+        return (toy.exports[fault] as Target["decode"])(frame);
+      },
       encode: never,
       encodeInto: never,
       byteLength: never,
