@@ -19,7 +19,7 @@ import type { WritePurpose } from "./lmdb-writer.ts";
  *
  * Recovery: entries that the store has are skipped, and all others must follow them without a gap.
  *
- * The fence: a write-ahead file does not know who leads. So a writer looks at the claim in the store after each write. A
+ * The fence: a write-ahead file does not know who leads. So a writer asks the store for a later claim after each write. A
  * process that takes over claims first, and then reads the files. Either it finds the entry, or the writer finds the claim
  * and answers nobody.
  *
