@@ -11,7 +11,7 @@ export interface Stretch {
   readonly totalSize: number;
 }
 
-/** The stretch with which each part begins. The parts share their chains, so that many fields cost no more than few each. */
+/** The stretch with which each part begins. The parts share their chains, so the work is linear in their number. */
 export function stretchesOf(
   parts: readonly Part[],
   owner: string,

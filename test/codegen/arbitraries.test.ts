@@ -91,7 +91,7 @@ test("what a version lacks is refused by name", () => {
 test(`every case of a union and value of an enum comes up (HAWSER_SEED=${seed})`, () => {
   const { arbitraries } = built.get("test/codegen/emit/versions.yaml") as Built;
   const states = (version: number) => {
-    // Among a few dozen samples one of three values can be missing by chance.
+    // Among few samples one of three values can be missing by chance.
     const orders = fc.sample(arbitraries["order"]?.(version) ?? fc.constant({}), { seed, numRuns: 500 });
     return new Set(orders.map((order) => Reflect.get(order as object, "state")));
   };

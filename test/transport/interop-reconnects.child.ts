@@ -23,7 +23,6 @@ await neighbour.echo("hello");
 await server.connected.next();
 const before = { handles: handles(), descriptors: descriptors() };
 
-let echoes = 0;
 await reconnect(Number(warmUps));
 const bytesBefore = await memory();
 await reconnect(Number(count));
@@ -34,12 +33,12 @@ for (const endsAt = performance.now() + 5_000; performance.now() < endsAt && des
 }
 const after = { handles: handles(), descriptors: descriptors() };
 const lost = { neighbour: neighbour.lost.count, clients: server.lost.count };
-console.log(`left ${JSON.stringify({ before, after, bytesBefore, bytesAfter, echoes, lost })}`);
+console.log(`left ${JSON.stringify({ before, after, bytesBefore, bytesAfter, lost })}`);
 await neighbour.connection.close();
 await server.listener.close();
 
 async function reconnect(times: number): Promise<void> {
-  for (let time = 0; time < times; time++) await Promise.all([visit(), chat()]);
+  for (let time = 0; time < times; time++) await Promise.all([visit(), chat(String(time))]);
 }
 
 async function visit(): Promise<void> {
@@ -55,8 +54,7 @@ async function visit(): Promise<void> {
   await server.refused.next();
 }
 
-async function chat(): Promise<void> {
-  const text = String(echoes++);
+async function chat(text: string): Promise<void> {
   if ((await neighbour.echo(text)) !== text) throw new Error("an answer was somebody else's");
 }
 

@@ -19,8 +19,6 @@ interface Left {
   readonly after: Held;
   readonly bytesBefore: Memory;
   readonly bytesAfter: Memory;
-  /** Number of the neighbour's round trips meanwhile. */
-  readonly echoes: number;
   readonly lost: { readonly neighbour: number; readonly clients: number };
 }
 
@@ -52,7 +50,6 @@ describe.each(pairs)("a %s client and a %s server", (clientName, serverName) => 
       expect(left.after.descriptors).toBeLessThanOrEqual(left.before.descriptors);
       expect(left.bytesAfter.used - left.bytesBefore.used).toBeLessThan(usedBytesMax);
       expect(left.bytesAfter.resident - left.bytesBefore.resident).toBeLessThan(residentBytesMax);
-      expect(left.echoes).toBeGreaterThan(reconnects);
       expect(left.lost).toEqual({ neighbour: 0, clients: warmUps + reconnects });
       expect(await child.ended()).toEqual({ code: 0, signal: null });
     },

@@ -34,7 +34,7 @@ export class Fuzzer {
     this.coverage = new Coverage(target.modules);
     this.attackCoverage = new Coverage(target.modules);
     this.#chance = new Chance(seedFor(seed, target.name));
-    // These inputs are short already, and trimming them would take longer than a short run.
+    // These inputs stay as they are, because trimming them would take about as long as a short run.
     for (const input of [...target.seeds, ...kept]) this.#try(input, false);
     if (this.corpus.size === 0) this.corpus.add(new Uint8Array());
   }

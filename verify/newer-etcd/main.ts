@@ -15,7 +15,7 @@ const program = join(cache, "etcd");
 const modules = join(cache, "etcd.mod");
 mkdirSync(cache, { recursive: true });
 copyFileSync(join(folder, "go.mod"), modules);
-// Optimizing etcd would take longer than it saves. Go's own library is compiled as usual, because other tests share it.
+// The tests use this etcd only briefly, so it is not optimized. Go's own library is compiled as usual, because other tests share it.
 const unoptimized = ["-gcflags=all=-N -l -dwarf=false", "-gcflags=std="];
 const options = ["-mod=mod", `-modfile=${modules}`, "-buildvcs=false", ...unoptimized, "-ldflags", "-s -w"];
 run("go", ["build", ...options, "-o", program, "."], folder);

@@ -129,7 +129,7 @@ export class LmdbStore {
   /** Throws if another process has claimed the store, or may have done so unseen. */
   assertNotSuperseded(): void {
     const files = this.#opened();
-    // This look is several times cheaper than a read of the store, and every lone command pays for it.
+    // A claim needs the lock, so the store is read only if another process may have taken it.
     if (this.#lock?.isUncontested()) return;
     files.refresh();
     if (!files.member.doesExist(claimKey, this.#term)) throw supersededError(this.#directory);

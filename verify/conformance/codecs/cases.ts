@@ -99,7 +99,7 @@ function randomCases(
         if (frame instanceof WireError) continue;
         const columns = ["random"] as const;
         if (index >= closelyMax) {
-          // A spread of `common` would take longer than making the message.
+          // A spread is slow, and nearly all cases come this way.
           cases.push({ family, version: common.version, id: `random ${index}`, columns, frame });
           continue;
         }
