@@ -6,6 +6,7 @@ import { type Application, limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
 import { ask, changed, cleanup, serve } from "../support/admin-stage.ts";
+import { slackMs } from "../support/busy-machine.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { answerOn, connected, talk } from "./raw-connection.ts";
 
@@ -14,7 +15,7 @@ describe("slow and many", () => {
     const { admin } = await serve();
     const begunAt = performance.now();
     expect(await talk(admin.address, "GET / HTTP/1.1\r\nHost: loc")).toMatch(/^HTTP\/1\.1 408 /);
-    expect(performance.now() - begunAt).toBeLessThan(limits.adminRequestTimeoutMs + 5_000);
+    expect(performance.now() - begunAt).toBeLessThan(limits.adminRequestTimeoutMs + slackMs);
   });
 
   test("an answer that is not read in time is dropped", async () => {
@@ -101,7 +102,7 @@ describe("the end", () => {
     await answerOn(await connected(admin.address), "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n");
     const begunAt = performance.now();
     await admin.stop();
-    expect(performance.now() - begunAt).toBeLessThan(limits.closeLingerMs + 1_000);
+    expect(performance.now() - begunAt).toBeLessThan(limits.closeLingerMs + slackMs);
     socket.destroy();
   });
 });

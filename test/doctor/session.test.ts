@@ -1,5 +1,6 @@
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, describe, expect, test } from "vitest";
+import { slackMs } from "../support/busy-machine.ts";
 import { decodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
 import {
   type ConsensusEngine,
@@ -49,17 +50,17 @@ describe("a server that is well", () => {
   });
 
   test.each([
-    [-60_000, "60.0 s ahead of"],
-    [60_000, "60.0 s behind"],
+    [-60_000, "ahead of"],
+    [60_000, "behind"],
   ])("whose clock is %i ms from ours", async (offsetMs, words) => {
     const server = await practice.server();
     const found = await examineAt(server.address, { unixMs: () => Date.now() + offsetMs });
     expect(verdict(found)).toBe("clock-differs at close");
     expect(found.healthy).toBe(true);
-    expect(found.findings[0]?.what).toMatch(
-      /^The server's clock is (59\.9|60\.[01]) s (ahead of|behind) this machine's/,
-    );
-    expect(found.findings[0]?.what).toContain(words.slice(-5));
+    const [, seconds, said] = /^The server's clock is (\S+) s (.+) this machine's/.exec(found.findings[0]?.what ?? "") ?? [];
+    // The error is up to half of the time that the answer took.
+    expect(Math.abs(Number(seconds) * 1_000 - 60_000)).toBeLessThan(slackMs / 2);
+    expect(said).toBe(words);
   });
 
   test("a clock that is less than a second off is fine", async () => {

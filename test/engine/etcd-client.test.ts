@@ -4,6 +4,7 @@ import { limits } from "../../runtime/limits.ts";
 import type { Compare, RequestFailure, Transaction, WatchEvent } from "../../runtime/server/etcd/etcd-api.ts";
 import { EtcdClient, type EtcdClientOptions } from "../../runtime/server/etcd/etcd-client.ts";
 import { EtcdRequestError } from "../../runtime/server/etcd/etcd-failure.ts";
+import { slackMs } from "../support/busy-machine.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
@@ -187,7 +188,7 @@ describeWithEtcd("requests to etcd", () => {
     expect(await failureOf(client.transact(read(key), 300))).toMatchObject({ outcome: "unknown" });
     const blackholedAt = performance.now();
     await eventually(() => client.transact(read(key), 300));
-    expect(performance.now() - blackholedAt).toBeLessThan(2 * limits.etcdSilenceMaxMs);
+    expect(performance.now() - blackholedAt).toBeLessThan(limits.etcdSilenceMaxMs + slackMs);
   });
 });
 

@@ -20,16 +20,15 @@ describeWithEtcd("when etcd fails", () => {
   test("one endpoint of three is dead: the others are asked", async () => {
     const etcd = await startEtcd(3);
     await etcd.member("a").kill();
-    const { engine, application } = await led(await startMember({ endpoints: etcd.endpoints }));
-    expect(await engine.propose(bytes("a"))).toMatchObject({ index: 1 });
-    expect(await engine.readBarrier()).toEqual({ index: 1 });
+    const member = await startMember({ endpoints: etcd.endpoints });
+    await committing(member, "a");
     // Stop the current endpoint too, after another one has returned.
     etcd.member("a").start();
     await etcd.member("a").serving();
     await etcd.member("b").kill();
-    await committing(engine, "b");
-    await engine.readBarrier();
-    expect(application.payloads.filter((payload) => payload === "b")).toHaveLength(1);
+    await committing(member, "b");
+    await reading(member.engine);
+    expect(member.application.payloads).toEqual(["a", "b"]);
   });
 
   test("connections are cut: what is under way is settled, the leader stays and goes on", async () => {
@@ -59,7 +58,7 @@ describeWithEtcd("when etcd fails", () => {
     expect(await proposal).toMatchObject({ code: "ERR_AMBIGUOUS_COMMIT", index: 2 });
     proxy.set("pass");
     await leading(member);
-    await committing(engine, "after");
+    await committing(member, "after");
     await reading(engine);
     const during = application.payloads.indexOf("during");
     expect([-1, 1]).toContain(during);
@@ -85,7 +84,7 @@ describeWithEtcd("when etcd fails", () => {
     }
     etcd.member("a").start();
     const next = await leaderOf(members);
-    await committing(next.engine, "after");
+    await committing(next, "after");
     const isEverywhere = (payload: string) =>
       Promise.all(members.map(({ application }) => application.until(() => application.payloads.includes(payload))));
     await isEverywhere("after");
@@ -119,8 +118,7 @@ describeWithEtcd("when etcd fails", () => {
     );
     const [etcdLeader] = statuses.filter(({ leads }) => leads);
     await etcd.member(etcdLeader?.name ?? "").kill();
-    await committing(member.engine, "after");
-    // On a busy machine the member may lose its leadership for a moment because of its own delay.
+    await committing(member, "after");
     await reading(member.engine);
     expect(member.application.payloads.filter((payload) => payload === "after")).toHaveLength(1);
     checkRules([member]);
@@ -137,7 +135,7 @@ describeWithEtcd("when etcd fails", () => {
     expect(error).toMatchObject({ code: "ERR_UNAVAILABLE" });
     expect(error.message).toMatch(/NOSPACE.*etcdctl compact.*etcdctl defrag.*etcdctl alarm disarm/);
     await freeSpace(endpoint);
-    await committing(engine, "after");
+    await committing(member, "after");
     await reading(engine);
     expect(application.payloads).toEqual(["before", "after"]);
     checkRules([member]);
@@ -186,8 +184,8 @@ describeWithEtcd("when etcd fails", () => {
     emptied.start();
     await expect.poll(() => emptied.state).toBe("down");
     expect(emptied.lastLines.join()).toContain("already been bootstrapped");
-    await committing(member.engine, "after");
-    await member.engine.readBarrier();
+    await committing(member, "after");
+    await reading(member.engine);
     expect(member.application.payloads).toEqual(["before", "after"]);
     checkRules([member]);
   });

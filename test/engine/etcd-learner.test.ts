@@ -19,7 +19,7 @@ describeWithEtcd("a learner among the endpoints", () => {
     proxy.set("refuse");
     await member.application.until(() => member.application.events.at(-1) === "follower");
     proxy.set("pass");
-    await committing(member.engine, "after");
+    await committing(member, "after");
     const other = await startMember({ endpoints: [learner, voter], memberId: "b" });
     expect(other.application.payloads).toEqual(["after"]);
   });

@@ -81,12 +81,19 @@ function checkEvents(memberId: string, events: readonly string[], terms: readonl
   }
 }
 
-/** Repeats a proposal until it is committed, because a leader may lose its leadership again after a fault. */
-export async function committing(engine: ConsensusEngine, payload: string): Promise<void> {
-  await persisting(() => engine.propose(bytes(payload)));
+/**
+ * Repeats a proposal until it is applied, because a leader may lose its leadership again after a fault. An attempt that
+ * failed may still be in the log, so the next one waits until the member has applied everything before it.
+ */
+export async function committing({ engine, application }: StartedMember, payload: string): Promise<void> {
+  await persisting(async () => {
+    await engine.readBarrier();
+    if (!application.payloads.includes(payload)) await engine.propose(bytes(payload));
+  });
+  await application.until(() => application.payloads.includes(payload));
 }
 
-/** Repeats a read barrier until it succeeds. */
+/** Repeats a read barrier until it succeeds. A member steps down for a moment if etcd is slow to elect its own leader. */
 export async function reading(engine: ConsensusEngine): Promise<void> {
   await persisting(() => engine.readBarrier());
 }

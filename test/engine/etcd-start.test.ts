@@ -140,7 +140,7 @@ describeWithEtcd("the start, with etcd", () => {
   test("an etcd that goes away during the start ends it in time, and one that is back goes on with it", async () => {
     const prefix = newPrefix();
     const first = await startMember({ endpoints: etcd.endpoints, prefix });
-    await committing(first.engine, "a");
+    await committing(first, "a");
     const { etcdStartTimeoutMs } = limits;
     onTestFinished(() => void Object.assign(limits, { etcdStartTimeoutMs }));
     Object.assign(limits, { etcdStartTimeoutMs: 5_000 });

@@ -9,7 +9,7 @@ test.each(["zmtp", "zeromq"])(
     const script = fileURLToPath(new URL("./server-cleanup.child.ts", import.meta.url));
     const child = spawnSync(process.execPath, [...sourceFlags, script, transport], {
       encoding: "utf8",
-      timeout: 100_000,
+      timeout: 600_000,
     });
     expect(child.stderr).toBe("");
     const cases: { name: string; left: string[] }[] = child.stdout

@@ -5,6 +5,7 @@ import { limits } from "../../runtime/limits.ts";
 import type { RoutingId } from "../../runtime/transport/transport.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
 import { Peer } from "../../runtime/transport/zmtp/peer.ts";
+import { slackMs } from "../support/busy-machine.ts";
 import { type ClientEnd, Happenings, type ServerEnd } from "../support/ends.ts";
 import { createTransport, pairs, portIn, Stage } from "../support/interop.ts";
 import { type Side, TcpProxy } from "../support/proxy.ts";
@@ -18,7 +19,6 @@ const stage = new Stage();
 afterEach(() => stage.clear());
 
 const heartbeatIntervalMs = 100;
-const noticedWithinMs = 3_000;
 const heartbeats = 5;
 
 describe.each(pairs.filter((pair) => pair.includes("zmtp")))(
@@ -33,7 +33,7 @@ describe.each(pairs.filter((pair) => pair.includes("zmtp")))(
       relay.set("blackhole");
       if (clientName === "zmtp") expect(await client.lost.next()).toContain("silent");
       if (serverName === "zmtp") await server.lost.next();
-      expect(performance.now() - cutAt).toBeLessThan(noticedWithinMs);
+      expect(performance.now() - cutAt).toBeLessThan(slackMs);
       expect(await neighbour.echo("well?")).toBe("well?");
       expect(neighbour.lost.count).toBe(0);
     });
@@ -44,7 +44,7 @@ describe.each(pairs.filter((pair) => pair.includes("zmtp")))(
       const cutAt = performance.now();
       relay.set("blackhole");
       await Promise.all([client.lost.next(), server.lost.next()]);
-      expect(performance.now() - cutAt).toBeLessThan(noticedWithinMs);
+      expect(performance.now() - cutAt).toBeLessThan(slackMs);
       expect(await neighbour.echo("well?")).toBe("well?");
       expect([client.lost.count, server.lost.count, neighbour.lost.count]).toEqual([1, 1, 0]);
     });

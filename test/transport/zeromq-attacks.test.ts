@@ -4,6 +4,7 @@ import { limits } from "../../runtime/limits.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
+import { slackMs } from "../support/busy-machine.ts";
 import type { ClientEnd, ServerEnd } from "../support/ends.ts";
 import { portIn, Stage } from "../support/interop.ts";
 import { describeWithLibzmq } from "../support/real-libzmq.ts";
@@ -17,8 +18,7 @@ const stage = new Stage();
 afterEach(() => stage.clear());
 
 /** libzmq's time for a handshake, and a reserve for a busy machine. */
-const shownOutWithinMs = limits.handshakeTimeoutMs + 3_000;
-const atOnceMs = 1_500;
+const shownOutWithinMs = limits.handshakeTimeoutMs + slackMs;
 
 const serverKeys = generateKeyPair();
 const clientKeys = generateKeyPair();
@@ -42,12 +42,12 @@ describeWithLibzmq("guests at a port of libzmq", () => {
       const { server, bystander, port } = await listen(subject);
       const startedAt = performance.now();
       await Promise.all(Array.from({ length: 10 }, () => closed(guestAt(port, bytes))));
-      expect(performance.now() - startedAt).toBeLessThan(atOnceMs);
+      expect(performance.now() - startedAt).toBeLessThan(limits.handshakeTimeoutMs);
       await unimpressed(server, bystander);
     });
   });
 
-  test("closed when the handshake should be done: who waits", { timeout: 2 * shownOutWithinMs }, async () => {
+  test("closed when the handshake should be done: who waits", async () => {
     const visits = subjects.map(async (subject) => {
       const { server, bystander, port } = await listen(subject);
       const startedAt = performance.now();

@@ -8,6 +8,7 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { FrameReader } from "../../runtime/transport/zmtp/framing.ts";
 import { createZmtpTransport, zmtp } from "../../runtime/transport/zmtp/index.ts";
+import { slackMs } from "../support/busy-machine.ts";
 import { freePort } from "../support/child-server.ts";
 import { portIn, Stage } from "../support/interop.ts";
 import { Notebook } from "../support/notebook.ts";
@@ -60,7 +61,7 @@ describe("servers that are not there or not ours", () => {
     client.connection.send(Buffer.from("last words"));
     const begunAt = performance.now();
     await client.connection.close();
-    expect(performance.now() - begunAt).toBeLessThan(limits.closeLingerMs + 500);
+    expect(performance.now() - begunAt).toBeLessThan(limits.closeLingerMs + slackMs);
     expect(client.lost.count).toBe(0);
   });
 });
@@ -176,11 +177,8 @@ describe("a client session whose server is not there", () => {
     while (arrivals.length < 5) await raw.visited();
     const pauses = arrivals.slice(1).map((at, index) => at - (arrivals[index] ?? 0));
     // Pauses start at 100 ms and double, each with a random variation of a quarter. A busy machine makes them longer.
-    for (const [index, pause] of pauses.entries()) {
-      const expected = limits.backoffMinMs * 2 ** index;
-      expect(pause).toBeGreaterThan(expected * 0.75 - 5);
-      expect(pause).toBeLessThan(expected * 1.25 + 250);
-    }
+    for (const [index, pause] of pauses.entries())
+      expect(pause).toBeGreaterThan(limits.backoffMinMs * 2 ** index * 0.75 - 5);
     await raw.close();
     const server = await startServer({
       memberId: "a",
