@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { GenerateOptions } from "../../codegen/emit/generated-file.ts";
 import { type OutputName, outputNames } from "../../codegen/emit/output-names.ts";
 import { countWork } from "../support/counted-work.ts";
@@ -42,6 +42,23 @@ test.each(outputNames)(
     expect(more / some).toBeLessThan(3.3);
   },
 );
+
+// Vectors are left out, because each field has vectors of its own, and each of them has all fields.
+describe.each(outputNames.filter((name) => name !== "vectors"))("the output %s", (name) => {
+  test.each(["type: u8, example: 1", "type: string<u8>, example: a"])(
+    "of a message with three times as many fields (%s) takes about three times the work",
+    async (field) => {
+      const workOf = (count: number) => {
+        const fields = Array.from({ length: count }, (_, index) => `f${index}: { ${field}, doc: "F." }`);
+        const document = documentOf(minimalSchema({ fields: fields.join("\n") }));
+        return countWork(() => generate(document, { ...options, emit: [name] }), "codegen");
+      };
+      const [some, more] = [await workOf(60), await workOf(180)];
+      expect(some).toBeGreaterThan(500);
+      expect(more / some).toBeLessThan(3.3);
+    },
+  );
+});
 
 test.each([
   ["a whole frame", 0],

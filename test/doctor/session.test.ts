@@ -1,6 +1,5 @@
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, describe, expect, test } from "vitest";
-import { slackMs } from "../support/busy-machine.ts";
 import { decodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
 import {
   type ConsensusEngine,
@@ -8,6 +7,7 @@ import {
   NotLeaderError,
   UnavailableError,
 } from "../../runtime/server/consensus.ts";
+import { slackMs } from "../support/busy-machine.ts";
 import { freePort } from "../support/child-server.ts";
 import { engineThat, examineAt, Practice, verdict } from "../support/practice.ts";
 import { slowed } from "../support/slowed-engine.ts";
@@ -57,7 +57,8 @@ describe("a server that is well", () => {
     const found = await examineAt(server.address, { unixMs: () => Date.now() + offsetMs });
     expect(verdict(found)).toBe("clock-differs at close");
     expect(found.healthy).toBe(true);
-    const [, seconds, said] = /^The server's clock is (\S+) s (.+) this machine's/.exec(found.findings[0]?.what ?? "") ?? [];
+    const [, seconds, said] =
+      /^The server's clock is (\S+) s (.+) this machine's/.exec(found.findings[0]?.what ?? "") ?? [];
     // The error is up to half of the time that the answer took.
     expect(Math.abs(Number(seconds) * 1_000 - 60_000)).toBeLessThan(slackMs / 2);
     expect(said).toBe(words);

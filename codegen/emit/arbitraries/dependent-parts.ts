@@ -14,6 +14,7 @@ export interface Dependent {
 export class DependentParts {
   readonly #parts: readonly Part[];
   readonly #all: VersionModel;
+  readonly #decisive = new Map<string | undefined, ReadonlySet<Plain>>();
   /** Expressions for flags that no property has, by their names in `more`. */
   readonly flags: Map<string, string> = new Map<string, string>();
   readonly dependents: readonly Dependent[];
@@ -21,18 +22,25 @@ export class DependentParts {
   constructor(parts: readonly Part[], all: VersionModel) {
     this.#parts = parts;
     this.#all = all;
+    for (const part of parts) this.#noteDecisive(part);
     this.dependents = parts.filter(isProperty).flatMap((part) => this.#dependent(part) ?? []);
   }
 
   /** The numbers and texts on which other parts depend. Arbitraries should give them often. */
   decisive(name: string | undefined): readonly Plain[] {
-    const all = this.#parts.flatMap(({ step }) => {
-      if (step.kind === "optional" && step.by.kind === "part" && step.by.part === name) return step.by.is ?? [0];
-      const choice = withoutOptional(step);
-      if (choice.kind !== "choice" || choice.by.kind !== "part" || choice.by.part !== name) return [];
-      return choice.cases.flatMap(({ is }) => is);
-    });
-    return [...new Set(all)];
+    return [...(this.#decisive.get(name) ?? [])];
+  }
+
+  #noteDecisive({ step }: Part): void {
+    const note = (name: string, plains: readonly Plain[]) =>
+      this.#decisive.set(name, new Set([...(this.#decisive.get(name) ?? []), ...plains]));
+    const choice = withoutOptional(step);
+    if (choice.kind === "choice" && choice.by.kind === "part")
+      note(
+        choice.by.part,
+        choice.cases.flatMap(({ is }) => is),
+      );
+    if (step.kind === "optional" && step.by.kind === "part") note(step.by.part, step.by.is ?? [0]);
   }
 
   #dependent(part: Part): Dependent | undefined {

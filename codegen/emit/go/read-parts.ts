@@ -3,7 +3,7 @@ import type { Extent, Part, Role, Step } from "../../model/model.ts";
 import { AnyPartsReader } from "../packages/any-parts-reader.ts";
 import { type BitGroup, shiftOf } from "../typescript/bit-groups.ts";
 import { isTag } from "../typescript/framed-messages.ts";
-import { isCovered } from "../typescript/references.ts";
+import { checksumStarts } from "../typescript/references.ts";
 import { bytesOf, numberOf } from "../typescript/schema-literals.ts";
 import {
   type FieldOwner,
@@ -29,6 +29,7 @@ export class PartsReader extends AnyPartsReader {
   readonly #target: string;
   readonly #returned: Returned;
   readonly #fields: ReadonlyMap<string, string>;
+  readonly #checksumStarts = checksumStarts(this.owner.parts);
 
   /** `target` is empty if the values are only read to find the tag. */
   constructor(writer: GoWriter, surroundings: Surroundings, owner: FieldOwner, target: string, returned: Returned) {
@@ -90,10 +91,6 @@ export class PartsReader extends AnyPartsReader {
     return `${this.#target}.${this.#fields.get(name) ?? goName(name)}`;
   }
 
-  protected ahead(_whole: readonly Part[], merged: readonly Part[], index: number): void {
-    this.values.require(this.stretches(merged, index));
-  }
-
   protected refuseShort({ path }: WireValue, first: number, end: number): void {
     const at = first === 0 ? "at" : `at+${first}`;
     this.values.refuse(
@@ -116,7 +113,7 @@ export class PartsReader extends AnyPartsReader {
 
   /** Remembers where a part begins if a checksum covers the bytes from there on. */
   protected begin(name: string, at: string = "at"): void {
-    const isNeeded = isCovered(name, this.owner.parts) || this.owner.tag?.name === name;
+    const isNeeded = this.#checksumStarts.has(name) || this.owner.tag?.name === name;
     if (!isNeeded || this.starts.has(name)) return;
     const start = this.values.names.declare(name, "From");
     this.#writer.line(`${start} := ${at.replace("+", " + ")}`);

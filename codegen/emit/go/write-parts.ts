@@ -5,7 +5,7 @@ import { AnyPartsWriter } from "../packages/any-parts-writer.ts";
 import { type BitGroup, shiftOf } from "../typescript/bit-groups.ts";
 import { isTag } from "../typescript/framed-messages.ts";
 import { isSpread, roomOf } from "../typescript/number-functions.ts";
-import { isCovered, usesOf } from "../typescript/references.ts";
+import { checksumStarts, usesOf } from "../typescript/references.ts";
 import { bytesOf } from "../typescript/schema-literals.ts";
 import { type FieldOwner, fieldValue, scalarSize, type WireValue } from "../typescript/wire-value.ts";
 import type { Surroundings } from "./codec-file.ts";
@@ -27,6 +27,7 @@ export class PartsWriter extends AnyPartsWriter {
   readonly #values: ValueWriter;
   readonly #fields: ReadonlyMap<string, string>;
   readonly #parts: readonly Part[];
+  readonly #checksumStarts = checksumStarts(this.owner.parts);
   /** The variables with the places of parts that a checksum covers, or of the checksum. */
   readonly #places = new Map<string, string>();
 
@@ -67,7 +68,7 @@ export class PartsWriter extends AnyPartsWriter {
   }
 
   protected placed(name: string, emit: () => void): void {
-    if (isCovered(name, this.owner.parts)) this.#place(name);
+    if (this.#checksumStarts.has(name)) this.#place(name);
     emit();
   }
 

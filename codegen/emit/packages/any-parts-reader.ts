@@ -5,6 +5,7 @@ import { isTag } from "../typescript/framed-messages.ts";
 import {
   type FieldOwner,
   fieldValue,
+  isChecked,
   isThere,
   leadingStretches,
   type Stretch,
@@ -46,8 +47,8 @@ export abstract class AnyPartsReader {
 
   /** Remembers where a part begins. */
   protected abstract begin(name: string): void;
-  /** Emits what can be done at once for a part and those behind it. `merged` are the parts before the first one that shares a byte. */
-  protected abstract ahead(whole: readonly Part[], merged: readonly Part[], index: number): void;
+  /** Emits code that reads a part together with those behind it, as far as their bytes are checked. */
+  protected ahead?(parts: readonly Part[], index: number): void;
   protected abstract part(part: Part, value: WireValue, base: Step, behind: readonly Stretch[]): void;
   /** Emits code that reads numbers that share bytes. */
   protected abstract group(group: BitGroup): void;
@@ -80,6 +81,8 @@ export abstract class AnyPartsReader {
     const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
     const firstShared = whole.findIndex((part) => sharesByte(part, version));
     const merged = firstShared === -1 ? whole : whole.slice(0, firstShared);
+    const tag = merged.find(isTag);
+    const owner = tag === undefined ? this.owner : { ...this.owner, tag };
     for (let index = 0; index < whole.length; index++) {
       const part = whole[index] as Part;
       if (part.name === undefined) {
@@ -94,10 +97,13 @@ export abstract class AnyPartsReader {
         index += group.members.length - 1;
         continue;
       }
-      this.ahead(whole, merged, index);
+      if (!isChecked(part, this.values.checked, version))
+        this.values.require(leadingStretches(merged, index, owner, version));
+      if (index < merged.length) this.ahead?.(whole, index);
       const value = fieldValue(part, this.owner);
       const base = baseOf(part.step, version);
-      const behind = part.role?.kind === "length" ? [] : this.stretches(merged, index + 1);
+      const standsAlone = part.role?.kind === "length" || isChecked(part, this.values.checked, version);
+      const behind = standsAlone ? [] : leadingStretches(merged, index + 1, owner, version);
       if (base.kind === "padding") this.values.padding(value, base.to);
       else if (!this.#passTag(part, value, base)) this.part(part, value, base, behind);
     }
@@ -110,20 +116,13 @@ export abstract class AnyPartsReader {
   finish(): void {
     const { end } = this.values;
     const mayStop = this.owner.isMessage === true && this.#version.trailing === "skip";
-    const isChecked = this.hasLength && end !== "end" && !mayStop;
+    const endsAtLength = this.hasLength && end !== "end" && !mayStop;
     const path = this.quoted(this.owner.pathPrefix);
-    if (isChecked) this.values.requireEnd(path, end);
+    if (endsAtLength) this.values.requireEnd(path, end);
     for (const emit of this.atEnd.reverse()) emit();
     if (this.owner.isMessage !== true || mayStop || this.#isPacked) return;
-    if (!isChecked) this.values.requireEnd(path, end);
+    if (!endsAtLength) this.values.requireEnd(path, end);
     if (end !== "end") this.refuseTrailing(path, end);
-  }
-
-  /** The stretches of bytes whose sizes are known from a part on. */
-  protected stretches(merged: readonly Part[], index: number): readonly Stretch[] {
-    const tag = merged.find(isTag);
-    const owner = tag === undefined ? this.owner : { ...this.owner, tag };
-    return leadingStretches(merged.slice(index), owner, this.#version);
   }
 
   /** Passes over a tag that is known already. Returns whether it did. */

@@ -13,19 +13,35 @@ export interface Chunk {
 
 /** The pieces of a frame, message or value in their order. */
 export class Chunks {
-  readonly all: Chunk[] = [];
+  readonly #all: Chunk[] = [];
   readonly #file: CodecModule;
   /** Where they begin in the frame. */
   readonly #start: string;
+  readonly #keep: (place: string, count: number) => string;
+  /** The place behind the pieces that were counted so far. */
+  #place: CountedPlace;
 
-  constructor(file: CodecModule, start: string) {
+  /** `keep` emits code that puts the place behind `count` pieces into a variable, and returns its name. */
+  constructor(file: CodecModule, start: string, keep: (place: string, count: number) => string) {
     this.#file = file;
     this.#start = start;
+    this.#keep = keep;
+    this.#place = placeAt(start, 0);
+  }
+
+  get all(): readonly Chunk[] {
+    return this.#all;
   }
 
   push(chunk: Chunk): Chunk {
-    this.all.push(chunk);
+    this.#all.push(chunk);
     return chunk;
+  }
+
+  /** Takes `count` pieces out at an index, and puts others there. */
+  splice(index: number, count: number, ...chunks: readonly Chunk[]): void {
+    this.#all.splice(index, count, ...chunks);
+    if (index < this.#place.count) this.#place = placeAt(this.#start, 0);
   }
 
   /** Where the next piece begins. */
@@ -35,24 +51,17 @@ export class Chunks {
 
   /** The place some bytes behind the last piece. */
   placeBehind(bytes: number): string {
-    const size = this.sizeText(0, this.all.length, bytes);
-    return size === "0" ? this.#start : `${this.#start} + ${size}`;
+    const { start, count } = this.#place;
+    const size = grownBy(this.#place.size, this.#all.slice(count));
+    this.#place = { start, count: this.#all.length, size };
+    if (size.lengths.length > LENGTHS_MAX)
+      this.#place = placeAt(this.#keep(placeText(this.#place, 0), this.#all.length), this.#all.length);
+    return placeText(this.#place, bytes);
   }
 
-  /** The expression for the bytes of the pieces from one index on, and `more` bytes. */
-  sizeText(from: number, to: number = this.all.length, more = 0): string {
-    let fixed = more;
-    const lengths: string[] = [];
-    for (const { size, text } of this.all.slice(from, to)) {
-      if (size === undefined) lengths.push(`len(${text})`);
-      else fixed += size;
-    }
-    return [...(fixed === 0 ? [] : [String(fixed)]), ...lengths].join(" + ") || "0";
-  }
-
-  /** Puts one piece in place of some. */
-  replace(from: number, to: number, text: string): void {
-    this.all.splice(from, to - from, { text, size: undefined });
+  /** The expression for the bytes of the pieces from one index on. */
+  sizeText(from: number): string {
+    return termsOf(grownBy(noSize, this.#all.slice(from)), 0).join(" + ") || "0";
   }
 
   /** The expression for the bytes of some pieces, behind those of `head`. */
@@ -89,4 +98,41 @@ export class Chunks {
     const struct = this.#file.struct(chunks.map(({ code }) => code).join(""), order);
     return `${struct}.pack(${chunks.map(({ text }) => text).join(", ")})`;
   }
+}
+
+/** A number of bytes: those that are known, and expressions for the others. */
+interface Size {
+  readonly fixed: number;
+  readonly lengths: readonly string[];
+}
+
+/** The place behind `count` pieces. */
+interface CountedPlace {
+  readonly start: string;
+  readonly size: Size;
+  readonly count: number;
+}
+
+const noSize: Size = { fixed: 0, lengths: [] };
+
+/** A place with more lengths gets a variable. Otherwise the code of a message grows with the square of its fields. */
+const LENGTHS_MAX = 8;
+
+function placeAt(start: string, count: number): CountedPlace {
+  return { start, size: noSize, count };
+}
+
+function placeText({ start, size }: CountedPlace, more: number): string {
+  return [start, ...termsOf(size, more)].join(" + ");
+}
+
+function grownBy({ fixed, lengths }: Size, chunks: readonly Chunk[]): Size {
+  return {
+    fixed: chunks.reduce((sum, { size = 0 }) => sum + size, fixed),
+    lengths: [...lengths, ...chunks.filter(({ size }) => size === undefined).map(({ text }) => `len(${text})`)],
+  };
+}
+
+function termsOf({ fixed, lengths }: Size, more: number): readonly string[] {
+  return fixed + more === 0 ? lengths : [String(fixed + more), ...lengths];
 }

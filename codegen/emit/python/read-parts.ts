@@ -59,16 +59,15 @@ export class PartsReader extends AnyPartsReader {
   // ---------------------------------------------------------------- many at once
 
   /** Emits one call that reads the numbers from a part on, as far as they are known to be there. */
-  protected ahead(whole: readonly Part[], merged: readonly Part[], index: number): void {
-    const stretches = this.stretches(merged, index);
-    if (stretches.length === 0 || this.#raws.has(whole[index] as Part)) return;
-    this.values.require(stretches);
+  protected override ahead(parts: readonly Part[], index: number): void {
+    if (this.#raws.has(parts[index] as Part)) return;
     const { file } = this.#surroundings;
     let room = this.values.checked;
     let codes = "";
     let order: "big" | "little" | undefined;
     const found: { readonly part: Part; readonly name: string }[] = [];
-    for (const part of whole.slice(index)) {
+    for (let next = index; next < parts.length; next++) {
+      const part = parts[next] as Part;
       const ahead = aheadOf(part, this.#surroundings);
       if (ahead === undefined || ahead.size > room || isTag(part)) break;
       if (ahead.order !== undefined && order !== undefined && ahead.order !== order) break;

@@ -56,7 +56,11 @@ export class ValueWriter {
     this.#surroundings = surroundings;
     this.#names = names;
     this.#around = around;
-    this.chunks = new Chunks(surroundings.file, place);
+    this.chunks = new Chunks(surroundings.file, place, (text, count) => {
+      const name = names.declare(`place${count}`);
+      writer.line(`${name} = ${text}`);
+      return name;
+    });
   }
 
   /** Emits code for the value of the variable `local`. */
@@ -123,7 +127,7 @@ export class ValueWriter {
   /** Emits code for a length or count, and puts it before what follows. */
   announce(number: NumberStep, scale: Scale, counted: Counted, index: number = this.chunks.all.length): void {
     const text = this.#lengthText(number, scale, counted);
-    this.chunks.all.splice(index, 0, this.numberChunk(number, text, `${counted.value.name}Prefix`));
+    this.chunks.splice(index, 0, this.numberChunk(number, text, `${counted.value.name}Prefix`));
   }
 
   /** The piece for a number that is known to fit. */

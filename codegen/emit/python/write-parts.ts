@@ -130,7 +130,7 @@ export class PartsWriter extends AnyPartsWriter {
     this.lengths.push(() => {
       const index = chunks.all.indexOf(place);
       this.#writer.line(`${local} = ${chunks.sizeText(index + 1)}`);
-      chunks.all.splice(index, 1);
+      chunks.splice(index, 1);
       this.#values.announce(step, scale, { value, at, size: local, unit: "bytes" }, index);
       const written = chunks.all[index];
       for (const [name, first] of this.#starts) {
@@ -178,7 +178,8 @@ export class PartsWriter extends AnyPartsWriter {
       const covered = this.#names.declare(`${value.name}Covers`);
       this.#writer.line(`${covered} = ${chunks.joinText(start, end)}`);
       // Another checksum would no longer find its pieces.
-      if (this.#fields.filter(({ role }) => role?.kind === "check").length === 1) chunks.replace(start, end, covered);
+      if (this.#fields.filter(({ role }) => role?.kind === "check").length === 1)
+        chunks.splice(start, end - start, { text: covered, size: undefined });
       this.#writer.line(`${local} = wire.sum_of(${file.checksum(name)}, ${covered}, ${value.path}, ${at})`);
     });
   }
@@ -225,7 +226,7 @@ export class PartsWriter extends AnyPartsWriter {
     // Errors inside count the bytes of the length, which is known behind them.
     if (extent.kind === "prefix") chunks.push({ text: "", size: roomOf(extent.number) });
     emit();
-    if (extent.kind === "prefix") chunks.all.splice(index, 1);
+    if (extent.kind === "prefix") chunks.splice(index, 1);
     if (extent.kind === "end") return;
     const size = this.#names.declare("bodySize");
     this.#writer.line(`${size} = ${chunks.sizeText(index)}`);

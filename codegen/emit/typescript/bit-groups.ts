@@ -33,7 +33,8 @@ export function bitGroupAt(
 ): BitGroup | undefined {
   const members: BitMember[] = [];
   let bits = skipped;
-  for (const part of parts.slice(index)) {
+  for (let next = index; next < parts.length; next++) {
+    const part = parts[next] as Part;
     const step = baseOf(part.step, version);
     const isNumber = step.kind === "number" && step.coding === "fixed" && step.longer === undefined;
     if (!isNumber || (bits % 8 === 0 && (members.length > 0 || step.bits % 8 === 0))) break;

@@ -5,7 +5,7 @@ import type { EarlierPart } from "./earlier-parts.ts";
 import { emitFieldReads, type ReadFields } from "./emit-read.ts";
 import { type FamilySurroundings, type FromHead, fieldsReader } from "./emit-read-fields.ts";
 import { bodyIn, messagesOf } from "./frame-parts.ts";
-import { isCovered, referencesWithin } from "./references.ts";
+import { checksumStarts, referencesWithin } from "./references.ts";
 import { typeText } from "./value-type.ts";
 
 /** Emits code that reads the head of a frame up to the tag, and then the message. */
@@ -106,7 +106,7 @@ function fromHead(
     const type = tags.is.map((plain) => JSON.stringify(plain)).join(" | ");
     numbers.set(tags.name, { value: take(tags.name, type, tags.local, true) });
   }
-  const covered = [...places].filter(([name]) => isCovered(name, parts));
+  const covered = [...places].filter(([name]) => checksumStarts(parts).has(name));
   const starts = new Map(covered.map(([name, place]) => [name, take(`${name}At`, "number", place, false)]));
   return { head: { properties, parameters, numbers, starts, skippedBits: usedBits }, values: given };
 }

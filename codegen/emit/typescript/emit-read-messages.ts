@@ -6,7 +6,7 @@ import { emitFrame } from "./emit-read-frames.ts";
 import { catchWithin } from "./emit-try.ts";
 import { bodyIn, choiceOf, familyIn, type MessageStep, messagesOf } from "./frame-parts.ts";
 import { isSpread, wireFunction } from "./number-functions.ts";
-import { isCovered } from "./references.ts";
+import { checksumStarts } from "./references.ts";
 
 /**
  * Returns the name of the function that reads a message of a family behind magic and version: `readClientMessage(bytes, start,
@@ -47,7 +47,7 @@ export function hasPlainTag(parts: readonly Part[], choice: ChoiceStep): boolean
   let isOneEach = oneTagEach.get(choice);
   if (isOneEach === undefined) {
     isOneEach = cases.every(
-      ({ is, step }) => is.length <= 1 && !(step.kind === "sequence" && isCovered("tag", step.parts)),
+      ({ is, step }) => is.length <= 1 && !(step.kind === "sequence" && checksumStarts(step.parts).has("tag")),
     );
     oneTagEach.set(choice, isOneEach);
   }

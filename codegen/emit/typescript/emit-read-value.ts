@@ -89,6 +89,11 @@ export class ValueReader {
     return this.#cursor.end;
   }
 
+  /** How many bytes from the place on are known to be there. */
+  get checked(): number {
+    return this.#cursor.checked;
+  }
+
   /**
    * Emits code that reads a value, and returns the constant that holds it. `behind` are the stretches that follow the
    * value. `target` is an existing variable to use. The end of the value is computed only if something follows.

@@ -10,7 +10,7 @@ import { emitChecksum, emitConstant, emitConstantBytes } from "./emit-read-roles
 import { ValueReader } from "./emit-read-value.ts";
 import { referencesWithin } from "./references.ts";
 import { literalOf } from "./schema-literals.ts";
-import { type FieldOwner, fieldValue, isThere, leadingStretches, type WireValue } from "./wire-value.ts";
+import { type FieldOwner, fieldValue, isChecked, isThere, leadingStretches, type WireValue } from "./wire-value.ts";
 
 /** What was read into local constants. */
 export interface ReadFields {
@@ -128,8 +128,8 @@ class PartsReader {
         index += count - 1;
         continue;
       }
-      const isLength = part.role?.kind === "length";
-      const behind = isLength ? [] : leadingStretches(merged.slice(index + 1), this.#owner, version);
+      const standsAlone = part.role?.kind === "length" || isChecked(part, this.values.checked, version);
+      const behind = standsAlone ? [] : leadingStretches(merged, index + 1, this.#owner, version);
       this.#part(part, behind, isFollowed);
     }
     if (firstFlag !== -1) this.#packed(present.slice(firstFlag), endIsUsed);

@@ -20,6 +20,10 @@ export class ReadCursor {
     this.#checked = checked;
   }
 
+  get checked(): number {
+    return this.#checked;
+  }
+
   /** Goes on at a place behind which nothing is known. */
   goTo(place: Place): void {
     if (place.base === this.place.base && place.delta === this.place.delta) return;

@@ -72,7 +72,8 @@ export function usesOf(name: string, parts: readonly Part[]): Uses {
   return uses;
 }
 
-/** Whether a checksum among some parts covers the bytes from the part with this name on. */
-export function isCovered(name: string, parts: readonly Part[]): boolean {
-  return fieldsOf({ kind: "sequence", parts }).some(({ role }) => role?.kind === "check" && role.from === name);
+/** The names of the parts at which a checksum among some parts begins. */
+export function checksumStarts(parts: readonly Part[]): ReadonlySet<string | undefined> {
+  const fields = fieldsOf({ kind: "sequence", parts });
+  return new Set(fields.flatMap(({ role }) => (role?.kind === "check" ? [role.from] : [])));
 }

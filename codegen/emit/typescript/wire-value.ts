@@ -74,10 +74,25 @@ export function scalarSize(step: Step, version: VersionModel): number | undefine
   return bits === undefined ? undefined : bits / 8;
 }
 
-/** The stretches from the first field on, up to the first stretch of unknown length. */
-export function leadingStretches(parts: readonly Part[], owner: FieldOwner, version: VersionModel): Stretch[] {
+/**
+ * Whether a part has a fixed size and lies within bytes that are known to be there. Then the stretches behind it were
+ * checked with it. Collecting them again for each part would take time that grows with the square of the parts.
+ */
+export function isChecked({ step }: Part, checked: number, version: VersionModel): boolean {
+  const size = step.kind === "optional" ? undefined : scalarSize(step, version);
+  return size !== undefined && size <= checked;
+}
+
+/** The stretches from the part at `from` on, up to the first stretch of unknown length. */
+export function leadingStretches(
+  parts: readonly Part[],
+  from: number,
+  owner: FieldOwner,
+  version: VersionModel,
+): Stretch[] {
   const stretches: Stretch[] = [];
-  for (const part of parts) {
+  for (let index = from; index < parts.length; index++) {
+    const part = parts[index] as Part;
     if (part.name === undefined || part === owner.tag) break;
     const value = fieldValue(part, owner);
     const isOptional = part.step.kind === "optional";
