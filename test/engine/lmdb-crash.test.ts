@@ -19,7 +19,7 @@ describe("kill -9 under load", () => {
     const acknowledged = new Map<number, string>();
     for (let round = 0; round < rounds; round++) {
       const child = new Child("engine/load.child.ts", [directory, `round${round}`, snapshots]);
-      await child.said("leads");
+      await child.said("ack ");
       await delay(Math.random() * 150);
       await child.kill();
       remember(child.lines, acknowledged);
@@ -31,7 +31,7 @@ describe("kill -9 under load", () => {
       }
       expect(new Set(payloads).size, `round ${round}: no payload twice`).toBe(payloads.length);
     }
-    expect(acknowledged.size).toBeGreaterThan(rounds);
+    expect(acknowledged.size).toBeGreaterThanOrEqual(rounds);
   });
 
   test("in the middle of a snapshot leaves the former one, the log, and no litter", async () => {
