@@ -20,6 +20,11 @@ import type { SchemaValue } from "../../codegen/schema/document.ts";
 
 type Fields = Record<string, Value | undefined>;
 
+interface Sizes {
+  readonly bytes: number;
+  readonly entries: number;
+}
+
 /** What the parts before a value say about it. */
 interface Around {
   readonly family: string;
@@ -36,10 +41,13 @@ export class RandomMessages {
   readonly #random: () => number;
   readonly #version: VersionModel;
   readonly #examples: ExampleValues;
+  readonly #usualMax: Sizes;
   /** Working these out for each number would take a quarter of the time. */
   readonly #bounds = new Map<Step, Bounds>();
 
-  constructor(random: () => number, version: VersionModel) {
+  /** `usualMax` has the greatest sizes of texts and lists, unless the schema asks for more. */
+  constructor(random: () => number, version: VersionModel, usualMax: Sizes = { bytes: 300, entries: 6 }) {
+    this.#usualMax = usualMax;
     this.#random = random;
     this.#version = version;
     this.#examples = new ExampleValues(version);
@@ -89,7 +97,6 @@ export class RandomMessages {
 
   #value(step: Step, context: Around, example?: SchemaValue): Value | undefined {
     const base = baseOf(step, this.#version);
-    const checks = checksOf(step, this.#version);
     const inner = step.kind === "named" ? around(context.family) : context;
     switch (base.kind) {
       case "number":
@@ -99,9 +106,9 @@ export class RandomMessages {
         return base.bits === 32 ? Math.fround(value) : value;
       }
       case "bytes":
-        return this.#isNull(base.extent) ? null : this.#bytes(base, checks, inner);
+        return this.#isNull(base.extent) ? null : this.#bytes(base, checksOf(step, this.#version), inner);
       case "list":
-        return this.#isNull(base.extent) ? null : this.#list(base, checks, inner);
+        return this.#isNull(base.extent) ? null : this.#list(base, checksOf(step, this.#version), inner);
       case "sequence":
         return this.#fields(base.parts, inner);
       case "optional":
@@ -184,7 +191,7 @@ export class RandomMessages {
     if (form === "ipv4") return this.bytes(4).join(".");
     if (form === "ipv6") return `2001:db8::${this.integer(1, 0xffff).toString(16)}`;
     const isFilled = fill !== undefined && extent.kind === "fixed";
-    const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, checks, 300, context);
+    const size = isFilled ? this.integer(0, extent.count) : this.#size(extent, checks, this.#usualMax.bytes, context);
     for (;;) {
       const value = form === "bytes" ? this.bytes(size) : this.#text(size);
       const isRefused = checks.some(({ not = [] }) => not.some((refused) => refused === value));
@@ -194,7 +201,7 @@ export class RandomMessages {
   }
 
   #list({ extent, item, key }: ListStep, checks: readonly Checks[], context: Around): Value {
-    const count = this.#size(extent, checks, 6, context);
+    const count = this.#size(extent, checks, this.#usualMax.entries, context);
     const items = Array.from({ length: count }, () => this.#value(item, context) ?? null);
     if (key === undefined) return items;
     return Object.fromEntries(
@@ -221,7 +228,7 @@ export class RandomMessages {
   #anySize(checks: readonly Checks[], usualMax: number): number {
     const ranges = checks.flatMap(({ length, count }) => [length, count]).filter((range) => range !== undefined);
     const min = Math.max(0, ...ranges.map((range) => Number(range.min ?? 0n)));
-    const max = Math.min(usualMax, ...ranges.map((range) => Number(range.max ?? usualMax)));
+    const max = Math.max(min, Math.min(usualMax, ...ranges.map((range) => Number(range.max ?? usualMax))));
     return this.#random() < 0.3 ? this.pick([min, max]) : this.integer(min, Math.min(max, min + 40));
   }
 

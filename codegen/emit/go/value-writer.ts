@@ -329,7 +329,6 @@ export class ValueWriter {
     const size = this.names.declare(value.name, "Size");
     writer.line(`${size} := len(b) - ${start}${room > 0 ? ` - ${room}` : ""}`);
     this.beginningAt(at ?? start, () => {
-      check?.(size);
       const counted: Counted = { value, size, unit: "bytes" };
       if (extent.kind === "prefix")
         writer.line(setText(extent.number, start, this.#lengthNumber(extent.number, extent.scale, counted)));
@@ -339,6 +338,7 @@ export class ValueWriter {
           `${size} != ${extent.count}`,
           `badLength(${value.path}, ${this.at}, int64(${size}), "not ${extent.count}")`,
         );
+      check?.(size);
     });
     if (extent.kind === "stop") writer.line(`b = append(b, ${extent.byte})`);
   }
@@ -358,15 +358,15 @@ export class ValueWriter {
     const writer = this.#writer;
     const { extent, item, key } = base;
     const size = `len(${source})`;
-    this.checks(value, base, source, size);
     if (extent.kind === "fixed")
       this.refuse(
         `${size} != ${extent.count}`,
         `badCount(${value.path}, ${this.at}, int64(${size}), "not ${extent.count}")`,
       );
     const counted: Counted = { value, size, unit: "entries" };
-    if (extent.kind === "prefix")
-      writer.line(appendText(extent.number, this.#lengthNumber(extent.number, extent.scale, counted)));
+    const count = extent.kind === "prefix" ? this.#lengthNumber(extent.number, extent.scale, counted) : undefined;
+    this.checks(value, base, source, size);
+    if (extent.kind === "prefix" && count !== undefined) writer.line(appendText(extent.number, count));
     this.#sayCount(value, base, source);
     if (key !== undefined) {
       const [few, keyName, itemName] = [

@@ -90,10 +90,11 @@ function randomCases(
     const codec = codecs.get(family.name);
     if (codec === undefined) throw new Error(`the codec has no ${family.name}`);
     for (const version of model.versions) {
-      const messages = new RandomMessages(random, version);
+      const [any, short] = [new RandomMessages(random, version), new RandomMessages(random, version, shortSizes)];
       const common = { family, version: isVersioned(model) ? version.number : undefined };
       for (let index = 0; index < count / model.versions.length; index++) {
-        const message = messages.message(family.name) as ValueRecord;
+        // Long texts and lists would take most of the time.
+        const message = (index % 10 === 0 || index < closelyMax ? any : short).message(family.name) as ValueRecord;
         const frame = outcome(() => codec.encode(message, version.number).slice());
         // Random sizes can be greater than their numbers say.
         if (frame instanceof WireError) continue;
@@ -112,10 +113,12 @@ function randomCases(
         if (found instanceof WireError) cases.push({ ...damagedCase, columns: ["rejected"], refusal: found });
         // The damage can change the version.
         else if (isSame && !hasNumberKey(found)) cases.push({ ...damagedCase, message: found, decodeOnly: true });
-        const spoiled = inKeyOrder(spoil(read, random)) as ValueRecord;
-        const refusal = outcome(() => codec.encode(spoiled, version.number));
-        if (refusal instanceof WireError)
-          cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message: spoiled, refusal });
+        const spoiled = [spoil(read, random), ...(index < overfilledMax ? overfilled(read) : [])];
+        for (const message of spoiled.map(inKeyOrder) as ValueRecord[]) {
+          const refusal = outcome(() => codec.encode(message, version.number));
+          if (refusal instanceof WireError)
+            cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message, refusal });
+        }
       }
     }
   }
@@ -124,6 +127,9 @@ function randomCases(
 
 /** For so many random messages of a family and version all fields are compared. The others are only written again. */
 const closelyMax = 100;
+/** So many of them are also written with each field too long. */
+const overfilledMax = 20;
+const shortSizes = { bytes: 12, entries: 2 };
 
 function familyOf(families: readonly Family[], name: string): Family {
   const found = families.find((one) => one.name === name);
@@ -169,6 +175,19 @@ function hasNumberKey(value: Value): boolean {
 
 function isNumber(key: string): boolean {
   return /^\d+$/.test(key);
+}
+
+/** A message for each field with a text, bytes or a list, in which that field is too long for a number of one byte. */
+function overfilled(message: ValueRecord): readonly Value[] {
+  const longer = (value: Value | undefined): Value | undefined => {
+    if (typeof value === "string") return "x".repeat(300);
+    if (value instanceof Uint8Array) return new Uint8Array(300);
+    return value !== undefined && isList(value) && value.length > 0 ? Array(300).fill(value[0]) : undefined;
+  };
+  return Object.entries(message).flatMap(([name, value]) => {
+    const long = name === "type" ? undefined : longer(value);
+    return long === undefined ? [] : [{ ...message, [name]: long }];
+  });
 }
 
 /** Replaces one value, at any depth, by another one of its type, which the schema may not allow. */

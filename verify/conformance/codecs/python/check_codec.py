@@ -6,6 +6,7 @@ error. Prints the number of each case that fails, and the reason.
 
 from __future__ import annotations
 
+import functools
 import importlib
 import json
 import sys
@@ -21,10 +22,15 @@ def main(folder: str, cases: str) -> None:
                 print(number, problem)
 
 
+@functools.cache
+def functions_of(name: str, family: str) -> tuple[Any, Any, Any, Any]:
+    package = importlib.import_module(name)
+    length_of = getattr(package, f"frame_length_of_{family}", getattr(package, "frame_length", None))
+    return package, getattr(package, f"decode_{family}"), getattr(package, f"encode_{family}"), length_of
+
+
 def problem_of(case: dict[str, Any]) -> str | None:
-    package = importlib.import_module(case["package"])
-    decode = getattr(package, f"decode_{case['functions']}")
-    encode = getattr(package, f"encode_{case['functions']}")
+    package, decode, encode, length_of = functions_of(case["package"], case["functions"])
     versions = case["versions"]
     message = eval(case["text"], {case["package"]: package}) if "text" in case else None
     expected = [case.get(name) for name in ("code", "path", "offset")]
@@ -45,7 +51,6 @@ def problem_of(case: dict[str, Any]) -> str | None:
         return f"is read as {found}, expected {message}"
     if case.get("decodeOnly"):
         return None
-    length_of = getattr(package, f"frame_length_of_{case['functions']}", getattr(package, "frame_length", None))
     if length_of is not None and length_of(frame + frame) != len(frame):
         return f"has {len(frame)} bytes, not {length_of(frame + frame)}"
     written = encode(found[0] if versions else found, *versions)
