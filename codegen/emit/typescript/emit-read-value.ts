@@ -60,7 +60,7 @@ export class ValueReader {
   readonly #scope: NameScope;
   readonly #pathPrefix: string;
   readonly #referenced: ReadonlySet<string>;
-  readonly #cursor: ReadCursor;
+  readonly cursor: ReadCursor;
 
   constructor(
     writer: CodeBlockWriter,
@@ -74,24 +74,19 @@ export class ValueReader {
     this.#surroundings = surroundings;
     this.#scope = scope;
     this.#pathPrefix = pathPrefix;
-    this.#cursor = new ReadCursor(writer, pathPrefix, start, end, checked);
+    this.cursor = new ReadCursor(writer, pathPrefix, start, end, checked);
     this.numbers = new Map(numbers);
     this.#referenced = referenced;
   }
 
   /** The place after the last value. */
   get place(): Place {
-    return this.#cursor.place;
+    return this.cursor.place;
   }
 
   /** The variable with the end of the bytes that values may use. */
   get end(): string {
-    return this.#cursor.end;
-  }
-
-  /** How many bytes from the place on are known to be there. */
-  get checked(): number {
-    return this.#cursor.checked;
+    return this.cursor.end;
   }
 
   /**
@@ -116,13 +111,13 @@ export class ValueReader {
     const condition = this.#presence(value, by);
     const end = isFollowed ? this.#scope.declare(`${value.name}End`) : undefined;
     this.#writer.writeLine(`let ${local}: ${typeText(value.step, this.#surroundings)} | undefined;`);
-    if (end !== undefined) this.#writer.writeLine(`let ${end} = ${placeText(this.#cursor.place)};`);
+    if (end !== undefined) this.#writer.writeLine(`let ${end} = ${placeText(this.cursor.place)};`);
     this.#writer.write(`if (${condition})`).block(() => {
-      const inner = this.#inner(this.#cursor.place);
+      const inner = this.#inner(this.cursor.place);
       inner.value(value, [], { target: local, isFollowed });
       if (end !== undefined) this.#writer.writeLine(`${end} = ${placeText(inner.place)};`);
     });
-    if (end !== undefined) this.#cursor.moveTo(end);
+    if (end !== undefined) this.cursor.moveTo(end);
     return local;
   }
 
@@ -136,37 +131,37 @@ export class ValueReader {
       throwIf(this.#writer, `${number} < ${more}`, error);
     }
     const end = this.#scope.declare("bodyEnd");
-    this.#writer.writeLine(`const ${end} = ${placeText(after(this.#cursor.place, -more))} + ${number};`);
-    const error = `wire.truncatedValue(${value.path}, ${at}, ${this.#cursor.end}, ${end} - ${operand(at)})`;
-    throwIf(this.#writer, `${end} > ${this.#cursor.end}`, error);
-    this.#cursor.bound(end);
+    this.#writer.writeLine(`const ${end} = ${placeText(after(this.cursor.place, -more))} + ${number};`);
+    const error = `wire.truncatedValue(${value.path}, ${at}, ${this.cursor.end}, ${end} - ${operand(at)})`;
+    throwIf(this.#writer, `${end} > ${this.cursor.end}`, error);
+    this.cursor.bound(end);
   }
 
   /** Emits code that reads values within a part of the bytes, which they must fill. */
   within(value: WireValue, extent: Extent, body: () => void): void {
-    const outer = this.#cursor.end;
+    const outer = this.cursor.end;
     const range = this.#range(value, extent, []);
-    this.#cursor.goTo(range.start);
-    this.#cursor.bound(range.end);
+    this.cursor.goTo(range.start);
+    this.cursor.bound(range.end);
     body();
-    this.#cursor.requireEnd(value, range.end);
-    this.#cursor.bound(outer);
-    this.#cursor.goTo(range.next);
+    this.cursor.requireEnd(value, range.end);
+    this.cursor.bound(outer);
+    this.cursor.goTo(range.next);
   }
 
   /** Emits code that passes over bytes up to a multiple of `to`. */
   padding(value: WireValue, to: number): void {
-    const at = placeText(this.#cursor.place);
+    const at = placeText(this.cursor.place);
     const end = this.#scope.declare(`${value.name}End`);
     this.#writer.writeLine(`const ${end} = wire.aligned(${at}, ${to});`);
-    const error = `wire.truncatedValue(${value.path}, ${at}, ${this.#cursor.end}, ${distanceText(end, this.#cursor.place)})`;
-    throwIf(this.#writer, `${end} > ${this.#cursor.end}`, error);
-    this.#cursor.moveTo(end);
+    const error = `wire.truncatedValue(${value.path}, ${at}, ${this.cursor.end}, ${distanceText(end, this.cursor.place)})`;
+    throwIf(this.#writer, `${end} > ${this.cursor.end}`, error);
+    this.cursor.moveTo(end);
   }
 
   /** Emits a check that the frame has the next bytes, and passes over them, or over as many as `passed`. */
   take(size: number, error: string, passed?: number): Place {
-    return this.#cursor.take(size, error, passed);
+    return this.cursor.take(size, error, passed);
   }
 
   // ------------------------------------------------------------------- kinds
@@ -187,23 +182,23 @@ export class ValueReader {
 
   #scalar(value: WireValue, slot: Slot, behind: readonly Stretch[]): void {
     const size = scalarSize(value.step, this.#surroundings.version) ?? 0;
-    this.#cursor.require([{ value, size }, ...behind]);
-    const at = placeText(this.#cursor.place);
+    this.cursor.require([{ value, size }, ...behind]);
+    const at = placeText(this.cursor.place);
     const base = baseOf(value.step, this.#surroundings.version);
     if (base.kind === "number") this.number(value, numberRead(base, at, value.path), slot, at);
-    else this.#writer.writeLine(`${slot.declaration}${scalarRead(value, this.#surroundings, this.#cursor.place)};`);
+    else this.#writer.writeLine(`${slot.declaration}${scalarRead(value, this.#surroundings, this.cursor.place)};`);
     if (base.kind !== "number") this.#checks(value, slot.local, undefined, at);
-    this.#cursor.skip(size);
+    this.cursor.skip(size);
   }
 
   /** A number that takes more bytes the greater it is. */
   #spread(value: WireValue, base: NumberStep, slot: Slot): void {
     const { file } = this.#surroundings;
-    const at = placeText(this.#cursor.place);
-    this.number(value, readSpread(file, base, at, this.#cursor.end, value.path), slot, at);
+    const at = placeText(this.cursor.place);
+    this.number(value, readSpread(file, base, at, this.cursor.end, value.path), slot, at);
     const end = this.#scope.declare(`${value.name}End`);
     this.#writer.writeLine(`const ${end} = ${afterSpread(file, base, at)};`);
-    this.#cursor.moveTo(end);
+    this.cursor.moveTo(end);
   }
 
   /** Emits code that gives a number its meaning. `read` is the number on the wire. */
@@ -234,14 +229,14 @@ export class ValueReader {
 
   /** A text and the byte that ends it. */
   #stoppedText(value: WireValue, stop: number, { local, declaration }: Slot): void {
-    const start = this.#cursor.place;
+    const start = this.cursor.place;
     const at = placeText(start);
-    const { end } = this.#cursor;
+    const { end } = this.cursor;
     this.#writer.writeLine(`${declaration}wire.readStopped(bytes, ${at}, ${end}, ${stop}, ${value.path});`);
     const next = this.#scope.declare(`${value.name}End`);
     this.#writer.writeLine(`const ${next} = wire.afterStopped(bytes, ${at}, ${local}, ${end}, ${stop});`);
     this.#checks(value, local, distanceText(`${next} - 1`, start), at);
-    this.#cursor.moveTo(next);
+    this.cursor.moveTo(next);
   }
 
   #bytes(value: WireValue, base: BytesStep, slot: Slot, behind: readonly Stretch[]): void {
@@ -249,12 +244,12 @@ export class ValueReader {
       this.#stoppedText(value, base.extent.byte, slot);
       return;
     }
-    const at = placeText(this.#cursor.place);
+    const at = placeText(this.cursor.place);
     const isRest = base.extent.kind === "end" && base.extent.before === 0;
     const range = isRest ? this.#rest(value) : this.#range(value, base.extent, behind);
     this.#writer.writeLine(`${slot.declaration}${contentRead(value, base, range, at)};`);
     this.#checks(value, slot.local, range.length, at);
-    this.#cursor.goTo(range.next);
+    this.cursor.goTo(range.next);
   }
 
   /** Bytes up to the end. Their length is computed only for constraints. */
@@ -262,13 +257,13 @@ export class ValueReader {
     let length: string | undefined;
     if (looksAtLength(checksOf(value.step, this.#surroundings.version), "read")) {
       length = this.#scope.declare(`${value.name}Length`);
-      this.#writer.writeLine(`const ${length} = ${distanceText(this.#cursor.end, this.#cursor.place)};`);
+      this.#writer.writeLine(`const ${length} = ${distanceText(this.cursor.end, this.cursor.place)};`);
     }
-    return { start: this.#cursor.place, end: this.#cursor.end, length, next: { base: this.#cursor.end, delta: 0 } };
+    return { start: this.cursor.place, end: this.cursor.end, length, next: { base: this.cursor.end, delta: 0 } };
   }
 
   #scoped(value: WireValue, base: ScopeStep, slot: Slot, behind: readonly Stretch[]): void {
-    const at = placeText(this.#cursor.place);
+    const at = placeText(this.cursor.place);
     const range = this.#range(value, base.extent, behind);
     if (base.step.kind === "held") {
       const read = this.#surroundings.file.inner.messageReader(this.#surroundings);
@@ -279,16 +274,16 @@ export class ValueReader {
     } else {
       const inner = this.#inner(range.start, range.end);
       inner.#read({ ...value, step: base.step }, slot, [], true);
-      inner.#cursor.requireEnd(value, range.end);
+      inner.cursor.requireEnd(value, range.end);
     }
-    this.#cursor.goTo(range.next);
+    this.cursor.goTo(range.next);
   }
 
   /** A value whose length can stand for null. */
   #nullable(value: WireValue, base: NullableStep, slot: Slot): void {
     const writer = this.#writer;
     const { extent } = base;
-    const at = placeText(this.#cursor.place);
+    const at = placeText(this.cursor.place);
     const { number, content } = this.#prefix(value, extent.number);
     const end = this.#scope.declare(`${value.name}End`);
     const type = typeText(value.step, this.#surroundings);
@@ -301,8 +296,8 @@ export class ValueReader {
         throwIf(writer, `${length} < 0`, `wire.lengthOutOfRange(${value.path}, ${at}, ${length}, "the smallest is 0")`);
       }
       writer.writeLine(`${end} += ${length};`);
-      const error = `wire.truncatedValue(${value.path}, ${at}, ${this.#cursor.end}, ${end} - ${operand(at)})`;
-      throwIf(writer, `${end} > ${this.#cursor.end}`, error);
+      const error = `wire.truncatedValue(${value.path}, ${at}, ${this.cursor.end}, ${end} - ${operand(at)})`;
+      throwIf(writer, `${end} > ${this.cursor.end}`, error);
       const inner = { local: slot.local, declaration: `${slot.local} = ` };
       const range = { start: content, end, length, next: { base: end, delta: 0 } };
       if (base.kind === "bytes") {
@@ -311,16 +306,16 @@ export class ValueReader {
       } else {
         const reader = this.#inner(content, end);
         reader.#read({ ...value, step: base.step }, inner, [], true);
-        reader.#cursor.requireEnd(value, end);
+        reader.cursor.requireEnd(value, end);
       }
     });
-    this.#cursor.moveTo(end);
+    this.cursor.moveTo(end);
   }
 
   /** A value of the schema's own functions. */
   #own(value: WireValue, { name }: FunctionStep, slot: Slot, isFollowed: boolean): void {
     const { file } = this.#surroundings;
-    const place = `${placeText(this.#cursor.place)}, ${this.#cursor.end}`;
+    const place = `${placeText(this.cursor.place)}, ${this.cursor.end}`;
     this.#writer.writeLine(`${slot.declaration}${ownReader(file, name)}(bytes, ${place}, ${value.path});`);
     if (isFollowed) this.#moveToReadEnd(value);
   }
@@ -334,7 +329,7 @@ export class ValueReader {
       writer.writeLine(`let ${slot.local}: ${typeText(value.step, this.#surroundings)};`);
     if (end !== undefined) writer.writeLine(`let ${end}: number;`);
     const branch = (step: Step) => {
-      const inner = this.#inner(this.#cursor.place);
+      const inner = this.#inner(this.cursor.place);
       inner.#read({ ...value, step }, { local: slot.local, declaration: `${slot.local} = ` }, [], isFollowed);
       if (end !== undefined) writer.writeLine(`${end} = ${placeText(inner.place)};`);
       writer.writeLine("break;");
@@ -351,21 +346,21 @@ export class ValueReader {
           return;
         }
         const number = earlier.number ?? earlier.value;
-        const at = placeText(this.#cursor.place);
+        const at = placeText(this.cursor.place);
         writer.writeLine(`throw wire.unknownDiscriminator(${value.path}, ${at}, ${number}, ${JSON.stringify(part)});`);
       });
     });
-    if (end !== undefined) this.#cursor.moveTo(end);
+    if (end !== undefined) this.cursor.moveTo(end);
   }
 
   #composite(value: WireValue, slot: Slot, isFollowed: boolean, base: Step): void {
     const { file } = this.#surroundings;
     const { name, outer } = file.inner.compositeReader(this.#surroundings, value);
     const numbers = outer.map((part) => `, ${this.#earlier(part).number ?? this.#earlier(part).value}`).join("");
-    const at = placeText(this.#cursor.place);
-    this.#writer.writeLine(`${slot.declaration}${name}(bytes, ${at}, ${this.#cursor.end}, ${value.path}${numbers});`);
+    const at = placeText(this.cursor.place);
+    this.#writer.writeLine(`${slot.declaration}${name}(bytes, ${at}, ${this.cursor.end}, ${value.path}${numbers});`);
     if (base.kind === "list" && base.extent.kind === "end" && base.extent.before === 0) {
-      this.#cursor.moveTo(this.#cursor.end);
+      this.cursor.moveTo(this.cursor.end);
       return;
     }
     if (isFollowed) this.#moveToReadEnd(value);
@@ -375,14 +370,14 @@ export class ValueReader {
   #moveToReadEnd(value: WireValue): void {
     const end = this.#scope.declare(`${value.name}End`);
     this.#writer.writeLine(`const ${end} = ${this.#surroundings.file.readEnd()};`);
-    this.#cursor.moveTo(end);
+    this.cursor.moveTo(end);
   }
 
   // ----------------------------------------------------------------- lengths
 
   /** Emits code that finds the end of bytes, and checks that the frame has them. */
   #range(value: WireValue, extent: Extent, behind: readonly Stretch[]): ContentRange {
-    const at = placeText(this.#cursor.place);
+    const at = placeText(this.cursor.place);
     switch (extent.kind) {
       case "prefix": {
         const { number, content, size } = this.#prefix(value, extent.number, extent.scale);
@@ -397,29 +392,29 @@ export class ValueReader {
         const { number = "", value: plain } = this.#earlier(extent.part);
         const length = this.#scope.declare(`${value.name}Length`);
         this.#writer.writeLine(`const ${length} = ${scaledText(number === "" ? plain : number, extent.scale)};`);
-        const counted = { number: length, content: this.#cursor.place, at, size: "" };
+        const counted = { number: length, content: this.cursor.place, at, size: "" };
         return this.#counted(value, counted, true, behind);
       }
       case "fixed": {
-        const counted = { number: String(extent.count), content: this.#cursor.place, at, size: "" };
+        const counted = { number: String(extent.count), content: this.cursor.place, at, size: "" };
         return this.#counted(value, counted, false, behind);
       }
       case "stop": {
         const end = this.#scope.declare(`${value.name}End`);
-        const found = `wire.findByte(bytes, ${at}, ${this.#cursor.end}, ${extent.byte}, ${value.path})`;
+        const found = `wire.findByte(bytes, ${at}, ${this.cursor.end}, ${extent.byte}, ${value.path})`;
         this.#writer.writeLine(`const ${end} = ${found};`);
-        const start = this.#cursor.place;
-        this.#cursor.goTo({ base: end, delta: 1 });
-        return { start, end, length: distanceText(end, start), next: this.#cursor.place };
+        const start = this.cursor.place;
+        this.cursor.goTo({ base: end, delta: 1 });
+        return { start, end, length: distanceText(end, start), next: this.cursor.place };
       }
       case "end": {
         if (extent.before === 0) return this.#rest(value);
         const end = this.#scope.declare(`${value.name}End`);
-        this.#writer.writeLine(`const ${end} = Math.max(${at}, ${this.#cursor.end} - ${extent.before});`);
+        this.#writer.writeLine(`const ${end} = Math.max(${at}, ${this.cursor.end} - ${extent.before});`);
         return {
-          start: this.#cursor.place,
+          start: this.cursor.place,
           end,
-          length: distanceText(end, this.#cursor.place),
+          length: distanceText(end, this.cursor.place),
           next: { base: end, delta: 0 },
         };
       }
@@ -432,19 +427,19 @@ export class ValueReader {
     number: NumberStep,
     scale?: Scale,
   ): { readonly number: string; readonly content: Place; readonly size: string } {
-    const at = placeText(this.#cursor.place);
+    const at = placeText(this.cursor.place);
     const length = this.#scope.declare(`${value.name}Length`);
     if (isSpread(number)) {
-      const read = readSpread(this.#surroundings.file, number, at, this.#cursor.end, value.path);
+      const read = readSpread(this.#surroundings.file, number, at, this.cursor.end, value.path);
       this.#writer.writeLine(`const ${length} = ${scaledText(read, scale)};`);
       const start = this.#scope.declare(`${value.name}Start`);
       this.#writer.writeLine(`const ${start} = ${afterSpread(this.#surroundings.file, number, at)};`);
       return { number: length, content: { base: start, delta: 0 }, size: `${start} - ${operand(at)}` };
     }
     const size = number.bits / 8;
-    this.#cursor.require([{ value, size }]);
+    this.cursor.require([{ value, size }]);
     this.#writer.writeLine(`const ${length} = ${scaledText(numberRead(number, at, value.path), scale)};`);
-    return { number: length, content: after(this.#cursor.place, size), size: String(size) };
+    return { number: length, content: after(this.cursor.place, size), size: String(size) };
   }
 
   #counted(
@@ -460,18 +455,18 @@ export class ValueReader {
       throwIf(this.#writer, `${number} < 0`, error);
     }
     this.#writer.writeLine(`const ${end} = ${placeText(content)} + ${number};`);
-    this.#cursor.requireUpTo(value, at, { end, size: size === "" ? number : `${size} + ${number}` }, behind);
+    this.cursor.requireUpTo(value, at, { end, size: size === "" ? number : `${size} + ${number}` }, behind);
     return { start: content, end, length: number, next: { base: end, delta: 0 } };
   }
 
   // ------------------------------------------------------------------ checks
 
   #presence(value: WireValue, by: Presence): string {
-    if (by.kind === "rest") return `${placeText(this.#cursor.place)} < ${this.#cursor.end}`;
+    if (by.kind === "rest") return `${placeText(this.cursor.place)} < ${this.cursor.end}`;
     if (by.kind === "part") return isMet(by, this.#earlier(by.part));
-    this.#cursor.require([{ value, size: 1 }]);
-    const flag = `wire.readBool(bytes, ${placeText(this.#cursor.place)}, ${value.path})`;
-    this.#cursor.skip(1);
+    this.cursor.require([{ value, size: 1 }]);
+    const flag = `wire.readBool(bytes, ${placeText(this.cursor.place)}, ${value.path})`;
+    this.cursor.skip(1);
     return flag;
   }
 
@@ -495,7 +490,7 @@ export class ValueReader {
   }
 
   /** A reader for values inside of this one. */
-  #inner(start: Place, end = this.#cursor.end): ValueReader {
+  #inner(start: Place, end = this.cursor.end): ValueReader {
     return new ValueReader(this.#writer, this.#surroundings, this.#scope, this.#pathPrefix, start, {
       end,
       numbers: this.numbers,

@@ -128,7 +128,7 @@ class PartsReader {
         index += count - 1;
         continue;
       }
-      const standsAlone = part.role?.kind === "length" || isChecked(part, this.values.checked, version);
+      const standsAlone = part.role?.kind === "length" || isChecked(part, this.values.cursor.checked, version);
       const behind = standsAlone ? [] : leadingStretches(merged, index + 1, this.#owner, version);
       this.#part(part, behind, isFollowed);
     }

@@ -20,6 +20,7 @@ export class ReadCursor {
     this.#checked = checked;
   }
 
+  /** How many bytes from the place on are known to be there. */
   get checked(): number {
     return this.#checked;
   }
