@@ -181,7 +181,6 @@ describe("loadSchema", () => {
       ],
       ...["sized<u8, string<rest>>", "null<-1, string<i16>>", "null<0, f32>", "check<u32, crc32>", "message<u16>"],
     );
-    let modelCount = 0;
     fc.assert(
       fc.property(fc.constantFrom(...sources), fc.nat(), types, (source, at, type) => {
         const places = [...source.matchAll(/(?<=\{ type: )(?:"[^"]+"|[^",}]+)/g)];
@@ -189,12 +188,11 @@ describe("loadSchema", () => {
         if (place === undefined) throw new Error("every protocol has fields");
         const edited = `${source.slice(0, place.index)}"${type}"${source.slice(place.index + place[0].length)}`;
         const result = loadSchema(edited, "edited.yaml");
-        if (!result.ok) return;
-        modelCount += 1;
+        // Most edits are refused, and do not count as runs.
+        fc.pre(result.ok);
         expect(lowerSchema(result.document).versions).toHaveLength(1);
       }),
-      { numRuns: tries(60) },
+      { numRuns: tries(6) },
     );
-    expect(modelCount).toBeGreaterThan(2);
   });
 });

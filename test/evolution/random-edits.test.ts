@@ -42,7 +42,9 @@ describe.each(["one-frozen.yaml", "two-frozen.yaml"])("%s", (name) => {
     const random = seededRandom(seed);
     const edits = new RandomEdits(random);
     const counts = { invalid: 0, refused: 0, warned: 0, accepted: 0 };
-    for (let count = 0; count < EDITED; count++) {
+    // The test only makes sense if some edits are refused and others are not. An unlucky seed needs more edits for that.
+    const hasBoth = () => counts.refused > EDITED / 10 && counts.accepted > EDITED / 40;
+    for (let count = 0; count < (hasBoth() ? EDITED : 5 * EDITED); count++) {
       const data: SchemaData = parse(text);
       const kinds = Array.from({ length: 1 + (count % 2) }, () => edits.edit(data));
       const edited = stringify(data, { aliasDuplicateObjects: false });
@@ -66,9 +68,7 @@ describe.each(["one-frozen.yaml", "two-frozen.yaml"])("%s", (name) => {
         throw new Error(`${kinds.join(" and ")} slipped through:\n${edited}`, { cause: error });
       }
     }
-    // The test only makes sense if some edits are refused and others are not.
-    expect(counts.refused).toBeGreaterThan(EDITED / 10);
-    expect(counts.accepted).toBeGreaterThan(EDITED / 40);
+    expect(hasBoth(), JSON.stringify(counts)).toBe(true);
   });
 });
 

@@ -128,7 +128,7 @@ test("an authorize that throws lets nobody in, and the next one is asked again",
   const authorize = () => (isBroken ? thrown() : { allow: true as const });
   const server = await serve({ authorize, onReport: ({ type }) => reports.push(type) });
   const attempt = open(server.address);
-  await vi.waitUntil(() => reports.includes("authorizationFailed"));
+  await expect.poll(() => reports).toContain("authorizationFailed");
   isBroken = false;
   expect(await submit(await attempt, "add one")).toBe("1");
 });

@@ -101,12 +101,13 @@ describe("a peer that does not finish the handshake is closed at its deadline", 
 
   test("one byte at a time", async () => {
     const { bystander, port } = await listen(handshakeTimeoutMs);
+    const begunAt = performance.now();
     const guest = guestAt(port);
     let sent = 0;
     const dripping = setInterval(() => guest.write(greeting.subarray(sent, ++sent)), handshakeTimeoutMs / 10);
     await closed(guest);
     clearInterval(dripping);
-    expect(sent).toBeGreaterThan(3);
+    expect(performance.now() - begunAt).toBeGreaterThan(handshakeTimeoutMs - 20);
     expect(sent).toBeLessThan(64);
     expect(await bystander.echo("after")).toBe("after");
   });
