@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { lateOptimization } from "./test/support/node-flags.ts";
 import { withholdCertificates } from "./test/support/registry.ts";
 
 /**
@@ -22,12 +23,15 @@ const thorough = [
   "test/unit/server/typed-errors.test.ts",
   "verify/**/*.test.ts",
 ];
-/** Thorough tests that may share a process. Most of them load the generator, which takes seconds and is slow at first. */
-const shared = [
-  "test/codegen/{arbitraries,browser,commands,explain,fmt,keygen,manual,many-messages,vectors,zmtp-schemas}.test.ts",
-  "test/{codegen/manual,dissector}/*.test.ts",
-  "test/evolution/{commands,random-edits}.test.ts",
-  "verify/{conformance,fuzz,nemesis,shared,soak}/**/*.test.ts",
+/** Thorough tests that measure their process, or change it for good. The others share processes, like those of `heart`. */
+const isolated = [
+  "test/codegen/growth.test.ts",
+  "test/package/{install,pack}.test.ts",
+  "test/property/{zmtp-framing,zmtp-outbox}.test.ts",
+  "test/runtimes/*.test.ts",
+  "test/telemetry/*.test.ts",
+  "test/transport/{curve,tcp,zeromq,zeromq-attacks,zeromq-authenticator,zmtp}.test.ts",
+  "test/unit/protocol/{client-burst,client-memory,work-queue}.test.ts",
 ];
 const all = "{test,verify}/**/*.test.ts";
 
@@ -41,14 +45,15 @@ const config: ViteUserConfig = defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 120_000 } },
+    execArgv: [lateOptimization],
     setupFiles: ["test/support/seeded-properties.ts"],
     // Tests often wait for a timer or a program, so one worker more than processors keeps them all busy.
     maxWorkers: availableParallelism() + 1,
     projects: [
       // The files share their processes, because loading the same modules for each would take a third of the time.
       { extends: true, test: { name: "heart", include: [all], exclude: thorough, isolate: false } },
-      { extends: true, test: { name: "isolated", include: thorough, exclude: shared } },
-      { extends: true, test: { name: "shared", include: shared, isolate: false } },
+      { extends: true, test: { name: "isolated", include: isolated } },
+      { extends: true, test: { name: "shared", include: thorough, exclude: isolated, isolate: false } },
     ],
   },
 });

@@ -63,7 +63,7 @@ async function runAll(): Promise<boolean> {
 async function passes(run: string): Promise<boolean> {
   const isBroad = broadRuns.includes(run);
   if (isBroad) console.log(`\n${run}`);
-  const args = [...sourceFlags, "--enable-source-maps", import.meta.filename, ...run.split(" ")];
+  const args = [...sourceFlags, import.meta.filename, ...run.split(" ")];
   const child = spawn(process.execPath, args, { stdio: isBroad ? "inherit" : ["ignore", "pipe", "pipe"] });
   // What programs print at the same time is shown one after the other.
   const printed: Buffer[] = [];

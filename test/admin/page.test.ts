@@ -2,12 +2,9 @@ import axe from "axe-core";
 import { limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import type { Browser, BrowserContext, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { changed, cleanup, open, type Served, serve, token } from "../support/admin-stage.ts";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
-
-// A browser needs more time on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 /** Tests of the page in a browser. */
 describeWithBrowser("the page", () => {

@@ -3,12 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { Child } from "../support/child-process.ts";
-
-// A browser needs more time on a busy machine.
-vi.setConfig({ testTimeout: 90_000 });
 
 /** The example `npm run board`, as its users see it. */
 describeWithBrowser("the shared board", () => {

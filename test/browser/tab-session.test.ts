@@ -5,14 +5,12 @@ import { type Server, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
+import { chromiumPath } from "../support/chromium.ts";
 import { Notebook } from "../support/notebook.ts";
 import { root } from "../support/run-program.ts";
 import { openPlainTab, type PlainTab } from "./plain-tab.ts";
-
-// A browser needs more time on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 /**
  * What a browser does with pages: it loads them again, copies, freezes and hides them, and brings them back. The server's
@@ -63,7 +61,10 @@ describeWithBrowser("the session of a tab", () => {
     site = `http://127.0.0.1:${(http.address() as AddressInfo).port}`;
     // Playwright's own arguments keep a browser from treating pages as it does for users.
     const unusual = ["back-forward-cache", "background-timer-throttling", "renderer-backgrounding"];
-    browser = await launchBrowser({ ignoreDefaultArgs: unusual.map((name) => `--disable-${name}`) });
+    browser = await launchBrowser({
+      executablePath: chromiumPath ?? "",
+      ignoreDefaultArgs: unusual.map((name) => `--disable-${name}`),
+    });
   });
   afterEach(() => context?.close());
   afterAll(async () => {
@@ -148,10 +149,10 @@ describeWithBrowser("the session of a tab", () => {
   /** A tab with a session that ends three seconds after its last sign of life. */
   async function plainTab(): Promise<PlainTab> {
     const tab = await openPlainTab(browser, site);
-    await vi.waitUntil(() => tab.evaluate("globalThis.begin !== undefined"));
+    await expect.poll(() => tab.evaluate("globalThis.begin !== undefined")).toBe(true);
     await tab.evaluate(`begin("${server.address}", { more: { sessionTimeoutMs: 3000 } })`);
     await tab.hide();
-    await vi.waitUntil(async () => (await tab.evaluate("document.visibilityState")) === "hidden");
+    await expect.poll(() => tab.evaluate("document.visibilityState")).toBe("hidden");
     return tab;
   }
   const outcome = "add(1).then(() => 'applied', ({ code }) => code)";
@@ -171,11 +172,15 @@ describeWithBrowser("the session of a tab", () => {
     await tab.show();
     expect(await tab.evaluate(outcome)).toBe("ERR_SESSION_EXPIRED");
     await tab.evaluate("location.reload()");
-    await vi.waitUntil(() => tab.evaluate("globalThis.begin !== undefined && globalThis.client === undefined"));
+    await expect
+      .poll(() => tab.evaluate("globalThis.begin !== undefined && globalThis.client === undefined"))
+      .toBe(true);
     const begin = (options: string) => tab.evaluate(`begin("${server.address}", ${options}).catch(({ code }) => code)`);
     expect(await begin("{}")).toBe("ERR_SESSION_EXPIRED");
     await tab.evaluate("location.reload()");
-    await vi.waitUntil(() => tab.evaluate("globalThis.begin !== undefined && globalThis.client === undefined"));
+    await expect
+      .poll(() => tab.evaluate("globalThis.begin !== undefined && globalThis.client === undefined"))
+      .toBe(true);
     expect(await begin("{ isNew: true }")).toMatch(/^[\da-f-]{36}$/);
     expect(await tab.evaluate("client.sessionId")).not.toBe(session);
     expect(await tab.evaluate(outcome)).toBe("applied");

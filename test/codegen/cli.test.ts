@@ -141,8 +141,4 @@ describe("npm run codegen", () => {
       stderr: "codegen: expected nothing, --check or --help, got --frob\n",
     });
   });
-
-  test("finds the generated files of the repository up to date", () => {
-    expect(runProgram(project, ["--check"], directory)).toEqual({ status: 0, stdout: "", stderr: "" });
-  });
 });

@@ -5,14 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
 const cli = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
-
-// Every test starts a process, which takes longer on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 let directory: string;
 let schema: string;

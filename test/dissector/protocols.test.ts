@@ -8,6 +8,7 @@ import { goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import type { Model } from "../../codegen/model/model.ts";
+import { tries } from "../support/effort.ts";
 import { otherSteps, protocolFrames, protocolNames } from "../support/protocol-frames.ts";
 import { RandomFrames } from "../support/random-frame.ts";
 import { seededRandom } from "../support/seeded-random.ts";
@@ -80,7 +81,7 @@ describeWithLua54("random frames of existing protocols", () => {
     const script = scriptOf(model);
     const maker = new RandomFrames(seededRandom(9), model, functions);
     for (const { name: family } of model.versions[0]?.families ?? []) {
-      const frames = Array.from({ length: 300 }, () => maker.frame(family)).filter(({ length }) => length > 0);
+      const frames = Array.from({ length: tries(100) }, () => maker.frame(family)).filter(({ length }) => length > 0);
       const lines = frames.map((frame) => Buffer.from(frame).toString("hex"));
       const filter = model.protocol;
       const { packets } = dissectWithLua54(fileOf(folder, "frames.txt", lines.join("\n")), filter, script, family);

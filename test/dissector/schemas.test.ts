@@ -10,6 +10,7 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { tries } from "../support/effort.ts";
 import { RandomFrames } from "../support/random-frame.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { Capture } from "./capture.ts";
@@ -140,7 +141,7 @@ function outputsOf(path: string): Outputs {
   if (file === undefined) throw new Error("a dissector is a file");
   const maker = new RandomFrames(seededRandom(8), model);
   const random = model.all.families.flatMap((family) =>
-    Array.from({ length: 300 }, () => ({
+    Array.from({ length: tries(100) }, () => ({
       family: family.name,
       hex: Buffer.from(maker.frame(family.name)).toString("hex"),
     })),

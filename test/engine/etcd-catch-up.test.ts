@@ -69,14 +69,15 @@ describeWithEtcd("catching up", () => {
     await away.application.until(() => away.application.payloads.at(-1) === "live");
   });
 
-  test("a member that was away for 2,500 entries applies each of them", async () => {
+  test("a member that was away for more entries than a page has applies each of them", async () => {
     const prefix = newPrefix();
     const leader = await startLeader(prefix);
     const { member: away, link } = await startBehindLink(prefix);
     link.set("blackhole");
-    await propose(leader, payloadsOf("missed", 2_500));
+    const count = limits.etcdPageEntriesMax + 100;
+    await propose(leader, payloadsOf("missed", count));
     link.set("pass");
-    await away.application.until(() => away.application.entries.length === 2_500);
+    await away.application.until(() => away.application.entries.length === count);
     expect(away.application.payloads).toEqual(leader.application.payloads);
     await propose(leader, ["live"]);
     await away.application.until(() => away.application.payloads.at(-1) === "live");

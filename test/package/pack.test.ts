@@ -23,7 +23,9 @@ let files: readonly string[] = [];
 let unpackedSize = 0;
 
 beforeAll(() => {
-  const output = execFileSync("npm", ["pack", "--json", "--silent", "--pack-destination", folder], {
+  // On CI `npm ci` has just built the package.
+  const built = process.env["CI"] === undefined ? [] : ["--ignore-scripts"];
+  const output = execFileSync("npm", ["pack", "--json", "--silent", "--pack-destination", folder, ...built], {
     cwd: root,
     encoding: "utf8",
   });

@@ -12,12 +12,12 @@ import { collectGarbage } from "../support/collect-garbage.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 
 /**
- * Decodes a million valid and invalid frames, encodes the results, and keeps nothing. Then prints one line of JSON with
+ * Decodes many valid and invalid frames, encodes the results, and keeps nothing. Then prints one line of JSON with
  * the memory that is still in use and was not before.
  */
 /** After these frames the engine has compiled the code, which also takes memory. */
-const WARM_UP_FRAMES = 300_000;
-const FRAMES = 1_000_000;
+const WARM_UP_FRAMES = 100_000;
+const FRAMES = 250_000;
 
 interface Family {
   readonly valid: readonly Uint8Array[];

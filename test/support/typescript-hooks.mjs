@@ -9,6 +9,8 @@ import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const cache = fileURLToPath(new URL("../../node_modules/.cache/hawser/typescript/", import.meta.url));
+// A source map is twice as long as its code, and Node reads it even if it does not use it.
+const sourcemap = process.sourceMapsEnabled && "inline";
 
 // Node loads this file a second time, in the thread that runs the hook.
 if (!import.meta.url.endsWith("?hook")) register(`${import.meta.url}?hook`);
@@ -18,10 +20,10 @@ export async function load(url, context, next) {
   const text = readFileSync(new URL(url), "utf8");
   // The folder is no part of the key, so that copies of the sources find their files in the cache.
   const sourcefile = basename(url);
-  const path = cache + createHash("sha256").update(sourcefile).update(text).digest("hex");
+  const path = cache + createHash("sha256").update(`${sourcemap} ${sourcefile}`).update(text).digest("hex");
   if (!existsSync(path)) {
     const { transform } = await import("esbuild");
-    const { code } = await transform(text, { loader: "ts", target: "node20", sourcefile, sourcemap: "inline" });
+    const { code } = await transform(text, { loader: "ts", target: "node20", sourcefile, sourcemap });
     mkdirSync(cache, { recursive: true });
     // Other programs read the cache meanwhile, and tests kill programs at any moment.
     writeFileSync(`${path}.${process.pid}`, code);

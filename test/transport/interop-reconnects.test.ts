@@ -32,26 +32,30 @@ interface Memory {
   readonly resident: number;
 }
 
-describe.each(pairs)("a %s client and a %s server", (clientName, serverName) => {
-  test.each(mechanisms.map(([name]) => name))(
-    "with %s, 1,000 reconnects leave nothing behind, and a neighbour is served all the time",
-    async (mechanism) => {
-      const child = stage.start(
-        "transport/interop-reconnects.child.ts",
-        clientName,
-        serverName,
-        mechanism,
-        String(warmUps),
-        String(reconnects),
-      );
-      const left: Left = JSON.parse((await child.said("left ")).slice("left ".length));
-      expect(left.after.handles).toEqual(left.before.handles);
-      // At the first count a file may still be open from the start of the program.
-      expect(left.after.descriptors).toBeLessThanOrEqual(left.before.descriptors);
-      expect(left.bytesAfter.used - left.bytesBefore.used).toBeLessThan(usedBytesMax);
-      expect(left.bytesAfter.resident - left.bytesBefore.resident).toBeLessThan(residentBytesMax);
-      expect(left.lost).toEqual({ neighbour: 0, clients: warmUps + reconnects });
-      expect(await child.ended()).toEqual({ code: 0, signal: null });
-    },
-  );
-});
+// Memory is lost by one end, and the mixed pairs have both ends of both transports.
+describe.each(pairs.filter(([client, server]) => client !== server))(
+  "a %s client and a %s server",
+  (clientName, serverName) => {
+    test.each(mechanisms.map(([name]) => name))(
+      "with %s, 1,000 reconnects leave nothing behind, and a neighbour is served all the time",
+      async (mechanism) => {
+        const child = stage.start(
+          "transport/interop-reconnects.child.ts",
+          clientName,
+          serverName,
+          mechanism,
+          String(warmUps),
+          String(reconnects),
+        );
+        const left: Left = JSON.parse((await child.said("left ")).slice("left ".length));
+        expect(left.after.handles).toEqual(left.before.handles);
+        // At the first count a file may still be open from the start of the program.
+        expect(left.after.descriptors).toBeLessThanOrEqual(left.before.descriptors);
+        expect(left.bytesAfter.used - left.bytesBefore.used).toBeLessThan(usedBytesMax);
+        expect(left.bytesAfter.resident - left.bytesBefore.resident).toBeLessThan(residentBytesMax);
+        expect(left.lost).toEqual({ neighbour: 0, clients: warmUps + reconnects });
+        expect(await child.ended()).toEqual({ code: 0, signal: null });
+      },
+    );
+  },
+);

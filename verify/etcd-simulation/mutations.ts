@@ -5,7 +5,7 @@ export interface Mutation {
   readonly name: string;
   /** Describes the bug. */
   readonly doc: string;
-  /** A world that has shown this rare bug. It is tried first, which saves the search while it still does. */
+  /** A world that has shown this bug. It is tried first, which saves the search while it still does. */
   readonly seed?: number;
   readonly edits: readonly Edit[];
 }
@@ -36,6 +36,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "identity-not-compared",
+    seed: 12,
     doc: "another store is taken for this one",
     edits: [
       {
@@ -47,6 +48,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "watch-not-verified",
+    seed: 31,
     doc: "what a new stream shows is believed before the store is looked at",
     edits: [
       {
@@ -97,6 +99,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "barrier-without-fence",
+    seed: 18,
     doc: "a read barrier does not depend on the term",
     edits: [
       {
@@ -120,6 +123,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "leads-before-applied",
+    seed: 16,
     doc: "a member claims while its application is behind",
     edits: [
       {
@@ -142,6 +146,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "proposed-again-elsewhere",
+    seed: 26,
     doc: "what may have been written is proposed again, in whatever place comes next",
     edits: [
       {
@@ -154,6 +159,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "unknown-means-refused",
+    seed: 18,
     doc: "what may have been written is reported as refused",
     edits: [
       {
@@ -177,6 +183,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "no-space-means-refused",
+    seed: 8,
     doc: "what etcd has written as it complained of its lack of space is reported as refused",
     edits: [
       {
@@ -188,6 +195,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "learner-means-invalid",
+    seed: 9,
     doc: "that a learner of etcd answers nothing is taken for a request that nobody would answer",
     edits: [
       {
@@ -225,6 +233,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "settled-by-a-stranger",
+    seed: 24,
     doc: "an append is taken for committed when its place is taken by an entry of another term",
     edits: [
       {
@@ -236,6 +245,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "leads-into-a-later-term",
+    seed: 18,
     doc: "a leader does not step down when it sees a later term",
     edits: [
       {
@@ -252,6 +262,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "restores-too-early",
+    seed: 25,
     doc: "a snapshot is given to an application that is still at work on entries",
     edits: [
       {
@@ -303,6 +314,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "any-file-is-loaded",
+    seed: 12,
     doc: "a file is loaded although etcd does not know it, such as one of another store",
     edits: [
       {
@@ -314,6 +326,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "late-snapshot-wins",
+    seed: 14,
     doc: "a snapshot that took long replaces a newer one, which was fetched meanwhile",
     edits: [
       {

@@ -8,7 +8,7 @@ export interface Mutation extends Edit {
   readonly name: string;
   /** Describes the bug for the table in verify/README.md. */
   readonly doc: string;
-  /** A world that has shown this rare bug. It is tried first, which saves the search while it still does. */
+  /** A world that has shown this bug. It is tried first, which saves the search while it still does. */
   readonly seed?: number;
 }
 

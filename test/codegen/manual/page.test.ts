@@ -1,13 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
 import { describeWithBrowser, launchBrowser } from "../../support/browser.ts";
-
-// A browser needs more time on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 /** Tests of the HTML manual in a browser. */
 describeWithBrowser("the manual in a browser", () => {

@@ -25,6 +25,7 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "request-ids-not-reserved",
+    seed: 10,
     doc: "a process that continues a session reuses request ids of the previous process",
     file: "client/request-id-reserve.ts",
     original: "    return this.#savingBefore;\n",

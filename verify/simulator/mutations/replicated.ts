@@ -4,6 +4,7 @@ import type { Mutation } from "../mutations.ts";
 export const replicatedMutations: readonly Mutation[] = [
   {
     name: "dedup-off",
+    seed: 53,
     doc: "a command that comes twice is applied twice",
     file: "replicated/session-table.ts",
     original: "const known = session.lookup(requestId);",
@@ -33,6 +34,7 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-without-answers",
+    seed: 26,
     doc: "a member that restarts has forgotten which commands were applied",
     file: "replicated/session-table.ts",
     original: "        session?.remember([{ requestId, index, result, refusal }]);",
@@ -55,6 +57,7 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-of-two-moments",
+    seed: 30,
     doc: "a snapshot that is written while commands go on has sessions as they are later",
     file: "replicated/table-view.ts",
     original: "this.#unread.set(session, copyOf(session));",

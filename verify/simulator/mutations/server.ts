@@ -19,6 +19,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "ambiguous-means-refused",
+    seed: 26,
     doc: "a client is told that a command is not in the log although this is uncertain",
     file: "server/session-requests.ts",
     original: ' || failure.type === "ambiguous") return;',
@@ -26,6 +27,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-off",
+    seed: 10,
     doc: "a query is answered at once, from the entries that this member has applied",
     file: "server/session-requests.ts",
     original: 'this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload });',
@@ -33,6 +35,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-shared-in-flight",
+    seed: 10,
     doc: "a query uses a read barrier that began before the query arrived",
     file: "server/pending-reads.ts",
     original: "    this.#waiting.push(read);\n",
@@ -116,6 +119,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "no-means-yes",
+    seed: 10,
     doc: "a client that was refused gets its session",
     file: "server/server-handshakes.ts",
     original: 'decision.type === "no"',
@@ -123,6 +127,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "failure-means-yes",
+    seed: 26,
     doc: "a client gets a session although no decision was possible",
     file: "server/server-endpoint.ts",
     original: "this.#handshakes.authorizationFailed(event.authorizationId, event.error, this.#now);",
@@ -130,6 +135,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "not-asked-about-those-who-come-back",
+    seed: 10,
     doc: "a session is continued without a decision",
     file: "server/server-handshakes.ts",
     original: "this.#options.authorizes === true && this.#live.all.has(sessionId)",
