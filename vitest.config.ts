@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
-import { lateOptimization } from "./test/support/node-flags.ts";
+import { sourceFlags } from "./test/support/node-flags.ts";
 import { withholdCertificates } from "./test/support/registry.ts";
 
 /**
@@ -38,14 +38,14 @@ const all = "{test,verify}/**/*.test.ts";
 withholdCertificates();
 
 const config: ViteUserConfig = defineConfig({
-  resolve: { conditions: ["hawser-source", "node"] },
-  ssr: { resolve: { conditions: ["hawser-source", "node"] } },
   test: {
     // These times only end a test that hangs. They are long, so that a busy machine fails no test.
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 120_000 } },
-    execArgv: [lateOptimization],
+    // Node loads the modules itself, as it does for users. Under Vite each use of an import is slower.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: [...sourceFlags, "--enable-source-maps"],
     setupFiles: ["test/support/seeded-properties.ts"],
     // Tests often wait for a timer or a program, so one worker more than processors keeps them all busy.
     maxWorkers: availableParallelism() + 1,

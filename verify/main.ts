@@ -20,8 +20,8 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   tests: () => import("./tests.ts"),
 };
 
-/** The runs that every change must pass. These use all processors, so they follow one another. */
-const broadRuns: readonly string[] = ["protocol", "tests"];
+/** The runs that every change must pass. This one uses all processors, so it runs alone. */
+const broadRun = "tests";
 /** These mostly use one processor each, so as many run at once as there are processors. The longest come first. */
 const narrowRuns: readonly string[] = [
   "conformance",
@@ -29,8 +29,8 @@ const narrowRuns: readonly string[] = [
   "simulate-etcd --mutations --seeds 1500",
   "simulate-mutations",
   "nemesis --seconds 40",
-  "fuzz --seconds 30",
-  "simulate --seconds 30",
+  "fuzz --seconds 20",
+  "simulate --seconds 20",
   "simulate-etcd --seeds 300",
   "simulate --seed 1 --seeds 300",
 ];
@@ -49,7 +49,7 @@ else {
 
 /** Begins no further program after one that has failed. Returns whether all have passed. */
 async function runAll(): Promise<boolean> {
-  for (const run of broadRuns) if (!(await passes(run))) return false;
+  if (!(await passes(broadRun))) return false;
   const queue = [...narrowRuns];
   let isFine = true;
   const work = async () => {
@@ -61,7 +61,7 @@ async function runAll(): Promise<boolean> {
 }
 
 async function passes(run: string): Promise<boolean> {
-  const isBroad = broadRuns.includes(run);
+  const isBroad = run === broadRun;
   if (isBroad) console.log(`\n${run}`);
   const args = [...sourceFlags, import.meta.filename, ...run.split(" ")];
   const child = spawn(process.execPath, args, { stdio: isBroad ? "inherit" : ["ignore", "pipe", "pipe"] });

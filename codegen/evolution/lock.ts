@@ -123,7 +123,13 @@ function parseShape(text: string): Lock {
     const reason = error instanceof Error ? error.message : String(error);
     throw new LockError(`it is not valid JSON (${reason}); ${wayOut("N")}`, { cause: error });
   }
-  compiled ??= new Ajv2020({ strict: true, allowUnionTypes: true }).compile(lockShape);
+  // Checking and optimizing the shape itself would slow down every command.
+  compiled ??= new Ajv2020({
+    strict: true,
+    allowUnionTypes: true,
+    validateSchema: false,
+    code: { optimize: false },
+  }).compile(lockShape);
   if (!compiled(data)) {
     const [error] = compiled.errors ?? [];
     const place = error?.instancePath === "" ? "it" : error?.instancePath;

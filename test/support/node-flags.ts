@@ -2,7 +2,7 @@
  * Makes V8 wait ten times as long before it optimizes a function. Most programs of tests end within seconds, and would
  * spend a quarter of their processor time on code that they hardly use afterwards. Node 20 has another name for the flag.
  */
-export const lateOptimization: string = process.versions.node.startsWith("20.")
+const lateOptimization = process.versions.node.startsWith("20.")
   ? "--interrupt-budget=1350000"
   : "--invocation-count-for-turbofan=30000";
 

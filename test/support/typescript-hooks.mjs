@@ -1,5 +1,5 @@
 /**
- * Lets Node import TypeScript, for the hundreds of programs that tests start. With tsx each of them takes twice as long
+ * Lets Node import TypeScript, for the tests and the hundreds of programs that they start. With tsx each of them takes twice as long
  * to start. `NODE_OPTIONS=--enable-source-maps` gives their stacks the lines of the sources.
  */
 import { createHash } from "node:crypto";
@@ -16,10 +16,12 @@ const sourcemap = process.sourceMapsEnabled && "inline";
 if (!import.meta.url.endsWith("?hook")) register(`${import.meta.url}?hook`);
 
 export async function load(url, context, next) {
-  if (!url.endsWith(".ts")) return next(url, context);
+  // Vitest adds a query to the addresses of some files.
+  const { pathname } = new URL(url);
+  if (!pathname.endsWith(".ts")) return next(url, context);
   const text = readFileSync(new URL(url), "utf8");
   // The folder is no part of the key, so that copies of the sources find their files in the cache.
-  const sourcefile = basename(url);
+  const sourcefile = basename(pathname);
   const path = cache + createHash("sha256").update(`${sourcemap} ${sourcefile}`).update(text).digest("hex");
   if (!existsSync(path)) {
     const { transform } = await import("esbuild");

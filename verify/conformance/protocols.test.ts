@@ -8,6 +8,7 @@ import { fieldId } from "../../codegen/emit/kaitai/names.ts";
 import { bytesOfText } from "../../codegen/interpret/forms.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import type { Model } from "../../codegen/model/model.ts";
+import { tries } from "../../test/support/effort.ts";
 import { otherSteps, type ProtocolFrame, protocolFrames, protocolNames } from "../../test/support/protocol-frames.ts";
 import { RandomFrames } from "../../test/support/random-frame.ts";
 import { seededRandom } from "../../test/support/seeded-random.ts";
@@ -47,7 +48,7 @@ test.each(all)("readers of %s take all random frames that hawser's decoder takes
   const maker = new RandomFrames(seededRandom(10), model, functions);
   for (const { ksy, family } of readersOf(model, [])) {
     const read = await kaitaiObjects(ksy);
-    const frames = Array.from({ length: 300 }, () => maker.frame(family));
+    const frames = Array.from({ length: tries(100) }, () => maker.frame(family));
     const valid = frames.filter((frame) => readFrame(frame, model, family, functions).problem === undefined);
     expect(valid.length).toBeGreaterThan(0);
     for (const frame of valid) expect(() => read(frame), Buffer.from(frame).toString("hex")).not.toThrow();

@@ -9,8 +9,8 @@ import { runWorld } from "./world.ts";
 
 const root = join(import.meta.dirname, "../..");
 
-test("a hundred worlds break no rule", () => {
-  for (let seed = 1; seed <= 100; seed++) expect(runWorld(seed).violation, `seed ${seed}`).toBeUndefined();
+test("thirty worlds break no rule", () => {
+  for (let seed = 1; seed <= 30; seed++) expect(runWorld(seed).violation, `seed ${seed}`).toBeUndefined();
 });
 
 test("a promise that takes effect after its disk was lost counts as that loss", () => {

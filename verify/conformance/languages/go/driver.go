@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"runtime/debug"
 	"strings"
 
 	"github.com/kaitai-io/kaitai_struct_go_runtime/kaitai"
 )
 
 func main() {
+	// The runtime allocates as many bytes as a wrong length says. New memory stays untouched, but reused memory is cleared.
+	debug.SetGCPercent(-1)
 	frames, err := os.ReadFile(os.Args[1])
 	if err != nil {
 		panic(err)
