@@ -77,7 +77,9 @@ test("the manual has a way for each package manager, by a file and from git", ()
 
 /** Runs commands like a terminal. A failed command is repeated once, because the registry may not have answered. */
 function type(commands: string, directory: string): void {
-  const env = { ...process.env, PATH: [join(tools, "node_modules/.bin"), process.env["PATH"]].join(delimiter) };
+  const PATH = [join(tools, "node_modules/.bin"), process.env["PATH"]].join(delimiter);
+  // The checkout was installed from the same packages, so npm need not ask the registry about each of them again.
+  const env = { ...process.env, PATH, npm_config_prefer_offline: "true" };
   const run = () => spawnSync("bash", ["-euc", commands], { cwd: directory, env, encoding: "utf8" });
   const first = run();
   const { status, stdout, stderr } = first.status === 0 ? first : run();
