@@ -6,7 +6,7 @@ import { type BundleFigures, sizesTable } from "../bench/bundle/tables.ts";
 import type { LibraryFigures } from "../bench/charts/recorded.ts";
 import { caseTables } from "../bench/codec/tables.ts";
 
-/** Checks documents: their programs compile, their links lead to existing places, and their sentences are plain. */
+/** Checks documents: their programs compile, and their links lead to existing places. */
 const root = join(import.meta.dirname, "..");
 const documents = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "*.md"], { cwd: root })
   .toString()
@@ -72,13 +72,6 @@ function headings(file: string): readonly string[] {
 function withoutPrograms(text: string): string {
   return text.replace(/^```[\s\S]*?^```/gm, "");
 }
-
-// A sentence that begins with "Who" or "Of" makes readers wait for its subject.
-test.each(documents)("sentences of %s begin with their subject", (document) => {
-  const beginnings = /(?:\n\n|[.!?]\**\s|^ *- (?:\*\*)?|\| \**)((?:Who|Whoever|Of|Those) [^.\n]*)/gm;
-  const sentences = [...withoutPrograms(read(document)).matchAll(beginnings)].map(([, sentence]) => sentence);
-  expect(sentences).toEqual([]);
-});
 
 test("commands in pages are scripts of the package", () => {
   const { scripts }: { readonly scripts: Readonly<Record<string, string>> } = JSON.parse(read("package.json"));

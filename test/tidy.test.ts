@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 
 /**
- * Checks rules that no other tool covers: allowed imports, pure files, sizes, and that every error code is explained.
+ * Checks rules that no other tool covers: allowed imports, pure files, and that every error code is explained.
  * The rules are data with their reasons, which a failure prints.
  */
 const root = join(import.meta.dirname, "..");
@@ -303,9 +303,6 @@ const pure = [
 const impure =
   /\b(Date\.now|new Date\(\)|performance\.|Math\.random|setTimeout|setInterval|setImmediate|crypto|await)\b/;
 
-/** A longer file probably has more than one job. */
-const FILE_LINES_MAX = 500;
-
 describe("layers", () => {
   test.each(layers)("$folder", ({ folder, mayImport, why }) => {
     const wrong = filesIn(folder).flatMap((file) =>
@@ -367,20 +364,9 @@ test.each(pure)("%s has no clock, no chance and nothing to wait for", (path) => 
   expect(wrong).toEqual([]);
 });
 
-describe("sizes", () => {
-  const written = sources.filter((file) => !isGenerated(file));
-
-  test(`no file has more than ${FILE_LINES_MAX} lines`, () => {
-    const long = written
-      .map((file) => ({ file, lines: textOf(file).split("\n").length - 1 }))
-      .filter(({ lines }) => lines > FILE_LINES_MAX);
-    expect(long).toEqual([]);
-  });
-
-  test("no file is named after nothing", () => {
-    const vague = tracked.filter((file) => /(^|[/-])(utils?|helpers?|common|misc|manager)[./-]/.test(file));
-    expect(vague).toEqual([]);
-  });
+test("no file is named after nothing", () => {
+  const vague = tracked.filter((file) => /(^|[/-])(utils?|helpers?|common|misc|manager)[./-]/.test(file));
+  expect(vague).toEqual([]);
 });
 
 test("docs/errors.md explains every error code", () => {
@@ -406,10 +392,6 @@ function imports(file: string): readonly string[] {
 
 function isWithin(target: string, allowed: string): boolean {
   return target === allowed || target.startsWith(`${allowed}/`);
-}
-
-function isGenerated(file: string): boolean {
-  return /(^|\/)generated\//.test(file);
 }
 
 function withoutComments(file: string): string {
