@@ -27,6 +27,11 @@ export interface ConnectionHandlers {
   /** A frame from the server has arrived. The bytes belong to the receiver. */
   received(frame: Uint8Array): void;
   /**
+   * A long frame is under way in one of the two directions, and more of it has just reached the other end. So the server is
+   * alive, although answers wait behind that frame. A transport that cannot tell never calls this.
+   */
+  progressed?(): void;
+  /**
    * A frame from the server that is too long has begun to arrive. Return true to skip the frame and keep the
    * connection; otherwise the connection ends. It also ends without this function, and if the transport cannot skip
    * frames.
@@ -64,6 +69,11 @@ export interface ListenerHandlers {
   connected(routingId: RoutingId, client: ClientIdentity): void;
   /** A frame from the client behind `routingId` has arrived. The bytes belong to the receiver. */
   received(routingId: RoutingId, frame: Uint8Array): void;
+  /**
+   * More of a long frame from the client behind `routingId` has arrived. So the client is alive, although its keep-alives
+   * wait behind that frame. This is called at most once in `limits.progressIntervalMs` for a connection.
+   */
+  progressed?(routingId: RoutingId): void;
   /** Like `ConnectionHandlers.tooLong`, for the client behind `routingId`. */
   tooLong?(routingId: RoutingId, frame: LongFrame): boolean;
   /**
