@@ -8,7 +8,7 @@ doc: >
   that of hawserlog. So a server that knows only snapshots in etcd refuses such a store, and does not misread it.
 
 versions:
-  1: { status: draft, packing: byte, wire: 2, doc: "The first format." }
+  1: { status: frozen, packing: byte, wire: 2, doc: "The first format." }
 
 frame:
   version: u8

@@ -42,6 +42,18 @@ const releasedFormats: readonly ReleasedFormat[] = [
     version: 1,
     wire: "sha256:24016e1f07c677636c9510b195ed939f3b9aeaed6fa3b7640df2d537f3890762",
   },
+  {
+    schema: "schema/write-ahead.yaml",
+    protocol: "hawserahead",
+    version: 1,
+    wire: "sha256:f8d3d3d177415ede9c4f295baea3b4a9069f8f863b5fe972ef57e34f5943adf8",
+  },
+  {
+    schema: "schema/member-snapshots.yaml",
+    protocol: "hawsercopies",
+    version: 1,
+    wire: "sha256:80916e0f3a792e7b9f1a96204e3455c68526d0ef26048c89edeb601429ebada9",
+  },
 ];
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
