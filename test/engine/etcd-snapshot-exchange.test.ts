@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { SnapshotCopy } from "../../runtime/server/etcd/copy-records.ts";
-import { fetchSnapshot, SnapshotExchange } from "../../runtime/server/etcd/snapshot-exchange.ts";
-import { SnapshotFiles } from "../../runtime/server/etcd/snapshot-files.ts";
+import { fetchSnapshot, SnapshotExchange } from "../../runtime/server/etcd/snapshots/snapshot-exchange.ts";
+import { SnapshotFiles } from "../../runtime/server/etcd/snapshots/snapshot-files.ts";
+import type { SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
 import { Certificates } from "../support/certificates.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { rejectionOf } from "./recorder.ts";

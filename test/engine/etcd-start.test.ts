@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { limits } from "../../runtime/limits.ts";
-import { EtcdClient } from "../../runtime/server/etcd/etcd-client.ts";
+import { EtcdClient } from "../../runtime/server/etcd/client/etcd-client.ts";
 import { type EtcdEngineOptions, etcdEngine } from "../../runtime/server/etcd/index.ts";
 import { type CheckedStore, checkStore } from "../../runtime/server/etcd/store-check.ts";
 import { TcpProxy } from "../support/proxy.ts";

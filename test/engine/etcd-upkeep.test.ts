@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import type { RequestFailure } from "../../runtime/server/etcd/etcd-api.ts";
-import type { EtcdStatus } from "../../runtime/server/etcd/etcd-client.ts";
-import { EtcdRequestError } from "../../runtime/server/etcd/etcd-failure.ts";
-import { HistoryCompaction } from "../../runtime/server/etcd/history-compaction.ts";
+import type { RequestFailure } from "../../runtime/server/etcd/client/etcd-api.ts";
+import type { EtcdStatus } from "../../runtime/server/etcd/client/etcd-client.ts";
+import { EtcdRequestError } from "../../runtime/server/etcd/client/etcd-failure.ts";
 import type { EtcdEngineReport } from "../../runtime/server/etcd/index.ts";
+import { HistoryCompaction } from "../../runtime/server/etcd/snapshots/history-compaction.ts";
 import { StorageUpkeep } from "../../runtime/server/etcd/storage-upkeep.ts";
 
 beforeEach(() => void vi.useFakeTimers());

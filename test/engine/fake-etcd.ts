@@ -39,4 +39,4 @@ export async function startFakeEtcd({ version, clusterId = 1, succeeded = [true]
 
 type Answer = (error: null, message: object) => void;
 
-const definition = loadSync("runtime/server/etcd/etcd.proto", { longs: Number, defaults: true });
+const definition = loadSync("runtime/server/etcd/client/etcd.proto", { longs: Number, defaults: true });

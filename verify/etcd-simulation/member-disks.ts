@@ -1,14 +1,14 @@
-import { decodeCopyRecord } from "../../runtime/server/etcd/copy-records.ts";
-import type { KeyValue } from "../../runtime/server/etcd/etcd-api.ts";
-import { usableCopies } from "../../runtime/server/etcd/snapshot-search.ts";
-import type { StoreKeys } from "../../runtime/server/etcd/store-keys.ts";
+import type { KeyValue } from "../../runtime/server/etcd/client/etcd-api.ts";
+import { usableCopies } from "../../runtime/server/etcd/member/snapshot-search.ts";
+import { decodeCopyRecord } from "../../runtime/server/etcd/store/copy-records.ts";
+import type { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
 import {
   copiesOf,
   goneIndexOf,
   type SeenCopy,
   StoreTransactions,
   snapshotOf,
-} from "../../runtime/server/etcd/store-transactions.ts";
+} from "../../runtime/server/etcd/store/store-transactions.ts";
 import { ModelDisk } from "./model-disk.ts";
 import type { ModelStore } from "./model-store.ts";
 import { check } from "./truth.ts";

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { encodeLogCut, type SnapshotCopy } from "../../runtime/server/etcd/copy-records.ts";
-import type { Transaction } from "../../runtime/server/etcd/etcd-api.ts";
-import { Member } from "../../runtime/server/etcd/member.ts";
-import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/server/etcd/member-events.ts";
-import { StoreKeys } from "../../runtime/server/etcd/store-keys.ts";
-import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store-transactions.ts";
+import type { Transaction } from "../../runtime/server/etcd/client/etcd-api.ts";
+import { Member } from "../../runtime/server/etcd/member/member.ts";
+import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/server/etcd/member/member-events.ts";
+import { encodeLogCut, type SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
+import { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store/store-transactions.ts";
 import { encodeEntry, encodeHead } from "../../runtime/server/stored-records.ts";
 import { ModelStore } from "./model-store.ts";
 

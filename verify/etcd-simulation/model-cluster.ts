@@ -1,6 +1,11 @@
 import { status } from "@grpc/grpc-js";
-import type { KeyValue, RequestFailure, Transaction, TransactionResult } from "../../runtime/server/etcd/etcd-api.ts";
-import { requestErrorOf } from "../../runtime/server/etcd/etcd-failure.ts";
+import type {
+  KeyValue,
+  RequestFailure,
+  Transaction,
+  TransactionResult,
+} from "../../runtime/server/etcd/client/etcd-api.ts";
+import { requestErrorOf } from "../../runtime/server/etcd/client/etcd-failure.ts";
 import type { Chance } from "../shared/chance.ts";
 import type { EventQueue } from "../shared/event-queue.ts";
 import { ModelStore } from "./model-store.ts";

@@ -17,7 +17,7 @@ export const mutations: readonly Mutation[] = [
     doc: "writes of a leader do not depend on its term",
     edits: [
       {
-        file: "store-transactions.ts",
+        file: "store/store-transactions.ts",
         original: "return [this.#isStore(storeId), { key: this.keys.leader, modRevision: term }];",
         mutated: "return term < 0 ? [] : [this.#isStore(storeId)];",
       },
@@ -28,7 +28,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an append does not depend on the length of the log",
     edits: [
       {
-        file: "store-transactions.ts",
+        file: "store/store-transactions.ts",
         original: "compare: [...guard, { key: keys.head, value: encodeHead(head) }],",
         mutated: "compare: guard,",
       },
@@ -40,7 +40,7 @@ export const mutations: readonly Mutation[] = [
     doc: "another store is taken for this one",
     edits: [
       {
-        file: "known-store.ts",
+        file: "member/known-store.ts",
         original: "if (this.storeId !== undefined && view.storeId !== this.storeId) {",
         mutated: "if (this.storeId === '') {",
       },
@@ -52,7 +52,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what a new stream shows is believed before the store is looked at",
     edits: [
       {
-        file: "log-watch.ts",
+        file: "member/log-watch.ts",
         original: 'if (this.#state === "verified") {\n      this.#pass',
         mutated: "{\n      this.#pass",
       },
@@ -63,7 +63,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a watch is followed by one from the present on, and nothing loads what was missed",
     edits: [
       {
-        file: "log-follower.ts",
+        file: "member/log-follower.ts",
         original: "const goal: Goal = { index: view.head ?? 0,",
         mutated: "const goal: Goal = { index: this.#known.committedIndex,",
       },
@@ -74,12 +74,12 @@ export const mutations: readonly Mutation[] = [
     doc: "an entry that comes a second time is given to the application again",
     edits: [
       {
-        file: "log-follower.ts",
+        file: "member/log-follower.ts",
         original: "      if (entry.index <= this.#known.committedIndex) continue;\n",
         mutated: "",
       },
       {
-        file: "log-follower.ts",
+        file: "member/log-follower.ts",
         original: "index === undefined || index <= this.#known.committedIndex ? []",
         mutated: "index === undefined ? []",
       },
@@ -90,7 +90,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a read barrier joins the question that is under way",
     edits: [
       {
-        file: "read-barriers.ts",
+        file: "member/read-barriers.ts",
         original: "    this.#waiting.push({ barrierId, sinceMs: this.#output.now });",
         mutated:
           "    if (this.#asked !== undefined) (this.#asked as Barrier[]).push({ barrierId, sinceMs: this.#output.now });\n    else this.#waiting.push({ barrierId, sinceMs: this.#output.now });",
@@ -103,7 +103,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a read barrier does not depend on the term",
     edits: [
       {
-        file: "store-transactions.ts",
+        file: "store/store-transactions.ts",
         original:
           'return { compare: guard, success: kind === "write" ? [this.#deleteNothing(), head] : [head], failure: this.#view };',
         mutated: "return { compare: guard.slice(0, 1), success: [head], failure: this.#view };",
@@ -115,7 +115,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a read barrier is reached before the application has taken what it stands for",
     edits: [
       {
-        file: "read-barriers.ts",
+        file: "member/read-barriers.ts",
         original: "for (const barrierId of barrierIds) this.#confirmed.push({ barrierId, index });",
         mutated: "for (const barrierId of barrierIds) this.#confirmed.push({ barrierId, index: Math.min(index, 0) });",
       },
@@ -127,7 +127,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a member claims while its application is behind",
     edits: [
       {
-        file: "member.ts",
+        file: "member/member.ts",
         original: "this.#follower.isLive && appliedIndex === committedIndex;",
         mutated: "this.#follower.isLive && appliedIndex <= committedIndex;",
       },
@@ -138,7 +138,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a claim does not depend on what the claimant has seen of the log",
     edits: [
       {
-        file: "store-transactions.ts",
+        file: "store/store-transactions.ts",
         original: "        { key: head, value: encodeHead(grounds.head) },\n",
         mutated: "",
       },
@@ -150,7 +150,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what may have been written is proposed again, in whatever place comes next",
     edits: [
       {
-        file: "log-appender.ts",
+        file: "member/log-appender.ts",
         original: "      if (isOver) this.#doubt(failure.message);\n",
         mutated:
           "      if (this.#options.isLeading(append.term)) {\n        this.#append = undefined;\n        this.#queue.unshift(append.proposal);\n        this.#options.barriers.refuse(append.barrierIds, this.#notLeader());\n      } else if (isOver) this.#doubt(failure.message);\n",
@@ -163,7 +163,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what may have been written is reported as refused",
     edits: [
       {
-        file: "log-appender.ts",
+        file: "member/log-appender.ts",
         original: 'if (failure.outcome === "unknown") append.mayBeWritten = true;',
         mutated: "",
       },
@@ -175,7 +175,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an append that nobody knows about is reported as refused when its time is over",
     edits: [
       {
-        file: "log-appender.ts",
+        file: "member/log-appender.ts",
         original: "if (isOver) this.#doubt(failure.message);",
         mutated: "if (isOver) this.#refuse(unavailable(failure));",
       },
@@ -187,7 +187,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what etcd has written as it complained of its lack of space is reported as refused",
     edits: [
       {
-        file: "log-appender.ts",
+        file: "member/log-appender.ts",
         original: "      append.complaint = failure;\n      this.#attempt(append);\n",
         mutated: "      this.#refuse(unavailable(failure));\n",
       },
@@ -199,7 +199,7 @@ export const mutations: readonly Mutation[] = [
     doc: "that a learner of etcd answers nothing is taken for a request that nobody would answer",
     edits: [
       {
-        file: "etcd-failure.ts",
+        file: "client/etcd-failure.ts",
         original: 'learner", meaning: ELSEWHERE }',
         mutated: 'learner", meaning: INVALID }',
       },
@@ -209,7 +209,7 @@ export const mutations: readonly Mutation[] = [
     name: "start-without-end",
     seed: 306,
     doc: "a start waits for an etcd that is gone as long as it takes",
-    edits: [{ file: "start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
+    edits: [{ file: "member/start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
   },
   {
     name: "truncated-means-refused",
@@ -217,7 +217,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an empty place in a log that goes on behind it is taken for an entry that never was",
     edits: [
       {
-        file: "log-appender.ts",
+        file: "member/log-appender.ts",
         original: "} else if (view.head !== append.head) {",
         mutated: "} else if (view.head !== append.head) {\n      this.#refuse(this.#notLeader());",
       },
@@ -228,7 +228,11 @@ export const mutations: readonly Mutation[] = [
     seed: 99,
     doc: "an append is refused at the sight of a later term, whatever the log holds by then",
     edits: [
-      { file: "log-appender.ts", original: "term > append.term && head <= append.head", mutated: "term > append.term" },
+      {
+        file: "member/log-appender.ts",
+        original: "term > append.term && head <= append.head",
+        mutated: "term > append.term",
+      },
     ],
   },
   {
@@ -237,7 +241,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an append is taken for committed when its place is taken by an entry of another term",
     edits: [
       {
-        file: "log-appender.ts",
+        file: "member/log-appender.ts",
         original: "if (entry.term === append.term) this.#commit(append);",
         mutated: "if (entry.term >= append.term) this.#commit(append);",
       },
@@ -249,12 +253,12 @@ export const mutations: readonly Mutation[] = [
     doc: "a leader does not step down when it sees a later term",
     edits: [
       {
-        file: "member.ts",
+        file: "member/member.ts",
         original: "if (leading !== undefined && leading.term < this.#known.term) this.#stepDown();",
         mutated: "if (leading !== undefined && leading.term < 0) this.#stepDown();",
       },
       {
-        file: "member.ts",
+        file: "member/member.ts",
         original: "if (leading !== undefined && entry.term > leading.term) this.#stepDown();",
         mutated: "",
       },
@@ -266,7 +270,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a snapshot is given to an application that is still at work on entries",
     edits: [
       {
-        file: "log-follower.ts",
+        file: "member/log-follower.ts",
         original: "if (state.isAsked || this.#known.appliedIndex < this.#known.committedIndex) return;",
         mutated: "if (state.isAsked) return;",
       },
@@ -275,14 +279,14 @@ export const mutations: readonly Mutation[] = [
   {
     name: "one-copy-is-enough",
     doc: "entries are deleted that only one member has in a snapshot",
-    edits: [{ file: "log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
+    edits: [{ file: "member/log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
   },
   {
     name: "cut-to-the-newest",
     doc: "entries are deleted up to the newest snapshot, not the second newest",
     edits: [
       {
-        file: "log-cutter.ts",
+        file: "member/log-cutter.ts",
         original: "Math.min(last.record.index, formerIndex,",
         mutated: "Math.min(relied[0]?.record.index ?? 0, Number.POSITIVE_INFINITY,",
       },
@@ -294,7 +298,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the snapshot in etcd is given up before members have one",
     edits: [
       {
-        file: "log-cutter.ts",
+        file: "member/log-cutter.ts",
         original: "goneIndex === 0 ? { index: 0, copies: [] } : undefined",
         mutated: "{ index: goneIndex, copies: [] }",
       },
@@ -306,7 +310,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a member that comes back with an empty disk leaves its promise",
     edits: [
       {
-        file: "snapshot-search.ts",
+        file: "member/snapshot-search.ts",
         original: "!own.record.isLost && !files.some(",
         mutated: "own.record.isLost && !files.some(",
       },
@@ -318,7 +322,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a file is loaded although etcd does not know it, such as one of another store",
     edits: [
       {
-        file: "snapshot-search.ts",
+        file: "member/snapshot-search.ts",
         original: "index >= goneIndex && copies.some((copy) => isCopyOf(copy, digest))",
         mutated: "index >= goneIndex && digest.length > 0",
       },
@@ -330,7 +334,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a snapshot that took long replaces a newer one, which was fetched meanwhile",
     edits: [
       {
-        file: "snapshot-keeper.ts",
+        file: "member/snapshot-keeper.ts",
         original: "newest !== undefined && file.index <= newest.file.index",
         mutated: "newest !== undefined && file.index <= 0",
       },
@@ -341,7 +345,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a promise that arrives late replaces a newer one",
     edits: [
       {
-        file: "store-transactions.ts",
+        file: "store/store-transactions.ts",
         original: "compare: [this.#isStore(storeId), { key, modRevision: revision }],",
         mutated: "compare: [this.#isStore(storeId)],",
       },
@@ -352,7 +356,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the former file is deleted before the new one is promised",
     edits: [
       {
-        file: "snapshot-keeper.ts",
+        file: "member/snapshot-keeper.ts",
         original: "    this.#isWriting = true;\n",
         mutated:
           "    this.#isWriting = true;\n    this.#promised = next;\n    next.formerIndex = 0;\n    this.#keep();\n",
@@ -364,7 +368,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a snapshot counts although no entry follows it",
     edits: [
       {
-        file: "snapshot-keeper.ts",
+        file: "member/snapshot-keeper.ts",
         original: "known.appliedIndex > this.#next.file.index",
         mutated: "known.appliedIndex >= this.#next.file.index",
       },

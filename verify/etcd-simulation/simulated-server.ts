@@ -1,10 +1,10 @@
 import type { Entry, Leadership } from "../../runtime/server/consensus.ts";
-import type { SnapshotCopy, SnapshotFile } from "../../runtime/server/etcd/copy-records.ts";
-import type { Transaction, TransactionResult } from "../../runtime/server/etcd/etcd-api.ts";
-import { Member } from "../../runtime/server/etcd/member.ts";
-import type { MemberEffect, MemberEvent } from "../../runtime/server/etcd/member-events.ts";
-import { StoreKeys } from "../../runtime/server/etcd/store-keys.ts";
-import { StoreTransactions, snapshotOf, viewOf } from "../../runtime/server/etcd/store-transactions.ts";
+import type { Transaction, TransactionResult } from "../../runtime/server/etcd/client/etcd-api.ts";
+import { Member } from "../../runtime/server/etcd/member/member.ts";
+import type { MemberEffect, MemberEvent } from "../../runtime/server/etcd/member/member-events.ts";
+import type { SnapshotCopy, SnapshotFile } from "../../runtime/server/etcd/store/copy-records.ts";
+import { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
+import { StoreTransactions, snapshotOf, viewOf } from "../../runtime/server/etcd/store/store-transactions.ts";
 import { type ClusterSnapshot, decodeChunk } from "../../runtime/server/stored-records.ts";
 import type { Link, ModelCluster, ModelStream } from "./model-cluster.ts";
 import { fileOf } from "./model-disk.ts";

@@ -1,7 +1,7 @@
 import type { Entry, Leadership } from "../../runtime/server/consensus.ts";
-import type { KeyValue } from "../../runtime/server/etcd/etcd-api.ts";
-import type { BarrierOutcome, ProposalOutcome } from "../../runtime/server/etcd/member-events.ts";
-import type { StoreKeys } from "../../runtime/server/etcd/store-keys.ts";
+import type { KeyValue } from "../../runtime/server/etcd/client/etcd-api.ts";
+import type { BarrierOutcome, ProposalOutcome } from "../../runtime/server/etcd/member/member-events.ts";
+import type { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
 import { decodeEntry } from "../../runtime/server/stored-records.ts";
 
 /** A simulated world has broken a rule of `ConsensusEngine`. */

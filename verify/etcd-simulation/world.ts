@@ -1,7 +1,7 @@
 import type { Limits } from "../../runtime/limits.ts";
 import { limits } from "../../runtime/limits.ts";
-import type { KeyValue } from "../../runtime/server/etcd/etcd-api.ts";
-import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store-transactions.ts";
+import type { KeyValue } from "../../runtime/server/etcd/client/etcd-api.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store/store-transactions.ts";
 import { decodeIdentity, encodeEntry } from "../../runtime/server/stored-records.ts";
 import { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";

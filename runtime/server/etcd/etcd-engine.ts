@@ -14,25 +14,25 @@ import {
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
 import { EntryDelivery } from "../entry-delivery.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
-import type { SnapshotFile } from "./copy-records.ts";
-import { EtcdClient } from "./etcd-client.ts";
-import { EtcdRequestError } from "./etcd-failure.ts";
-import type { EtcdWatch } from "./etcd-watch.ts";
-import { HistoryCompaction } from "./history-compaction.ts";
+import { EtcdClient } from "./client/etcd-client.ts";
+import { EtcdRequestError } from "./client/etcd-failure.ts";
+import type { EtcdWatch } from "./client/etcd-watch.ts";
 import { limits } from "./limits.ts";
-import { Member } from "./member.ts";
-import type { MemberEffect, MemberEvent } from "./member-events.ts";
+import { Member } from "./member/member.ts";
+import type { MemberEffect, MemberEvent } from "./member/member-events.ts";
 import type { CheckedEtcdEngineOptions } from "./options.ts";
-import { OwnSnapshots } from "./own-snapshots.ts";
-import { PatientRequests } from "./patient-requests.ts";
 import { PendingAnswers } from "./pending-answers.ts";
-import { type ReadSnapshot, readSnapshot } from "./snapshot-reader.ts";
-import { collectChunks, SnapshotWriter } from "./snapshot-writer.ts";
+import { HistoryCompaction } from "./snapshots/history-compaction.ts";
+import { OwnSnapshots } from "./snapshots/own-snapshots.ts";
+import { PatientRequests } from "./snapshots/patient-requests.ts";
+import { type ReadSnapshot, readSnapshot } from "./snapshots/snapshot-reader.ts";
+import { collectChunks, SnapshotWriter } from "./snapshots/snapshot-writer.ts";
 import { StorageUpkeep } from "./storage-upkeep.ts";
+import type { SnapshotFile } from "./store/copy-records.ts";
+import { StoreKeys } from "./store/store-keys.ts";
+import { StoreTransactions, viewOf } from "./store/store-transactions.ts";
+import { unavailable } from "./store/unavailable.ts";
 import { checkStore } from "./store-check.ts";
-import { StoreKeys } from "./store-keys.ts";
-import { StoreTransactions, viewOf } from "./store-transactions.ts";
-import { unavailable } from "./unavailable.ts";
 
 /**
  * One member of a cluster whose log is in etcd. `Member` makes every decision; this class handles the connections, one

@@ -3,7 +3,7 @@ import { EtcdEngine } from "./etcd-engine.ts";
 import { checkEtcdEngineOptions, type EtcdEngineOptions } from "./options.ts";
 
 export { EngineError, type EngineErrorCode } from "../consensus.ts";
-export type { EtcdTls } from "./etcd-client.ts";
+export type { EtcdTls } from "./client/etcd-client.ts";
 export type { EtcdEngineOptions, EtcdEngineReport, EtcdSnapshotOptions } from "./options.ts";
 
 /**

@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { harmlessly, warnOnceOf } from "../../shell/harmless.ts";
 import { isOnLoopback } from "../access.ts";
-import type { EtcdClientOptions, EtcdTls } from "./etcd-client.ts";
+import type { EtcdClientOptions, EtcdTls } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
 
 /** Options of `etcdEngine`. */

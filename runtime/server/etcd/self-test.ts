@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { EngineError } from "../consensus.ts";
-import type { Compare, Operation, TransactionResult } from "./etcd-api.ts";
-import type { EtcdClient } from "./etcd-client.ts";
+import type { Compare, Operation, TransactionResult } from "./client/etcd-api.ts";
+import type { EtcdClient } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
 
 /**

@@ -1,7 +1,7 @@
-import type { EtcdStatus } from "./etcd-client.ts";
-import type { HistoryCompaction } from "./history-compaction.ts";
+import type { EtcdStatus } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
 import type { EtcdEngineReport } from "./options.ts";
+import type { HistoryCompaction } from "./snapshots/history-compaction.ts";
 
 /** Options of `StorageUpkeep`. */
 export interface StorageUpkeepOptions {

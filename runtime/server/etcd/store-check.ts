@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError, UnavailableError } from "../consensus.ts";
-import type { RequestFailure } from "./etcd-api.ts";
-import type { EtcdClient, EtcdStatus } from "./etcd-client.ts";
-import { EtcdRequestError, neverSent } from "./etcd-failure.ts";
+import type { RequestFailure } from "./client/etcd-api.ts";
+import type { EtcdClient, EtcdStatus } from "./client/etcd-client.ts";
+import { EtcdRequestError, neverSent } from "./client/etcd-failure.ts";
 import { testGuard } from "./self-test.ts";
-import { noSpaceAdvice } from "./unavailable.ts";
+import { noSpaceAdvice } from "./store/unavailable.ts";
 
 /** Options of `checkStore`. */
 export interface StoreCheck {

@@ -1,0 +1,176 @@
+import { checkServerIdentity } from "node:tls";
+import type { ChannelCredentials, VerifyOptions } from "@grpc/grpc-js";
+import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import type { Transaction, TransactionResult } from "./etcd-api.ts";
+import { EtcdAuthentication } from "./etcd-authentication.ts";
+import { EtcdConnection, ipAddressOf } from "./etcd-connection.ts";
+import { EtcdRequestError } from "./etcd-failure.ts";
+import { type Method, methods, transactionResultOf, txnRequestOf } from "./etcd-messages.ts";
+import { grpc } from "./etcd-packages.ts";
+import { EtcdWatch, type WatchedRange, type WatchHandlers } from "./etcd-watch.ts";
+
+/** How to connect to etcd. */
+export interface EtcdClientOptions {
+  /** Addresses of the form `http://host:port` or `https://host:port`. Use the same scheme for all. */
+  readonly endpoints: readonly string[];
+  readonly tls: EtcdTls;
+  readonly user: { readonly name: string; readonly password: string } | undefined;
+}
+
+/** Certificates and keys in PEM, as text or bytes. Give the contents of the files, not their names. */
+export interface EtcdTls {
+  /** The authorities that sign etcd's certificates. Default: the authorities that Node trusts. */
+  readonly ca?: string | Uint8Array | undefined;
+  /** The client's certificate, if etcd requires one. Also give `key`. */
+  readonly cert?: string | Uint8Array | undefined;
+  readonly key?: string | Uint8Array | undefined;
+}
+
+/** A member of etcd, as it describes itself. */
+export interface EtcdStatus {
+  readonly version: string;
+  /** The cluster's id. All members of one cluster have the same id. */
+  readonly clusterId: number;
+  /** The store's revision, as far as this member knows it. */
+  readonly revision: number;
+  readonly storageBytes: number;
+}
+
+/**
+ * Sends requests to a cluster of etcd. Every request goes to the same member until `rotate` chooses the next one. Calls
+ * and watches each have their own present member. No request is repeated, except one that was refused because of an
+ * outdated token.
+ *
+ * Errors: `EtcdRequestError`, which describes the outcome of the request.
+ */
+export class EtcdClient {
+  readonly #connections: readonly EtcdConnection[];
+  readonly #authentication: EtcdAuthentication | undefined;
+  readonly #current: { calls: number; watches: number } = { calls: 0, watches: 0 };
+
+  /** Throws `InvalidArgumentError` for invalid certificates. */
+  constructor({ endpoints, tls, user }: EtcdClientOptions) {
+    this.#connections = endpoints.map((endpoint) => new EtcdConnection(endpoint, credentialsFor(endpoint, tls)));
+    this.#authentication = user === undefined ? undefined : new EtcdAuthentication(user.name, user.password);
+  }
+
+  /** Sends later calls, or later watches, to the next endpoint. */
+  rotate(of: "calls" | "watches"): void {
+    this.#current[of] = (this.#current[of] + 1) % this.#connections.length;
+  }
+
+  async transact(transaction: Transaction, timeoutMs: number): Promise<TransactionResult> {
+    const response = await this.#call(this.#connectionFor("calls"), methods.txn, txnRequestOf(transaction), timeoutMs);
+    return transactionResultOf(transaction, response);
+  }
+
+  /** Makes etcd delete the history of keys before `revision`. */
+  async compact(revision: number, timeoutMs: number): Promise<void> {
+    await this.#call(this.#connectionFor("calls"), methods.compact, { revision }, timeoutMs);
+  }
+
+  /** The status of each endpoint, or the error if it does not answer. */
+  statuses(timeoutMs: number): Promise<readonly { readonly endpoint: string; readonly status: EtcdStatus | Error }[]> {
+    return Promise.all(
+      this.#connections.map(async (connection) => {
+        const { endpoint } = connection;
+        const status = await this.#status(connection, timeoutMs).catch((error: Error) => error);
+        return { endpoint, status };
+      }),
+    );
+  }
+
+  /** The status of the member that receives the calls. */
+  status(timeoutMs: number): Promise<EtcdStatus> {
+    return this.#status(this.#connectionFor("calls"), timeoutMs);
+  }
+
+  watch(range: WatchedRange, handlers: WatchHandlers): EtcdWatch {
+    const connection = this.#connectionFor("watches");
+    const watch = new EtcdWatch(connection.endpoint, {
+      ...handlers,
+      events: (events) => {
+        connection.answered();
+        handlers.events(events);
+      },
+      progress: () => {
+        connection.answered();
+        handlers.progress();
+      },
+    });
+    void this.#open(connection, watch, range);
+    return watch;
+  }
+
+  /** Closes every connection as soon as its calls have ended. Cancel all watches first. */
+  close(): void {
+    for (const connection of this.#connections) connection.close();
+  }
+
+  #connectionFor(of: "calls" | "watches"): EtcdConnection {
+    const connection = this.#connections[this.#current[of]];
+    if (connection === undefined) throw new InvalidArgumentError("endpoints is empty");
+    return connection;
+  }
+
+  async #open(connection: EtcdConnection, watch: EtcdWatch, range: WatchedRange): Promise<void> {
+    try {
+      const token = await this.#authentication?.token(connection, TOKEN_TIMEOUT_MS);
+      const stream = connection.open(methods.watch, token);
+      watch.begin(stream, range, () => this.#authentication?.forget(token));
+    } catch (error) {
+      watch.failed(error);
+    }
+  }
+
+  async #status(connection: EtcdConnection, timeoutMs: number): Promise<EtcdStatus> {
+    const { header, version, dbSize } = await this.#call(connection, methods.status, {}, timeoutMs);
+    return { version, clusterId: header?.clusterId ?? 0, revision: header?.revision ?? 0, storageBytes: dbSize };
+  }
+
+  async #call<Request, Response>(
+    connection: EtcdConnection,
+    method: Method<Request, Response>,
+    request: Request,
+    timeoutMs: number,
+  ): Promise<Response> {
+    const authentication = this.#authentication;
+    if (authentication === undefined) return connection.call(method, request, timeoutMs);
+    const end = performance.now() + timeoutMs;
+    const remainingMs = () => Math.max(1, Math.ceil(end - performance.now()));
+    const token = await authentication.token(connection, timeoutMs);
+    try {
+      return await connection.call(method, request, remainingMs(), token);
+    } catch (error) {
+      if (!(error instanceof EtcdRequestError) || !error.wantsNewToken) throw error;
+      authentication.forget(token);
+      const newToken = await authentication.token(connection, remainingMs());
+      return connection.call(method, request, remainingMs(), newToken);
+    }
+  }
+}
+
+function credentialsFor(endpoint: string, { ca, cert, key }: EtcdTls): ChannelCredentials {
+  if (!endpoint.startsWith("https:")) return grpc.credentials.createInsecure();
+  try {
+    const address = ipAddressOf(endpoint);
+    const verify: VerifyOptions =
+      address === undefined ? {} : { checkServerIdentity: (_name, shown) => checkServerIdentity(address, shown) };
+    return grpc.credentials.createSsl(pem("ca", ca), pem("key", key), pem("cert", cert), verify);
+  } catch (error) {
+    if (error instanceof InvalidArgumentError) throw error;
+    throw new InvalidArgumentError(`tls cannot be used: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+function pem(name: string, value: string | Uint8Array | undefined): Buffer | null {
+  if (value === undefined) return null;
+  const bytes = Buffer.from(value);
+  if (bytes.includes("-----BEGIN ")) return bytes;
+  throw new InvalidArgumentError(`tls.${name} is not in PEM: give the contents of the file, not its name`);
+}
+
+/**
+ * Time limit for the token of a watch. This is longer than for a call, because a watch has no time limit of its own.
+ */
+const TOKEN_TIMEOUT_MS = 5_000;

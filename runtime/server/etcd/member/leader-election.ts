@@ -1,0 +1,278 @@
+import type { TransactionResult } from "../client/etcd-api.ts";
+import { limits } from "../limits.ts";
+import {
+  type ClaimGrounds,
+  type Leading,
+  type StoreTransactions,
+  type StoreView,
+  viewOf,
+} from "../store/store-transactions.ts";
+import type { KnowledgeMark, KnownStore } from "./known-store.ts";
+import type { MemberOutput } from "./member-output.ts";
+import type { ServiceHosts } from "./service-hosts.ts";
+
+/** Options of `LeaderElection`. */
+export interface LeaderElectionOptions {
+  readonly output: MemberOutput;
+  readonly known: KnownStore;
+  readonly transactions: StoreTransactions;
+  readonly memberId: string;
+  readonly electionTimeoutMs: number;
+  readonly random: () => number;
+  /** Handles a view of the store. Throws if it is a view of another store. */
+  readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
+  /**
+   * Whether this member receives events from the store, and has applied and settled everything that it has received.
+   */
+  readonly mayCampaign: () => boolean;
+  /** Called when etcd has newer data than the watch has shown. */
+  readonly watchIsBehind: () => void;
+  readonly hosts: ServiceHosts;
+  /** Called when this member becomes the leader. */
+  readonly elected: () => void;
+  /** Called when this member can no longer confirm that it leads. */
+  readonly unconfirmed: () => void;
+}
+
+/**
+ * Decides when this member claims the leadership, and sends heartbeats while it leads.
+ *
+ * A claim writes the leader's key, on condition that the key, the heartbeat and the head of the log are still those
+ * that this member has seen. So a member whose watch is behind cannot depose a living leader, and the winner has
+ * already applied every entry of earlier terms. All attempts at one claim carry the same number, by which the member
+ * recognises a success whose answer was lost.
+ *
+ * Correctness does not depend on time. If a leader steps down late or a claim comes early, the term keeps them apart,
+ * because every write compares it.
+ */
+export class LeaderElection {
+  readonly #options: LeaderElectionOptions;
+  readonly #output: MemberOutput;
+  readonly #known: KnownStore;
+  #role: Role = { type: "following" };
+  /** A random number for each wait, so that members do not keep claiming at the same time. */
+  #lot: number;
+  /** The earliest instant of the next claim after a failed one. */
+  #notBeforeMs = 0;
+
+  constructor(options: LeaderElectionOptions) {
+    this.#options = options;
+    this.#output = options.output;
+    this.#known = options.known;
+    this.#lot = options.random();
+  }
+
+  /** The term in which this member leads. */
+  get leading(): Leading | undefined {
+    return this.#role.type === "leading" ? this.#role : undefined;
+  }
+
+  get isClaiming(): boolean {
+    return this.#role.type === "claiming";
+  }
+
+  get nextDeadline(): number | undefined {
+    const role = this.#role;
+    switch (role.type) {
+      case "following":
+        return this.#options.mayCampaign() ? this.#electionAtMs : undefined;
+      case "claiming":
+        return role.retryAtMs;
+      default:
+        return Math.min(this.#unconfirmedAtMs(role), role.isBeating ? Number.POSITIVE_INFINITY : role.beatAtMs);
+    }
+  }
+
+  /** Performs the actions that are due. */
+  tick(): void {
+    const { now } = this.#output;
+    const role = this.#role;
+    switch (role.type) {
+      case "following":
+        if (this.#options.mayCampaign() && now >= this.#electionAtMs) this.#campaign();
+        return;
+      case "claiming":
+        if (role.retryAtMs !== undefined && now >= role.retryAtMs) this.#claim(role);
+        return;
+      case "leading":
+        if (now >= this.#unconfirmedAtMs(role)) this.#options.unconfirmed();
+        else if (!role.isBeating && now >= role.beatAtMs) this.#beat(role);
+    }
+  }
+
+  /** Notes that another member has claimed the leadership, or that the leader has resigned. */
+  leaderChanged(): void {
+    this.#lot = this.#options.random();
+    if (this.#role.type === "claiming" && this.#role.retryAtMs !== undefined) this.follow();
+  }
+
+  /** Stops leading or claiming. */
+  follow(): void {
+    this.#role = { type: "following" };
+    this.#lot = this.#options.random();
+  }
+
+  /** Notes a successful transaction that depended on the term and was sent at this time. */
+  confirmed(sentAtMs: number, isWrite: boolean): void {
+    const role = this.#role;
+    if (role.type !== "leading") return;
+    role.confirmedAtMs = Math.max(role.confirmedAtMs, sentAtMs);
+    // If the member's hosts have changed, the next heartbeat must write them, so it is not postponed.
+    if (isWrite && this.#options.hosts.unwritten === undefined)
+      role.beatAtMs = Math.max(role.beatAtMs, sentAtMs + this.#beatIntervalMs);
+  }
+
+  get #beatIntervalMs(): number {
+    return this.#options.electionTimeoutMs / BEATS_PER_TIMEOUT;
+  }
+
+  /** When this member claims the leadership, if it receives no sign of a leader before. */
+  get #electionAtMs(): number {
+    const { electionTimeoutMs, memberId } = this.#options;
+    const { leader, hasHeardLeader, lastLeaderId } = this.#known;
+    // A leader that resigned, or that was an earlier process of this member, need not be waited for. A living leader
+    // must be waited for, even if it has this member's name: two processes with the same name, which is a mistake, must
+    // not depose each other for ever.
+    const isVacant = leader?.memberId === undefined || (leader.memberId === memberId && !hasHeardLeader);
+    const waitMs = isVacant ? (this.#lot * electionTimeoutMs) / 10 : electionTimeoutMs * (1 + this.#lot / 2);
+    const courtesyMs = this.#options.hosts.isDoubtful(lastLeaderId) ? electionTimeoutMs : 0;
+    return Math.max(this.#known.signAtMs + waitMs + courtesyMs, this.#notBeforeMs);
+  }
+
+  /**
+   * When this member stops leading without a confirmation. This is twice the time after which others claim. A leader
+   * that cannot reach etcd should not keep clients from the next one.
+   */
+  #unconfirmedAtMs(role: LeadingRole): number {
+    return role.confirmedAtMs + 2 * this.#options.electionTimeoutMs;
+  }
+
+  #campaign(): void {
+    const { term, heartbeatRevision, committedIndex, storeId = "" } = this.#known;
+    const claiming: ClaimingRole = {
+      type: "claiming",
+      claim: Math.floor(this.#options.random() * Number.MAX_SAFE_INTEGER),
+      grounds: { storeId, term, heartbeatRevision, head: committedIndex },
+      sinceMs: this.#output.now,
+      retryAtMs: undefined,
+    };
+    this.#role = claiming;
+    this.#claim(claiming);
+  }
+
+  #claim(role: ClaimingRole): void {
+    role.retryAtMs = undefined;
+    const { transactions, memberId, electionTimeoutMs, hosts } = this.#options;
+    const { now } = this.#output;
+    const { mark } = this.#known;
+    const { unwritten } = hosts;
+    const transaction = transactions.claim(role.grounds, { memberId, claim: role.claim }, unwritten);
+    this.#output.call(transaction, (reply) => {
+      if (this.#role !== role) return;
+      if (reply.type === "answered") {
+        const { succeeded, revision } = reply.result;
+        if (succeeded && unwritten !== undefined) hosts.wrote(unwritten, revision);
+        if (succeeded) this.#won(role, revision, now);
+        else this.#compared(role, reply.result, { mark, sentAtMs: now });
+        return;
+      }
+      const isLate = this.#output.now - role.sinceMs >= electionTimeoutMs;
+      if (reply.failure.reason === "unavailable" && !isLate) {
+        role.retryAtMs = this.#output.now + limits.etcdRetryPauseMs;
+        return;
+      }
+      this.follow();
+      this.#notBeforeMs = this.#output.now + this.#lot * electionTimeoutMs;
+    });
+  }
+
+  /** Handles a claim whose comparison failed: an earlier attempt may have won, or the store has changed. */
+  #compared(role: ClaimingRole, result: TransactionResult, { mark, sentAtMs }: Sent): void {
+    const view = viewOf(result);
+    const { heartbeatRevision, committedIndex } = this.#known;
+    const isBehind = view.heartbeatRevision > heartbeatRevision || (view.head ?? 0) > committedIndex;
+    const { leader } = view;
+    this.#options.viewed(view, mark);
+    if (this.#role !== role) return;
+    if (leader !== undefined && leader.claim === role.claim && leader.memberId === this.#options.memberId) {
+      this.#won(role, leader.term, sentAtMs);
+      return;
+    }
+    this.follow();
+    if (isBehind) this.#options.watchIsBehind();
+  }
+
+  #won(role: ClaimingRole, term: number, sentAtMs: number): void {
+    const { known, transactions, memberId } = this.#options;
+    const { storeId } = role.grounds;
+    if (known.term > term) {
+      this.follow();
+      return;
+    }
+    known.sawLeader({ memberId, claim: role.claim, term }, this.#output.now);
+    this.#role = {
+      type: "leading",
+      storeId,
+      term,
+      guard: transactions.guard(storeId, term),
+      confirmedAtMs: sentAtMs,
+      beatAtMs: sentAtMs + this.#beatIntervalMs,
+      isBeating: false,
+    };
+    this.#options.elected();
+  }
+
+  #beat(role: LeadingRole): void {
+    role.isBeating = true;
+    const { now } = this.#output;
+    const { mark } = this.#known;
+    const { transactions, hosts } = this.#options;
+    const { unwritten } = hosts;
+    this.#output.call(transactions.heartbeat(role.guard, unwritten), (reply) => {
+      if (this.#role !== role) return;
+      role.isBeating = false;
+      role.beatAtMs = now + this.#beatIntervalMs;
+      if (reply.type === "answered") {
+        const { succeeded, revision } = reply.result;
+        if (succeeded && unwritten !== undefined) hosts.wrote(unwritten, revision);
+        if (succeeded) this.confirmed(now, true);
+        else this.#options.viewed(viewOf(reply.result), mark);
+      } else if (reply.failure.reason === "noSpace") {
+        // A full store accepts no claims either, so no other member could lead.
+        this.confirmed(now, true);
+      } else {
+        role.beatAtMs = this.#output.now + limits.etcdRetryPauseMs;
+      }
+    });
+  }
+}
+
+interface ClaimingRole {
+  readonly type: "claiming";
+  /** A random number that identifies this claim of the member. */
+  readonly claim: number;
+  readonly grounds: ClaimGrounds;
+  readonly sinceMs: number;
+  /** When the next attempt is due; `undefined` while an attempt is under way. */
+  retryAtMs: number | undefined;
+}
+
+interface LeadingRole extends Leading {
+  readonly type: "leading";
+  /** When the last transaction that confirmed the term was sent. */
+  confirmedAtMs: number;
+  /** When the next heartbeat is due, unless another write comes first. */
+  beatAtMs: number;
+  isBeating: boolean;
+}
+
+/** The member's knowledge and the time when a claim was sent. */
+interface Sent {
+  readonly mark: KnowledgeMark;
+  readonly sentAtMs: number;
+}
+
+type Role = { readonly type: "following" } | ClaimingRole | LeadingRole;
+
+/** Number of heartbeats within the time after which others claim. */
+const BEATS_PER_TIMEOUT = 5;

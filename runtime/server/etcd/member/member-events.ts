@@ -1,0 +1,172 @@
+import type { Member as Host } from "../../../protocol/index.ts";
+import type {
+  AmbiguousCommitError,
+  Entry,
+  Leadership,
+  LogPosition,
+  NotLeaderError,
+  UnavailableError,
+} from "../../consensus.ts";
+import type { ClusterSnapshot } from "../../stored-records.ts";
+import type { RequestFailure, Transaction, TransactionResult, WatchEvent } from "../client/etcd-api.ts";
+import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
+
+/** An event that the shell reports to a member. Events with an id that the member no longer waits for are ignored. */
+export type MemberEvent =
+  /** Starts the member: it opens or creates the store and loads its contents. Comes once, before every other event. */
+  | { readonly type: "start" }
+  /**
+   * Append this payload to the log. One `settle` answers it, in this step or later. The shell has checked the length.
+   */
+  | { readonly type: "propose"; readonly proposalId: number; readonly payload: Uint8Array }
+  /** Pass a read barrier. One `settleBarrier` answers it. */
+  | { readonly type: "readBarrier"; readonly barrierId: number }
+  /** The outcome of a `call`. Each call gets exactly one of these two events. */
+  | { readonly type: "answered"; readonly callId: number; readonly result: TransactionResult }
+  | { readonly type: "failed"; readonly callId: number; readonly failure: RequestFailure }
+  /** Events in the order in which etcd sent them. Events of one revision may arrive in two parts. */
+  | { readonly type: "watched"; readonly watchId: number; readonly events: readonly WatchEvent[] }
+  /** Any other sign of life: etcd has established the watch, or has answered `askProgress`. */
+  | { readonly type: "progress"; readonly watchId: number }
+  /**
+   * The stream has ended by itself, or could not be opened. `failure.reason` is `compacted` if etcd has deleted the
+   * revision at which the watch was to begin. No event of a watch follows this one, or follows `unwatch`.
+   */
+  | { readonly type: "watchEnded"; readonly watchId: number; readonly failure: RequestFailure }
+  /** The application has applied entry `index`, and all entries before it. */
+  | { readonly type: "applied"; readonly index: number }
+  /** The application has restored the snapshot of the last `restore`. */
+  | { readonly type: "restored" }
+  /**
+   * Some chunks of the last `restore` could not be read. Either a newer snapshot has replaced them, or, with `failure`,
+   * etcd has not answered for `limits.etcdPatienceMs`. The member loads again.
+   */
+  | { readonly type: "restoreFailed"; readonly failure: RequestFailure | undefined }
+  /** A snapshot of the application's state is on this member's disk, flushed and complete. */
+  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile }
+  /** The holder of the last `fetch` sends the snapshot. */
+  | { readonly type: "fetching" }
+  /** The last `fetch` has ended. `file`: the snapshot, flushed and complete. `failure`: the reason why there is none. */
+  | { readonly type: "fetched"; readonly file: SnapshotFile }
+  | { readonly type: "fetchFailed"; readonly failure: string }
+  /** A file is damaged, and was deleted. If it was to be restored, `restoreFailed` follows. */
+  | { readonly type: "fileLost"; readonly digest: string }
+  /**
+   * An error that no further attempt can correct: `onEntry` or `onSnapshot` threw, or a chunk is damaged. The member
+   * ends with `fatal`, which carries the same error.
+   */
+  | { readonly type: "broken"; readonly error: Error }
+  /** The instant `nextDeadline` has come. Early or unnecessary events of this type do no harm. */
+  | { readonly type: "deadline" }
+  /** Refuse new requests, settle the present ones, resign, and report `stopped`. Repetitions change nothing. */
+  | { readonly type: "stop" };
+
+/**
+ * An action that the shell performs for a member. The shell performs all effects of a step, in this order, before the
+ * next step.
+ */
+export type MemberEffect =
+  /**
+   * Send this transaction once, to the present endpoint for calls, and report the outcome within `timeoutMs`. The shell
+   * must not repeat it.
+   */
+  | {
+      readonly type: "call";
+      readonly callId: number;
+      readonly transaction: Transaction;
+      readonly timeoutMs: number;
+    }
+  /** Watch `StoreKeys.watchedFrom` up to `watchedEnd` from this revision on, without deletions. */
+  | { readonly type: "watch"; readonly watchId: number; readonly fromRevision: number }
+  /** End this watch, and report nothing more about it. */
+  | { readonly type: "unwatch"; readonly watchId: number }
+  /** Ask etcd for a sign of life on the stream of this watch. */
+  | { readonly type: "askProgress"; readonly watchId: number }
+  /**
+   * Send later calls, or open later watches, at the next endpoint in the list, because the present one does not work.
+   */
+  | { readonly type: "rotate"; readonly of: "calls" | "watches" }
+  /** Deliver these entries to the application, after all earlier ones, and report `applied`. */
+  | { readonly type: "deliver"; readonly entries: readonly Entry[] }
+  /**
+   * Read the chunks of this snapshot, in etcd or on this member's disk, and give it to the application, then report
+   * `restored`, `restoreFailed` or `broken`. No delivered entry is waiting at this point, and none is delivered before
+   * the answer.
+   */
+  | { readonly type: "restore"; readonly snapshot: ClusterSnapshot | SnapshotFile }
+  /** Copy this snapshot from another member's disk to this one's, and report `fetched` or `fetchFailed`. */
+  | { readonly type: "fetch"; readonly copy: SnapshotCopy }
+  /** Delete every complete snapshot of this store on this member's disk except these. The first one is promised. */
+  | { readonly type: "keepFiles"; readonly digests: readonly string[] }
+  /** Report that this member is behind, and that no other one can give it the snapshot that it needs. */
+  | { readonly type: "snapshotMissing"; readonly problem: string }
+  /** Let etcd delete its history before this revision. */
+  | { readonly type: "compact"; readonly revision: number }
+  /**
+   * Report this role to the application. Comes only when the role has changed; at first a member is a follower without
+   * a leader.
+   */
+  | { readonly type: "leadership"; readonly leadership: Leadership }
+  /** Report that another process already runs under this member's name, or that it no longer does. */
+  | { readonly type: "nameTaken"; readonly isTaken: boolean }
+  /**
+   * Let `start` resolve: everything that was stored at the start is applied, and the watch is established. Comes once.
+   */
+  | { readonly type: "started" }
+  | { readonly type: "settle"; readonly proposalId: number; readonly outcome: ProposalOutcome }
+  | { readonly type: "settleBarrier"; readonly barrierId: number; readonly outcome: BarrierOutcome }
+  /**
+   * The member has failed for good. Earlier effects have settled everything and reported the role "follower". Before
+   * `started`, `start` rejects with this error.
+   */
+  | { readonly type: "fatal"; readonly error: Error }
+  /** The member has stopped as requested. No effect follows. */
+  | { readonly type: "stopped" };
+
+/** The outcome of a proposal. */
+export type ProposalOutcome =
+  | { readonly type: "committed"; readonly position: LogPosition }
+  | { readonly type: "rejected"; readonly error: NotLeaderError | UnavailableError | AmbiguousCommitError };
+
+/** The outcome of a read barrier. `index`: the last entry that was applied when the barrier was settled. */
+export type BarrierOutcome =
+  | { readonly type: "reached"; readonly index: number }
+  | { readonly type: "rejected"; readonly error: NotLeaderError | UnavailableError };
+
+/** Options of `Member`. Times are in milliseconds. */
+export interface MemberOptions {
+  /** The member's name, unique in its cluster. Clients see it as the leader's name. */
+  readonly memberId: string;
+  /** Returns the addresses at which clients reach the service's members; empty if unknown. */
+  readonly hosts: () => readonly Host[];
+  /** The prefix of every key, which lets several clusters share an etcd. */
+  readonly prefix: string;
+  /** A member claims the leadership if it sees no sign of a leader for this time, or up to half as long again. */
+  readonly electionTimeoutMs: number;
+  /**
+   * How a read barrier asks etcd for the leader. `write` is correct with every version. `read` saves a write, but needs
+   * a version whose linearizable reads are never stale: at least 3.5.28, 3.6.9 or 3.7.
+   */
+  readonly barrier: "write" | "read";
+  /**
+   * Creates a random UUID, which identifies the store if this member creates it. Each attempt needs its own. Otherwise
+   * a store that was emptied between two attempts would get the same identity again.
+   */
+  readonly newStoreId: () => string;
+  /** Returns random numbers from 0 up to 1, for elections. */
+  readonly random: () => number;
+  /** Given if this member keeps snapshots on its own disk. */
+  readonly snapshots?: MemberSnapshots | undefined;
+}
+
+/** The snapshots on a member's own disk. */
+export interface MemberSnapshots {
+  readonly place: CopyPlace;
+  /** The complete snapshots on the disk when the member starts, of whatever store. */
+  readonly files: readonly SnapshotFile[];
+  /**
+   * Whether snapshots are in etcd as well. `false`: the leader ends this as soon as two members have promised theirs.
+   * `true`: it begins again. `undefined`: it stays as it is.
+   */
+  readonly inEtcd: boolean | undefined;
+}

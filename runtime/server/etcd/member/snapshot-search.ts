@@ -1,0 +1,94 @@
+import type { SnapshotCopy, SnapshotFetch, SnapshotFile } from "../store/copy-records.ts";
+import { goneIndexOf, type SeenCopy, type SeenSnapshot, type StoreView } from "../store/store-transactions.ts";
+
+/** What a member knows when it looks for the state before the log that is left. */
+export interface SearchGrounds {
+  readonly view: StoreView;
+  readonly copies: readonly SeenCopy[];
+  readonly memberId: string;
+  /** The snapshots on this member's own disk. */
+  readonly files: Iterable<SnapshotFile>;
+  /** Index of the newest entry that this member has received. */
+  readonly committedIndex: number;
+  /** Members whose copy could not be fetched. */
+  readonly avoided: ReadonlySet<string>;
+}
+
+/** A snapshot on a member's disk that is complete. */
+export interface HeldCopy extends SeenCopy {
+  readonly record: SnapshotCopy;
+}
+
+/** The next step towards the present state. */
+export type Way =
+  /** Every entry after the last received one is in the log. */
+  | { readonly type: "log" }
+  | { readonly type: "etcd"; readonly snapshot: SeenSnapshot }
+  /** Load a file of this member's disk. */
+  | { readonly type: "file"; readonly file: SnapshotFile; readonly formerIndex: number }
+  /** Fetch the snapshot of another member. */
+  | { readonly type: "fetch"; readonly from: HeldCopy }
+  /** Replace the record about this member's own snapshot first, because it is not true. */
+  | { readonly type: "correct"; readonly revision: number; readonly record: SnapshotCopy | SnapshotFetch }
+  /** No member that can be reached has a snapshot that the log continues. */
+  | { readonly type: "none"; readonly problem: string };
+
+/**
+ * Chooses the next step. A file counts only if etcd has a record with its digest. So the file of another store, or of a
+ * log that was replaced by an older backup, is never loaded. A copy of any member's file counts, too.
+ */
+export function wayToState(grounds: SearchGrounds): Way {
+  const { view, copies, memberId, committedIndex } = grounds;
+  const goneIndex = goneIndexOf(view);
+  const files = [...grounds.files];
+  const own = copies.find((copy) => copy.memberId === memberId);
+  if (own?.record.type === "copy" && !own.record.isLost && !files.some(({ digest }) => isCopyOf(own, digest))) {
+    return { type: "correct", revision: own.revision, record: { ...own.record, isLost: true } };
+  }
+  if (committedIndex > 0 && committedIndex >= goneIndex) return { type: "log" };
+
+  const [file] = files
+    .filter(({ index, digest }) => index >= goneIndex && copies.some((copy) => isCopyOf(copy, digest)))
+    .toSorted((one, other) => other.index - one.index);
+  if (file !== undefined && file.index > committedIndex) {
+    const formerIndexes = copies.map(({ record }) =>
+      record.type === "copy" && record.digest === file.digest ? record.formerIndex : 0,
+    );
+    return { type: "file", file, formerIndex: Math.max(...formerIndexes) };
+  }
+  if (view.snapshot !== undefined) return { type: "etcd", snapshot: view.snapshot };
+  if (goneIndex === 0) return { type: "log" };
+  return wayToOthers(grounds, goneIndex, own);
+}
+
+function wayToOthers(grounds: SearchGrounds, goneIndex: number, own: SeenCopy | undefined): Way {
+  const { view, copies, memberId, avoided } = grounds;
+  const holders = usableCopies(copies, goneIndex).filter((copy) => copy.memberId !== memberId);
+  const begunIndex = own?.record.type === "fetch" ? own.record.index : undefined;
+  // A snapshot that is partly fetched comes first. The leader has enough to do, so it comes last.
+  const rank = ({ memberId: holderId, record }: SeenCopy) =>
+    record.index === begunIndex ? 0 : holderId === view.leader?.memberId ? 2 : 1;
+  const [from] = holders
+    .filter((holder) => !avoided.has(holder.memberId))
+    .toSorted((one, other) => rank(one) - rank(other) || other.record.index - one.record.index);
+  if (from === undefined) {
+    const had = copies.filter(({ record }) => record.type === "copy" && record.isLost && record.index >= goneIndex);
+    const lost = `the members that had one have lost it: ${had.map((copy) => copy.memberId).join(", ")}`;
+    const reached = holders.map((holder) => `${holder.memberId} at ${holder.record.place.address}`).join(", ");
+    const reason = holders.length === 0 ? lost : `the members that have one do not answer: ${reached}`;
+    return { type: "none", problem: `the log begins after a snapshot of entry ${goneIndex}, and ${reason}` };
+  }
+  const { index } = from.record;
+  if (index === begunIndex) return { type: "fetch", from };
+  return { type: "correct", revision: own?.revision ?? 0, record: { type: "fetch", index } };
+}
+
+/** The complete snapshots that the log continues. */
+export function usableCopies(copies: readonly SeenCopy[], goneIndex: number): readonly HeldCopy[] {
+  const isUsable = ({ record }: SeenCopy) => record.type === "copy" && !record.isLost && record.index >= goneIndex;
+  return copies.filter((copy): copy is HeldCopy => isUsable(copy));
+}
+
+function isCopyOf({ record }: SeenCopy, digest: string): boolean {
+  return record.type === "copy" && record.digest === digest;
+}

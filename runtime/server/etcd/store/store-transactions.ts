@@ -1,0 +1,409 @@
+import { EngineError, type Entry } from "../../consensus.ts";
+import {
+  type ClusterSnapshot,
+  decodeClusterSnapshot,
+  decodeEntry,
+  decodeHead,
+  decodeIdentity,
+  decodeLeader,
+  encodeChunk,
+  encodeClusterSnapshot,
+  encodeHead,
+  encodeIdentity,
+  encodeLeader,
+  formatVersion,
+  type LeaderClaim,
+  versionOf,
+} from "../../stored-records.ts";
+import type {
+  Compare,
+  KeyValue,
+  Operation,
+  OperationResult,
+  Transaction,
+  TransactionResult,
+} from "../client/etcd-api.ts";
+import {
+  copyFormat,
+  decodeCopyRecord,
+  decodeLogCut,
+  encodeCopyRecord,
+  encodeLogCut,
+  type SnapshotCopy,
+  type SnapshotFetch,
+} from "./copy-records.ts";
+import type { StoreKeys } from "./store-keys.ts";
+
+/** A term in which this member leads, with the conditions of its writes. */
+export interface Leading {
+  readonly storeId: string;
+  readonly term: number;
+  readonly guard: readonly Compare[];
+}
+
+/** The member's view of the store as of one instant. */
+export interface StoreView {
+  /** `undefined` if there is no store, because etcd was emptied. */
+  readonly storeId: string | undefined;
+  /** `undefined` before the first claim. */
+  readonly leader: SeenLeader | undefined;
+  /** The revision of the last heartbeat; 0 before the first. */
+  readonly heartbeatRevision: number;
+  /** Index of the newest entry; `undefined` if there is no store. */
+  readonly head: number | undefined;
+  /** The present snapshot in etcd, with the revision at which it was written; `undefined` if there is none. */
+  readonly snapshot: SeenSnapshot | undefined;
+  /** In place of `snapshot`, when the members have the snapshots. */
+  readonly cut: SeenCut | undefined;
+  /** The key in its stored form, which `ServiceHosts` reads; `undefined` if it was never written. */
+  readonly hosts: KeyValue | undefined;
+}
+
+/** A claim of the leadership, with the term that it began. */
+export interface SeenLeader extends LeaderClaim {
+  readonly term: number;
+}
+
+export interface SeenSnapshot extends ClusterSnapshot {
+  readonly revision: number;
+}
+
+/** Entries up to `index` may be deleted, because members have snapshots of them. */
+export interface SeenCut {
+  readonly index: number;
+  readonly revision: number;
+}
+
+/** The record about one member's own snapshot. */
+export interface SeenCopy {
+  readonly memberId: string;
+  readonly revision: number;
+  readonly record: SnapshotCopy | SnapshotFetch;
+}
+
+/** The conditions of a claim: no change that the claiming member has not seen. */
+export interface ClaimGrounds {
+  readonly storeId: string;
+  readonly term: number;
+  readonly heartbeatRevision: number;
+  readonly head: number;
+}
+
+/**
+ * Creates all transactions for etcd. A transaction that writes begins with a comparison of the store's identity and the
+ * term. This comparison is the whole fence. If a comparison fails, the answer is a view of the store that shows the
+ * reason; `viewOf` reads it.
+ *
+ * A transaction that could write passes through etcd's own log even if it writes nothing, so its answer is never stale,
+ * with any version. The answer to a transaction that only reads can be stale with some versions. A deletion counts as a
+ * write, and etcd accepts it even when its store is full.
+ */
+export class StoreTransactions {
+  readonly keys: StoreKeys;
+  readonly #view: readonly Operation[];
+
+  constructor(keys: StoreKeys) {
+    this.keys = keys;
+    this.#view = [keys.store, keys.leader, keys.heartbeat, keys.head, keys.snapshot, keys.hosts].map(
+      (key): Operation => ({ type: "range", key }),
+    );
+  }
+
+  /**
+   * Creates the store if there is none, for the service with these hosts. Fails with a view of the existing store
+   * otherwise.
+   */
+  create(storeId: string, hosts?: Uint8Array | undefined): Transaction {
+    const { store, head, leader } = this.keys;
+    return {
+      compare: [store, head, leader].map((key) => ({ key, createRevision: 0 })),
+      success: [
+        { type: "put", key: store, value: encodeIdentity(storeId) },
+        { type: "put", key: head, value: encodeHead(0) },
+        ...this.#putHosts(hosts),
+      ],
+      failure: this.#view,
+    };
+  }
+
+  /** Always fails, with a view that is never stale. */
+  look(storeId: string): Transaction {
+    return {
+      // These conditions contradict each other, because a missing key has no value. So the deletion never happens,
+      // but etcd cannot know that in advance.
+      compare: [{ key: this.keys.store, createRevision: 0 }, this.#isStore(storeId)],
+      success: [this.#deleteNothing()],
+      failure: this.#view,
+    };
+  }
+
+  /** Like `look`, but also returns the entry after entry `head`, as a failed `append` does. */
+  lookBehind(storeId: string, head: number): Transaction {
+    const look = this.look(storeId);
+    return { ...look, failure: [...look.failure, { type: "range", key: this.keys.entry(head + 1) }] };
+  }
+
+  /** Like `look`, but also returns the records about the members' own snapshots. `copiesOf` reads them. */
+  lookAtCopies(storeId: string): Transaction {
+    const look = this.look(storeId);
+    return { ...look, failure: [...look.failure, { type: "range", ...this.keys.copies }] };
+  }
+
+  /**
+   * Replaces the record about a member's own snapshot. `revision`: that of the present record, or 0. So an attempt that
+   * arrives late changes nothing. Fails with a view, and the records of all members.
+   */
+  writeCopy(storeId: string, memberId: string, revision: number, record: SnapshotCopy | SnapshotFetch): Transaction {
+    const key = this.keys.copy(memberId);
+    return {
+      compare: [this.#isStore(storeId), { key, modRevision: revision }],
+      success: [{ type: "put", key, value: encodeCopyRecord(record) }],
+      failure: [...this.#view, { type: "range", ...this.keys.copies }],
+    };
+  }
+
+  /**
+   * Allows the deletion of entries up to `index`, on condition that the copies on which this relies are unchanged.
+   * `formerRevision`: the revision of the previous snapshot in etcd or of the previous cut, or 0.
+   */
+  cutLog(guard: readonly Compare[], formerRevision: number, copies: readonly SeenCopy[], index: number): Transaction {
+    const key = this.keys.snapshot;
+    const unchanged = copies.map(({ memberId, revision }) => ({
+      key: this.keys.copy(memberId),
+      modRevision: revision,
+    }));
+    return {
+      compare: [...guard, { key, modRevision: formerRevision }, ...unchanged],
+      success: [{ type: "put", key, value: encodeLogCut(index) }],
+      failure: this.#view,
+    };
+  }
+
+  /** The conditions of every write of a leader. */
+  guard(storeId: string, term: number): readonly Compare[] {
+    return [this.#isStore(storeId), { key: this.keys.leader, modRevision: term }];
+  }
+
+  /** Begins a term, which is the revision of the successful transaction. `hosts`: written together with the claim. */
+  claim(grounds: ClaimGrounds, claim: LeaderClaim, hosts?: Uint8Array | undefined): Transaction {
+    const { leader, heartbeat, head } = this.keys;
+    return {
+      compare: [
+        ...this.guard(grounds.storeId, grounds.term),
+        { key: heartbeat, modRevision: grounds.heartbeatRevision },
+        { key: head, value: encodeHead(grounds.head) },
+      ],
+      success: [{ type: "put", key: leader, value: encodeLeader(claim) }, ...this.#putHosts(hosts)],
+      failure: this.#view,
+    };
+  }
+
+  /** Ends a term, so that other members need not wait for the leader's silence. */
+  resign(guard: readonly Compare[], claim: number): Transaction {
+    const value = encodeLeader({ memberId: undefined, claim });
+    return { compare: guard, success: [{ type: "put", key: this.keys.leader, value }], failure: this.#view };
+  }
+
+  heartbeat(guard: readonly Compare[], hosts?: Uint8Array | undefined): Transaction {
+    return { compare: guard, success: [this.#beat(), ...this.#putHosts(hosts)], failure: this.#view };
+  }
+
+  /** Writes a question or an objection about a member's name. The process is stored like a claim of the leadership. */
+  notice(key: "join" | "keep", storeId: string, process: LeaderClaim): Transaction {
+    return {
+      compare: [this.#isStore(storeId)],
+      success: [{ type: "put", key: this.keys[key], value: encodeLeader(process) }],
+      failure: this.#view,
+    };
+  }
+
+  /** Appends a record after entry `head`. Fails with a view, and the entry that is in its place. */
+  append(guard: readonly Compare[], head: number, record: Uint8Array): Transaction {
+    const { keys } = this;
+    return {
+      compare: [...guard, { key: keys.head, value: encodeHead(head) }],
+      success: [
+        { type: "put", key: keys.head, value: encodeHead(head + 1) },
+        { type: "put", key: keys.entry(head + 1), value: record },
+      ],
+      failure: [...this.#view, { type: "range", key: keys.entry(head + 1) }],
+    };
+  }
+
+  /**
+   * Asks whether the term still lasts, and how long the log is. The last result holds the length. `kind`: see
+   * `MemberOptions.barrier`.
+   */
+  barrier(guard: readonly Compare[], kind: "write" | "read"): Transaction {
+    const head: Operation = { type: "range", key: this.keys.head };
+    return { compare: guard, success: kind === "write" ? [this.#deleteNothing(), head] : [head], failure: this.#view };
+  }
+
+  /** Reads up to `limit` entries from an index on. `pageOf` reads the answer, which can be stale. */
+  page(storeId: string, from: number, limit: number): Transaction {
+    const { keys } = this;
+    return {
+      compare: [this.#isStore(storeId)],
+      success: [...this.#view, { type: "range", key: keys.entry(from), rangeEnd: keys.watchedEnd, limit }],
+      failure: this.#view,
+    };
+  }
+
+  /**
+   * Begins a snapshot. The revision of the successful transaction is the number for the chunks; no other attempt gets
+   * the same one. The last result holds the present snapshot.
+   */
+  beginSnapshot(guard: readonly Compare[]): Transaction {
+    const success: readonly Operation[] = [this.#beat(), { type: "range", key: this.keys.snapshot }];
+    return { compare: guard, success, failure: this.#view };
+  }
+
+  putChunk(guard: readonly Compare[], number: number, position: number, chunk: Uint8Array): Transaction {
+    const value = encodeChunk(number, position, chunk);
+    return {
+      compare: guard,
+      success: [{ type: "put", key: this.keys.chunk(number, position), value }],
+      failure: this.#view,
+    };
+  }
+
+  /**
+   * Makes a snapshot the present one when all of its chunks are written. `formerRevision`: the revision of the previous
+   * snapshot, or 0. If a second attempt fails with a view of this snapshot, the first attempt was successful.
+   */
+  putSnapshot(guard: readonly Compare[], formerRevision: number, snapshot: ClusterSnapshot): Transaction {
+    const key = this.keys.snapshot;
+    return {
+      compare: [...guard, { key, modRevision: formerRevision }],
+      success: [{ type: "put", key, value: encodeClusterSnapshot(snapshot) }],
+      failure: this.#view,
+    };
+  }
+
+  /** Deletes the chunks of snapshots before the one with this number, which must be the present one. */
+  forgetChunks(guard: readonly Compare[], number: number): Transaction {
+    return { compare: guard, success: [{ type: "delete", ...this.keys.chunksBelow(number) }], failure: this.#view };
+  }
+
+  /** Deletes entries up to `to`, which a snapshot must contain. */
+  forgetEntries(guard: readonly Compare[], from: number, to: number): Transaction {
+    const { keys } = this;
+    return {
+      compare: guard,
+      success: [{ type: "delete", key: keys.entry(from), rangeEnd: keys.entry(to + 1) }],
+      failure: this.#view,
+    };
+  }
+
+  /** Reads one chunk, which is the first result. Fails with a view if the store is another one. */
+  readChunk(storeId: string, number: number, position: number): Transaction {
+    return {
+      compare: [this.#isStore(storeId)],
+      success: [{ type: "range", key: this.keys.chunk(number, position) }],
+      failure: this.#view,
+    };
+  }
+
+  #isStore(storeId: string): Compare {
+    return { key: this.keys.store, value: encodeIdentity(storeId) };
+  }
+
+  #deleteNothing(): Operation {
+    return { type: "delete", key: this.keys.nothing };
+  }
+
+  #putHosts(hosts: Uint8Array | undefined): readonly Operation[] {
+    return hosts === undefined ? [] : [{ type: "put", key: this.keys.hosts, value: hosts }];
+  }
+
+  #beat(): Operation {
+    return { type: "put", key: this.keys.heartbeat, value: EMPTY };
+  }
+}
+
+/** Reads the view in the answer to a failed transaction or to `page`. */
+export function viewOf({ results }: TransactionResult): StoreView {
+  const [store, leader, heartbeat, head, snapshot, hosts] = results.map(firstOf);
+  return {
+    storeId: store === undefined ? undefined : read(store, decodeIdentity),
+    leader: leader === undefined ? undefined : leaderOf(leader),
+    heartbeatRevision: heartbeat?.modRevision ?? 0,
+    head: head === undefined ? undefined : read(head, decodeHead),
+    ...snapshotOf(snapshot),
+    hosts,
+  };
+}
+
+/** Reads the value of the snapshot's key. */
+export function snapshotOf(keyValue: KeyValue | undefined): Pick<StoreView, "snapshot" | "cut"> {
+  if (keyValue === undefined) return { snapshot: undefined, cut: undefined };
+  const revision = keyValue.modRevision;
+  if (versionOf(keyValue.value) === copyFormat) {
+    return { snapshot: undefined, cut: { index: read(keyValue, decodeLogCut, copyFormat), revision } };
+  }
+  return { snapshot: { ...read(keyValue, decodeClusterSnapshot), revision }, cut: undefined };
+}
+
+/** Index of the last entry that may be deleted, because a snapshot contains it. */
+export function goneIndexOf({ snapshot, cut }: Pick<StoreView, "snapshot" | "cut">): number {
+  return snapshot?.index ?? cut?.index ?? 0;
+}
+
+/** Reads the records in the answer to `lookAtCopies` or to a failed `writeCopy`. */
+export function copiesOf({ results }: TransactionResult, keys: StoreKeys): readonly SeenCopy[] {
+  const range = results.at(-1);
+  if (range?.type !== "range") return [];
+  return range.keyValues.map((keyValue) => ({
+    memberId: keys.holderOf(keyValue.key),
+    revision: keyValue.modRevision,
+    record: read(keyValue, decodeCopyRecord, copyFormat),
+  }));
+}
+
+/** Reads the value of the leader's key. */
+export function leaderOf(keyValue: KeyValue): SeenLeader {
+  return { ...read(keyValue, decodeLeader), term: keyValue.modRevision };
+}
+
+/** Reads the value of an entry's key. */
+export function entryOf(keyValue: KeyValue, index: number): Entry {
+  return read(keyValue, (bytes) => decodeEntry(bytes, index));
+}
+
+/** Reads the length of the log in the answer to a successful `barrier`. */
+export function barrierHeadOf(result: TransactionResult): number | undefined {
+  const head = firstOf(result.results.at(-1));
+  return head === undefined ? undefined : read(head, decodeHead);
+}
+
+/** Reads the entry in the answer to a failed `append`. */
+export function occupantOf({ results }: TransactionResult): KeyValue | undefined {
+  return firstOf(results.at(-1));
+}
+
+/** Reads the entries in the answer to a successful `page`. */
+export function pageOf({ results }: TransactionResult): readonly KeyValue[] {
+  const range = results.at(-1);
+  return range?.type === "range" ? range.keyValues : [];
+}
+
+function firstOf(result: OperationResult | undefined): KeyValue | undefined {
+  return result?.type === "range" ? result.keyValues[0] : undefined;
+}
+
+/** Decodes a record. Throws an `EngineError` that names the key. `newest`: the newest format that `decode` reads. */
+function read<Value>({ key, value }: KeyValue, decode: (bytes: Uint8Array) => Value, newest = formatVersion): Value {
+  try {
+    return decode(value);
+  } catch (error) {
+    const version = versionOf(value);
+    if (version !== undefined && version > newest) {
+      const problem = `the key ${key} in etcd has format ${version}, this hawser reads up to ${newest}`;
+      throw new EngineError("ERR_STORE_VERSION", `${problem}; use the version that wrote it`, { cause: error });
+    }
+    const problem = `the key ${key} in etcd is damaged: ${error instanceof Error ? error.message : String(error)}`;
+    throw new EngineError("ERR_STORE_CORRUPT", `${problem}; restore etcd from a backup`, { cause: error });
+  }
+}
+
+const EMPTY: Uint8Array = new Uint8Array();
