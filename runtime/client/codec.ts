@@ -1,6 +1,6 @@
 import { keptBytes } from "#needs-node";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 
@@ -70,7 +70,7 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
   let problem: string;
   let cause: unknown;
   try {
-    if (payload instanceof Uint8Array) return keptBytes(payload);
+    if (isBytes(payload)) return keptBytes(payload);
     problem = `${describe(payload)}, it must be a Uint8Array`;
   } catch (error) {
     problem = "in memory that was transferred to another thread";

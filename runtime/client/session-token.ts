@@ -3,6 +3,7 @@ import type { ClientSessionToken } from "../../generated/client-session/messages
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { isBytes } from "../protocol/shared/own-bytes.ts";
 import { describe } from "../shell/check-options.ts";
 
 /**
@@ -39,7 +40,7 @@ export function decodeSessionToken(token: unknown, protocolVersionMax: ProtocolV
 }
 
 function decoded(token: unknown): ClientSessionToken {
-  if (!(token instanceof Uint8Array)) {
+  if (!isBytes(token)) {
     throw new InvalidArgumentError(
       `session is ${describe(token)}, it must be the Uint8Array that saveSession was given`,
     );

@@ -77,7 +77,8 @@ export class Alarm {
   };
 
   #letSocketsBeRead(): void {
-    this.#reading = inNextTurn(this.#haveRead);
+    // If a test has faked the timers, this turn belongs to their time, so that advancing the time makes the alarm ring.
+    this.#reading = inNextTurn(this.#haveRead, globalThis.setImmediate);
     this.#receivedBefore = this.#received();
   }
 

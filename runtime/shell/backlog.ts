@@ -1,3 +1,5 @@
+import { inNextTurn, type Turn } from "./next-turn.ts";
+
 /**
  * Detects whether a process is behind with incoming data. Each turn of the event loop reads a part of the waiting data.
  * So data is waiting for as long as every turn reads more, and the first turn that reads nothing shows that nothing
@@ -5,7 +7,7 @@
  */
 export class Backlog {
   readonly #arrivals: () => number;
-  #looking: NodeJS.Immediate | undefined;
+  #looking: Turn | undefined;
   #arrivalsBefore = 0;
 
   /** `arrivals`: returns a counter that grows with everything that is read. */
@@ -25,13 +27,13 @@ export class Backlog {
 
   /** Stops the detection. */
   stop(): void {
-    clearImmediate(this.#looking);
+    if (this.#looking !== undefined) this.#looking.run = undefined;
     this.#looking = undefined;
   }
 
   #look(): void {
     this.#arrivalsBefore = this.#arrivals();
-    this.#looking = setImmediate(this.#haveRead);
+    this.#looking = inNextTurn(this.#haveRead);
   }
 
   readonly #haveRead = (): void => {

@@ -1,3 +1,8 @@
+/**
+ * Ways to run a function a moment later. They only order work and measure no time, so they go on when an application's
+ * test fakes the timers. The runtime uses them instead of `setImmediate`, `process.nextTick` and `queueMicrotask`.
+ */
+
 /** A function that runs in a later turn of the event loop. Set `run` to `undefined` to stop it. */
 export interface Turn {
   run: (() => void) | undefined;
@@ -7,10 +12,10 @@ export interface Turn {
  * Runs `run` in the next turn of the event loop, after waiting data was read. Browsers have no `setImmediate`, and delay
  * a chain of timeouts: by 4 ms each, and by up to a minute in a hidden page. A message to oneself is never delayed.
  */
-export function inNextTurn(run: () => void): Turn {
+export function inNextTurn(run: () => void, schedule: typeof setImmediate | undefined = immediate): Turn {
   const turn: Turn = { run };
-  if (globalThis.setImmediate === undefined) sendToSelf(turn);
-  else setImmediate(take, turn);
+  if (schedule === undefined) sendToSelf(turn);
+  else schedule(take, turn);
   return turn;
 }
 
@@ -19,8 +24,23 @@ export function inNextTurn(run: () => void): Turn {
  * next turn.
  */
 export function atEndOfTurn(run: () => void): void {
-  if (globalThis.process?.nextTick === undefined) inNextTurn(run);
-  else process.nextTick(run);
+  if (nextTick === undefined) inNextTurn(run);
+  else nextTick(run);
+}
+
+/** Runs `run` as soon as the present call has returned, in the order of promises. */
+export function inMicrotask(run: () => void): void {
+  void Promise.resolve().then(run);
+}
+
+const node: typeof process | undefined = globalThis.process;
+// Jest replaces or removes the global `setImmediate`, but leaves Node's module alone.
+const immediate = unlessFaked((node?.getBuiltinModule?.("node:timers") ?? globalThis).setImmediate);
+const nextTick = unlessFaked(node?.nextTick);
+
+/** A test may fake the timers before it loads this module. Vitest, Jest and Sinon give each fake its `clock`. */
+function unlessFaked<Schedule extends object>(schedule: Schedule | undefined): Schedule | undefined {
+  return schedule === undefined || "clock" in schedule ? undefined : schedule;
 }
 
 function take(turn: Turn): void {

@@ -6,6 +6,9 @@ import { reserve } from "../../wire/index.ts";
  * application receives copies too.
  */
 
+// `instanceof Uint8Array` is false for the arrays of another realm, which tests under jsdom or Jest have.
+export { isBytes } from "../../wire/index.ts";
+
 /**
  * V8 keeps arrays up to this length in its own heap. It allocates longer ones through the system, which takes about ten
  * times longer, so those should share memory.
