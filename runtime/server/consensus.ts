@@ -1,4 +1,5 @@
 import type { Member, MemberId } from "../protocol/index.ts";
+import type { EngineReport } from "../protocol/server/engine-report.ts";
 
 /**
  * An ordered, durable, fenced log, as a server needs it. hawser has no consensus of its own across machines; an engine
@@ -51,6 +52,17 @@ export interface ConsensusEngine {
    * the previous snapshot and the log are unchanged.
    */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  /** The present figures of the store, for metrics. The call must not wait for anything, and may come before `start`. */
+  figures?(): EngineFigures;
+  /**
+   * Lets another member lead. The engine settles and delivers the outstanding proposals, resigns, and never claims the
+   * leadership again. The promise resolves with the new leader as soon as it is known, and with `undefined` after
+   * `timeoutMs`, or at once if the engine knows that no other member can lead. It never rejects.
+   *
+   * The server calls this once before `stop`, so that it can direct its clients to the successor. The engine may call
+   * `onLeadership` meanwhile, and must do so before it delivers an entry of a later term.
+   */
+  handOver?(timeoutMs: number): Promise<MemberId | undefined>;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
   stop(): Promise<void>;
 }
@@ -77,6 +89,46 @@ export interface Application {
    * services share uses them to keep the services apart.
    */
   members?(): readonly Member[];
+  /** Passes a report to the server's `onReport`, logger and metrics, or else to standard error. Never throws. */
+  onReport?(report: EngineReport): void;
+  /**
+   * Called whenever loading has advanced in a way that `onSnapshot` and `onEntry` do not show. Probes tell a long start
+   * from a hang by these calls, so an attempt that merely begins again is no reason for one.
+   */
+  onProgress?(progress: LoadProgress): void;
+  /**
+   * Asks for a snapshot although none is due, for example because the log has filled the disk. The server soon calls
+   * `saveSnapshot` with the index of the last applied entry, even if its last snapshot has the same index. It does so at
+   * most once a second, and only while it serves and may save snapshots. A failure is reported as `snapshotFailed`.
+   */
+  requestSnapshot?(): void;
+}
+
+/** How far a member has come with loading its state. */
+export interface LoadProgress {
+  /**
+   * `opening`: the store; `fetching`: a snapshot, from the store or from another member; `checking`: a snapshot's
+   * checksums; `restoring`: the state machine reads a snapshot; `replaying`: it applies the entries after the snapshot.
+   */
+  readonly step: "opening" | "fetching" | "checking" | "restoring" | "replaying";
+  /** Bytes that this step has handled so far, if known. */
+  readonly doneBytes?: number | undefined;
+  /** Bytes that this step must handle in all, if known. */
+  readonly totalBytes?: number | undefined;
+}
+
+/** The figures of an engine. It leaves out those that it does not have, or does not know yet. */
+export interface EngineFigures {
+  /** Bytes that count against `storageQuotaBytes`. */
+  readonly storageBytes?: number | undefined;
+  /** The size at which the store refuses commands: its quota, or its size and the free space of its disk together. */
+  readonly storageQuotaBytes?: number | undefined;
+  /** How long the write that is under way has lasted; 0 if there is none. */
+  readonly writeWaitMs?: number | undefined;
+  /** Whether the log grows because too few members store snapshots on their own disks. */
+  readonly lacksCopies?: boolean | undefined;
+  /** Whether this member needs the snapshot of another member and cannot get it. */
+  readonly lacksSnapshot?: boolean | undefined;
 }
 
 /** One committed entry of the log. */
@@ -128,6 +180,13 @@ export class NotLeaderError extends Error {
 export class UnavailableError extends Error {
   override readonly name = "UnavailableError";
   readonly code = "ERR_UNAVAILABLE";
+  /** Whether the store lacks space. Clients and probes are then told so. By default a cause `ENOSPC` or `EDQUOT` decides. */
+  readonly isStorageFull: boolean;
+
+  constructor(message?: string, options?: ErrorOptions & { readonly isStorageFull?: boolean | undefined }) {
+    super(message, options);
+    this.isStorageFull = options?.isStorageFull ?? isForWantOfSpace(options?.cause);
+  }
 }
 
 /** The payload may have been committed at `index`. It was committed nowhere else. */
@@ -164,4 +223,12 @@ export class EngineError extends Error {
     super(message, options);
     this.code = code;
   }
+}
+
+function isForWantOfSpace(error: unknown): boolean {
+  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+    if (cause instanceof UnavailableError) return cause.isStorageFull;
+    if ("code" in cause && (cause.code === "ENOSPC" || cause.code === "EDQUOT")) return true;
+  }
+  return false;
 }

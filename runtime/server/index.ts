@@ -15,6 +15,7 @@ export type {
   WorkId,
 } from "../protocol/replicated/state-machine.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
+export type { EngineReport } from "../protocol/server/engine-report.ts";
 export type { RateName, Rates } from "../protocol/server/rates.ts";
 export type { ServerReport } from "../protocol/server/server-events.ts";
 export type { SessionStatus } from "../protocol/server/session-status.ts";
@@ -43,8 +44,10 @@ export {
   type ConsensusEngine,
   EngineError,
   type EngineErrorCode,
+  type EngineFigures,
   type Entry,
   type Leadership,
+  type LoadProgress,
   type LogPosition,
   NotLeaderError,
   type SnapshotRef,
