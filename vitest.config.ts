@@ -4,11 +4,11 @@ import { sourceFlags } from "./test/support/node-flags.ts";
 import { withholdCertificates } from "./test/support/registry.ts";
 
 /**
- * `npm test` runs the project `heart`: what most changes can break, on a real disk and real sockets, in two minutes. The
- * other projects have the thorough tests: whatever takes long, starts programs of others (etcd, a browser, compilers), or
- * needs a process of its own to count executed code or to measure memory.
+ * `npm test` runs the project `fast`: what most changes can break, on a real disk and real sockets. It has all tests but
+ * the slow ones: whatever takes long, starts programs of others (etcd, a browser, compilers), or needs a process of its own
+ * to count executed code or to measure memory. The gate runs some of the slow tests, and the full run the others.
  */
-const thorough = [
+const slow = [
   "test/{admin,browser,dissector,operations,package,peers,released,runtimes,telemetry}/**/*.test.ts",
   "test/codegen/{arbitraries,browser,cli,commands,explain,fmt,growth,init,init-service,keygen,manual,many-messages,vectors,watch,zmtp-schemas}.test.ts",
   "test/codegen/manual/*.test.ts",
@@ -23,7 +23,15 @@ const thorough = [
   "test/unit/server/typed-errors.test.ts",
   "verify/**/*.test.ts",
 ];
-/** Thorough tests that measure their process, or change it for good. The others share processes, like those of `heart`. */
+/** The slow tests of the gate. */
+const gate = [
+  "test/engine/{cluster-conformance,conformance,etcd-*,lmdb-*}.test.ts",
+  "test/released/*.test.ts",
+  "test/docs.test.ts",
+  "verify/fuzz/replay.test.ts",
+  "verify/runs/*.test.ts",
+];
+/** Slow tests that measure their process, or change it for good. All others share processes. */
 const isolated = [
   "test/codegen/growth.test.ts",
   "test/package/{install,pack}.test.ts",
@@ -51,9 +59,10 @@ const config: ViteUserConfig = defineConfig({
     maxWorkers: availableParallelism() + 1,
     projects: [
       // The files share their processes, because loading the same modules for each would take a third of the time.
-      { extends: true, test: { name: "heart", include: [all], exclude: thorough, isolate: false } },
+      { extends: true, test: { name: "fast", include: [all], exclude: slow, isolate: false } },
+      { extends: true, test: { name: "gate", include: gate, isolate: false } },
       { extends: true, test: { name: "isolated", include: isolated } },
-      { extends: true, test: { name: "shared", include: thorough, exclude: isolated, isolate: false } },
+      { extends: true, test: { name: "slow", include: slow, exclude: [...gate, ...isolated], isolate: false } },
     ],
   },
 });

@@ -1,6 +1,6 @@
 /**
- * Number of random attempts in a test. `HAWSER_EFFORT=2 npm test` makes twice as many. A normal run is short,
- * and CI still finds rare faults in time, because each change of the code has another seed.
+ * Number of random attempts in a test. `HAWSER_EFFORT=2 npm test` makes twice as many. A normal run is short;
+ * `npm run verify -- search` finds the rare faults.
  */
 export function tries(count: number): number {
   return Math.ceil(count * factor);

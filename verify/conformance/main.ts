@@ -20,9 +20,10 @@ async function conformance(only: readonly string[] | undefined): Promise<number>
     : [...checkedSchemas(), ...combinedSchemas([someCombined(seededRandom(seed), tries(50))])];
   const hasCodec = (name: string) => [name, "codecs", "combinations"].some(isChosen);
   const outcomes: Outcome[] = [...(await runCodecs(hasCodec, schemas, seed))];
-  const chosen = languages.filter(({ name }) => isChosen(name));
-  const subjects = chosen.length > 0 || isChosen("JavaScript") ? allSubjects() : [];
-  if (isChosen("JavaScript")) outcomes.push(await runJavaScript(subjects));
+  const hasReader = (name: string) => [name, "readers"].some(isChosen);
+  const chosen = languages.filter(({ name }) => hasReader(name));
+  const subjects = chosen.length > 0 || hasReader("JavaScript") ? allSubjects() : [];
+  if (hasReader("JavaScript")) outcomes.push(await runJavaScript(subjects));
   const found = new Map<Language, Outcome>();
   const queue = [...chosen];
   const work = async () => {

@@ -11,26 +11,27 @@ import { InstrumentedCode } from "./instrument.ts";
 import { Progress } from "./progress.ts";
 import { loadTargets, type Target } from "./targets.ts";
 
-const help = `npm run verify -- fuzz [--seconds N] [--seed N] [--target NAME] [--keep]
+const help = `npm run verify -- fuzz [--seconds N | --inputs N] [--seed N] [--target NAME] [--keep]
 npm run verify -- fuzz --replay FILE
 
 --seconds   duration for all targets together (60)
---seed      repeats a run: each target gets the same inputs in the same order
+--inputs    number of new inputs for each target, in place of a duration
+--seed      determines the inputs of each target, and their order (1)
 --target    only targets whose name begins so: zraft, zraft.client, log, ...
 --keep      write a few inputs that reach all code into verify/fuzz/corpus
 --replay    run the input of one file of verify/fuzz/findings
 
 The exit code is 1 if an input broke a guarantee. Such inputs are written to verify/fuzz/findings, and tests replay them.`;
 
-/** The time for which a target runs before the next one. */
-const TURN_MS = 50;
-const EXECUTIONS_PER_LOOK = 16;
+/** Number of inputs that a target gets before the next one has its turn. */
+const TURN_INPUTS = 100;
 
 process.exitCode = await main();
 
 async function main(): Promise<number> {
   const options = {
     seconds: { type: "string" },
+    inputs: { type: "string" },
     seed: { type: "string" },
     target: { type: "string", default: "" },
     keep: { type: "boolean", default: false },
@@ -49,10 +50,11 @@ async function main(): Promise<number> {
   // Most inputs are refused, and long stack traces would take half of the time. A replay shows the whole trace.
   Error.stackTraceLimit = 2;
   const fuzzers = (await load(values.target)).map((target) => new Fuzzer(target, seed, readCorpus(target.name)));
-  const seconds = wholeNumber("--seconds", values.seconds, 60);
-  console.log(`seed ${seed}, ${seconds} s for ${fuzzers.length} targets`);
+  const inputs = wholeNumber("--inputs", values.inputs, Number.POSITIVE_INFINITY);
+  const seconds = wholeNumber("--seconds", values.seconds, values.inputs === undefined ? 60 : Number.POSITIVE_INFINITY);
+  console.log(`seed ${seed}, ${fuzzers.length} targets`);
   const progress = new Progress(fuzzers);
-  await run(fuzzers, seconds * 1_000, progress, stop.signal);
+  await run(fuzzers, { seconds, inputs }, progress, stop.signal);
   progress.print();
   if (values.keep) for (const fuzzer of fuzzers) writeCorpus(fuzzer.target.name, fuzzer.minimised());
   return fuzzers.some(({ findings }) => findings.length > 0) ? 1 : 0;
@@ -70,22 +72,25 @@ async function load(prefix: string): Promise<readonly Target[]> {
   }
 }
 
-/** Runs the targets in turn until the time is over or the user interrupts. */
-async function run(fuzzers: readonly Fuzzer[], forMs: number, progress: Progress, stop: AbortSignal): Promise<void> {
-  const end = performance.now() + forMs;
+/** Runs the targets in turn until one of the bounds is reached or the user interrupts. */
+async function run(
+  fuzzers: readonly Fuzzer[],
+  { seconds, inputs }: { readonly seconds: number; readonly inputs: number },
+  progress: Progress,
+  stop: AbortSignal,
+): Promise<void> {
+  const end = performance.now() + seconds * 1_000;
   for (const fuzzer of fuzzers) report(fuzzer, 0);
-  while (!stop.aborted && performance.now() < end) {
-    for (const fuzzer of fuzzers) takeTurn(fuzzer);
+  for (let left = inputs; left > 0 && !stop.aborted && performance.now() < end; left -= TURN_INPUTS) {
+    for (const fuzzer of fuzzers) takeTurn(fuzzer, Math.min(left, TURN_INPUTS));
     progress.tick();
     await new Promise(setImmediate);
   }
 }
 
-function takeTurn(fuzzer: Fuzzer): void {
+function takeTurn(fuzzer: Fuzzer, inputs: number): void {
   const known = fuzzer.findings.length;
-  for (const end = performance.now() + TURN_MS; performance.now() < end; ) {
-    for (let count = 0; count < EXECUTIONS_PER_LOOK; count++) fuzzer.step();
-  }
+  for (let count = 0; count < inputs; count++) fuzzer.step();
   report(fuzzer, known);
 }
 

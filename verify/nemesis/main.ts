@@ -24,7 +24,7 @@ kills and stops processes and breaks links between them. At the end it checks al
 servers.
 
 --seconds   duration of the faults (60)
---seed      order of the faults and of the clients' operations (random)
+--seed      order of the faults and of the clients' operations (1)
 --clients   number of clients (8)
 --control   run only the negative control: servers without a read barrier, which the checkers must detect
 --keep      keep the history and the logs after a good run, too

@@ -18,7 +18,7 @@ killed or paused, and continue sessions of other clients. They send commands and
 beyond. The server is also stopped and killed, in the first quarter of the time and at the end.
 
 --minutes   duration (60)
---seed      order and times of all events (random)
+--seed      order and times of all events (1)
 --engine    place of the log: lmdb (on the disk, the default) or memory; with memory the server is never stopped
 --clients   number of sessions of each process at a time (12)
 --report    file for all observations, as JSON

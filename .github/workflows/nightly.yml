@@ -1,0 +1,51 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  verify:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: full run
+            arguments: full
+          - name: search
+            arguments: search --minutes 60
+    runs-on: ubuntu-latest
+    # The tests use Debian's Chromium and compilers. Some mount small disks, and some capture packets.
+    container:
+      image: node:20-bookworm
+      options: --init --privileged
+    timeout-minutes: 120
+    env:
+      CI: "true"
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - name: npm run verify -- ${{ matrix.arguments }}
+        shell: bash
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          source .ci/install all
+          npm ci
+          npm run verify -- ${{ matrix.arguments }}
+      - name: Keep what the search has found
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: findings of the ${{ matrix.name }}
+          if-no-files-found: ignore
+          path: |
+            verify/fuzz/findings
+            /tmp/hawser-nemesis-*
+            /tmp/hawser-soak-*

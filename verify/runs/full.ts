@@ -1,0 +1,20 @@
+/** `npm run verify` runs all that the gate leaves out, with fixed seeds: every night, and before a release. */
+import { runPlan } from "./steps.ts";
+
+process.exitCode = await runPlan({
+  alone: ["npm run bench -- packages", "npx vitest run --project slow --project isolated"],
+  together: [
+    "npm run verify -- conformance --only readers",
+    "npm run verify -- newer-etcd",
+    "npm run verify -- simulate-etcd --mutations --seeds 1500",
+    "npm run verify -- simulate-mutations",
+    // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
+    "npm run verify -- nemesis --seed 1 --seconds 30",
+    "npm run verify -- nemesis --seed 2 --seconds 30",
+    "npm run verify -- simulate-etcd --seed 301 --seeds 300",
+    "npm run verify -- simulate --seed 301 --seeds 200",
+    "npm run verify -- fuzz --seed 1 --inputs 5000",
+    "npx --yes knip@6.44.2",
+    "npx tsc -p bench",
+  ],
+});

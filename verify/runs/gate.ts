@@ -1,0 +1,17 @@
+/**
+ * `npm run verify -- gate` is what every change must pass; `.ci/run` starts it on a bare machine. Its seeds are fixed and
+ * its searches are bounded by counts, so a change fails only for what it has changed. It must stay below ten minutes on
+ * two cores: what does not fit belongs to the full run.
+ */
+import { foundSeeds } from "./found-seeds.ts";
+import { runPlan } from "./steps.ts";
+
+process.exitCode = await runPlan({
+  alone: ["npm run check", "npx vitest run --project gate"],
+  together: [
+    "npm run verify -- conformance --only codecs",
+    "npm run verify -- simulate-etcd --seed 1 --seeds 300",
+    "npm run verify -- simulate --seed 1 --seeds 300",
+    ...foundSeeds,
+  ],
+});

@@ -1,0 +1,46 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Searches } from "./searches.ts";
+import { runPlan } from "./steps.ts";
+
+function printedLines(): () => string {
+  const log = vi.spyOn(console, "log").mockImplementation(() => {});
+  const error = vi.spyOn(console, "error").mockImplementation(() => {});
+  onTestFinished(() => {
+    log.mockRestore();
+    error.mockRestore();
+  });
+  return () => log.mock.calls.join("\n");
+}
+
+test("a run fails if one step does, and still runs the others", async () => {
+  const printed = printedLines();
+  expect(await runPlan({ alone: ["false"], together: ["no-such-program", "echo third"] })).toBe(1);
+  expect(printed()).toMatch(/FAILED +\d+ s {2}false/);
+  expect(printed()).toMatch(/FAILED +\d+ s {2}no-such-program/);
+  expect(printed()).toContain("$ echo third\nthird\n");
+  expect(printed()).toContain("steps: 1 passed, 2 failed");
+});
+
+test("a step has the seed that it names, and never that of the shell", async () => {
+  const printed = printedLines();
+  vi.stubEnv("HAWSER_SEED", "99");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const show = "node -p ['seed',process.env.HAWSER_SEED].join(':')";
+  expect(await runPlan({ alone: [], together: [show, `HAWSER_SEED=7 ${show}`] })).toBe(0);
+  expect(printed().match(/^seed:.*/gm)?.sort()).toEqual(["seed:", "seed:7"]);
+});
+
+test("a long search runs every program with its seed before it repeats one", () => {
+  const searches = new Searches();
+  const steps = Array.from({ length: 9 }, () => searches.next(3_600, 4711));
+  expect(new Set(steps).size).toBe(8);
+  expect(steps[8]).toBe(steps[0]);
+  for (const step of steps) expect(step).toContain("4711");
+  expect(steps.join("\n")).toContain("test/property/codec.test.ts");
+});
+
+test("a search begins no program that is longer than the time that is left", () => {
+  const searches = new Searches();
+  for (let turn = 0; turn < 9; turn++) expect(searches.next(25, 1)).toContain("simulate");
+  expect(searches.next(5, 1)).toBeUndefined();
+});

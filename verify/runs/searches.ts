@@ -1,0 +1,42 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Step } from "./steps.ts";
+
+interface Search {
+  /** About how long it takes on one processor. It does not begin if less time is left. */
+  readonly seconds: number;
+  step(seed: number): Step;
+}
+
+/** Gives the programs of a search in turn. */
+export class Searches {
+  readonly #queue: Search[] = [
+    { seconds: 20, step: (seed) => `npm run verify -- simulate --seed ${seed} --seeds 200` },
+    { seconds: 20, step: (seed) => `npm run verify -- simulate-etcd --seed ${seed} --seeds 200` },
+    { seconds: 30, step: (seed) => `npm run verify -- fuzz --seed ${seed} --inputs 5000` },
+    { seconds: 120, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only codecs` },
+    { seconds: 240, step: (seed) => `HAWSER_SEED=${seed} HAWSER_EFFORT=2 npx vitest run ${randomTests().join(" ")}` },
+    { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --seconds 45` },
+    { seconds: 600, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only combinations` },
+    // A shorter soak test says nothing about memory.
+    { seconds: 780, step: (seed) => `npm run verify -- soak --seed ${seed} --minutes 12` },
+  ];
+
+  /** The program that has waited longest among those that fit into the time, or `undefined` if none fits. */
+  next(secondsLeft: number, seed: number): Step | undefined {
+    const search = this.#queue.find(({ seconds }) => seconds <= secondsLeft);
+    if (search === undefined) return undefined;
+    this.#queue.push(...this.#queue.splice(this.#queue.indexOf(search), 1));
+    return search.step(seed);
+  }
+}
+
+/** The files of tests that follow `HAWSER_SEED`. */
+function randomTests(): readonly string[] {
+  const root = join(import.meta.dirname, "../..");
+  return readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
+    .map((name) => `test/${name}`)
+    .filter((file) => file.endsWith(".test.ts") && !file.includes("/tmp-"))
+    .filter((file) => /\banySeed\(|"fast-check"/.test(readFileSync(join(root, file), "utf8")))
+    .sort();
+}

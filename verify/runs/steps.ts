@@ -1,0 +1,86 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { sourceFlags } from "../../test/support/node-flags.ts";
+
+/**
+ * A step is a command as a developer types it in the project's folder, so a failed step can be copied and repeated:
+ * `HAWSER_SEED=7 npm run verify -- simulate --seeds 1`. Its words are separated by single spaces and have no quotes.
+ */
+export type Step = string;
+
+export interface Result {
+  readonly step: Step;
+  readonly hasPassed: boolean;
+  readonly seconds: number;
+}
+
+export interface Plan {
+  /** Steps that use all processors. They run first, one after the other. */
+  readonly alone: readonly Step[];
+  /** Steps that use one processor each. The longest come first, so that the processors finish together. */
+  readonly together: readonly Step[];
+}
+
+/** Runs all steps, also after one has failed, so that one run shows every failure. Returns the exit code. */
+export async function runPlan({ alone, together }: Plan): Promise<number> {
+  const results: Result[] = [];
+  for (const step of alone) results.push(await runStep(step, "at once"));
+  const queue = [...together];
+  results.push(...(await runTogether(() => queue.shift())));
+  console.log(`\n${summary(results)}`);
+  return results.every(({ hasPassed }) => hasPassed) ? 0 : 1;
+}
+
+/** Keeps every processor busy with a step, until `next` gives none. */
+export async function runTogether(next: () => Step | undefined): Promise<readonly Result[]> {
+  const results: Result[] = [];
+  const work = async () => {
+    for (let step = next(); step !== undefined; step = next()) results.push(await runStep(step, "at its end"));
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  return results;
+}
+
+export function summary(results: readonly Result[]): string {
+  const lines = results.map(
+    ({ step, hasPassed, seconds }) => `${hasPassed ? "ok    " : "FAILED"} ${seconds.toFixed(0).padStart(4)} s  ${step}`,
+  );
+  const failed = results.filter(({ hasPassed }) => !hasPassed).length;
+  return [...lines, `steps: ${results.length - failed} passed, ${failed} failed`].join("\n");
+}
+
+/** Steps that run at the same time print at their end, so that their lines do not mix. */
+async function runStep(step: Step, prints: "at once" | "at its end"): Promise<Result> {
+  const { command, args, env } = processOf(step);
+  const begunAt = performance.now();
+  if (prints === "at once") console.log(`\n$ ${step}`);
+  const child = spawn(command, args, { cwd: root, env, stdio: prints === "at once" ? "inherit" : "pipe" });
+  child.stdin?.end();
+  const printed: Buffer[] = [];
+  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data: Buffer) => printed.push(data));
+  const [status] = await once(child, "close").catch((error: unknown) => [console.error(String(error))]);
+  if (prints === "at its end") console.log(`\n$ ${step}\n${Buffer.concat(printed)}`);
+  return { step, hasPassed: status === 0, seconds: (performance.now() - begunAt) / 1_000 };
+}
+
+function processOf(step: Step): { command: string; args: readonly string[]; env: NodeJS.ProcessEnv } {
+  // A step has only the seed and the effort that it names, so it does the same in every shell.
+  const { HAWSER_SEED: _seed, HAWSER_EFFORT: _effort, ...inherited } = process.env;
+  const words = step.split(" ");
+  const settings = words.splice(
+    0,
+    words.findIndex((word) => !word.includes("=")),
+  );
+  const env = {
+    ...inherited,
+    ...Object.fromEntries(settings.map((setting) => setting.split("="))),
+  };
+  const [command = "", ...args] = words;
+  if (!words.join(" ").startsWith("npm run verify -- ")) return { command, args, env };
+  // The tests' loader starts faster than npm and tsx, and a run has many such steps.
+  return { command: process.execPath, args: [...sourceFlags, "verify/main.ts", ...words.slice(4)], env };
+}
+
+const root = join(import.meta.dirname, "../..");
