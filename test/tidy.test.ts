@@ -243,7 +243,7 @@ const confined: readonly { readonly name: string; readonly to: RegExp; readonly 
   },
   {
     name: "@grpc",
-    to: /^(runtime\/server\/etcd\/etcd-|bench\/(cluster\/plain-put|rpc\/grpc)|test\/|verify\/)/,
+    to: /^(runtime\/server\/etcd\/client\/|bench\/(cluster\/plain-put|rpc\/grpc)|test\/|verify\/)/,
     why: "one engine knows etcd",
   },
   {
@@ -280,25 +280,9 @@ const pure = [
   "runtime/wire",
   "runtime/protocol",
   "generated",
-  ...[
-    "etcd-api",
-    "known-store",
-    "leader-election",
-    "log-appender",
-    "log-cutter",
-    "log-follower",
-    "log-watch",
-    "member",
-    "member-events",
-    "member-output",
-    "read-barriers",
-    "snapshot-finder",
-    "snapshot-keeper",
-    "snapshot-search",
-    "store-keys",
-    "store-transactions",
-    "unavailable",
-  ].map((name) => `runtime/server/etcd/${name}.ts`),
+  "runtime/server/etcd/client/etcd-api.ts",
+  "runtime/server/etcd/member",
+  "runtime/server/etcd/store",
 ];
 const impure =
   /\b(Date\.now|new Date\(\)|performance\.|Math\.random|setTimeout|setInterval|setImmediate|crypto|await)\b/;
