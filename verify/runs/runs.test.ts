@@ -27,7 +27,11 @@ test("a step has the seed that it names, and never that of the shell", async () 
   onTestFinished(() => void vi.unstubAllEnvs());
   const show = "node -p ['seed',process.env.HAWSER_SEED].join(':')";
   expect(await runPlan({ alone: [], together: [show, `HAWSER_SEED=7 ${show}`] })).toBe(0);
-  expect(printed().match(/^seed:.*/gm)?.sort()).toEqual(["seed:", "seed:7"]);
+  expect(
+    printed()
+      .match(/^seed:.*/gm)
+      ?.sort(),
+  ).toEqual(["seed:", "seed:7"]);
 });
 
 test("a long search runs every program with its seed before it repeats one", () => {
