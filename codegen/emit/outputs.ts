@@ -1,5 +1,4 @@
 import type { Model } from "../model/model.ts";
-import { emitArbitraries } from "./arbitraries/emit-arbitraries.ts";
 import { emitDissector } from "./dissector/emit-dissector.ts";
 import type { GeneratedFile, GenerateOptions } from "./generated-file.ts";
 import { emitGo } from "./go/emit-go.ts";
@@ -8,6 +7,7 @@ import { emitManual } from "./manual/emit-manual.ts";
 import { emitModel } from "./model/emit-model.ts";
 import type { OutputName } from "./output-names.ts";
 import { emitPython } from "./python/emit-python.ts";
+import { emitArbitraries } from "./typescript/arbitraries/emit-arbitraries.ts";
 import { emitCodec } from "./typescript/emit-codec.ts";
 import { emitMessages } from "./typescript/emit-messages.ts";
 import { emitSmallCodec } from "./typescript/emit-small-codec.ts";

@@ -9,6 +9,7 @@ import type {
   CloseReason,
   CloseSession,
   ClusterChanged,
+  ConnectionClosed,
   ContinueSession,
   CreateSession,
   Detail,
@@ -604,7 +605,6 @@ function readVersion(frame: Uint8Array): number {
   return wire.readU8(frame, 5);
 }
 
-/** Reads a message from its tag on. */
 function readClientMessageV1(bytes: Uint8Array, start: number, end: number): ClientMessage {
   if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
   const tag = wire.readU8(bytes, start);
@@ -622,7 +622,7 @@ function readClientMessageV1(bytes: Uint8Array, start: number, end: number): Cli
     case 6:
       return readCloseSession(bytes, start + 1, end);
     case 7:
-      return { type: "ConnectionClosed" };
+      return readConnectionClosed(bytes, start + 1, end);
     case 8:
       return readQuery(bytes, start + 1, end);
     default:
@@ -633,7 +633,7 @@ function readClientMessageV1(bytes: Uint8Array, start: number, end: number): Cli
 function readCreateSessionV1(bytes: Uint8Array, start: number, end: number): CreateSession {
   const capabilities = readCapabilities(bytes, start, end, "CreateSession.capabilities");
   const capabilitiesEnd = readEnd;
-  if (end - capabilitiesEnd < 8) throw wire.truncated("CreateSession", capabilitiesEnd, end, { nonce: 8 });
+  if (end - capabilitiesEnd < 8) throw wire.truncatedValue("CreateSession.nonce", capabilitiesEnd, end, 8);
   const nonce = wire.readI64(bytes, capabilitiesEnd);
   if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
   return { type: "CreateSession", capabilities, nonce, sessionTimeout: undefined };
@@ -645,41 +645,44 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
   if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
   const countMax = (end - start - 2) / 4;
   if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
-  const entries: Record<string, string> = {};
   const recentKeys = wire.keysForMap();
+  const entries: Record<string, string> = {};
   let offset = start + 2;
-  let index = 0;
-  let key: string | undefined;
-  try {
-    for (; index < count; index++) {
-      key = undefined;
+  for (let index = 0; index < count; index++) {
+    let key: string;
+    try {
       if (end - offset < 2) throw wire.truncatedValue("", offset, end, 2);
       const entryKeyLength = wire.readU16(bytes, offset);
       const entryKeyEnd = offset + 2 + entryKeyLength;
-      if (entryKeyEnd > end) throw wire.truncatedValue("", offset, end, 2 + entryKeyLength);
+      if (entryKeyEnd > end) throw wire.truncatedValue("", offset, end, entryKeyEnd - offset);
       const entryKey = wire.readKey(bytes, offset + 2, entryKeyEnd, "", offset, recentKeys);
       key = entryKey;
-      if (end - entryKeyEnd < 2) throw wire.truncatedValue("", entryKeyEnd, end, 2);
-      const entryValueLength = wire.readU16(bytes, entryKeyEnd);
-      const entryValueEnd = entryKeyEnd + 2 + entryValueLength;
-      if (entryValueEnd > end) throw wire.truncatedValue("", entryKeyEnd, end, 2 + entryValueLength);
-      const entryValue = wire.readString(bytes, entryKeyEnd + 2, entryValueEnd, "", entryKeyEnd);
-      wire.setEntry(entries, entryKey, entryValue);
-      offset = entryValueEnd;
+      offset = entryKeyEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
     }
-  } catch (error) {
-    throw wire.within(error, wire.entryPath(path, key, index));
+    try {
+      if (end - offset < 2) throw wire.truncatedValue("", offset, end, 2);
+      const entryValueLength = wire.readU16(bytes, offset);
+      const entryValueEnd = offset + 2 + entryValueLength;
+      if (entryValueEnd > end) throw wire.truncatedValue("", offset, end, entryValueEnd - offset);
+      const entryValue = wire.readString(bytes, offset + 2, entryValueEnd, "", offset);
+      wire.setEntry(entries, key, entryValue);
+      offset = entryValueEnd;
+    } catch (error) {
+      throw wire.within(error, wire.entryPath(path, key, 0));
+    }
   }
   readEnd = offset;
   return entries;
 }
 
 function readContinueSession(bytes: Uint8Array, start: number, end: number): ContinueSession {
-  if (end - start < 1) throw wire.truncated("ContinueSession", start, end, { sessionId: 1 });
+  if (end - start < 1) throw wire.truncatedValue("ContinueSession.sessionId", start, end, 1);
   const sessionIdLength = wire.readU8(bytes, start);
   const sessionIdEnd = start + 1 + sessionIdLength;
   if (end - sessionIdEnd < 8) {
-    throw wire.truncated("ContinueSession", start, end, { sessionId: 1 + sessionIdLength, nonce: 8 });
+    throw wire.truncated("ContinueSession", start, end, { sessionId: sessionIdEnd - start, nonce: 8 });
   }
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "ContinueSession.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
@@ -688,7 +691,7 @@ function readContinueSession(bytes: Uint8Array, start: number, end: number): Con
 }
 
 function readKeepAlive(bytes: Uint8Array, start: number, end: number): KeepAlive {
-  if (end - start < 8) throw wire.truncated("KeepAlive", start, end, { timestamp: 8 });
+  if (end - start < 8) throw wire.truncatedValue("KeepAlive.timestamp", start, end, 8);
   const timestamp = wire.readI53(bytes, start, "KeepAlive.timestamp");
   return { type: "KeepAlive", timestamp };
 }
@@ -705,7 +708,7 @@ function readClientRequest(bytes: Uint8Array, start: number, end: number): Clien
   }
   const payloadEnd = start + 20 + payloadLength;
   if (end - payloadEnd < 8) {
-    throw wire.truncated("ClientRequest", start + 16, end, { payload: 4 + payloadLength, createdAt: 8 });
+    throw wire.truncated("ClientRequest", start + 16, end, { payload: payloadEnd - start - 16, createdAt: 8 });
   }
   const payload = wire.readBytes(bytes, start + 20, payloadEnd);
   const createdAt = wire.readI53(bytes, payloadEnd, "ClientRequest.createdAt");
@@ -713,14 +716,15 @@ function readClientRequest(bytes: Uint8Array, start: number, end: number): Clien
 }
 
 function readServerRequestAck(bytes: Uint8Array, start: number, end: number): ServerRequestAck {
-  if (end - start < 8) throw wire.truncated("ServerRequestAck", start, end, { requestId: 8 });
+  if (end - start < 8) throw wire.truncatedValue("ServerRequestAck.requestId", start, end, 8);
   const requestId = wire.readI53(bytes, start, "ServerRequestAck.requestId");
   return { type: "ServerRequestAck", requestId };
 }
 
 function readCloseSession(bytes: Uint8Array, start: number, end: number): CloseSession {
-  if (end - start < 1) throw wire.truncated("CloseSession", start, end, { reason: 1 });
-  const reason = readCloseReason(wire.readU8(bytes, start), "CloseSession.reason", start);
+  if (end - start < 1) throw wire.truncatedValue("CloseSession.reason", start, end, 1);
+  const reasonNumber = wire.readU8(bytes, start);
+  const reason = readCloseReason(reasonNumber, "CloseSession.reason", start);
   return { type: "CloseSession", reason };
 }
 
@@ -733,12 +737,19 @@ function readCloseReason(tag: number, path: string, offset: number): CloseReason
   }
 }
 
+function readConnectionClosed(bytes: Uint8Array, start: number, end: number): ConnectionClosed {
+  void bytes;
+  void start;
+  void end;
+  return { type: "ConnectionClosed" };
+}
+
 function readQuery(bytes: Uint8Array, start: number, end: number): Query {
-  if (end - start < 2) throw wire.truncated("Query", start, end, { correlationId: 2 });
+  if (end - start < 2) throw wire.truncatedValue("Query.correlationId", start, end, 2);
   const correlationIdLength = wire.readU16(bytes, start);
   const correlationIdEnd = start + 2 + correlationIdLength;
   if (end - correlationIdEnd < 4) {
-    throw wire.truncated("Query", start, end, { correlationId: 2 + correlationIdLength, payload: 4 });
+    throw wire.truncated("Query", start, end, { correlationId: correlationIdEnd - start, payload: 4 });
   }
   const correlationId = wire.readString(bytes, start + 2, correlationIdEnd, "Query.correlationId", start);
   if (correlationIdLength < 1) {
@@ -750,14 +761,13 @@ function readQuery(bytes: Uint8Array, start: number, end: number): Query {
   }
   const payloadEnd = correlationIdEnd + 4 + payloadLength;
   if (end - payloadEnd < 8) {
-    throw wire.truncated("Query", correlationIdEnd, end, { payload: 4 + payloadLength, createdAt: 8 });
+    throw wire.truncated("Query", correlationIdEnd, end, { payload: payloadEnd - correlationIdEnd, createdAt: 8 });
   }
   const payload = wire.readBytes(bytes, correlationIdEnd + 4, payloadEnd);
   const createdAt = wire.readI53(bytes, payloadEnd, "Query.createdAt");
   return { type: "Query", correlationId, payload, createdAt };
 }
 
-/** Reads a message from its tag on. */
 function readClientMessageV2(bytes: Uint8Array, start: number, end: number): ClientMessage {
   if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
   const tag = wire.readU8(bytes, start);
@@ -775,7 +785,7 @@ function readClientMessageV2(bytes: Uint8Array, start: number, end: number): Cli
     case 6:
       return readCloseSession(bytes, start + 1, end);
     case 7:
-      return { type: "ConnectionClosed" };
+      return readConnectionClosed(bytes, start + 1, end);
     case 8:
       return readQuery(bytes, start + 1, end);
     case 9:
@@ -795,19 +805,21 @@ function readCreateSessionV2(bytes: Uint8Array, start: number, end: number): Cre
   }
   const nonce = wire.readI64(bytes, capabilitiesEnd);
   if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
+  const sessionTimeoutFlag = wire.readBool(bytes, capabilitiesEnd + 8, "CreateSession.sessionTimeout");
   let sessionTimeout: Millis | undefined;
-  if (wire.readBool(bytes, capabilitiesEnd + 8, "CreateSession.sessionTimeout")) {
+  if (sessionTimeoutFlag) {
     if (end - capabilitiesEnd - 9 < 4) {
-      throw wire.truncated("CreateSession", capabilitiesEnd + 9, end, { sessionTimeout: 4 });
+      throw wire.truncatedValue("CreateSession.sessionTimeout", capabilitiesEnd + 9, end, 4);
     }
-    sessionTimeout = wire.readU32(bytes, capabilitiesEnd + 9);
+    const sessionTimeoutValue = wire.readU32(bytes, capabilitiesEnd + 9);
+    sessionTimeout = sessionTimeoutValue;
   }
   return { type: "CreateSession", capabilities, nonce, sessionTimeout };
 }
 
 function readClientBatch(bytes: Uint8Array, start: number, end: number): ClientBatch {
-  const itemsField = readClientBatchItems(bytes, start, end, "Batch.items");
-  return { type: "Batch", items: itemsField };
+  const items = readClientBatchItems(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
 }
 
 function readClientBatchItems(
@@ -823,25 +835,23 @@ function readClientBatchItems(
   if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
   const items = new Array<ClientMessage>(Math.min(count, 1024));
   let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
+  for (let index = 0; index < count; index++) {
+    try {
       if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
       const itemLength = wire.readU32(bytes, offset);
       const itemEnd = offset + 4 + itemLength;
-      if (itemEnd > end) throw wire.truncatedValue("", offset, end, 4 + itemLength);
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
       const item = readInnerClientMessageV2(bytes, offset + 4, itemEnd, "");
       items[index] = item;
       offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
     }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
   }
   readEnd = offset;
   return items;
 }
 
-/** Reads a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
 function readInnerClientMessageV2(bytes: Uint8Array, start: number, end: number, path: string): ClientMessage {
   try {
     if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
@@ -860,7 +870,7 @@ function readInnerClientMessageV2(bytes: Uint8Array, start: number, end: number,
       case 6:
         return readCloseSession(bytes, start + 1, end);
       case 7:
-        return { type: "ConnectionClosed" };
+        return readConnectionClosed(bytes, start + 1, end);
       case 8:
         return readQuery(bytes, start + 1, end);
       case 10:
@@ -1912,7 +1922,6 @@ export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {
   }
 }
 
-/** Reads a message from its tag on. */
 function readServerMessageV1(bytes: Uint8Array, start: number, end: number): ServerMessage {
   if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
   const tag = wire.readU8(bytes, start);
@@ -1941,11 +1950,11 @@ function readServerMessageV1(bytes: Uint8Array, start: number, end: number): Ser
 }
 
 function readSessionCreatedV1(bytes: Uint8Array, start: number, end: number): SessionCreated {
-  if (end - start < 1) throw wire.truncated("SessionCreated", start, end, { sessionId: 1 });
+  if (end - start < 1) throw wire.truncatedValue("SessionCreated.sessionId", start, end, 1);
   const sessionIdLength = wire.readU8(bytes, start);
   const sessionIdEnd = start + 1 + sessionIdLength;
   if (end - sessionIdEnd < 8) {
-    throw wire.truncated("SessionCreated", start, end, { sessionId: 1 + sessionIdLength, nonce: 8 });
+    throw wire.truncated("SessionCreated", start, end, { sessionId: sessionIdEnd - start, nonce: 8 });
   }
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
@@ -1954,7 +1963,7 @@ function readSessionCreatedV1(bytes: Uint8Array, start: number, end: number): Se
 }
 
 function readSessionContinuedV1(bytes: Uint8Array, start: number, end: number): SessionContinued {
-  if (end - start < 8) throw wire.truncated("SessionContinued", start, end, { nonce: 8 });
+  if (end - start < 8) throw wire.truncatedValue("SessionContinued.nonce", start, end, 8);
   const nonce = wire.readI64(bytes, start);
   if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
   return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined };
@@ -1962,14 +1971,16 @@ function readSessionContinuedV1(bytes: Uint8Array, start: number, end: number): 
 
 function readSessionRejectedV1(bytes: Uint8Array, start: number, end: number): SessionRejected {
   if (end - start < 9) throw wire.truncated("SessionRejected", start, end, { reason: 1, nonce: 8 });
-  const reason = readRejectionReasonV1(wire.readU8(bytes, start), "SessionRejected.reason", start);
+  const reasonNumber = wire.readU8(bytes, start);
+  const reason = readRejectionReasonV1(reasonNumber, "SessionRejected.reason", start);
   const nonce = wire.readI64(bytes, start + 1);
   if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
-  // From here on flags are single bits, and what follows them is not moved up to the next byte: see bit-packing.ts.
+  const leaderIdFlag = wire.readBit(bytes, start + 9, 0, end, "SessionRejected.leaderId");
   let leaderId: MemberId | undefined;
-  if (wire.readBit(bytes, start + 9, 0, end, "SessionRejected.leaderId")) {
-    const leaderIdLength = wire.readPackedU16(bytes, start + 9, 1, end, "SessionRejected.leaderId");
-    leaderId = wire.readPackedString(bytes, start + 11, 1, leaderIdLength, end, "SessionRejected.leaderId", start + 9);
+  if (leaderIdFlag) {
+    const leaderIdValueLength = wire.readPackedU16(bytes, start + 9, 1, end, "SessionRejected.leaderId");
+    const leaderIdValue = wire.readPackedString(bytes, start + 11, 1, leaderIdValueLength, end, "SessionRejected.leaderId", start + 9);
+    leaderId = leaderIdValue;
   }
   return { type: "SessionRejected", reason, nonce, leaderId, retryAfter: undefined, members: [], detail: undefined };
 }
@@ -1990,13 +2001,15 @@ function readRejectionReasonV1(tag: number, path: string, offset: number): Rejec
 }
 
 function readSessionClosedV1(bytes: Uint8Array, start: number, end: number): SessionClosed {
-  if (end - start < 1) throw wire.truncated("SessionClosed", start, end, { reason: 1 });
-  const reason = readSessionCloseReason(wire.readU8(bytes, start), "SessionClosed.reason", start);
-  // From here on flags are single bits, and what follows them is not moved up to the next byte: see bit-packing.ts.
+  if (end - start < 1) throw wire.truncatedValue("SessionClosed.reason", start, end, 1);
+  const reasonNumber = wire.readU8(bytes, start);
+  const reason = readSessionCloseReason(reasonNumber, "SessionClosed.reason", start);
+  const leaderIdFlag = wire.readBit(bytes, start + 1, 0, end, "SessionClosed.leaderId");
   let leaderId: MemberId | undefined;
-  if (wire.readBit(bytes, start + 1, 0, end, "SessionClosed.leaderId")) {
-    const leaderIdLength = wire.readPackedU16(bytes, start + 1, 1, end, "SessionClosed.leaderId");
-    leaderId = wire.readPackedString(bytes, start + 3, 1, leaderIdLength, end, "SessionClosed.leaderId", start + 1);
+  if (leaderIdFlag) {
+    const leaderIdValueLength = wire.readPackedU16(bytes, start + 1, 1, end, "SessionClosed.leaderId");
+    const leaderIdValue = wire.readPackedString(bytes, start + 3, 1, leaderIdValueLength, end, "SessionClosed.leaderId", start + 1);
+    leaderId = leaderIdValue;
   }
   return { type: "SessionClosed", reason, leaderId };
 }
@@ -2019,7 +2032,7 @@ function readSessionCloseReason(tag: number, path: string, offset: number): Sess
 }
 
 function readKeepAliveResponse(bytes: Uint8Array, start: number, end: number): KeepAliveResponse {
-  if (end - start < 8) throw wire.truncated("KeepAliveResponse", start, end, { timestamp: 8 });
+  if (end - start < 8) throw wire.truncatedValue("KeepAliveResponse.timestamp", start, end, 8);
   const timestamp = wire.readI53(bytes, start, "KeepAliveResponse.timestamp");
   return { type: "KeepAliveResponse", timestamp };
 }
@@ -2032,7 +2045,7 @@ function readClientResponseV1(bytes: Uint8Array, start: number, end: number): Cl
     throw wire.lengthOutOfRange("ClientResponse.result", start + 8, resultLength, "the smallest is 0");
   }
   const resultEnd = start + 12 + resultLength;
-  if (resultEnd > end) throw wire.truncated("ClientResponse", start + 8, end, { result: 4 + resultLength });
+  if (resultEnd > end) throw wire.truncatedValue("ClientResponse.result", start + 8, end, resultEnd - start - 8);
   const result = wire.readBytes(bytes, start + 12, resultEnd);
   return { type: "ClientResponse", requestId, result, commitIndex: 0 };
 }
@@ -2046,7 +2059,7 @@ function readServerRequest(bytes: Uint8Array, start: number, end: number): Serve
   }
   const payloadEnd = start + 12 + payloadLength;
   if (end - payloadEnd < 8) {
-    throw wire.truncated("ServerRequest", start + 8, end, { payload: 4 + payloadLength, createdAt: 8 });
+    throw wire.truncated("ServerRequest", start + 8, end, { payload: payloadEnd - start - 8, createdAt: 8 });
   }
   const payload = wire.readBytes(bytes, start + 12, payloadEnd);
   const createdAt = wire.readI53(bytes, payloadEnd, "ServerRequest.createdAt");
@@ -2054,34 +2067,40 @@ function readServerRequest(bytes: Uint8Array, start: number, end: number): Serve
 }
 
 function readRequestErrorV1(bytes: Uint8Array, start: number, end: number): RequestError {
-  if (end - start < 8) throw wire.truncated("RequestError", start, end, { requestId: 8 });
+  if (end - start < 8) throw wire.truncatedValue("RequestError.requestId", start, end, 8);
   const requestId = wire.readI53(bytes, start, "RequestError.requestId");
   const reason = readRequestFailureV1(bytes, start + 8, end, "RequestError.reason");
   return { type: "RequestError", requestId, reason };
 }
 
 function readRequestFailureV1(bytes: Uint8Array, start: number, end: number, path: string): RequestFailure {
-  if (end - start < 1) throw wire.truncatedValue(path, start, end, 1);
-  const tag = wire.readU8(bytes, start);
   try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: RequestFailure;
+    let valueEnd: number;
     switch (tag) {
-      case 1:
-        readEnd = start + 1;
-        return { type: "ResponseEvicted" };
+      case 1: {
+        value = { type: "ResponseEvicted" };
+        valueEnd = start + 1;
+        break;
+      }
       default:
         throw wire.unknownDiscriminator("", start, tag, "RequestFailure");
     }
+    readEnd = valueEnd;
+    return value;
   } catch (error) {
     throw wire.within(error, path);
   }
 }
 
 function readQueryResponse(bytes: Uint8Array, start: number, end: number): QueryResponse {
-  if (end - start < 2) throw wire.truncated("QueryResponse", start, end, { correlationId: 2 });
+  if (end - start < 2) throw wire.truncatedValue("QueryResponse.correlationId", start, end, 2);
   const correlationIdLength = wire.readU16(bytes, start);
   const correlationIdEnd = start + 2 + correlationIdLength;
   if (end - correlationIdEnd < 4) {
-    throw wire.truncated("QueryResponse", start, end, { correlationId: 2 + correlationIdLength, result: 4 });
+    throw wire.truncated("QueryResponse", start, end, { correlationId: correlationIdEnd - start, result: 4 });
   }
   const correlationId = wire.readString(bytes, start + 2, correlationIdEnd, "QueryResponse.correlationId", start);
   if (correlationIdLength < 1) {
@@ -2092,12 +2111,13 @@ function readQueryResponse(bytes: Uint8Array, start: number, end: number): Query
     throw wire.lengthOutOfRange("QueryResponse.result", correlationIdEnd, resultLength, "the smallest is 0");
   }
   const resultEnd = correlationIdEnd + 4 + resultLength;
-  if (resultEnd > end) throw wire.truncated("QueryResponse", correlationIdEnd, end, { result: 4 + resultLength });
+  if (resultEnd > end) {
+    throw wire.truncatedValue("QueryResponse.result", correlationIdEnd, end, resultEnd - correlationIdEnd);
+  }
   const result = wire.readBytes(bytes, correlationIdEnd + 4, resultEnd);
   return { type: "QueryResponse", correlationId, result };
 }
 
-/** Reads a message from its tag on. */
 function readServerMessageV2(bytes: Uint8Array, start: number, end: number): ServerMessage {
   if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
   const tag = wire.readU8(bytes, start);
@@ -2132,11 +2152,11 @@ function readServerMessageV2(bytes: Uint8Array, start: number, end: number): Ser
 }
 
 function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): SessionCreated {
-  if (end - start < 1) throw wire.truncated("SessionCreated", start, end, { sessionId: 1 });
+  if (end - start < 1) throw wire.truncatedValue("SessionCreated.sessionId", start, end, 1);
   const sessionIdLength = wire.readU8(bytes, start);
   const sessionIdEnd = start + 1 + sessionIdLength;
   if (end - sessionIdEnd < 12) {
-    throw wire.truncated("SessionCreated", start, end, { sessionId: 1 + sessionIdLength, nonce: 8, sessionTimeout: 4 });
+    throw wire.truncated("SessionCreated", start, end, { sessionId: sessionIdEnd - start, nonce: 8, sessionTimeout: 4 });
   }
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
@@ -2144,24 +2164,28 @@ function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): Se
   const sessionTimeout = wire.readU32(bytes, sessionIdEnd + 8);
   const members = readMembers(bytes, sessionIdEnd + 12, end, "SessionCreated.members");
   const membersEnd = readEnd;
-  if (end - membersEnd < 1) throw wire.truncated("SessionCreated", membersEnd, end, { leaderId: 1 });
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionCreated.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "SessionCreated.leaderId");
   let leaderId: MemberId | undefined;
   let leaderIdEnd = membersEnd + 1;
-  if (wire.readBool(bytes, membersEnd, "SessionCreated.leaderId")) {
-    if (end - membersEnd - 1 < 2) throw wire.truncated("SessionCreated", membersEnd + 1, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, membersEnd + 1);
-    const leaderIdEndField = membersEnd + 3 + leaderIdLength;
-    if (leaderIdEndField > end) {
-      throw wire.truncated("SessionCreated", membersEnd + 1, end, { leaderId: 2 + leaderIdLength });
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
     }
-    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdEndField, "SessionCreated.leaderId", membersEnd + 1);
-    leaderIdEnd = leaderIdEndField;
+    const leaderIdValue = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionCreated.leaderId", membersEnd + 1);
+    leaderId = leaderIdValue;
+    leaderIdEnd = leaderIdValueEnd;
   }
-  if (end - leaderIdEnd < 1) throw wire.truncated("SessionCreated", leaderIdEnd, end, { serverTime: 1 });
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd, end, 1);
+  const serverTimeFlag = wire.readBool(bytes, leaderIdEnd, "SessionCreated.serverTime");
   let serverTime: Timestamp | undefined;
-  if (wire.readBool(bytes, leaderIdEnd, "SessionCreated.serverTime")) {
-    if (end - leaderIdEnd - 1 < 8) throw wire.truncated("SessionCreated", leaderIdEnd + 1, end, { serverTime: 8 });
-    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
+  if (serverTimeFlag) {
+    if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
+    const serverTimeValue = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
+    serverTime = serverTimeValue;
   }
   return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime };
 }
@@ -2173,16 +2197,15 @@ function readMembers(bytes: Uint8Array, start: number, end: number, path: string
   if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
   const items = new Array<Member>(Math.min(count, 1024));
   let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
+  for (let index = 0; index < count; index++) {
+    try {
       const item = readMember(bytes, offset, end, "");
       const itemEnd = readEnd;
       items[index] = item;
       offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
     }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
   }
   readEnd = offset;
   return items;
@@ -2190,14 +2213,14 @@ function readMembers(bytes: Uint8Array, start: number, end: number, path: string
 
 function readMember(bytes: Uint8Array, start: number, end: number, path: string): Member {
   try {
-    if (end - start < 2) throw wire.truncated("", start, end, { memberId: 2 });
+    if (end - start < 2) throw wire.truncatedValue(".memberId", start, end, 2);
     const memberIdLength = wire.readU16(bytes, start);
     const memberIdEnd = start + 2 + memberIdLength;
-    if (end - memberIdEnd < 2) throw wire.truncated("", start, end, { memberId: 2 + memberIdLength, address: 2 });
+    if (end - memberIdEnd < 2) throw wire.truncated("", start, end, { memberId: memberIdEnd - start, address: 2 });
     const memberId = wire.readString(bytes, start + 2, memberIdEnd, ".memberId", start);
     const addressLength = wire.readU16(bytes, memberIdEnd);
     const addressEnd = memberIdEnd + 2 + addressLength;
-    if (addressEnd > end) throw wire.truncated("", memberIdEnd, end, { address: 2 + addressLength });
+    if (addressEnd > end) throw wire.truncatedValue(".address", memberIdEnd, end, addressEnd - memberIdEnd);
     const address = wire.readString(bytes, memberIdEnd + 2, addressEnd, ".address", memberIdEnd);
     if (addressLength < 1) throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the smallest is 1");
     if (addressLength > 1024) {
@@ -2217,66 +2240,79 @@ function readSessionContinuedV2(bytes: Uint8Array, start: number, end: number): 
   const sessionTimeout = wire.readU32(bytes, start + 8);
   const members = readMembers(bytes, start + 12, end, "SessionContinued.members");
   const membersEnd = readEnd;
-  if (end - membersEnd < 1) throw wire.truncated("SessionContinued", membersEnd, end, { leaderId: 1 });
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionContinued.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "SessionContinued.leaderId");
   let leaderId: MemberId | undefined;
   let leaderIdEnd = membersEnd + 1;
-  if (wire.readBool(bytes, membersEnd, "SessionContinued.leaderId")) {
-    if (end - membersEnd - 1 < 2) throw wire.truncated("SessionContinued", membersEnd + 1, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, membersEnd + 1);
-    const leaderIdEndField = membersEnd + 3 + leaderIdLength;
-    if (leaderIdEndField > end) {
-      throw wire.truncated("SessionContinued", membersEnd + 1, end, { leaderId: 2 + leaderIdLength });
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
     }
-    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdEndField, "SessionContinued.leaderId", membersEnd + 1);
-    leaderIdEnd = leaderIdEndField;
+    const leaderIdValue = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionContinued.leaderId", membersEnd + 1);
+    leaderId = leaderIdValue;
+    leaderIdEnd = leaderIdValueEnd;
   }
-  if (end - leaderIdEnd < 1) throw wire.truncated("SessionContinued", leaderIdEnd, end, { serverTime: 1 });
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd, end, 1);
+  const serverTimeFlag = wire.readBool(bytes, leaderIdEnd, "SessionContinued.serverTime");
   let serverTime: Timestamp | undefined;
-  if (wire.readBool(bytes, leaderIdEnd, "SessionContinued.serverTime")) {
-    if (end - leaderIdEnd - 1 < 8) throw wire.truncated("SessionContinued", leaderIdEnd + 1, end, { serverTime: 8 });
-    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
+  if (serverTimeFlag) {
+    if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
+    const serverTimeValue = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
+    serverTime = serverTimeValue;
   }
   return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime };
 }
 
 function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): SessionRejected {
   if (end - start < 10) throw wire.truncated("SessionRejected", start, end, { reason: 1, nonce: 8, leaderId: 1 });
-  const reason = readRejectionReasonV2(wire.readU8(bytes, start), "SessionRejected.reason", start);
+  const reasonNumber = wire.readU8(bytes, start);
+  const reason = readRejectionReasonV2(reasonNumber, "SessionRejected.reason", start);
   const nonce = wire.readI64(bytes, start + 1);
   if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
+  const leaderIdFlag = wire.readBool(bytes, start + 9, "SessionRejected.leaderId");
   let leaderId: MemberId | undefined;
   let leaderIdEnd = start + 10;
-  if (wire.readBool(bytes, start + 9, "SessionRejected.leaderId")) {
-    if (end - start - 10 < 2) throw wire.truncated("SessionRejected", start + 10, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, start + 10);
-    const leaderIdEndField = start + 12 + leaderIdLength;
-    if (leaderIdEndField > end) {
-      throw wire.truncated("SessionRejected", start + 10, end, { leaderId: 2 + leaderIdLength });
+  if (leaderIdFlag) {
+    if (end - start - 10 < 2) throw wire.truncatedValue("SessionRejected.leaderId", start + 10, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 10);
+    const leaderIdValueEnd = start + 12 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionRejected.leaderId", start + 10, end, leaderIdValueEnd - start - 10);
     }
-    leaderId = wire.readString(bytes, start + 12, leaderIdEndField, "SessionRejected.leaderId", start + 10);
-    leaderIdEnd = leaderIdEndField;
+    const leaderIdValue = wire.readString(bytes, start + 12, leaderIdValueEnd, "SessionRejected.leaderId", start + 10);
+    leaderId = leaderIdValue;
+    leaderIdEnd = leaderIdValueEnd;
   }
-  if (end - leaderIdEnd < 1) throw wire.truncated("SessionRejected", leaderIdEnd, end, { retryAfter: 1 });
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionRejected.retryAfter", leaderIdEnd, end, 1);
+  const retryAfterFlag = wire.readBool(bytes, leaderIdEnd, "SessionRejected.retryAfter");
   let retryAfter: Millis | undefined;
   let retryAfterEnd = leaderIdEnd + 1;
-  if (wire.readBool(bytes, leaderIdEnd, "SessionRejected.retryAfter")) {
-    if (end - leaderIdEnd - 1 < 4) throw wire.truncated("SessionRejected", leaderIdEnd + 1, end, { retryAfter: 4 });
-    retryAfter = wire.readU32(bytes, leaderIdEnd + 1);
+  if (retryAfterFlag) {
+    if (end - leaderIdEnd - 1 < 4) throw wire.truncatedValue("SessionRejected.retryAfter", leaderIdEnd + 1, end, 4);
+    const retryAfterValue = wire.readU32(bytes, leaderIdEnd + 1);
+    retryAfter = retryAfterValue;
     retryAfterEnd = leaderIdEnd + 5;
   }
   const members = readMembers(bytes, retryAfterEnd, end, "SessionRejected.members");
   const membersEnd = readEnd;
-  if (end - membersEnd < 1) throw wire.truncated("SessionRejected", membersEnd, end, { detail: 1 });
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionRejected.detail", membersEnd, end, 1);
+  const detailFlag = wire.readBool(bytes, membersEnd, "SessionRejected.detail");
   let detail: Detail | undefined;
-  if (wire.readBool(bytes, membersEnd, "SessionRejected.detail")) {
-    if (end - membersEnd - 1 < 2) throw wire.truncated("SessionRejected", membersEnd + 1, end, { detail: 2 });
-    const detailLength = wire.readU16(bytes, membersEnd + 1);
-    const detailEnd = membersEnd + 3 + detailLength;
-    if (detailEnd > end) throw wire.truncated("SessionRejected", membersEnd + 1, end, { detail: 2 + detailLength });
-    detail = wire.readString(bytes, membersEnd + 3, detailEnd, "SessionRejected.detail", membersEnd + 1);
-    if (detailLength > 1024) {
-      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
+  if (detailFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionRejected.detail", membersEnd + 1, end, 2);
+    const detailValueLength = wire.readU16(bytes, membersEnd + 1);
+    const detailValueEnd = membersEnd + 3 + detailValueLength;
+    if (detailValueEnd > end) {
+      throw wire.truncatedValue("SessionRejected.detail", membersEnd + 1, end, detailValueEnd - membersEnd - 1);
     }
+    const detailValue = wire.readString(bytes, membersEnd + 3, detailValueEnd, "SessionRejected.detail", membersEnd + 1);
+    if (detailValueLength > 1024) {
+      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailValueLength, "the largest is 1024");
+    }
+    detail = detailValue;
   }
   return { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail };
 }
@@ -2306,14 +2342,19 @@ function readRejectionReasonV2(tag: number, path: string, offset: number): Rejec
 
 function readSessionClosedV2(bytes: Uint8Array, start: number, end: number): SessionClosed {
   if (end - start < 2) throw wire.truncated("SessionClosed", start, end, { reason: 1, leaderId: 1 });
-  const reason = readSessionCloseReason(wire.readU8(bytes, start), "SessionClosed.reason", start);
+  const reasonNumber = wire.readU8(bytes, start);
+  const reason = readSessionCloseReason(reasonNumber, "SessionClosed.reason", start);
+  const leaderIdFlag = wire.readBool(bytes, start + 1, "SessionClosed.leaderId");
   let leaderId: MemberId | undefined;
-  if (wire.readBool(bytes, start + 1, "SessionClosed.leaderId")) {
-    if (end - start - 2 < 2) throw wire.truncated("SessionClosed", start + 2, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, start + 2);
-    const leaderIdEnd = start + 4 + leaderIdLength;
-    if (leaderIdEnd > end) throw wire.truncated("SessionClosed", start + 2, end, { leaderId: 2 + leaderIdLength });
-    leaderId = wire.readString(bytes, start + 4, leaderIdEnd, "SessionClosed.leaderId", start + 2);
+  if (leaderIdFlag) {
+    if (end - start - 2 < 2) throw wire.truncatedValue("SessionClosed.leaderId", start + 2, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 2);
+    const leaderIdValueEnd = start + 4 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionClosed.leaderId", start + 2, end, leaderIdValueEnd - start - 2);
+    }
+    const leaderIdValue = wire.readString(bytes, start + 4, leaderIdValueEnd, "SessionClosed.leaderId", start + 2);
+    leaderId = leaderIdValue;
   }
   return { type: "SessionClosed", reason, leaderId };
 }
@@ -2327,7 +2368,7 @@ function readClientResponseV2(bytes: Uint8Array, start: number, end: number): Cl
   }
   const resultEnd = start + 12 + resultLength;
   if (end - resultEnd < 8) {
-    throw wire.truncated("ClientResponse", start + 8, end, { result: 4 + resultLength, commitIndex: 8 });
+    throw wire.truncated("ClientResponse", start + 8, end, { result: resultEnd - start - 8, commitIndex: 8 });
   }
   const result = wire.readBytes(bytes, start + 12, resultEnd);
   const commitIndex = wire.readU53(bytes, resultEnd, "ClientResponse.commitIndex");
@@ -2335,48 +2376,73 @@ function readClientResponseV2(bytes: Uint8Array, start: number, end: number): Cl
 }
 
 function readRequestErrorV2(bytes: Uint8Array, start: number, end: number): RequestError {
-  if (end - start < 8) throw wire.truncated("RequestError", start, end, { requestId: 8 });
+  if (end - start < 8) throw wire.truncatedValue("RequestError.requestId", start, end, 8);
   const requestId = wire.readI53(bytes, start, "RequestError.requestId");
   const reason = readRequestFailureV2(bytes, start + 8, end, "RequestError.reason");
   return { type: "RequestError", requestId, reason };
 }
 
 function readRequestFailureV2(bytes: Uint8Array, start: number, end: number, path: string): RequestFailure {
-  if (end - start < 1) throw wire.truncatedValue(path, start, end, 1);
-  const tag = wire.readU8(bytes, start);
   try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: RequestFailure;
+    let valueEnd: number;
     switch (tag) {
-      case 1:
-        readEnd = start + 1;
-        return { type: "ResponseEvicted" };
-      case 2:
-        return readRequestFailureV2NotLeader(bytes, start + 1, end);
-      case 3:
-        return readRequestFailureV2InvalidRequest(bytes, start + 1, end);
-      case 4:
-        return readRequestFailureV2Overloaded(bytes, start + 1, end);
-      case 5:
-        readEnd = start + 1;
-        return { type: "SessionExpired" };
+      case 1: {
+        value = { type: "ResponseEvicted" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 2: {
+        const found = readRequestFailureV2NotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readRequestFailureV2InvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readRequestFailureV2Overloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
       default:
         throw wire.unknownDiscriminator("", start, tag, "RequestFailure");
     }
+    readEnd = valueEnd;
+    return value;
   } catch (error) {
     throw wire.within(error, path);
   }
 }
 
 function readRequestFailureV2NotLeader(bytes: Uint8Array, start: number, end: number): RequestFailureNotLeader {
-  if (end - start < 1) throw wire.truncated("", start, end, { leaderId: 1 });
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
   let leaderId: MemberId | undefined;
   let leaderIdEnd = start + 1;
-  if (wire.readBool(bytes, start, ".leaderId")) {
-    if (end - start - 1 < 2) throw wire.truncated("", start + 1, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, start + 1);
-    const leaderIdEndField = start + 3 + leaderIdLength;
-    if (leaderIdEndField > end) throw wire.truncated("", start + 1, end, { leaderId: 2 + leaderIdLength });
-    leaderId = wire.readString(bytes, start + 3, leaderIdEndField, ".leaderId", start + 1);
-    leaderIdEnd = leaderIdEndField;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    const leaderIdValue = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderId = leaderIdValue;
+    leaderIdEnd = leaderIdValueEnd;
   }
   readEnd = leaderIdEnd;
   return { type: "NotLeader", leaderId };
@@ -2387,10 +2453,10 @@ function readRequestFailureV2InvalidRequest(
   start: number,
   end: number,
 ): RequestFailureInvalidRequest {
-  if (end - start < 2) throw wire.truncated("", start, end, { detail: 2 });
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
   const detailLength = wire.readU16(bytes, start);
   const detailEnd = start + 2 + detailLength;
-  if (detailEnd > end) throw wire.truncated("", start, end, { detail: 2 + detailLength });
+  if (detailEnd > end) throw wire.truncatedValue(".detail", start, end, detailEnd - start);
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
@@ -2398,18 +2464,18 @@ function readRequestFailureV2InvalidRequest(
 }
 
 function readRequestFailureV2Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
-  if (end - start < 4) throw wire.truncated("", start, end, { retryAfter: 4 });
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
   const retryAfter = wire.readU32(bytes, start);
   readEnd = start + 4;
   return { type: "Overloaded", retryAfter };
 }
 
 function readQueryError(bytes: Uint8Array, start: number, end: number): QueryError {
-  if (end - start < 2) throw wire.truncated("QueryError", start, end, { correlationId: 2 });
+  if (end - start < 2) throw wire.truncatedValue("QueryError.correlationId", start, end, 2);
   const correlationIdLength = wire.readU16(bytes, start);
   const correlationIdEnd = start + 2 + correlationIdLength;
   if (correlationIdEnd > end) {
-    throw wire.truncated("QueryError", start, end, { correlationId: 2 + correlationIdLength });
+    throw wire.truncatedValue("QueryError.correlationId", start, end, correlationIdEnd - start);
   }
   const correlationId = wire.readString(bytes, start + 2, correlationIdEnd, "QueryError.correlationId", start);
   if (correlationIdLength < 1) {
@@ -2420,48 +2486,71 @@ function readQueryError(bytes: Uint8Array, start: number, end: number): QueryErr
 }
 
 function readQueryFailure(bytes: Uint8Array, start: number, end: number, path: string): QueryFailure {
-  if (end - start < 1) throw wire.truncatedValue(path, start, end, 1);
-  const tag = wire.readU8(bytes, start);
   try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: QueryFailure;
+    let valueEnd: number;
     switch (tag) {
-      case 2:
-        return readQueryFailureNotLeader(bytes, start + 1, end);
-      case 3:
-        return readQueryFailureInvalidRequest(bytes, start + 1, end);
-      case 4:
-        return readQueryFailureOverloaded(bytes, start + 1, end);
-      case 5:
-        readEnd = start + 1;
-        return { type: "SessionExpired" };
+      case 2: {
+        const found = readQueryFailureNotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readQueryFailureInvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readQueryFailureOverloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
       default:
         throw wire.unknownDiscriminator("", start, tag, "QueryFailure");
     }
+    readEnd = valueEnd;
+    return value;
   } catch (error) {
     throw wire.within(error, path);
   }
 }
 
 function readQueryFailureNotLeader(bytes: Uint8Array, start: number, end: number): QueryFailureNotLeader {
-  if (end - start < 1) throw wire.truncated("", start, end, { leaderId: 1 });
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
   let leaderId: MemberId | undefined;
   let leaderIdEnd = start + 1;
-  if (wire.readBool(bytes, start, ".leaderId")) {
-    if (end - start - 1 < 2) throw wire.truncated("", start + 1, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, start + 1);
-    const leaderIdEndField = start + 3 + leaderIdLength;
-    if (leaderIdEndField > end) throw wire.truncated("", start + 1, end, { leaderId: 2 + leaderIdLength });
-    leaderId = wire.readString(bytes, start + 3, leaderIdEndField, ".leaderId", start + 1);
-    leaderIdEnd = leaderIdEndField;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    const leaderIdValue = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderId = leaderIdValue;
+    leaderIdEnd = leaderIdValueEnd;
   }
   readEnd = leaderIdEnd;
   return { type: "NotLeader", leaderId };
 }
 
 function readQueryFailureInvalidRequest(bytes: Uint8Array, start: number, end: number): QueryFailureInvalidRequest {
-  if (end - start < 2) throw wire.truncated("", start, end, { detail: 2 });
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
   const detailLength = wire.readU16(bytes, start);
   const detailEnd = start + 2 + detailLength;
-  if (detailEnd > end) throw wire.truncated("", start, end, { detail: 2 + detailLength });
+  if (detailEnd > end) throw wire.truncatedValue(".detail", start, end, detailEnd - start);
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
@@ -2469,7 +2558,7 @@ function readQueryFailureInvalidRequest(bytes: Uint8Array, start: number, end: n
 }
 
 function readQueryFailureOverloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
-  if (end - start < 4) throw wire.truncated("", start, end, { retryAfter: 4 });
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
   const retryAfter = wire.readU32(bytes, start);
   readEnd = start + 4;
   return { type: "Overloaded", retryAfter };
@@ -2478,23 +2567,25 @@ function readQueryFailureOverloaded(bytes: Uint8Array, start: number, end: numbe
 function readClusterChanged(bytes: Uint8Array, start: number, end: number): ClusterChanged {
   const members = readMembers(bytes, start, end, "ClusterChanged.members");
   const membersEnd = readEnd;
-  if (end - membersEnd < 1) throw wire.truncated("ClusterChanged", membersEnd, end, { leaderId: 1 });
+  if (end - membersEnd < 1) throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "ClusterChanged.leaderId");
   let leaderId: MemberId | undefined;
-  if (wire.readBool(bytes, membersEnd, "ClusterChanged.leaderId")) {
-    if (end - membersEnd - 1 < 2) throw wire.truncated("ClusterChanged", membersEnd + 1, end, { leaderId: 2 });
-    const leaderIdLength = wire.readU16(bytes, membersEnd + 1);
-    const leaderIdEnd = membersEnd + 3 + leaderIdLength;
-    if (leaderIdEnd > end) {
-      throw wire.truncated("ClusterChanged", membersEnd + 1, end, { leaderId: 2 + leaderIdLength });
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
     }
-    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdEnd, "ClusterChanged.leaderId", membersEnd + 1);
+    const leaderIdValue = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "ClusterChanged.leaderId", membersEnd + 1);
+    leaderId = leaderIdValue;
   }
   return { type: "ClusterChanged", members, leaderId };
 }
 
 function readServerBatch(bytes: Uint8Array, start: number, end: number): ServerBatch {
-  const itemsField = readServerBatchItems(bytes, start, end, "Batch.items");
-  return { type: "Batch", items: itemsField };
+  const items = readServerBatchItems(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
 }
 
 function readServerBatchItems(
@@ -2510,25 +2601,23 @@ function readServerBatchItems(
   if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
   const items = new Array<ServerMessage>(Math.min(count, 1024));
   let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
+  for (let index = 0; index < count; index++) {
+    try {
       if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
       const itemLength = wire.readU32(bytes, offset);
       const itemEnd = offset + 4 + itemLength;
-      if (itemEnd > end) throw wire.truncatedValue("", offset, end, 4 + itemLength);
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
       const item = readInnerServerMessageV2(bytes, offset + 4, itemEnd, "");
       items[index] = item;
       offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
     }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
   }
   readEnd = offset;
   return items;
 }
 
-/** Reads a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
 function readInnerServerMessageV2(bytes: Uint8Array, start: number, end: number, path: string): ServerMessage {
   try {
     if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);

@@ -40,7 +40,7 @@ test("fields have names and types of Go, with docs and constraints", () => {
 
 test("the presence of numbers that follow one another is checked once", () => {
   expect(files.get(`${folder}/codec.go`)).toMatch(
-    /if end-at < 3 \{\n\t+return nil, truncated\(at, end, part\{.*sizeMax", 2\}/,
+    /if end-start < 3 \{\n\t+return \w+, truncated\(start, end, part\{.*sizeMax", 2\}/,
   );
 });
 

@@ -43,6 +43,6 @@ test("fields have names and types of Python, with docs and constraints", () => {
 
 test("numbers that follow one another are read and written by one call", () => {
   const codec = files.get(`${folder}/codec.py`);
-  expect(codec).toMatch(/size_max, from_flag = _HB\.unpack_from\(data, at\)/);
+  expect(codec).toMatch(/size_max, from_\w+ = _HB\.unpack_from\(data, start\)/);
   expect(codec).toContain('raise wire.out_of_range("');
 });

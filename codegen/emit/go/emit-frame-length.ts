@@ -1,15 +1,15 @@
-import { type LengthPlace, lengthPlaces } from "../typescript/emit-frame-length.ts";
+import { type LengthField, lengthFields } from "../../plan/frame-length.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { quoted } from "./go-text.ts";
 import { emitScaled, lengthText, readText } from "./numbers.ts";
 
 /** Emits functions that say how long the frame at the start of some bytes is, for streams. */
 export function emitFrameLengths(file: CodecFile): void {
-  for (const { family, place } of lengthPlaces(file.model))
+  for (const { family, place } of lengthFields(file.model))
     emitFrameLength(file, `FrameLength${family === undefined ? "" : `Of${file.names.type(family.typeName)}`}`, place);
 }
 
-function emitFrameLength(file: CodecFile, name: string, { name: field, offset, number, scale }: LengthPlace): void {
+function emitFrameLength(file: CodecFile, name: string, { name: field, offset, number, scale }: LengthField): void {
   const path = quoted(`frame.${field}`);
   file.function(name, () => ({
     doc: [

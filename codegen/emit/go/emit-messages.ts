@@ -1,8 +1,8 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
 import type { Family, Lifetime, Model, NamedType, Plain, SequenceStep } from "../../model/model.ts";
-import { partWireLine, wireParts } from "../packages/wire-docs.ts";
-import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../typescript/frame-parts.ts";
-import { frameOwner, isTag } from "../typescript/framed-messages.ts";
+import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
+import { frameOwner, isTag } from "../../plan/framed-messages.ts";
+import { partWireLine, wireParts } from "../wire-docs.ts";
 import { GoWriter, quoted } from "./go-text.ts";
 import { fieldNames, type PackageNames } from "./names.ts";
 import { numberType, shapeOf } from "./value-types.ts";

@@ -1,6 +1,6 @@
 import type { Model, Part, SequenceStep } from "../../model/model.ts";
-import { isVersioned, messagesIn, messagesOf } from "../typescript/frame-parts.ts";
-import { propertiesOf } from "../typescript/properties.ts";
+import { propertiesOf } from "../../plan/fields.ts";
+import { isVersioned, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
 
 /** Words that Go writes in capitals. */
 const initialisms =

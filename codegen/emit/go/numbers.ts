@@ -1,5 +1,5 @@
 import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
-import { isSpread } from "../typescript/number-functions.ts";
+import { isVarint } from "../../plan/numbers.ts";
 import type { GoWriter } from "./go-text.ts";
 import { widthOf } from "./value-types.ts";
 
@@ -52,7 +52,7 @@ export function setText(step: NumberStep, place: string, text: string): string {
   const { bits, order } = step;
   if (step.longer !== undefined) return `b = insertLonger(b, ${place}, uint64(${text}), ${longerArguments(step)})`;
   if (step.coding === "zigzag") return `b = insertV(b, ${place}, uint64(${text})<<1)`;
-  if (isSpread(step)) return `b = insertV(b, ${place}, uint64(${text}))`;
+  if (isVarint(step)) return `b = insertV(b, ${place}, uint64(${text}))`;
   if (bits === 8) return `b[${place}] = byte(${text})`;
   if (![16, 32, 64].includes(bits))
     return `set${order === "big" ? "Big" : "Little"}(b[${place}:], uint64(${text}), ${bits / 8})`;
@@ -66,7 +66,7 @@ export function longerArguments({ bits, order, longer = [] }: NumberStep): strin
 }
 
 /** The greatest number that a step can say, as far as a length can need it. */
-export function greatest(step: NumberStep): bigint {
+export function maxValueOf(step: NumberStep): bigint {
   const longest = step.longer?.findLast((one) => one !== null) ?? step;
   const bits = BigInt(longest.value === "number" && longest.bits > 53 ? 53 : longest.bits);
   return 2n ** (longest.isSigned && longest.bits <= 53 ? bits - 1n : bits) - 1n;
@@ -74,7 +74,7 @@ export function greatest(step: NumberStep): bigint {
 
 /** The limits that a value of Go's type can pass: `[min, max]`, `undefined` where it cannot. */
 export function limitsOf(step: NumberStep): { readonly min?: bigint; readonly max?: bigint } {
-  const max = greatest(step);
+  const max = maxValueOf(step);
   const isNarrow = max < 2n ** BigInt(widthOf(step) - (step.isSigned ? 1 : 0)) - 1n;
   if (!isNarrow) return {};
   return step.isSigned ? { min: step.bits > 53 ? -max : -max - 1n, max } : { max };

@@ -1,7 +1,7 @@
 import { baseOf, typeNamed } from "../../model/measure.ts";
 import type { Extent, Family, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { bytesOf } from "../../plan/constants.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { bytesOf } from "../typescript/schema-literals.ts";
 import { bytesText, quoted } from "./go-text.ts";
 import { fieldNames, goName, type PackageNames } from "./names.ts";
 

@@ -1,6 +1,6 @@
+import { readModel } from "../../model/read-model.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
-import { readModel } from "../model/read-model.ts";
 import type { Section } from "./block.ts";
 import { compatibilitySection } from "./compatibility-section.ts";
 import { flowsSection } from "./flow-sections.ts";

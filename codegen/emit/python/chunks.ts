@@ -55,8 +55,8 @@ export class Chunks {
     const size = grownBy(this.#place.size, this.#all.slice(count));
     this.#place = { start, count: this.#all.length, size };
     if (size.lengths.length > LENGTHS_MAX)
-      this.#place = placeAt(this.#keep(placeText(this.#place, 0), this.#all.length), this.#all.length);
-    return placeText(this.#place, bytes);
+      this.#place = placeAt(this.#keep(positionText(this.#place, 0), this.#all.length), this.#all.length);
+    return positionText(this.#place, bytes);
   }
 
   /** The expression for the bytes of the pieces from one index on. */
@@ -122,7 +122,7 @@ function placeAt(start: string, count: number): CountedPlace {
   return { start, size: noSize, count };
 }
 
-function placeText({ start, size }: CountedPlace, more: number): string {
+function positionText({ start, size }: CountedPlace, more: number): string {
   return [start, ...termsOf(size, more)].join(" + ");
 }
 

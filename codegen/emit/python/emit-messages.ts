@@ -1,8 +1,8 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
 import type { Family, Lifetime, Model, NamedType, Part, Plain, SequenceStep } from "../../model/model.ts";
-import { isYounger, partWireLine, wireParts } from "../packages/wire-docs.ts";
-import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../typescript/frame-parts.ts";
-import { frameOwner, isTag } from "../typescript/framed-messages.ts";
+import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
+import { frameOwner, isTag } from "../../plan/framed-messages.ts";
+import { isYounger, partWireLine, wireParts } from "../wire-docs.ts";
 import { className, fieldNames, memberName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
 import { annotation, propertiesOf, type TypeContext, valueText } from "./value-types.ts";

@@ -1,8 +1,8 @@
 import { baseOf, fieldsOf, isProperty, typeNamed } from "../../model/measure.ts";
 import type { Extent, Family, NumberStep, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 import { pascalCase } from "../../model/naming.ts";
+import { bytesOf } from "../../plan/constants.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { bytesOf } from "../typescript/schema-literals.ts";
 import { className, fieldNames, memberName } from "./names.ts";
 import { bytesLiteral, quoted } from "./python-text.ts";
 

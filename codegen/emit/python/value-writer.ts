@@ -9,12 +9,12 @@ import type {
   ScopeStep,
   Step,
 } from "../../model/model.ts";
-import { enumNameOf } from "../typescript/emit-enums.ts";
-import { isSpread, roomOf } from "../typescript/number-functions.ts";
-import { scalarSize, type WireValue } from "../typescript/wire-value.ts";
+import { scalarSize, type WireValue } from "../../plan/fields.ts";
+import { isVarint, reservedSizeOf } from "../../plan/numbers.ts";
+import { enumNameOf } from "../../plan/type-names.ts";
 import { emitChecks } from "./checks.ts";
 import { type Chunk, Chunks } from "./chunks.ts";
-import { type Surroundings, structCode } from "./codec-module.ts";
+import { type Context, structCode } from "./codec-module.ts";
 import { longerText, namedIn, presenceText } from "./expressions.ts";
 import { memoryArgument } from "./frame-memory.ts";
 import { type LocalNames, snakeCase } from "./names.ts";
@@ -47,16 +47,16 @@ export function nothingAround(): Around {
 export class ValueWriter {
   readonly chunks: Chunks;
   readonly #writer: PythonWriter;
-  readonly #surroundings: Surroundings;
+  readonly #context: Context;
   readonly #names: LocalNames;
   readonly #around: Around;
 
-  constructor(writer: PythonWriter, surroundings: Surroundings, names: LocalNames, place: string, around: Around) {
+  constructor(writer: PythonWriter, context: Context, names: LocalNames, place: string, around: Around) {
     this.#writer = writer;
-    this.#surroundings = surroundings;
+    this.#context = context;
     this.#names = names;
     this.#around = around;
-    this.chunks = new Chunks(surroundings.file, place, (text, count) => {
+    this.chunks = new Chunks(context.file, place, (text, count) => {
       const name = names.declare(`place${count}`);
       writer.line(`${name} = ${text}`);
       return name;
@@ -65,7 +65,7 @@ export class ValueWriter {
 
   /** Emits code for the value of the variable `local`. */
   value(value: WireValue, local: string): void {
-    const { version } = this.#surroundings;
+    const { version } = this.#context;
     const base = baseOf(value.step, version);
     const at = this.chunks.place;
     if (value.field !== undefined) this.#around.earlier.set(value.field, local);
@@ -80,10 +80,10 @@ export class ValueWriter {
       this.#data(value, `wire.own_bytes(${write}, ${local}, ${at}, memory, ${value.path})`);
     } else if (base.kind === "choice" && base.by.kind === "part") this.#chosen(value, base, base.by.part, local);
     else {
-      const memory = memoryArgument(value.step, this.#surroundings);
+      const memory = memoryArgument(value.step, this.#context);
       this.#data(
         value,
-        `${this.#surroundings.file.inner.compositeWriter(this.#surroundings, value)}(${local}, ${value.path}, ${at}${memory})`,
+        `${this.#context.file.inner.compositeWriter(this.#context, value)}(${local}, ${value.path}, ${at}${memory})`,
       );
       if (base.kind === "list" && base.extent.kind === "part")
         this.say(base.extent.part, base.extent.scale, { value, at, size: `len(${local})`, unit: "entries" });
@@ -100,7 +100,7 @@ export class ValueWriter {
       const inner = this.#inner(at);
       if (by.kind === "prefix") inner.chunks.push({ text: "1", code: "B", size: 1 });
       let given = local;
-      if (canBeNull(value.step, this.#surroundings.version)) {
+      if (canBeNull(value.step, this.#context.version)) {
         given = this.#names.declare(`${value.name}Value`);
         this.#writer.line(`${given} = None if ${local} is wire.NULL else ${local}`);
       }
@@ -136,18 +136,18 @@ export class ValueWriter {
     const order = step.bits === 8 ? undefined : step.order;
     if (code !== undefined) return { text, code, order, size: step.bits / 8 };
     const operand = /^[a-z_]\w*$/.test(text) ? text : `(${text})`;
-    if (!isSpread(step)) {
+    if (!isVarint(step)) {
       const sign = step.isSigned ? ", signed=True" : "";
       return { text: `${operand}.to_bytes(${step.bits / 8}, "${step.order}"${sign})`, size: step.bits / 8 };
     }
     const data = this.#names.declare(name);
-    this.#writer.line(`${data} = ${spreadBytes(this.#surroundings, step, text)}`);
+    this.#writer.line(`${data} = ${spreadBytes(this.#context, step, text)}`);
     return { text: data, size: undefined };
   }
 
   /** Emits checks of a number, and returns the expression for what stands on the wire. */
   number(value: WireValue, base: NumberStep, local: string, at: string): string {
-    const { file, version } = this.#surroundings;
+    const { file, version } = this.#context;
     const writer = this.#writer;
     const enumName = enumNameOf(value.step, version);
     if (base.null !== undefined) {
@@ -253,10 +253,10 @@ export class ValueWriter {
     const data = this.#names.declare(`${value.name}Data`);
     if (base.kind === "bytes") this.#writer.line(`${data} = wire.text_bytes(${local}, ${value.path}, ${at})`);
     else {
-      const start = this.chunks.placeBehind(base.extent.kind === "prefix" ? roomOf(base.extent.number) : 0);
+      const start = this.chunks.placeBehind(base.extent.kind === "prefix" ? reservedSizeOf(base.extent.number) : 0);
       if (base.step.kind === "held")
         this.#writer.line(
-          `${data} = ${this.#surroundings.file.inner.heldWriter(this.#surroundings)}(${local}, ${value.path}, ${start})`,
+          `${data} = ${this.#context.file.inner.heldWriter(this.#context)}(${local}, ${value.path}, ${start})`,
         );
       else {
         const inner = this.#inner(start);
@@ -287,7 +287,7 @@ export class ValueWriter {
 
   /** A value whose type an earlier part decides. */
   #chosen(value: WireValue, choice: ChoiceStep, part: string, local: string): void {
-    const { file, family } = this.#surroundings;
+    const { file, family } = this.#context;
     const writer = this.#writer;
     const earlier = this.#earlier(part);
     const data = this.#names.declare(`${value.name}Data`);
@@ -366,15 +366,15 @@ export class ValueWriter {
   }
 
   #checks(value: WireValue, local: string, size: string, at: string): void {
-    const { file, version } = this.#surroundings;
+    const { file, version } = this.#context;
     emitChecks(file, this.#writer, "write", checksOf(value.step, version), {
       ...{ value: local, size, path: value.path, at },
-      named: namedIn(this.#surroundings, value.step),
+      named: namedIn(this.#context, value.step),
     });
   }
 
   #inner(place: string): ValueWriter {
-    return new ValueWriter(this.#writer, this.#surroundings, this.#names, place, this.#around);
+    return new ValueWriter(this.#writer, this.#context, this.#names, place, this.#around);
   }
 }
 
@@ -393,8 +393,8 @@ function rangeOf(step: NumberStep): { readonly min: bigint; readonly max: bigint
 }
 
 /** The expression for the bytes of a number of varying length. */
-export function spreadBytes(surroundings: Surroundings, step: NumberStep, text: string): string {
-  if (step.longer !== undefined) return `wire.write_longer(${text}, ${longerText(surroundings, step)})`;
+export function spreadBytes(context: Context, step: NumberStep, text: string): string {
+  if (step.longer !== undefined) return `wire.write_longer(${text}, ${longerText(context, step)})`;
   return step.coding === "zigzag" ? `wire.write_v(${text} << 1 ^ ${text} >> 63)` : `wire.write_v(${text})`;
 }
 

@@ -1,7 +1,7 @@
 import { typeNamed } from "../../model/measure.ts";
-import type { NumberStep, Step, VersionModel } from "../../model/model.ts";
+import type { NumberStep, VersionModel } from "../../model/model.ts";
+import { maxValueOf } from "../../plan/numbers.ts";
 import { type CodecFile, type CodecFunction, throwIf } from "./codec-file.ts";
-import { greatest } from "./number-functions.ts";
 
 /**
  * Returns the name of the function that finds the name for a number on the wire: `readRejectionReason(tag, path,
@@ -48,7 +48,7 @@ function enumWriter(file: CodecFile, name: string, version: VersionModel): Codec
     returns: "number",
     body: (writer) => {
       if (step.keepsUnknown) {
-        const max = greatest(step);
+        const max = maxValueOf(step);
         writer.write("if (wire.isUnknownTag(value))").block(() => {
           throwIf(
             writer,
@@ -78,11 +78,4 @@ function enumStep(name: string, version: VersionModel): NumberStep {
   const { step } = typeNamed(name, version);
   if (step.kind !== "number") throw new Error(`${name} is no enum`);
   return step;
-}
-
-/** The name of the enum that a step refers to, if it is one. */
-export function enumNameOf(step: Step, version: VersionModel): string | undefined {
-  if (step.kind !== "named") return undefined;
-  const type = typeNamed(step.name, version);
-  return type.kind === "enum" ? type.name : enumNameOf(type.step, version);
 }

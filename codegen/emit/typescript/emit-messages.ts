@@ -26,11 +26,11 @@ import type {
   VersionModel,
 } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
+import { propertiesOf } from "../../plan/fields.ts";
+import { choiceOf, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
+import { frameOwner, isTag } from "../../plan/framed-messages.ts";
 import type { GenerateOptions } from "../generated-file.ts";
-import { choiceOf, type MessageStep, messagesIn, messagesOf } from "./frame-parts.ts";
-import { frameOwner, isTag } from "./framed-messages.ts";
 import { functionsModule } from "./functions-module.ts";
-import { propertiesOf } from "./properties.ts";
 import { printSourceFile, type Statement } from "./source-file.ts";
 import { valueType } from "./value-type.ts";
 

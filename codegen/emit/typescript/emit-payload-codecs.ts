@@ -1,7 +1,7 @@
 import { commentText } from "../../model/documentation.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
-import { isVersioned } from "./frame-parts.ts";
+import { isVersioned } from "../../plan/frame-parts.ts";
 
 /**
  * Codecs as objects, for `connect` of hawser/client and `typed` of hawser/server: `commandMessageCodec` for each

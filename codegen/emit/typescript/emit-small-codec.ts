@@ -11,9 +11,9 @@ import type {
   VersionModel,
 } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
+import { headerOf, wireNumberOf } from "../../plan/frame-header.ts";
+import { choiceOf } from "../../plan/frame-parts.ts";
 import type { GenerateOptions } from "../generated-file.ts";
-import { headerOf, wireNumberOf } from "./frame-header.ts";
-import { choiceOf } from "./frame-parts.ts";
 import { wireFunction } from "./number-functions.ts";
 import { printSourceFile } from "./source-file.ts";
 
@@ -28,7 +28,7 @@ export function emitSmallCodec(model: Model, typesFrom: string, options: Generat
   const file = new SmallCodec(version);
   const families = version.families.map((family) => file.family(family));
   const types = version.families.map(({ typeName }) => typeName).join(", ");
-  const magic = JSON.stringify(String.fromCharCode(...headerOf({ model }).magic));
+  const magic = JSON.stringify(String.fromCharCode(...headerOf(model).magic));
   return printSourceFile(
     [
       `import * as wire from ${JSON.stringify(options.wireImport)};`,

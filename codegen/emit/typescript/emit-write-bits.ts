@@ -1,17 +1,19 @@
 import type { CodeBlockWriter } from "ts-morph";
 import { numberRange } from "../../model/measure.ts";
 import type { NumberStep, Part } from "../../model/model.ts";
-import { type BitGroup, type BitMember, shiftOf } from "./bit-groups.ts";
-import { after, type Place, placeText, type Surroundings } from "./codec-file.ts";
-import { enumNameOf, tagOfEnumName } from "./emit-enums.ts";
+import { type BitGroup, type BitMember, shiftOf } from "../../plan/bit-groups.ts";
+import { numberOf } from "../../plan/constants.ts";
+import { type FieldOwner, fieldValue } from "../../plan/fields.ts";
+import { enumNameOf } from "../../plan/type-names.ts";
+import { after, type Position, positionText } from "../arithmetic-text.ts";
+import type { Context } from "./codec-file.ts";
+import { tagOfEnumName } from "./emit-enums.ts";
 import type { ValueWriter } from "./emit-write-value.ts";
-import { numberOf } from "./schema-literals.ts";
-import { type FieldOwner, fieldValue } from "./wire-value.ts";
 
 /** The parts around a group. */
 interface GroupOwner {
   readonly owner: FieldOwner;
-  readonly start: Place;
+  readonly start: Position;
   readonly values: ValueWriter;
   readonly local: (part: Part) => string;
   /** Prepares a number that others use, and returns what it is until they do. */
@@ -21,16 +23,16 @@ interface GroupOwner {
 /** Emits code that writes numbers that share bytes. Returns where they end. */
 export function emitBitWrites(
   writer: CodeBlockWriter,
-  surroundings: Surroundings,
+  context: Context,
   group: BitGroup,
   source: GroupOwner,
-): Place {
+): Position {
   const { size, order, members } = group;
-  const at = placeText(source.start);
+  const at = positionText(source.start);
   const checks: (() => void)[] = [];
   const numbers = members.map((member) => ({
     member,
-    text: memberText(writer, surroundings, group, member, source, checks),
+    text: memberText(writer, context, group, member, source, checks),
   }));
   if (size > 4) {
     for (const { member, text } of numbers) {
@@ -49,7 +51,7 @@ export function emitBitWrites(
 /** One number of a group, or 0 if others say it later. */
 function memberText(
   writer: CodeBlockWriter,
-  { file, version }: Surroundings,
+  { file, version }: Context,
   group: BitGroup,
   { part, step, offset }: BitMember,
   { owner, start, values, local, plan }: GroupOwner,
@@ -57,12 +59,12 @@ function memberText(
 ): string {
   const value = fieldValue(part, owner);
   const place = after(start, Math.floor(offset / 8));
-  const at = placeText(place);
+  const at = positionText(place);
   if (part.role?.kind === "constant") return String(numberOf(part.role.value, part.step, version));
   if (part.role !== undefined) {
     const isLow = group.order === "little";
     const set = (text: string) =>
-      `wire.setBits(target, ${placeText(start)}, ${offset}, ${step.bits}, ${text}, ${isLow});`;
+      `wire.setBits(target, ${positionText(start)}, ${offset}, ${step.bits}, ${text}, ${isLow});`;
     return plan(part, step, set) ?? "0";
   }
   const variable = local(part);

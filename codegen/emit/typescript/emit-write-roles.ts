@@ -1,17 +1,19 @@
 import type { CodeBlockWriter } from "ts-morph";
 import { baseOf } from "../../model/measure.ts";
+import { bytesOf, numberOf } from "../../plan/constants.ts";
+import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { after, placeText, type Surroundings } from "./codec-file.ts";
+import { after, positionText } from "../arithmetic-text.ts";
+import type { Context } from "./codec-file.ts";
 import { magicPieces } from "./constant-bytes.ts";
 import type { ValueWriter } from "./emit-write-value.ts";
 import { setFunction, wireFunction } from "./number-functions.ts";
-import { bytesOf, literalOf, numberOf } from "./schema-literals.ts";
-import { scalarSize, type WireValue } from "./wire-value.ts";
+import { literalOf } from "./schema-literals.ts";
 
 /** Emits code that writes what is always the same. */
 export function emitConstantWrite(
   writer: CodeBlockWriter,
-  { version }: Surroundings,
+  { version }: Context,
   values: ValueWriter,
   value: WireValue,
   constant: SchemaValue,
@@ -26,7 +28,7 @@ export function emitConstantWrite(
   }
   if (base.kind === "number") {
     const number = numberOf(constant, value.step, version);
-    const at = placeText(start);
+    const at = positionText(start);
     if (base.value === "bigint")
       writer.writeLine(`${wireFunction("write", base)}(target, ${at}, ${number}n, ${value.path});`);
     else writer.writeLine(`${setFunction(base)}(target, ${at}, ${number});`);
@@ -34,7 +36,7 @@ export function emitConstantWrite(
     const bytes = new Uint8Array(size).fill(base.fill ?? 0);
     bytes.set(bytesOf(constant));
     for (const piece of magicPieces(bytes)) {
-      writer.writeLine(`wire.setU${piece.bits}(target, ${placeText(after(start, piece.at))}, ${piece.value});`);
+      writer.writeLine(`wire.setU${piece.bits}(target, ${positionText(after(start, piece.at))}, ${piece.value});`);
     }
   }
   values.goTo(after(start, size));
@@ -43,7 +45,7 @@ export function emitConstantWrite(
 /** Emits code that writes a checksum at `at`. `range` has the start and the end of the bytes that it covers. */
 export function emitSum(
   writer: CodeBlockWriter,
-  { file, version }: Surroundings,
+  { file, version }: Context,
   value: WireValue,
   name: string,
   at: string,

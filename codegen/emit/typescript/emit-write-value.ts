@@ -10,17 +10,20 @@ import type {
   ScopeStep,
   Step,
 } from "../../model/model.ts";
-import { after, type NameScope, type Place, placeText, type Surroundings, throwIf } from "./codec-file.ts";
+import { isNullable, type NullableStep, scalarSize, type WireValue } from "../../plan/fields.ts";
+import { isVarint, reservedSizeOf } from "../../plan/numbers.ts";
+import { enumNameOf } from "../../plan/type-names.ts";
+import { after, type Position, positionText } from "../arithmetic-text.ts";
+import { type Context, type NameScope, throwIf } from "./codec-file.ts";
 import { type EarlierPart, isMet } from "./earlier-parts.ts";
 import { emitChecks, looksAtLength, looksAtValue } from "./emit-checks.ts";
-import { enumNameOf, tagOfEnumName } from "./emit-enums.ts";
+import { tagOfEnumName } from "./emit-enums.ts";
 import { ownWriter } from "./emit-own.ts";
 import { scalarWrite } from "./emit-scalars.ts";
-import { setSpreadLength, writeSpread } from "./emit-spread.ts";
+import { setSpreadLength, writeSpread } from "./emit-varints.ts";
 import { emitNumber, emitNumberChecks, type LaterNumbers, saysEveryLength } from "./later-numbers.ts";
-import { isSpread, roomOf, setFunction } from "./number-functions.ts";
+import { setFunction } from "./number-functions.ts";
 import { isBigint, typeText } from "./value-type.ts";
-import { isNullable, type NullableStep, scalarSize, type WireValue } from "./wire-value.ts";
 
 /** What the values use from around them. */
 export interface WriterStart {
@@ -36,21 +39,21 @@ export interface WriterStart {
 export class ValueWriter {
   readonly earlier: Map<string, EarlierPart>;
   readonly #writer: CodeBlockWriter;
-  readonly #surroundings: Surroundings;
+  readonly #context: Context;
   readonly #scope: NameScope;
   readonly #later: LaterNumbers | undefined;
   readonly #referenced: ReadonlySet<string>;
-  #place: Place;
+  #place: Position;
 
   constructor(
     writer: CodeBlockWriter,
-    surroundings: Surroundings,
+    context: Context,
     scope: NameScope,
-    start: Place,
+    start: Position,
     { earlier = new Map(), later, referenced = new Set() }: WriterStart = {},
   ) {
     this.#writer = writer;
-    this.#surroundings = surroundings;
+    this.#context = context;
     this.#scope = scope;
     this.#place = start;
     this.earlier = earlier;
@@ -59,13 +62,13 @@ export class ValueWriter {
   }
 
   /** The place after the last value. */
-  get place(): Place {
+  get place(): Position {
     return this.#place;
   }
 
   /** Emits code that writes the value of the variable `local`. */
   value(value: WireValue, local: string): void {
-    const { version } = this.#surroundings;
+    const { version } = this.#context;
     const base = baseOf(value.step, version);
     if (base.kind === "bytes") this.earlier.set(value.name, { value: local });
     if (scalarSize(base, version) !== undefined) this.#scalar(value, local);
@@ -79,16 +82,16 @@ export class ValueWriter {
 
   /** Emits code that writes a value if there is one, and the flag before it. */
   optional(value: WireValue, { by }: OptionalStep, local: string): void {
-    const at = placeText(this.#place);
+    const at = positionText(this.#place);
     if (by.kind === "part") this.#requirePresence(value, by, local, at);
     const end = this.#scope.declare(`${value.name}End`);
     const content = by.kind === "prefix" ? after(this.#place, 1) : this.#place;
     if (by.kind === "prefix") this.#writer.writeLine(`wire.setU8(target, ${at}, ${local} === undefined ? 0 : 1);`);
-    this.#writer.writeLine(`let ${end} = ${placeText(content)};`);
+    this.#writer.writeLine(`let ${end} = ${positionText(content)};`);
     this.#writer.write(`if (${local} !== undefined)`).block(() => {
       const inner = this.#inner(content);
       inner.value(value, local);
-      this.#writer.writeLine(`${end} = ${placeText(inner.place)};`);
+      this.#writer.writeLine(`${end} = ${positionText(inner.place)};`);
     });
     this.#moveTo(end);
   }
@@ -104,7 +107,7 @@ export class ValueWriter {
 
   /** Emits the constraints of a number, which do not apply to null. */
   checkNumber(value: WireValue, base: NumberStep, local: string, at: string): void {
-    if (!looksAtValue(checksOf(value.step, this.#surroundings.version), "write")) return;
+    if (!looksAtValue(checksOf(value.step, this.#context.version), "write")) return;
     const emit = () => this.#checks(value, local, undefined, at);
     if (base.null === undefined) emit();
     else this.#writer.write(`if (${local} !== null)`).block(emit);
@@ -120,7 +123,7 @@ export class ValueWriter {
   }
 
   /** Goes on at another place, where other code has written something. */
-  goTo(place: Place): void {
+  goTo(place: Position): void {
     this.#place = place;
   }
 
@@ -136,19 +139,19 @@ export class ValueWriter {
   // ------------------------------------------------------------------- kinds
 
   #scalar(value: WireValue, local: string): void {
-    const { version } = this.#surroundings;
+    const { version } = this.#context;
     const base = baseOf(value.step, version);
-    const at = placeText(this.#place);
+    const at = positionText(this.#place);
     if (base.kind === "number") this.#number(value, base, local, at);
     else {
-      this.#writer.writeLine(scalarWrite(value, this.#surroundings, local, at));
+      this.#writer.writeLine(scalarWrite(value, this.#context, local, at));
       this.#checks(value, local, undefined, at);
     }
     this.#place = after(this.#place, scalarSize(base, version) ?? 0);
   }
 
   #number(value: WireValue, base: NumberStep, local: string, at: string): void {
-    const { file, version } = this.#surroundings;
+    const { file, version } = this.#context;
     const enumName = enumNameOf(value.step, version);
     if (enumName !== undefined && this.#referenced.has(value.name)) {
       const number = this.#scope.declare(`${value.name}Number`);
@@ -160,15 +163,15 @@ export class ValueWriter {
       return;
     }
     this.earlier.set(value.name, { value: local, isFlag: base.value === "boolean" });
-    this.#writer.writeLine(scalarWrite(value, this.#surroundings, this.orNull(value, base, local, at), at));
+    this.#writer.writeLine(scalarWrite(value, this.#context, this.orNull(value, base, local, at), at));
     this.checkNumber(value, base, local, at);
   }
 
   #spread(value: WireValue, base: NumberStep, local: string): void {
-    const at = placeText(this.#place);
+    const at = positionText(this.#place);
     const end = this.#scope.declare(`${value.name}End`);
     const number = this.orNull(value, base, local, at);
-    this.#writer.writeLine(`const ${end} = ${writeSpread(this.#surroundings.file, base, at, number, value.path)};`);
+    this.#writer.writeLine(`const ${end} = ${writeSpread(this.#context.file, base, at, number, value.path)};`);
     this.earlier.set(value.name, { value: local });
     this.checkNumber(value, base, local, at);
     this.#moveTo(end);
@@ -187,12 +190,12 @@ export class ValueWriter {
 
   /** A text and the byte that ends it. */
   #stoppedText(value: WireValue, stop: number, local: string): void {
-    const at = placeText(this.#place);
+    const at = positionText(this.#place);
     const end = this.#scope.declare(`${value.name}End`);
     const write = `wire.writeStoppedString(target, ${at}, ${local}, ${stop}, ${value.path}, ${at})`;
     this.#writer.writeLine(`const ${end} = ${write};`);
     let length: string | undefined;
-    if (looksAtLength(checksOf(value.step, this.#surroundings.version), "write")) {
+    if (looksAtLength(checksOf(value.step, this.#context.version), "write")) {
       length = this.#scope.declare(`${value.name}Length`);
       this.#writer.writeLine(`const ${length} = ${end} - 1 - ${lengthBase(this.#place)};`);
     }
@@ -201,9 +204,9 @@ export class ValueWriter {
   }
 
   /** Emits code that writes a text, bytes or what a scope holds. Returns the variable with its end. */
-  #content(value: WireValue, base: BytesStep | ScopeStep, local: string, start: Place): Place {
-    const at = placeText(this.#place);
-    const content = placeText(start);
+  #content(value: WireValue, base: BytesStep | ScopeStep, local: string, start: Position): Position {
+    const at = positionText(this.#place);
+    const content = positionText(start);
     if (base.kind === "scope" && base.step.kind !== "held") {
       const inner = this.#inner(start);
       inner.value({ ...value, step: base.step }, local);
@@ -211,7 +214,7 @@ export class ValueWriter {
     }
     const end = this.#scope.declare(`${value.name}End`);
     if (base.kind === "scope") {
-      const write = this.#surroundings.file.inner.messageWriter(this.#surroundings);
+      const write = this.#context.file.inner.messageWriter(this.#context);
       this.#writer.writeLine(`const ${end} = ${write}(target, ${content}, ${local}, ${value.path});`);
     } else {
       const write = base.form === "utf8" ? "wire.writeString" : "wire.writeBytes";
@@ -224,17 +227,17 @@ export class ValueWriter {
   #bounded(
     value: WireValue,
     extent: Extent,
-    at: Place,
-    start: Place,
-    contentEnd: Place,
+    at: Position,
+    start: Position,
+    contentEnd: Position,
     local: string | undefined,
   ): void {
     const writer = this.#writer;
-    const place = placeText(at);
-    const end = placeText(contentEnd);
-    const checks = checksOf(value.step, this.#surroundings.version);
+    const place = positionText(at);
+    const end = positionText(contentEnd);
+    const checks = checksOf(value.step, this.#context.version);
     const needsLength =
-      (extent.kind === "prefix" && !(isSpread(extent.number) && saysEveryLength(extent.number, extent.scale))) ||
+      (extent.kind === "prefix" && !(isVarint(extent.number) && saysEveryLength(extent.number, extent.scale))) ||
       (extent.kind === "part" && this.#later?.has(extent.part) === true) ||
       extent.kind === "fixed";
     let length: string | undefined;
@@ -245,10 +248,10 @@ export class ValueWriter {
     let next = contentEnd;
     const subject = { path: value.path, at: place, length: length ?? "0", unit: "bytes" } as const;
     if (extent.kind === "prefix") {
-      if (isSpread(extent.number)) {
+      if (isVarint(extent.number)) {
         emitNumberChecks(writer, extent.number, extent.scale, subject);
         const moved = this.#scope.declare(`${value.name}NewEnd`);
-        const set = setSpreadLength(this.#surroundings.file, extent.number, place, end, extent.scale);
+        const set = setSpreadLength(this.#context.file, extent.number, place, end, extent.scale);
         writer.writeLine(`const ${moved} = ${set};`);
         next = { base: moved, delta: 0 };
       } else emitNumber(writer, extent.number, extent.scale, subject, place);
@@ -256,7 +259,7 @@ export class ValueWriter {
     if (extent.kind === "part") this.#later?.say(extent.part, extent.scale, subject);
     if (extent.kind === "stop") {
       const stopped = this.#scope.declare(`${value.name}Next`);
-      const content = `${placeText(start)}, ${end}`;
+      const content = `${positionText(start)}, ${end}`;
       writer.writeLine(
         `const ${stopped} = wire.writeStop(target, ${content}, ${extent.byte}, ${local}, ${value.path}, ${place});`,
       );
@@ -277,25 +280,25 @@ export class ValueWriter {
     const { number } = base.extent;
     const end = this.#scope.declare(`${value.name}End`);
     const start = contentStart(at, base.extent);
-    writer.writeLine(`let ${end} = ${placeText(start)};`);
+    writer.writeLine(`let ${end} = ${positionText(start)};`);
     writer.write(`if (${local} === null)`).block(() => {
-      if (isSpread(number)) {
-        const write = writeSpread(this.#surroundings.file, number, placeText(at), String(base.extent.null), value.path);
+      if (isVarint(number)) {
+        const write = writeSpread(this.#context.file, number, positionText(at), String(base.extent.null), value.path);
         writer.writeLine(`${end} = ${write};`);
-      } else writer.writeLine(`${setFunction(number)}(target, ${placeText(at)}, ${base.extent.null});`);
+      } else writer.writeLine(`${setFunction(number)}(target, ${positionText(at)}, ${base.extent.null});`);
     });
     writer.write("else").block(() => {
       const inner = this.#inner(at);
       inner.#sized(value, { ...base, extent: { ...base.extent, null: undefined } }, local);
-      writer.writeLine(`${end} = ${placeText(inner.place)};`);
+      writer.writeLine(`${end} = ${positionText(inner.place)};`);
     });
     this.#moveTo(end);
   }
 
   #own(value: WireValue, { name }: FunctionStep, local: string): void {
     const end = this.#scope.declare(`${value.name}End`);
-    const write = ownWriter(this.#surroundings.file, name);
-    this.#writer.writeLine(`const ${end} = ${write}(target, ${placeText(this.#place)}, ${local}, ${value.path});`);
+    const write = ownWriter(this.#context.file, name);
+    this.#writer.writeLine(`const ${end} = ${write}(target, ${positionText(this.#place)}, ${local}, ${value.path});`);
     this.#moveTo(end);
   }
 
@@ -307,11 +310,11 @@ export class ValueWriter {
     writer.writeLine(`let ${end}: number;`);
     const branch = (step: Step) => {
       const typed = this.#scope.declare(`${value.name}Value`);
-      const type = typeText(step, this.#surroundings);
+      const type = typeText(step, this.#context);
       writer.writeLine(`const ${typed} = ${local} as ${type};`);
       const inner = this.#inner(this.#place);
       inner.value({ ...value, step }, typed);
-      writer.writeLine(`${end} = ${placeText(inner.place)};`);
+      writer.writeLine(`${end} = ${positionText(inner.place)};`);
       writer.writeLine("break;");
     };
     writer.write(`switch (${earlier.number ?? earlier.value})`).block(() => {
@@ -323,7 +326,7 @@ export class ValueWriter {
       writer.write("default: ").block(() => {
         if (choice.otherwise !== undefined) branch(choice.otherwise);
         else {
-          const error = `wire.invalidValue(${value.path}, ${placeText(this.#place)}, ${local}, "no value, as ${part} says")`;
+          const error = `wire.invalidValue(${value.path}, ${positionText(this.#place)}, ${local}, "no value, as ${part} says")`;
           writer.writeLine(`throw ${error};`);
         }
       });
@@ -333,9 +336,9 @@ export class ValueWriter {
 
   #composite(value: WireValue, local: string): void {
     const end = this.#scope.declare(`${value.name}End`);
-    const at = placeText(this.#place);
-    const base = baseOf(value.step, this.#surroundings.version);
-    const { name } = this.#surroundings.file.inner.compositeWriter(this.#surroundings, value);
+    const at = positionText(this.#place);
+    const base = baseOf(value.step, this.#context.version);
+    const { name } = this.#context.file.inner.compositeWriter(this.#context, value);
     this.#writer.writeLine(`const ${end} = ${name}(target, ${at}, ${local}, ${value.path});`);
     if (base.kind === "list" && base.extent.kind === "part") {
       const length = base.key === undefined ? `${local}.length` : `Object.keys(${local}).length`;
@@ -363,10 +366,10 @@ export class ValueWriter {
   }
 
   #checks(value: WireValue, local: string, size: string | undefined, at: string): void {
-    const checks = checksOf(value.step, this.#surroundings.version);
+    const checks = checksOf(value.step, this.#context.version);
     if (!looksAtValue(checks, "write")) return;
     emitChecks(this.#writer, "write", checks, {
-      isBigint: isBigint(value.step, this.#surroundings.version),
+      isBigint: isBigint(value.step, this.#context.version),
       value: local,
       size,
       path: value.path,
@@ -374,9 +377,9 @@ export class ValueWriter {
     });
   }
 
-  #inner(start: Place): ValueWriter {
+  #inner(start: Position): ValueWriter {
     const inner = { earlier: this.earlier, ...(this.#later === undefined ? {} : { later: this.#later }) };
-    return new ValueWriter(this.#writer, this.#surroundings, this.#scope, start, inner);
+    return new ValueWriter(this.#writer, this.#context, this.#scope, start, inner);
   }
 
   #moveTo(variable: string): void {
@@ -385,10 +388,10 @@ export class ValueWriter {
 }
 
 /** Where the content of a value begins. */
-function contentStart(at: Place, extent: Extent): Place {
-  return extent.kind === "prefix" ? after(at, roomOf(extent.number)) : at;
+function contentStart(at: Position, extent: Extent): Position {
+  return extent.kind === "prefix" ? after(at, reservedSizeOf(extent.number)) : at;
 }
 
-function lengthBase({ base, delta }: Place): string {
+function lengthBase({ base, delta }: Position): string {
   return delta === 0 ? base : `(${base} + ${delta})`;
 }

@@ -1,7 +1,8 @@
 import type { CodeBlockWriter } from "ts-morph";
 import type { NumberStep, Scale } from "../../model/model.ts";
+import { maxValueOf } from "../../plan/numbers.ts";
 import { throwIf } from "./codec-file.ts";
-import { greatest, setFunction } from "./number-functions.ts";
+import { setFunction } from "./number-functions.ts";
 
 /** What a number counts. Every member but the last is an expression. */
 export interface Counted {
@@ -79,7 +80,7 @@ export function emitNumber(
 
 /** Whether a number can say every length, so that nothing is checked. */
 export function saysEveryLength(step: NumberStep, { times, more }: Scale): boolean {
-  return times === 1 && more >= 0 && greatest(step) - more >= Number.MAX_SAFE_INTEGER;
+  return times === 1 && more >= 0 && maxValueOf(step) - more >= Number.MAX_SAFE_INTEGER;
 }
 
 /** Emits checks that a number can say a length or count, and returns the expression for it. */
@@ -89,7 +90,7 @@ export function emitNumberChecks(
   { times, more }: Scale,
   { path, at, length, unit }: Counted,
 ): string {
-  const max = greatest(step) * times - more;
+  const max = maxValueOf(step) * times - more;
   const outOfRange = unit === "bytes" ? "lengthOutOfRange" : "countOutOfRange";
   const refuse = (condition: string, limit: string) =>
     throwIf(writer, condition, `wire.${outOfRange}(${path}, ${at}, ${length}, ${JSON.stringify(limit)})`);

@@ -1,4 +1,3 @@
-import { integerBounds } from "../../model/accepted-values.ts";
 import type { FloatStep, NumberStep } from "../../model/model.ts";
 
 /** The wire runtime's function for a number: `wire.readU16Le`. */
@@ -14,11 +13,6 @@ export function numberRead(step: NumberStep, at: string, path: string): string {
 /** Size in bytes of a number that always has the same. */
 export function numberSize({ bits }: NumberStep): number {
   return bits / 8;
-}
-
-/** The bytes that encoders leave for a number that they know later. One of varying length can need more, and then moves what follows. */
-export function roomOf({ coding, bits }: NumberStep): number {
-  return coding === "fixed" ? bits / 8 : 1;
 }
 
 /** The function that sets the bytes of a number that is known to fit: `wire.setU16Le`. */
@@ -40,17 +34,7 @@ function suffixOf(bits: number, order: "big" | "little"): "" | "Le" {
   return bits > 8 && order === "little" ? "Le" : "";
 }
 
-/** The greatest length, count or number that a number on the wire can hold. */
-export function greatest(step: NumberStep): number {
-  return Number(integerBounds(step).max);
-}
-
 /** Whether some bytes are not a valid value of the number. Its reader then needs the path for the error. */
 export function throwsOnRead(step: NumberStep | FloatStep): boolean {
   return step.kind === "number" && (step.value === "boolean" || (step.bits === 64 && step.value !== "bigint"));
-}
-
-/** Whether a number takes more bytes the greater it is. */
-export function isSpread({ coding, longer }: NumberStep): boolean {
-  return coding !== "fixed" || longer !== undefined;
 }

@@ -1,7 +1,8 @@
 import { baseOf } from "../../model/measure.ts";
 import type { ChoiceStep, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { bytesOf } from "../../plan/constants.ts";
+import { propertiesOf } from "../../plan/fields.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { propertiesOf } from "./properties.ts";
 
 /** As a decoder would give a value, or as the schema has it. The two differ where a number such as 0.1 is rounded to single precision. */
 type Form = "decoded" | "written";
@@ -71,22 +72,6 @@ function numberLiteral(value: SchemaValue, step: NumberStep): string {
   // An enum that keeps unknown numbers has values such as `{ unknown: 7 }`.
   if (typeof value === "object") return plainLiteral(value);
   return typeof value === "string" ? JSON.stringify(value) : String(value);
-}
-
-/** The number on the wire for a value of a schema. */
-export function numberOf(value: SchemaValue, step: Step, version: VersionModel): number | bigint {
-  const base = baseOf(step, version);
-  const named = base.kind === "number" ? base.names?.find(({ name }) => name === value) : undefined;
-  if (named !== undefined) return named.number;
-  return typeof value === "bigint" ? value : Number(value);
-}
-
-/** A schema writes bytes as text, or as `{ hex: "00 ff" }`. */
-export function bytesOf(value: SchemaValue): Uint8Array {
-  const isHex = typeof value === "object" && value !== null && "hex" in value;
-  return isHex
-    ? Buffer.from(String(value["hex"]).replaceAll(/\s/g, ""), "hex")
-    : Buffer.from(typeof value === "string" ? value : "", "utf8");
 }
 
 export function bytesLiteral(bytes: Uint8Array): string {

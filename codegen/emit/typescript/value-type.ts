@@ -1,10 +1,10 @@
 import { baseOf, isProperty } from "../../model/measure.ts";
 import type { BytesStep, Family, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 
-import type { Surroundings } from "./codec-file.ts";
+import type { Context } from "./codec-file.ts";
 
 /** The TypeScript type of a value in the codec, which imports what the type needs. */
-export function typeText(step: Step, { file, family }: Surroundings): string {
+export function typeText(step: Step, { file, family }: Context): string {
   const ownType = (name: string) => `wire.OwnValue<typeof ${file.ownFunction(name)}>`;
   return valueType(step, { family, use: (name) => file.type(name), ownType });
 }

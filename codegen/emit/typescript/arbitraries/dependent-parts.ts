@@ -1,0 +1,145 @@
+import { baseOf, isProperty } from "../../../model/measure.ts";
+import type {
+  ChoiceStep,
+  Extent,
+  NumberName,
+  Part,
+  Plain,
+  Presence,
+  Step,
+  VersionModel,
+} from "../../../model/model.ts";
+
+/** A property that must fit others: its value is made freely, and then adapted. */
+export interface Dependent {
+  readonly part: Part;
+  /** The value that fits, from `value` with the independent properties and `more` with the other ones. */
+  readonly adapted: string;
+  /** Whether `more` has one value for each case of a choice. */
+  readonly choice?: ChoiceStep | undefined;
+}
+
+/** Finds the properties of an object that depend on others. */
+export class DependentParts {
+  readonly #parts: readonly Part[];
+  readonly #all: VersionModel;
+  readonly #decisive = new Map<string | undefined, ReadonlySet<Plain>>();
+  /** Expressions for flags that no property has, by their names in `more`. */
+  readonly flags: Map<string, string> = new Map<string, string>();
+  readonly dependents: readonly Dependent[];
+
+  constructor(parts: readonly Part[], all: VersionModel) {
+    this.#parts = parts;
+    this.#all = all;
+    for (const part of parts) this.#noteDecisive(part);
+    this.dependents = parts.filter(isProperty).flatMap((part) => this.#dependent(part) ?? []);
+  }
+
+  /** The numbers and texts on which other parts depend. Arbitraries should give them often. */
+  decisive(name: string | undefined): readonly Plain[] {
+    return [...(this.#decisive.get(name) ?? [])];
+  }
+
+  #noteDecisive({ step }: Part): void {
+    const note = (name: string, plains: readonly Plain[]) =>
+      this.#decisive.set(name, new Set([...(this.#decisive.get(name) ?? []), ...plains]));
+    const choice = withoutOptional(step);
+    if (choice.kind === "choice" && choice.by.kind === "part")
+      note(
+        choice.by.part,
+        choice.cases.flatMap(({ is }) => is),
+      );
+    if (step.kind === "optional" && step.by.kind === "part") note(step.by.part, step.by.is ?? [0]);
+  }
+
+  #dependent(part: Part): Dependent | undefined {
+    const { name = "", step } = part;
+    const inner = withoutOptional(step);
+    const isChoice = inner.kind === "choice" && inner.by.kind === "part";
+    const content = isChoice ? this.#chosen(inner, `more.${name}`) : this.#sharedSize(part, inner, `more.${name}`);
+    const condition = step.kind === "optional" ? this.#condition(step.by, part) : undefined;
+    if (content === undefined && condition === undefined) return undefined;
+    const value = content ?? `more.${name}`;
+    const adapted = condition === undefined ? value : `${condition} ? ${value} : undefined`;
+    return { part, adapted, choice: isChoice ? inner : undefined };
+  }
+
+  /** `undefined` if the value has a flag of its own. */
+  #condition(by: Presence, part: Part): string | undefined {
+    if (by.kind === "prefix") return undefined;
+    if (by.kind === "rest") {
+      const last = this.#parts.filter(({ step }) => step.kind === "optional" && step.by.kind === "rest");
+      this.flags.set("$count", `fc.nat(${last.length})`);
+      return `more.$count > ${last.indexOf(part)}`;
+    }
+    const earlier = this.#parts.find(({ name }) => name === by.part);
+    if (earlier !== undefined && !isProperty(earlier)) {
+      this.flags.set(`$${by.part}`, "fc.boolean()");
+      // An empty value is read as absent if its own length is the condition.
+      const isOwnLength = countingPart(baseOf(withoutOptional(part.step), this.#all)) === by.part;
+      return `more.$${by.part}${isOwnLength ? ` && more.${part.name}.length > 0` : ""}`;
+    }
+    const value = this.#valueOf(by.part);
+    const is = this.#isAmong(earlier?.step, value, by.is ?? [0]);
+    return by.is === undefined || by.isNot === true ? `!(${is})` : is;
+  }
+
+  #chosen({ by, cases }: ChoiceStep, values: string): string {
+    const part = by.kind === "part" ? by.part : "";
+    const earlier = this.#parts.find(({ name }) => name === part);
+    const choices = cases.map(({ is }, index) => {
+      return `${this.#isAmong(earlier?.step, this.#valueOf(part), is)} ? ${values}[${index}] : `;
+    });
+    return `(${choices.join("")}${values}[${cases.length}])`;
+  }
+
+  /** Lists with the same count get the length of the shortest. */
+  #sharedSize(part: Part, step: Step, value: string): string | undefined {
+    const counter = countingPart(baseOf(step, this.#all));
+    if (counter === undefined || step.kind === "scope") return undefined;
+    const sharing = this.#parts.filter((other) => {
+      return isProperty(other) && countingPart(baseOf(withoutOptional(other.step), this.#all)) === counter;
+    });
+    if (sharing.length < 2 || !sharing.includes(part)) return undefined;
+    return `${value}.slice(0, Math.min(${sharing.map(({ name }) => `more.${name}.length`).join(", ")}))`;
+  }
+
+  /** Where the value of an earlier property stands. Dependent ones are adapted first. */
+  #valueOf(name: string): string {
+    const part = this.#parts.find((one) => one.name === name);
+    const dependent = part === undefined ? undefined : this.#dependent(part);
+    return dependent === undefined ? `value.${name}` : `(${dependent.adapted})`;
+  }
+
+  #isAmong(step: Step | undefined, value: string, plains: readonly Plain[]): string {
+    const base = step === undefined ? undefined : baseOf(withoutOptional(step), this.#all);
+    const conditions = plains.map((plain) => isPlain(base, value, plain));
+    return conditions.length === 1 ? conditions.join() : `(${conditions.join(" || ")})`;
+  }
+}
+
+/** The condition that a value is a number, or the text, that a schema lists. */
+function isPlain(step: Step | undefined, value: string, plain: Plain): string {
+  if (typeof plain === "string") return `${value} === ${JSON.stringify(plain)}`;
+  if (step?.kind !== "number" || step.value === "number") return `${value} === ${plain}`;
+  if (step.value === "boolean") return plain === 0 ? `!${value}` : value;
+  return step.value === "bigint" ? `${value} === ${plain}n` : isNamed(step.names ?? [], value, plain);
+}
+
+/** A number without a name is in an object. */
+function isNamed(names: readonly NumberName[], value: string, number: number): string {
+  const name = names.find((one) => one.number === number)?.name;
+  if (name !== undefined) return `${value} === ${JSON.stringify(name)}`;
+  return `(typeof ${value} === "object" && ${value}.unknown === ${number})`;
+}
+
+function withoutOptional(step: Step): Step {
+  return step.kind === "optional" ? step.step : step;
+}
+
+/** The earlier part with the length or count of a value. */
+function countingPart(step: Step): string | undefined {
+  const isList = step.kind === "list" && step.key === undefined;
+  const extent: Extent | undefined = isList || step.kind === "bytes" ? step.extent : undefined;
+  return extent?.kind === "part" ? extent.part : undefined;
+}

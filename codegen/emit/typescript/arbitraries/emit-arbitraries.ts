@@ -1,0 +1,400 @@
+import { acceptedValues } from "../../../model/accepted-values.ts";
+import { commentText } from "../../../model/documentation.ts";
+import { baseOf, fieldsOf, fixedBits, isProperty, numberRange, typeNamed } from "../../../model/measure.ts";
+import type {
+  ChoiceStep,
+  Extent,
+  Family,
+  Lifetime,
+  Model,
+  NamedType,
+  NumberStep,
+  Part,
+  Plain,
+  SequenceType,
+  Step,
+} from "../../../model/model.ts";
+import { camelCase } from "../../../model/naming.ts";
+import { reservedWords } from "../../../schema/rules/name-rules.ts";
+import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
+import { usesOfUnused } from "../parameters.ts";
+import { literalOf } from "../schema-literals.ts";
+import { printSourceFile } from "../source-file.ts";
+import { valueType } from "../value-type.ts";
+import { hasByteConditions } from "./byte-conditions.ts";
+import { DependentParts } from "./dependent-parts.ts";
+import {
+  type SharedFunction,
+  unknownCaseExpression,
+  unknownValueExpression,
+  unnamedExpression,
+  type ValueContext,
+  valueExpression,
+} from "./value-expressions.ts";
+import { VersionConditions } from "./version-conditions.ts";
+
+/**
+ * Emits the text of `arbitraries.ts`: for every family, message and type a function that returns a fast-check
+ * arbitrary.
+ */
+export function emitArbitraries(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
+  return [{ name: "arbitraries.ts", text: new ArbitrariesFile(model, options).text() }];
+}
+
+/** A message, or a case of a union, as an object. */
+interface Owner {
+  readonly type: SequenceType;
+  /** All parts with names. */
+  readonly parts: readonly Part[];
+  /** With several tags the value has the tag as a property. */
+  readonly tags?: { readonly name: string; readonly is: readonly Plain[] } | undefined;
+}
+
+class ArbitrariesFile {
+  readonly #model: Model;
+  readonly #options: GenerateOptions;
+  readonly #conditions: VersionConditions;
+  readonly #types = new Set<string>();
+  readonly #sharedFunctions = new Set<SharedFunction>();
+  /** Names of the codec's functions, which are taken. */
+  readonly #functions = new Set<string>();
+
+  constructor(model: Model, options: GenerateOptions) {
+    this.#model = model;
+    this.#options = options;
+    this.#conditions = new VersionConditions(model);
+  }
+
+  text(): string {
+    const { families, types } = this.#model.all;
+    const functions = [
+      ...families.flatMap((family) => [
+        this.#family(family),
+        ...messagesOf(family).map((message) => this.#message(message, family)),
+        ...(family.held === undefined ? [] : [this.#held(family, family.held)]),
+      ]),
+      ...types.map((type) => this.#type(type)),
+    ];
+    const sharedFunctions = [...this.#sharedFunctions].map((name) => sharedFunctionTexts[name]);
+    return printSourceFile([...this.#imports(), ...functions, ...sharedFunctions], this.#options);
+  }
+
+  #imports(): string[] {
+    const { importExtension } = this.#options;
+    const isTypeOnly = this.#functions.size === 0;
+    const version = isTypeOnly ? "ProtocolVersion" : "type ProtocolVersion";
+    const fromCodec = [...this.#functions, ...(this.#conditions.isVersioned ? [version] : [])];
+    const codecNames = `${isTypeOnly ? "type " : ""}{ ${fromCodec.join(", ")} }`;
+    const codec = `import ${codecNames} from "./codec${importExtension}";`;
+    const names = [...this.#types].toSorted().map((name) => `  ${name},`);
+    return [
+      'import * as fc from "fast-check";',
+      ...(fromCodec.length === 0 ? [] : [codec]),
+      `import type {\n${names.join("\n")}\n} from "./messages${importExtension}";`,
+    ];
+  }
+
+  #family(family: Family): string {
+    const doc = `Any message of the family \`${family.name}\`${this.#conditions.isVersioned ? " that a version has" : ""}.`;
+    return this.#function(
+      functionName(family.typeName),
+      family.typeName,
+      this.#versionParameter,
+      [doc],
+      [`return fc.oneof(${this.#anyOf(messagesOf(family))});`],
+    );
+  }
+
+  /** The messages that a `message<L>` can hold: those that hold no messages themselves. */
+  #held(family: Family, held: ChoiceStep): string {
+    const doc = `A message of the family \`${family.name}\` that another can hold.`;
+    return this.#function(
+      heldName(family),
+      family.typeName,
+      this.#versionParameter,
+      [doc],
+      [`return fc.oneof(${this.#anyOf(ownersOf(held))});`],
+      false,
+    );
+  }
+
+  #anyOf(messages: readonly Owner[]): string {
+    return this.#oneOf(
+      messages.map(({ type }) => type),
+      undefined,
+      ({ typeName }) => `${functionName(typeName)}(${this.#conditions.isVersioned ? "version" : ""})`,
+    );
+  }
+
+  #message(message: Owner, family: Family): string {
+    const { type } = message;
+    const condition = this.#conditions.of(type);
+    const lacks = `throw new RangeError(\`version \${version} has no ${type.name}\`);`;
+    const refusal =
+      condition === "always" ? [] : condition === "never" ? [lacks] : [`if (${negated(condition)}) ${lacks}`];
+    const record = `return ${this.#record(message, type, family)}${this.#onlyWritable(message, family)};`;
+    return this.#function(
+      functionName(type.typeName),
+      type.typeName,
+      this.#versionParameter,
+      [type.doc],
+      [...refusal, ...(condition === "never" ? [] : [record])],
+    );
+  }
+
+  #onlyWritable({ parts }: Owner, { typeName }: Family): string {
+    if (!hasByteConditions({ kind: "sequence", parts }, this.#model.all)) return "";
+    this.#functions.add(`encode${typeName}`);
+    this.#sharedFunctions.add("$writable");
+    const version = this.#conditions.isVersioned ? ", version" : "";
+    return `.filter($writable((message: ${this.#use(typeName)}) => encode${typeName}(message${version})))`;
+  }
+
+  #type(type: NamedType): string {
+    const parameters = this.#conditions.differ(type.step, type) ? "version: ProtocolVersion" : "";
+    return this.#function(functionName(type.name), type.name, parameters, [type.doc], [`return ${this.#body(type)};`]);
+  }
+
+  #body(type: NamedType): string {
+    const { step, kind, example } = type;
+    if (kind === "enum" && step.kind === "number") return this.#enum(type, step);
+    if (kind === "union" && step.kind === "choice") return this.#union(type, step);
+    if (kind === "struct" && step.kind === "sequence") return this.#record({ parts: fieldsOf(step) }, type, undefined);
+    return unnamedExpression(step, { ...this.#context(undefined, []), example });
+  }
+
+  #enum(type: NamedType, step: NumberStep): string {
+    const { names = [] } = step;
+    const unknown = step.keepsUnknown === true ? [unknownValueExpression(step)] : [];
+    const value = ({ name }: { readonly name: string }) => `fc.constant(${JSON.stringify(name)} as const)`;
+    return `fc.oneof(${this.#oneOf(names, type, value, unknown)})`;
+  }
+
+  #union(type: NamedType, step: ChoiceStep): string {
+    const cases = ownersOf(step);
+    const unknown = unknownCaseExpression(step);
+    const lines = cases.map((one) => ({ ...one.type, one }));
+    const record = ({ one }: { readonly one: Owner }) => this.#record(one, one.type, undefined, "    ");
+    return `fc.oneof(${this.#oneOf(lines, type, record, unknown === undefined ? [] : [unknown])})`;
+  }
+
+  /** A choice, with one alternative on each line. Alternatives that not every version has get a condition. */
+  #oneOf<Member extends Lifetime>(
+    members: readonly Member[],
+    owner: Lifetime | undefined,
+    expression: (member: Member) => string,
+    further: readonly string[] = [],
+  ): string {
+    const lines = members.flatMap((member) => {
+      const condition = this.#conditions.of(member, owner);
+      if (condition === "never") return [];
+      return [condition === "always" ? expression(member) : `...(${condition} ? [${expression(member)}] : [])`];
+    });
+    return `\n${[...lines, ...further].map((line) => `    ${line},\n`).join("")}  `;
+  }
+
+  /** An object. Messages and cases have a `type`. */
+  #record(
+    { parts, tags }: Pick<Owner, "parts" | "tags">,
+    owner: SequenceType | Lifetime,
+    family: Family | undefined,
+    indentation = "  ",
+  ): string {
+    const fitting = new DependentParts(parts, this.#model.all);
+    const dependents = new Set(fitting.dependents.map(({ part }) => part));
+    const fields = (some: readonly Part[]) =>
+      some.map((part) => `${part.name}: ${this.#field(part, owner, fitting, this.#context(family, parts))}`);
+    const type = "typeName" in owner ? [`type: fc.constant(${JSON.stringify(owner.name)} as const)`] : [];
+    const tag = tags === undefined ? [] : [`${tags.name}: fc.constantFrom(${tags.is.map(plainText).join(", ")})`];
+    const independent = parts.filter((part) => isProperty(part) && !dependents.has(part));
+    const record = recordText([...type, ...tag, ...fields(independent)], indentation);
+    if (dependents.size === 0) return record;
+    const flags = [...fitting.flags].map(([name, expression]) => `${name}: ${expression}`);
+    const more = recordText([...flags, ...fields([...dependents])], indentation);
+    const adapted = fitting.dependents.map(({ part, adapted: text }) => `${part.name}: ${text}`);
+    const object = [`...value`, ...adapted].map((line) => `${indentation}  ${line},\n`).join("");
+    return `fc.tuple(${record}, ${more}).map(([value, more]) => ({\n${object}${indentation}}))`;
+  }
+
+  #field(part: Part, owner: Lifetime, fitting: DependentParts, context: ValueContext): string {
+    const { step, default: given } = part;
+    const isOptional = step.kind === "optional";
+    const value = this.#value(part, isOptional ? step.step : step, fitting, { ...context, example: part.example });
+    const present = isOptional && step.by.kind === "prefix" ? `fc.option(${value}, { nil: undefined })` : value;
+    const condition = this.#conditions.of(part, owner);
+    if (condition === "always") return present;
+    const types = { all: this.#model.all, family: context.family, use: (name: string) => this.#use(name) };
+    const type = valueType(isOptional ? step.step : step, types);
+    const lacking =
+      given === undefined || given === null
+        ? "fc.constant(undefined)"
+        : `fc.constant<${type}>(${literalOf(given, step, this.#model.all)})`;
+    return condition === "never" ? lacking : `${condition} ? ${present} : ${lacking}`;
+  }
+
+  #value(part: Part, step: Step, fitting: DependentParts, context: ValueContext): string {
+    if (step.kind === "choice" && step.by.kind === "part") {
+      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+      return `fc.tuple(${steps.map((one) => valueExpression(one, context)).join(", ")})`;
+    }
+    const expression = valueExpression(step, context);
+    const decisive = fitting.decisive(part.name).filter((plain) => isAccepted(plain, step, context));
+    if (decisive.length === 0) return expression;
+    return `fc.oneof(fc.constantFrom(${decisive.map(plainText).join(", ")}), ${expression})`;
+  }
+
+  #context(family: Family | undefined, parts: readonly Part[]): ValueContext {
+    const { all } = this.#model;
+    return {
+      all,
+      family,
+      call: (name) => {
+        const { step, ...type } = typeNamed(name, all);
+        return `${functionName(name)}(${this.#conditions.differ(step, type) ? "version" : ""})`;
+      },
+      callHeld: (extent) => this.#callHeld(extent, family),
+      record: (step) => this.#record({ parts: fieldsOf(step) }, { since: 1 }, family),
+      use: (name) => {
+        this.#sharedFunctions.add(name);
+        return name;
+      },
+      numberNamed: (name) => {
+        const part = parts.find((one) => one.name === name);
+        const base = part === undefined ? undefined : baseOf(part.step, all);
+        return base?.kind === "number" ? base : undefined;
+      },
+    };
+  }
+
+  /**
+   * Calls the function for messages inside another message. Generated messages never reach the limit of a longer length
+   * type.
+   */
+  #callHeld(extent: Extent, family: Family | undefined): string {
+    if (family === undefined) throw new Error("only fields of messages hold messages");
+    const version = this.#conditions.isVersioned ? "version" : "";
+    const call = `${heldName(family)}(${version})`;
+    if (extent.kind !== "prefix" || extent.number.bits > 8) return call;
+    const header = family.frame.parts.filter(({ role }) => role !== undefined);
+    const headerBits = header.reduce((sum, { step }) => sum + (fixedBits(step, this.#model.all) ?? 0), 0);
+    const byteLength = `byteLengthOf${family.typeName}`;
+    this.#functions.add(byteLength);
+    const size = `${byteLength}(message${version === "" ? "" : `, ${version}`})`;
+    return `${call}.filter((message) => ${size} <= ${numberRange(extent.number).max + BigInt(headerBits / 8)})`;
+  }
+
+  get #versionParameter(): string {
+    return this.#conditions.isVersioned ? "version: ProtocolVersion" : "";
+  }
+
+  #use(name: string): string {
+    this.#types.add(name);
+    return name;
+  }
+
+  #function(
+    name: string,
+    type: string,
+    parameters: string,
+    doc: readonly string[],
+    lines: readonly string[],
+    isExported = true,
+  ): string {
+    const unused = parameters === "" ? [] : usesOfUnused([parameters], lines.join("\n"));
+    const text = [...unused, ...lines].map((line) => `  ${line}`).join("\n");
+    const start = `${isExported ? "export " : ""}function ${name}(${parameters}): fc.Arbitrary<${this.#use(type)}> {`;
+    return ["", commentText(...doc), start, text, "}"].join("\n");
+  }
+}
+
+/** The messages of a family. The parts of a frame before the tag belong to each of them. */
+function messagesOf({ frame }: Family): readonly Owner[] {
+  if (frame.type !== undefined) return [{ type: frame.type, parts: fieldsOf(frame) }];
+  const opening = fieldsOf(frame);
+  return frame.parts
+    .flatMap(({ step }) => (step.kind === "choice" ? ownersOf(step) : []))
+    .map((owner) => {
+      return { ...owner, parts: [...opening, ...owner.parts] };
+    });
+}
+
+/** The messages or cases of a choice. */
+function ownersOf({ by, cases }: ChoiceStep): readonly Owner[] {
+  return cases.flatMap(({ is, step }) => {
+    if (step.kind !== "sequence" || step.type === undefined) return [];
+    const name = by.kind === "prefix" ? by.name : by.part;
+    const tags = is.length > 1 && name !== undefined ? { name, is } : undefined;
+    return [{ type: step.type, parts: fieldsOf(step), tags }];
+  });
+}
+
+function heldName({ typeName }: Family): string {
+  return `$held${typeName.replace(/Message$/, "")}`;
+}
+
+function recordText(lines: readonly string[], indentation: string): string {
+  const inner = `${indentation}    `;
+  const properties = lines.map((line) => `${inner}${line},\n`).join("");
+  const object = lines.length === 0 ? "{}" : `{\n${properties}${indentation}  }`;
+  return `fc.record(\n${indentation}  ${object},\n${indentation}  { noNullPrototype: true },\n${indentation})`;
+}
+
+function plainText(plain: Plain): string {
+  return typeof plain === "string" ? JSON.stringify(plain) : String(plain);
+}
+
+/** Whether a number is a value of a step. Names and flags come up often enough by themselves. */
+function isAccepted(plain: Plain, step: Step, { all, numberNamed }: ValueContext): boolean {
+  const base = baseOf(step, all);
+  if (base.kind !== "number" || base.value !== "number" || typeof plain !== "number") return false;
+  const { extent, not } = acceptedValues(step, all, numberNamed);
+  const isWithin = extent === undefined || (plain >= extent.min && plain <= extent.max);
+  return isWithin && !not.includes(String(plain));
+}
+
+/** `createSession` for `CreateSession`. Names that TypeScript or the file itself uses get an underscore. */
+function functionName(typeName: string): string {
+  const name = camelCase(typeName);
+  return reservedWords.has(name) || name === "fc" || name === "version" ? `${name}_` : name;
+}
+
+/** `version < 2` for `version >= 2` */
+function negated(condition: string): string {
+  const parts = condition.split(" && ");
+  return parts.map((part) => part.replace(/>=|</, (sign) => (sign === "<" ? ">=" : "<"))).join(" || ");
+}
+
+const sharedFunctionTexts: Readonly<Record<SharedFunction, string>> = {
+  $text: `
+/** Texts of a length in UTF-8: printable ASCII, or any characters where there is room for four bytes each. */
+function $text(min: number, max: number): fc.Arbitrary<string> {
+  const limit = (value: number) => (value === Infinity ? {} : { maxLength: value });
+  const ascii = fc.string({ unit: "grapheme-ascii", minLength: min, ...limit(max) });
+  const charactersMax = Math.floor(max / 4);
+  if (charactersMax < min) return ascii;
+  return fc.oneof(ascii, fc.string({ unit: "binary", minLength: min, ...limit(charactersMax) }));
+}`,
+  $writable: `
+/** A filter for the messages that an encoder takes. It throws the encoder's error if hardly any message passes. */
+function $writable<Message>(encode: (message: Message) => unknown): (message: Message) => boolean {
+  let refusals = 0;
+  return (message) => {
+    try {
+      encode(message);
+      refusals = 0;
+    } catch (error) {
+      if (++refusals > 10_000) throw error;
+    }
+    return refusals === 0;
+  };
+}`,
+  $matching: `
+/** Texts like a pattern, of a length in UTF-8. */
+function $matching(pattern: RegExp, min: number, max: number): fc.Arbitrary<string> {
+  const bytes = (character: string) => (character < "\u0080" ? 1 : character < "\u0800" ? 2 : character.length === 1 ? 3 : 4);
+  return fc.stringMatching(pattern).filter((text) => {
+    const length = Array.from(text).reduce((sum, character) => sum + bytes(character), 0);
+    return length >= min && length <= max;
+  });
+}`,
+};

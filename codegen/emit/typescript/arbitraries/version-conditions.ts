@@ -1,0 +1,89 @@
+import { baseOf } from "../../../model/measure.ts";
+import type { Lifetime, Model, SequenceStep, Step } from "../../../model/model.ts";
+
+/** Writes the versions that have something as a condition on `version`: `version >= 2 && version < 4`. */
+export class VersionConditions {
+  readonly #model: Model;
+  readonly #all: Lifetime;
+  readonly #isVersioned: boolean;
+  readonly #differing = new Map<Step, boolean>();
+
+  constructor(model: Model) {
+    const numbers = model.versions.map(({ number }) => number);
+    this.#model = model;
+    this.#all = { since: Math.min(...numbers), removed: Math.max(...numbers) + 1 };
+    this.#isVersioned = model.all.families.some(({ frame }) =>
+      frame.parts.some(({ role }) => role?.kind === "version"),
+    );
+  }
+
+  /** Whether functions for messages need the version as an argument. */
+  get isVersioned(): boolean {
+    return this.#isVersioned;
+  }
+
+  /**
+   * The condition under which a version of `owner` has something. Retired versions do not count. `always` and `never`
+   * stand for conditions that need no code.
+   */
+  of({ since, removed = Infinity }: Lifetime, owner: Lifetime = this.#all): "always" | "never" | string {
+    const first = Math.max(owner.since, this.#all.since);
+    const end = Math.min(owner.removed ?? Infinity, this.#all.removed ?? Infinity);
+    if (since >= end || removed <= first) return "never";
+    const parts = [
+      ...(since > first ? [`version >= ${since}`] : []),
+      ...(removed < end ? [`version < ${removed}`] : []),
+    ];
+    return parts.length === 0 ? "always" : parts.join(" && ");
+  }
+
+  /** Whether the values of a step differ between versions. `owner` is the type that it belongs to. */
+  differ(step: Step, owner?: Lifetime): boolean {
+    const known = this.#differing.get(step);
+    if (known !== undefined) return known;
+    const differs = this.#compare(step, owner);
+    this.#differing.set(step, differs);
+    return differs;
+  }
+
+  #compare(step: Step, owner: Lifetime | undefined): boolean {
+    if (step.kind === "named") {
+      const type = this.#model.all.types.find(({ name }) => name === step.name);
+      return type !== undefined && this.differ(type.step, type);
+    }
+    const base = baseOf(step, this.#model.all);
+    switch (base.kind) {
+      case "number":
+        return (base.names ?? []).some((name) => this.#comesOrGoes(name, owner));
+      case "list":
+        return this.differ(base.item) || (base.key !== undefined && this.differ(base.key));
+      case "choice":
+        return [...base.cases.map((one) => one.step), ...(base.otherwise === undefined ? [] : [base.otherwise])].some(
+          (one) => this.#caseDiffers(one, owner),
+        );
+      case "sequence":
+        return this.#partsDiffer(base, owner);
+      case "optional":
+      case "scope":
+        return this.differ(base.step);
+      case "held":
+        return this.#isVersioned;
+      default:
+        return false;
+    }
+  }
+
+  #caseDiffers(step: Step, owner: Lifetime | undefined): boolean {
+    if (step.kind !== "sequence" || step.type === undefined) return this.differ(step);
+    return this.#comesOrGoes(step.type, owner) || this.#partsDiffer(step, step.type);
+  }
+
+  #partsDiffer({ parts }: SequenceStep, owner: Lifetime | undefined): boolean {
+    return parts.some((part) => this.#comesOrGoes(part, owner) || this.differ(part.step));
+  }
+
+  #comesOrGoes(lifetime: Lifetime, owner: Lifetime | undefined): boolean {
+    const condition = this.of(lifetime, owner);
+    return condition !== "always" && condition !== "never";
+  }
+}

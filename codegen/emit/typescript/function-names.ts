@@ -1,0 +1,38 @@
+import { layoutKey } from "../../model/measure.ts";
+import type { Family } from "../../model/model.ts";
+import type { WireValue } from "../../plan/fields.ts";
+import type { MessageStep } from "../../plan/frame-parts.ts";
+import { ownerName } from "../../plan/type-names.ts";
+import type { CodecFile, Context } from "./codec-file.ts";
+import { typeText } from "./value-type.ts";
+
+/** The family whose messages are read or written. */
+export type FamilyContext = Context & { readonly family: Family };
+
+/**
+ * The base name of the functions for a value: the name of its type if that determines the bytes, else the name of the
+ * field. It ends with the suffix of the layout.
+ */
+export function compositeName({ file, version }: Context, value: WireValue): string {
+  const name = ownerName(value.step, version);
+  if (name !== undefined && value.step.checks === undefined) {
+    const { suffix } = file.typeLayout(name, version);
+    return file.nameFor(name + suffix, `type ${name} ${suffix}`);
+  }
+  // The cases of a field have its name and path, and bytes of their own.
+  return file.nameFor(
+    value.functionName,
+    `field ${value.functionName} ${value.path} ${layoutKey(value.step, version)}`,
+  );
+}
+
+/** The base name of the functions for a case of a union. */
+export function caseName(file: CodecFile, unionName: string, { type }: MessageStep): string {
+  return file.nameFor(unionName + type.name, `case ${unionName} ${type.name}`);
+}
+
+/** The type of a struct or union, not another name for it. */
+export function baseTypeText(context: Context, { step }: WireValue): string {
+  const name = ownerName(step, context.version);
+  return name === undefined ? typeText(step, context) : context.file.type(name);
+}

@@ -1,0 +1,23 @@
+import { describeChecks, describeLifetime, wireLine } from "../model/documentation.ts";
+import type { Lifetime, Part, Step } from "../model/model.ts";
+
+/** Whether a part or value is not there as long as its owner. */
+export function isYounger(part: Lifetime, owner: Lifetime): boolean {
+  return part.since !== owner.since || part.removed !== undefined || part.deprecated !== undefined;
+}
+
+/** The line of a field's docs that says what stands on the wire; `undefined` if the type says it. */
+export function partWireLine(part: Part, owner: Lifetime): string | undefined {
+  const step = part.step.kind === "optional" ? part.step.step : part.step;
+  const parts = [
+    ...wireParts(step.kind === "named" ? { ...step, notation: undefined } : step, part.unit),
+    ...(isYounger(part, owner) ? [describeLifetime(part)] : []),
+  ];
+  return parts.length === 0 ? undefined : wireLine(...parts);
+}
+
+/** The type in the notation of schemas, its unit and its own constraints. */
+export function wireParts({ notation, checks = [] }: Step, unit: string | undefined): string[] {
+  const limits = checks.flatMap((one) => describeChecks(one) ?? []);
+  return [...(notation === undefined ? [] : [notation]), ...(unit === undefined ? [] : [`unit ${unit}`]), ...limits];
+}

@@ -1,0 +1,232 @@
+import { baseOf, fieldsOf, fixedBits, isProperty } from "../model/measure.ts";
+import type { BytesStep, FloatStep, NumberStep, Part, Step } from "../model/model.ts";
+import { type BitGroup, bitGroupAt, firstPackedIndex, sharesByte, shiftOf } from "./bit-groups.ts";
+import { bytesOf } from "./constants.ts";
+import type { Field, ValuePlanner } from "./decode-values.ts";
+import {
+  compare,
+  distance,
+  type Expression,
+  type FixedField,
+  type Local,
+  literal,
+  type Offset,
+  offsetOf,
+  plus,
+} from "./decoder-operations.ts";
+import { isInVersion, isSized, scalarSize } from "./fields.ts";
+
+/** Plans the fields of a header, message, struct or case. */
+export class FieldPlanner {
+  readonly values: Map<string, Local> = new Map();
+  /** Where the fields begin, for checksums. */
+  readonly starts: Map<string, Offset> = new Map();
+  /** Plan the checksums of all that follows, innermost first. */
+  readonly checksums: ((to: Offset) => void)[] = [];
+  /** How many bits of the next byte are read already. */
+  bit = 0;
+  /** Flags have taken single bits, so the fields can end within a byte. */
+  isPacked = false;
+  readonly #body: ValuePlanner;
+  readonly #owner: string;
+  readonly #functionName: string;
+
+  /** `owner` begins the paths of the fields. */
+  constructor(body: ValuePlanner, owner: string, functionName: string) {
+    this.#body = body;
+    this.#owner = owner;
+    this.#functionName = functionName;
+  }
+
+  /** `tag` has a bounds check of its own. */
+  plan(parts: readonly Part[], tag?: Part): void {
+    const body = this.#body;
+    const present = parts.filter(isInVersion);
+    const firstFlag = firstPackedIndex(present, body.version);
+    const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
+    const firstShared = whole.findIndex((part) => part === tag || sharesByte(part, body.version));
+    const merged = firstShared === -1 ? whole : whole.slice(0, firstShared);
+    for (let index = 0; index < whole.length; index++) {
+      const part = whole[index] as Part;
+      const group = bitGroupAt(whole, index, body.version, this.bit);
+      if (part.name === undefined) this.#inline(part.step);
+      else if (group === undefined) {
+        const isChecked = (scalarSize(part.step, body.version) ?? Number.POSITIVE_INFINITY) <= body.checked;
+        this.#part(part, isChecked || part.role?.kind === "length" ? [] : this.#fixedFields(merged, index + 1));
+      } else {
+        this.#bitFields(group);
+        index += group.members.length - 1;
+      }
+    }
+    if (firstFlag === -1) return;
+    this.isPacked = true;
+    for (const part of present.slice(firstFlag)) this.values.set(part.name ?? "", this.#packed(this.#field(part)));
+  }
+
+  /** The value with all properties. A field that the version lacks has its default. */
+  record(step: Step, parts: readonly Part[]): Expression {
+    const properties = fieldsOf({ kind: "sequence", parts }).filter(isProperty);
+    const fields = properties.map((part) => {
+      const value = this.values.get(part.name ?? "");
+      if (value !== undefined) return { part, value };
+      if (part.default === undefined) return { part };
+      return { part, value: { kind: "constant", value: part.default, step: part.step } as const };
+    });
+    return { kind: "record", step, fields };
+  }
+
+  #field({ name = "", step }: Part): Field & { readonly path: string } {
+    const functionName = this.#functionName + name.charAt(0).toUpperCase() + name.slice(1);
+    return { name, path: `${this.#owner}.${name}`, step, functionName };
+  }
+
+  /** The fields of fixed size from an index on, and the length prefix or flag after them. */
+  #fixedFields(parts: readonly Part[], from: number): readonly FixedField[] {
+    const { version } = this.#body;
+    const fields: FixedField[] = [];
+    for (let part = parts[from]; part?.name !== undefined; part = parts[from + fields.length]) {
+      const base = baseOf(part.step, version);
+      const size = scalarSize(base, version);
+      const hasFlag = base.kind === "optional" && base.by.kind === "prefix";
+      const prefixBits = isSized(base) ? fixedBits(base.extent.number) : hasFlag ? 8 : undefined;
+      const first = size ?? (prefixBits === undefined ? undefined : prefixBits / 8);
+      if (first !== undefined) fields.push({ path: this.#field(part).path, size: first });
+      // What follows a length must be looked for within it.
+      if (size === undefined || part.role?.kind === "length") break;
+    }
+    return fields;
+  }
+
+  #inline(step: Step): void {
+    const body = this.#body;
+    if (step.kind === "sequence") this.plan(step.parts);
+    else if (step.kind === "scope") {
+      const content = (to: Offset) => body.fill(this.#owner, to, () => this.#inline(step.step));
+      body.region({ name: "body", path: this.#owner }, step.extent, [], content);
+    } else throw new Error(`a part without a name is a ${step.kind}`);
+  }
+
+  #part(part: Part, following: readonly FixedField[]): void {
+    const body = this.#body;
+    const field = this.#field(part);
+    const { name, path } = field;
+    const { at, end } = body;
+    const base = baseOf(part.step, body.version);
+    this.starts.set(name, at);
+    if (base.kind === "padding") {
+      const to = offsetOf(body.let(`${name}End`, "offset", { kind: "aligned", at, to: base.to }));
+      body.fail(compare(to, ">", end), "truncatedValue", path, at, end, distance(at, to));
+      body.moveTo(to);
+    } else if (
+      part.role?.kind === "constant" &&
+      base.kind === "bytes" &&
+      base.form === "bytes" &&
+      base.extent.kind === "fixed"
+    ) {
+      const { value } = part.role;
+      body.need({ path, size: base.extent.count });
+      body.skip(base.extent.count);
+      const [found, expected] = [
+        { kind: "slice", from: at, to: body.at },
+        { kind: "constant", value, step: base },
+      ] as const;
+      body.fail({ kind: "bytesDiffer", at, bytes: [...bytesOf(value)] }, "wrongBytes", path, at, found, expected);
+    } else this.#role(part, body.value(field, following), at);
+  }
+
+  #role(part: Part, local: Local, at: Offset): void {
+    const body = this.#body;
+    const { name, path, step } = this.#field(part);
+    const { role } = part;
+    this.values.set(name, local);
+    if (baseOf(step, body.version).kind !== "number") body.earlier.set(name, local);
+    if (role?.kind === "constant") {
+      const { value } = role;
+      const expected = literal(typeof value === "string" ? JSON.stringify(value) : String(value));
+      body.fail({ kind: "differs", local, value, step }, "invalidValue", path, at, local, expected);
+    } else if (role?.kind === "length") {
+      const extent = { kind: "part", part: name, scale: role.scale } as const;
+      body.end = body.span({ name: "body", path }, at, body.length("bodyLength", path, extent), extent);
+      body.checked = 0;
+    } else if (role?.kind === "check") {
+      const verify = (from: Offset, to: Offset) =>
+        body.add({ op: "checksum", name: role.function, found: local, from, to, path, at });
+      const [from, after] = [this.starts.get(role.from ?? ""), body.at];
+      if (from === undefined) this.checksums.unshift((to) => verify(after, to));
+      else verify(from, at);
+    }
+  }
+
+  /** Plans numbers that share bytes. */
+  #bitFields(group: BitGroup): void {
+    const body = this.#body;
+    const { members, size, order, rest } = group;
+    const { at, end } = body;
+    const isShort = (bytes: number) => compare(distance(at, end), "<", literal(bytes));
+    const refusals = body.branch(() => {
+      let checked = 0;
+      for (const { part, offset, step } of members) {
+        const [first, needed] = [Math.floor(offset / 8), Math.ceil((offset + step.bits) / 8)];
+        const { path } = this.#field(part);
+        if (needed > checked)
+          body.fail(isShort(needed), "truncatedValue", path, plus(at, first), end, literal(needed - first));
+        checked = needed;
+      }
+    });
+    if (size > body.checked) body.operations.push(...refusals);
+    body.checked = Math.max(size, body.checked);
+    const wordStep = unsigned(size * 8, order);
+    const word = size > 4 ? undefined : body.local(`${members[0]?.part.name}Bits`, wordStep);
+    if (word !== undefined) body.add({ op: "readNumber", into: word, step: wordStep, path: "", at });
+    for (const member of members) {
+      const field = this.#field(member.part);
+      const first = plus(at, Math.floor(member.offset / 8));
+      this.starts.set(field.name, first);
+      const local = body.interpret(field, first, (step, into) => {
+        const value: Expression =
+          word === undefined
+            ? { kind: "longBitField", step, at, bit: member.offset, order }
+            : { kind: "bitField", step, word, wordBits: size * 8, shift: shiftOf(member, group) };
+        body.add({ op: "let", into, value });
+      });
+      this.#role(member.part, local, first);
+    }
+    body.skip(rest === 0 ? size : size - 1);
+    this.bit = rest;
+  }
+
+  /** Plans a value after a flag of one bit. */
+  #packed(field: Field): Local {
+    const body = this.#body;
+    const { name, path } = field;
+    const { at } = body;
+    const base = baseOf(field.step, body.version);
+    const read = (step: NumberStep | FloatStep | BytesStep, into: Local, length?: Local) => {
+      const bits = fixedBits(step) ?? 0;
+      const size = length ?? literal(bits / 8);
+      const from = body.at;
+      body.add({ op: "readPacked", into, step, from, bit: this.bit, size, end: body.end, path, at });
+      if (length === undefined) body.moveTo(plus(from, Math.floor((this.bit + bits) / 8)));
+      else body.moveTo(offsetOf(body.let(`${name}End`, "offset", { kind: "advance", from, length })));
+      this.bit = (this.bit + bits) % 8;
+      return into;
+    };
+    if (base.kind === "optional" && base.by.kind === "prefix") {
+      const local = read(base.by.number, body.local(`${name}Flag`, base.by.number));
+      const inner = { ...field, name: `${name}Value`, step: base.step };
+      return body.optional(field, { kind: "flag", local, is: true }, () => this.#packed(inner));
+    }
+    if (base.kind === "number") return body.interpret(field, at, read);
+    if (base.kind !== "float" && base.kind !== "bytes") throw new Error(`${name} cannot follow a flag of one bit`);
+    let length: Local | undefined;
+    if (isSized(base)) {
+      length = read(base.extent.number, body.local(`${name}Length`, "length"));
+      body.refuseNegative("lengthOutOfRange", path, at, length, base.extent);
+    }
+    return body.constrain(field, read(base, body.local(name, field.step), length), at, length);
+  }
+}
+
+export function unsigned(bits: number, order: "big" | "little" = "big"): NumberStep {
+  return { kind: "number", bits, coding: "fixed", isSigned: false, order, value: "number" };
+}

@@ -1,0 +1,410 @@
+import { integerBounds } from "../model/accepted-values.ts";
+import { baseOf, checksOf } from "../model/measure.ts";
+import type {
+  BytesStep,
+  Extent,
+  NumberStep,
+  Plain,
+  Presence,
+  Range,
+  Scale,
+  ScopeStep,
+  Step,
+  VersionModel,
+} from "../model/model.ts";
+import {
+  type Condition,
+  compare,
+  distance,
+  type Expression,
+  type Failure,
+  type FixedField,
+  isSameOffset,
+  type Local,
+  literal,
+  type Offset,
+  type Operation,
+  offsetOf,
+  type Path,
+  plus,
+  sizeOf,
+} from "./decoder-operations.ts";
+import { isVarint } from "./numbers.ts";
+import { enumNameOf } from "./type-names.ts";
+
+/** A field, or an element of a list. */
+export interface Field {
+  /** The base name of its locals. */
+  readonly name: string;
+  readonly path: Path;
+  readonly step: Step;
+  /** The name of a function that only this field needs. */
+  readonly functionName: string;
+  readonly isKey?: boolean;
+}
+
+/** A function, and the earlier fields that it takes. */
+export interface Callee {
+  readonly key: string;
+  readonly outer: readonly Expression[];
+  readonly returnsEnd: boolean;
+}
+
+/** Plans the body of one function, value by value. */
+export class ValuePlanner {
+  readonly version: VersionModel;
+  operations: Operation[] = [];
+  /** Where the next value begins, and where it must end at the latest. */
+  at: Offset;
+  end: Offset;
+  /** How many bytes from `at` on a bounds check has covered. */
+  checked = 0;
+  /** Earlier fields, as lengths and conditions see them: an enum is its number. */
+  readonly earlier: Map<string, Local> = new Map();
+  readonly #calleeOf: (field: Field, caller: ValuePlanner) => Callee;
+  #locals = 0;
+
+  constructor(version: VersionModel, calleeOf: (field: Field, caller: ValuePlanner) => Callee) {
+    this.version = version;
+    this.#calleeOf = calleeOf;
+    this.at = offsetOf(this.local("start", "offset"));
+    this.end = offsetOf(this.local("end", "offset"));
+  }
+
+  local(name: string, type: Local["type"]): Local {
+    return { kind: "local", id: this.#locals++, name, type };
+  }
+
+  add(operation: Operation): void {
+    this.operations.push(operation);
+  }
+
+  let(name: string, type: Local["type"], value: Expression): Local {
+    const into = this.local(name, type);
+    this.add({ op: "let", into, value });
+    return into;
+  }
+
+  fail(
+    condition: Condition | undefined,
+    name: Failure["name"],
+    path: Path,
+    at: Offset,
+    ...details: Expression[]
+  ): void {
+    this.add({ op: "fail", condition, error: { name, path, at, details } });
+  }
+
+  /** Plans a branch, and goes back to where it began. */
+  branch(plan: () => void): readonly Operation[] {
+    const { operations, at, end, checked } = this;
+    this.operations = [];
+    plan();
+    const body = this.operations;
+    Object.assign(this, { operations, at, end, checked });
+    return body;
+  }
+
+  within(path: Path, plan: () => void): void {
+    this.add({ op: "within", path, body: this.branch(plan) });
+  }
+
+  moveTo(at: Offset, checked = 0): void {
+    this.at = at;
+    this.checked = checked;
+  }
+
+  skip(size: number): void {
+    this.moveTo(plus(this.at, size), this.checked - size);
+  }
+
+  /** Plans one bounds check for adjacent fields, unless an earlier check has covered the first. */
+  need(first: FixedField, following: readonly FixedField[] = []): void {
+    if (first.size <= this.checked) return;
+    this.add({ op: "need", at: this.at, end: this.end, fields: [first, ...following] });
+    this.checked = first.size + sizeOf(following);
+  }
+
+  requireEnd(path: Path, at: Offset = this.at, end: Offset = this.end): void {
+    if (!isSameOffset(at, end)) this.fail(compare(at, "!=", end), "trailingBytes", path, at, end);
+  }
+
+  earlierField(name: string): Local {
+    const local = this.earlier.get(name);
+    if (local === undefined) throw new Error(`the field ${name} is used before it is read`);
+    return local;
+  }
+
+  // ------------------------------------------------------------------ values
+
+  /** Plans a value. The fields in `following` share its bounds check. */
+  value(field: Field, following: readonly FixedField[] = []): Local {
+    const { name, path, step } = field;
+    const base = baseOf(step, this.version);
+    const { at } = this;
+    if (base.kind === "number")
+      return this.interpret(field, at, (raw, into) => this.number(into, raw, path, following));
+    if (base.kind === "float") {
+      const into = this.local(name, step);
+      this.need({ path, size: base.bits / 8 }, following);
+      this.add({ op: "readNumber", into, step: base, path, at });
+      this.skip(base.bits / 8);
+      return this.constrain(field, into, at);
+    }
+    if (base.kind === "bytes" || base.kind === "scope") return this.#delimited(field, base, following);
+    if (base.kind === "optional") {
+      const inner = { ...field, name: `${name}Value`, step: base.step };
+      return this.optional(field, this.#presence(field, base.by), () => this.value(inner));
+    }
+    if (base.kind === "choice" && base.by.kind === "part") {
+      const { part } = base.by;
+      const selector = this.earlierField(part);
+      const read = (one: Step) => () => this.value({ ...field, name: `${name}Value`, step: one });
+      const refuse = () => void this.fail(undefined, "unknownDiscriminator", path, at, selector, literal(part));
+      const cases = base.cases.map(({ is, step: one }) => ({ is, plan: read(one) }));
+      return this.select(field, selector, cases, base.otherwise === undefined ? refuse : read(base.otherwise));
+    }
+    if (base.kind !== "function") return this.call(field, this.#calleeOf(field, this));
+    const [into, next] = [this.local(name, step), this.local(`${name}End`, "offset")];
+    this.add({ op: "custom", into, next, name: base.name, path, at, end: this.end });
+    this.moveTo(offsetOf(next));
+    return into;
+  }
+
+  call({ name, path, step }: Omit<Field, "functionName">, { key, outer, returnsEnd }: Callee): Local {
+    const into = this.local(name, step);
+    const next = returnsEnd ? this.local(`${name}End`, "offset") : undefined;
+    this.add({ op: "call", into, next, key, outer, path, at: this.at, end: this.end, isTail: false });
+    this.moveTo(next === undefined ? this.end : offsetOf(next));
+    return into;
+  }
+
+  /** Plans a value that is there only under a condition. Optional fields and all kinds of null are this. */
+  optional({ name, step }: Field, condition: Condition, plan: () => Local, absent?: Expression): Local {
+    const [into, next] = [this.local(name, step), this.local(`${name}End`, "offset")];
+    const { at } = this;
+    let isMoved = false;
+    const body = this.branch(() => {
+      this.checked = 0;
+      this.add({ op: "set", into, value: plan(), isOptional: true });
+      isMoved = !isSameOffset(at, this.at);
+      if (isMoved) this.add({ op: "set", into: next, value: this.at });
+    });
+    this.add({ op: "declare", into, value: absent });
+    if (isMoved) this.add({ op: "declare", into: next, value: at });
+    this.add({ op: "if", condition, body });
+    if (isMoved) this.moveTo(offsetOf(next));
+    return into;
+  }
+
+  /** Plans one of several values. A branch without a value fails. */
+  select(
+    { name, step }: Pick<Field, "name" | "step">,
+    selector: Local,
+    cases: readonly { readonly is: readonly Plain[]; readonly plan: () => Expression }[],
+    otherwise: () => Expression | undefined,
+  ): Local {
+    const [into, next] = [this.local(name, step), this.local(`${name}End`, "offset")];
+    const branch = (plan: () => Expression | undefined) =>
+      this.branch(() => {
+        this.checked = 0;
+        const value = plan();
+        if (value !== undefined)
+          this.operations.push({ op: "set", into, value }, { op: "set", into: next, value: this.at });
+      });
+    this.operations.push({ op: "declare", into }, { op: "declare", into: next });
+    const branches = cases.map(({ is, plan }) => ({ is, body: branch(plan) }));
+    this.add({ op: "switch", value: selector, cases: branches, otherwise: branch(otherwise) });
+    this.moveTo(offsetOf(next));
+    return into;
+  }
+
+  #presence({ name, path }: Field, by: Presence): Condition {
+    if (by.kind === "rest") return compare(this.at, "<", this.end);
+    if (by.kind === "prefix") {
+      const local = this.number(this.local(`${name}Flag`, by.number), by.number, path);
+      return { kind: "flag", local, is: true };
+    }
+    const local = this.earlierField(by.part);
+    const base = typeof local.type === "string" ? undefined : baseOf(local.type, this.version);
+    const isFlag = base?.kind === "number" && base.value === "boolean";
+    const isNot = by.is === undefined || by.isNot === true;
+    const of = (by.is ?? [0]).map(
+      (plain): Condition =>
+        isFlag
+          ? { kind: "flag", local, is: (plain !== 0) !== isNot }
+          : compare(local, isNot ? "!=" : "==", literal(plain)),
+    );
+    return { kind: isNot ? "all" : "any", of };
+  }
+
+  // ----------------------------------------------------------------- numbers
+
+  /** Plans a number as it is on the wire. */
+  number(into: Local, step: NumberStep, path: Path, following: readonly FixedField[] = [], scale?: Scale): Local {
+    const { at } = this;
+    if (isVarint(step)) {
+      const next = this.local(`${into.name}End`, "offset");
+      this.add({ op: "readVarint", into, next, step, scale, path, at, end: this.end });
+      this.moveTo(offsetOf(next));
+    } else {
+      this.need({ path, size: step.bits / 8 }, following);
+      this.add({ op: "readNumber", into, step, scale, path, at });
+      this.skip(step.bits / 8);
+    }
+    return into;
+  }
+
+  /** Plans what follows from a number, which `read` fetches: null, the value of an enum, constraints. */
+  interpret(field: Field, at: Offset, read: (raw: NumberStep, into: Local) => void): Local {
+    const { name, path, step } = field;
+    const base = baseOf(step, this.version) as NumberStep;
+    const enumName = enumNameOf(step, this.version);
+    const raw: NumberStep = { ...base, null: undefined, value: base.value === "name" ? "number" : base.value };
+    const isPlain = enumName === undefined && base.null === undefined;
+    const number = isPlain ? this.local(name, step) : this.local(`${name}Number`, raw);
+    read(raw, number);
+    this.earlier.set(name, number);
+    if (base.null !== undefined) {
+      const isPresent = compare(number, "!=", literal(base.null));
+      return this.optional(field, isPresent, () => this.constrain(field, number, at), literal(null));
+    }
+    if (enumName === undefined) return this.constrain(field, number, at);
+    const into = this.local(name, step);
+    this.add({ op: "enum", into, name: enumName, number, keepsUnknown: base.keepsUnknown === true, path, at });
+    return this.constrain(field, into, at);
+  }
+
+  /** Plans the constraints of a value. `size` is its length or count. */
+  constrain({ path, step }: Field, local: Local, at: Offset, size: Expression = local): Local {
+    const base = baseOf(step, this.version);
+    const limit = (name: Failure["name"], value: Expression, range: Range | undefined, possible: Range) => {
+      const { min, max } = range ?? {};
+      if (min !== undefined && (possible.min === undefined || min > possible.min))
+        this.fail(compare(value, "<", literal(min)), name, path, at, value, literal(`the smallest is ${min}`));
+      if (max !== undefined && (possible.max === undefined || max < possible.max))
+        this.fail(compare(value, ">", literal(max)), name, path, at, value, literal(`the largest is ${max}`));
+    };
+    for (const { range, length, count, not = [], pattern, encodeOnly } of checksOf(step, this.version)) {
+      if (encodeOnly) continue;
+      limit("outOfRange", local, range, base.kind === "number" ? integerBounds(base) : {});
+      limit("lengthOutOfRange", size, length, { min: 0n });
+      limit("countOutOfRange", size, count, { min: 0n });
+      for (const one of not)
+        this.fail(compare(local, "==", literal(one)), "outOfRange", path, at, local, literal("which is not allowed"));
+      if (pattern !== undefined)
+        this.fail(
+          { kind: "mismatch", local, pattern },
+          "invalidValue",
+          path,
+          at,
+          local,
+          literal(`a string like ${pattern}`),
+        );
+    }
+    return local;
+  }
+
+  // ----------------------------------------------------------------- lengths
+
+  /** Plans a length or count that a prefix or an earlier field gives. */
+  length(name: string, path: Path, extent: Extract<Extent, { kind: "prefix" | "part" }>): Local {
+    const { scale } = extent;
+    if (extent.kind === "prefix") return this.number(this.local(name, "length"), extent.number, path, [], scale);
+    return this.let(name, "length", { kind: "scaled", number: this.earlierField(extent.part), scale });
+  }
+
+  refuseNegative(name: Failure["name"], path: Path, at: Offset, length: Local, extent: Extent): void {
+    if (extent.kind !== "prefix" && extent.kind !== "part") return;
+    const type = extent.kind === "prefix" ? extent.number : this.earlierField(extent.part).type;
+    const number = typeof type === "string" ? undefined : baseOf(type, this.version);
+    if (number?.kind === "number" && !number.isSigned && extent.scale.more <= 0) return;
+    this.fail(compare(length, "<", literal(0)), name, path, at, length, literal("the smallest is 0"));
+  }
+
+  /** Plans the end of `length` bytes from here on. The value began at `at`. */
+  span(
+    { name, path }: Pick<Field, "name" | "path">,
+    at: Offset,
+    length: Local,
+    extent: Extent,
+    following: readonly FixedField[] = [],
+  ): Offset {
+    const into = this.local(`${name}End`, "offset");
+    this.refuseNegative("lengthOutOfRange", path, at, length, extent);
+    this.add({ op: "span", into, from: this.at, length, end: this.end, following, path, at });
+    return offsetOf(into);
+  }
+
+  /** Plans where some bytes end, and with `content` what is in them. */
+  region<Result>(
+    field: Pick<Field, "name" | "path">,
+    extent: Extent,
+    following: readonly FixedField[],
+    content: (to: Offset, length: Expression) => Result,
+  ): Result {
+    const { name, path } = field;
+    const { at, end } = this;
+    let [to, checked, length]: [Offset, number, Local?] = [end, 0];
+    if (extent.kind === "prefix" || extent.kind === "part") {
+      length = this.length(`${name}Length`, path, extent);
+      [to, checked] = [this.span(field, at, length, extent, following), sizeOf(following)];
+    } else if (extent.kind === "fixed") {
+      this.need({ path, size: extent.count }, following);
+      [to, checked] = [plus(at, extent.count), this.checked - extent.count];
+    } else if (extent.kind === "stop") {
+      to = offsetOf(this.local(`${name}End`, "offset"));
+      this.add({ op: "find", into: to.base, byte: extent.byte, path, at, end });
+    } else if (extent.before > 0)
+      to = offsetOf(this.let(`${name}End`, "offset", { kind: "max", of: [at, plus(end, -extent.before)] }));
+    const result = content(to, length ?? distance(at, to));
+    this.moveTo(extent.kind === "stop" ? plus(to, 1) : to, checked);
+    return result;
+  }
+
+  /** Plans values that must fill the bytes up to `to`. */
+  fill<Result>(path: Path, to: Offset, plan: () => Result): Result {
+    const { end } = this;
+    [this.end, this.checked] = [to, 0];
+    const result = plan();
+    this.requireEnd(path);
+    this.end = end;
+    return result;
+  }
+
+  #delimited(field: Field, base: BytesStep | ScopeStep, following: readonly FixedField[]): Local {
+    const { name, path, step } = field;
+    const { at } = this;
+    const { extent } = base;
+    if (base.kind === "bytes" && base.form === "utf8" && extent.kind === "stop") {
+      const [into, next] = [this.local(name, step), this.local(`${name}End`, "offset")];
+      this.add({ op: "readTerminatedString", into, next, byte: extent.byte, path, at, end: this.end });
+      this.moveTo(offsetOf(next));
+      return this.constrain(field, into, at, distance(at, offsetOf(next, -1)));
+    }
+    const content = (localName: string, type: Step, to: Offset, length: Expression): Local => {
+      if (base.kind === "scope") {
+        const value = this.fill(path, to, () => this.value({ ...field, name: localName, step: base.step }));
+        return base.step.kind === "held" ? this.constrain(field, value, at, length) : value;
+      }
+      const [into, from, byte] = [this.local(localName, type), this.at, base.fill];
+      const last =
+        byte === undefined ? to : offsetOf(this.let(`${name}End`, "offset", { kind: "trim", from, to, byte }));
+      this.add({ op: "readBytes", into, form: base.form, from, to: last, isKey: field.isKey, path, at });
+      this.moveTo(to);
+      return this.constrain(field, into, at, byte === undefined ? length : distance(from, last));
+    };
+    if (extent.kind !== "prefix" || extent.null === undefined)
+      return this.region(field, extent, following, (to, length) => content(name, step, to, length));
+    const length = this.length(`${name}Length`, path, extent);
+    const inner = { name: `${name}Value`, path };
+    const type = { ...base, extent: { ...extent, null: undefined } };
+    const plan = () => content(inner.name, type, this.span(inner, at, length, extent), length);
+    return this.optional(field, compare(length, "!=", nullLength(extent.null, extent.scale)), plan, literal(null));
+  }
+}
+
+/** The length or count that the number for null gives. */
+export function nullLength(number: number, { times, more }: Scale): Expression {
+  return literal(number * times - more);
+}

@@ -1,0 +1,214 @@
+import type { BytesStep, FloatStep, NumberStep, Part, Plain, Scale, Step } from "../model/model.ts";
+import type { SchemaValue } from "../schema/document.ts";
+
+/**
+ * What the decoders of a schema do, as plain data. The plan fixes the functions, the order of all checks, and the path, offset and text
+ * of each error. A printer only spells the operations in its language.
+ *
+ * There is no moving cursor: a position is a local plus a constant. A local is assigned once, unless `declare` introduces it.
+ */
+export interface DecoderPlan {
+  /** By key. */
+  readonly functions: Readonly<Record<string, DecoderFunction>>;
+  /** The key of the function that reads a frame after its magic and version: `entries[family][version]`. */
+  readonly entries: Readonly<Record<string, Readonly<Record<number, string>>>>;
+}
+
+export interface DecoderFunction {
+  /** `Member`, `CreateSessionV2`. Two functions can want the same name. */
+  readonly name: string;
+  readonly family: string;
+  readonly version: number;
+  readonly result: Step;
+  /** `start`, `end`, then the earlier fields that it uses. */
+  readonly parameters: readonly Local[];
+  /** The caller knows the path of the value, and the paths in the body are relative to it. */
+  readonly isNested: boolean;
+  /** It returns the end of the value too. */
+  readonly returnsEnd: boolean;
+  readonly body: readonly Operation[];
+}
+
+export interface Local {
+  readonly kind: "local";
+  /** Unique in its function, which the name need not be. */
+  readonly id: number;
+  readonly name: string;
+  /** An `offset` fits the frame. A `length` comes from the wire, and can be negative or far too great. */
+  readonly type: "offset" | "length" | Step;
+  /** The only values that it can have. */
+  readonly oneOf?: readonly Plain[];
+}
+
+export interface Offset {
+  readonly kind: "offset";
+  readonly base: Local;
+  readonly delta: number;
+}
+
+/** A text, the path of the function's own value, or that of one of its elements. */
+export type Path =
+  | string
+  | { readonly kind: "own" }
+  | { readonly kind: "element"; readonly index: Local }
+  | { readonly kind: "entry"; readonly key: Local };
+
+export type Expression =
+  | Local
+  | Offset
+  | Readonly<
+      | { kind: "literal"; value: number | bigint | string | boolean | null }
+      /** A constant or default of the schema. */
+      | { kind: "constant"; value: SchemaValue; step: Step }
+      | { kind: "scaled"; number: Local; scale: Scale }
+      | { kind: "distance"; from: Offset; to: Offset }
+      | { kind: "advance"; from: Offset; length: Local }
+      | { kind: "max"; of: readonly Offset[] }
+      | { kind: "aligned"; at: Offset; to: number }
+      /** The end of some bytes without the filler after them. */
+      | { kind: "trim"; from: Offset; to: Offset; byte: number }
+      /** How many elements of at least so many bits fit. */
+      | { kind: "capacity"; from: Offset; to: Offset; bits: number }
+      | { kind: "count"; list: Local }
+      | { kind: "byte"; at: Offset }
+      | { kind: "slice"; from: Offset; to: Offset }
+      /** Bytes as a string, without a check. */
+      | { kind: "tagText"; from: Offset; to: Expression }
+      /** Bits of a word of up to 32 bits, and of a longer one. */
+      | { kind: "bitField"; step: NumberStep; word: Local; wordBits: number; shift: number }
+      | { kind: "longBitField"; step: NumberStep; at: Offset; bit: number; order: "big" | "little" }
+      | { kind: "record"; step: Step; fields: readonly { readonly part: Part; readonly value?: Expression }[] }
+      | { kind: "unknownCase"; tag: Local; bytes: Expression }
+    >;
+
+export type Condition = Readonly<
+  | { kind: "compare"; left: Expression; operator: "<" | ">" | ">=" | "==" | "!="; right: Expression }
+  | { kind: "all" | "any"; of: readonly Condition[] }
+  | { kind: "flag"; local: Local; is: boolean }
+  | { kind: "mismatch"; local: Local; pattern: string }
+  | { kind: "differs"; local: Local; value: SchemaValue; step: Step }
+  | { kind: "bytesDiffer"; at: Offset; bytes: readonly number[] }
+>;
+
+/** An error, named as the function of the runtime that makes it. */
+export interface Failure {
+  readonly name:
+    | "truncatedValue"
+    | "truncatedEntries"
+    | "trailingBytes"
+    | "unknownDiscriminator"
+    | "outOfRange"
+    | "lengthOutOfRange"
+    | "countOutOfRange"
+    | "invalidValue"
+    | "wrongBytes";
+  readonly path: Path;
+  readonly at: Offset;
+  readonly details: readonly Expression[];
+}
+
+/** A field of fixed size. Adjacent ones share one bounds check. */
+export interface FixedField {
+  readonly path: Path;
+  readonly size: number;
+}
+
+/** `into` gets the value and `next` its end; each is absent if nothing uses it. An error names `path` and `at`. */
+interface Read {
+  readonly into?: Local | undefined;
+  readonly next?: Local | undefined;
+  readonly path: Path;
+  readonly at: Offset;
+}
+
+export type Operation = ReadOperation | ControlOperation;
+
+export type ReadOperation = Readonly<
+  /** Fails for the first field that does not fit before `end`. */
+  | { op: "need"; at: Offset; end: Offset; fields: readonly FixedField[] }
+  /** The end of `length` bytes that begin at `from`. Fails unless they and the following fields fit. */
+  | (Read & { op: "span"; into: Local; from: Offset; length: Local; end: Offset; following: readonly FixedField[] })
+  /** The offset of a terminator. */
+  | (Read & { op: "find"; into: Local; byte: number; end: Offset })
+  /** Fails for a bool other than 0 and 1, and for an unsafe integer. With `scale` the number becomes a length. */
+  | (Read & { op: "readNumber"; step: NumberStep | FloatStep; scale?: Scale | undefined })
+  | (Read & { op: "readVarint"; step: NumberStep; end: Offset; scale?: Scale | undefined })
+  /** Fails for invalid UTF-8. */
+  | (Read & { op: "readBytes"; form: BytesStep["form"]; from: Offset; to: Offset; isKey?: boolean | undefined })
+  | (Read & { op: "readTerminatedString"; into: Local; byte: number; end: Offset })
+  /** A flag, or `size` bytes, that begin `bit` bits into the byte `from`. */
+  | (Read & {
+      op: "readPacked";
+      step: NumberStep | FloatStep | BytesStep;
+      from: Offset;
+      bit: number;
+      size: Expression;
+      end: Offset;
+    })
+  | { op: "requirePackedEnd"; path: Path; at: Offset; bit: number; end: Offset }
+  | (Read & { op: "enum"; name: string; number: Local; keepsUnknown: boolean })
+  | (Read & { op: "custom"; name: string; end: Offset })
+>;
+
+export type ControlOperation = Readonly<
+  | (Read & { op: "call"; key: string; end: Offset; outer: readonly Expression[]; isTail: boolean })
+  | { op: "checksum"; name: string; found: Local; from: Offset; to: Offset; path: Path; at: Offset }
+  | { op: "let"; into: Local; value: Expression }
+  | { op: "declare"; into: Local; value?: Expression | undefined }
+  /** `isOptional`: the local can also be absent or null, which the value cannot. */
+  | { op: "set"; into: Local; value: Expression; isOptional?: boolean }
+  /** `count` is known to fit the frame. */
+  | { op: "newList"; into: Local; item: Step; isMap: boolean; count?: Local | undefined }
+  | { op: "append"; list: Local; value: Local; index?: Local | undefined; key?: Local | undefined }
+  | { op: "fail"; condition?: Condition | undefined; error: Failure }
+  | { op: "if"; condition: Condition; body: readonly Operation[] }
+  | {
+      op: "switch";
+      value: Local;
+      cases: readonly { readonly is: readonly Plain[]; readonly body: readonly Operation[] }[];
+      otherwise: readonly Operation[];
+    }
+  | { op: "loop"; index: Local; condition?: Condition | undefined; body: readonly Operation[] }
+  | { op: "breakIf"; condition: Condition }
+  /** The paths of errors in the body are relative to `path`. */
+  | { op: "within"; path: Path; body: readonly Operation[] }
+  | { op: "return"; value: Expression; end?: Offset | undefined }
+>;
+
+export type OperationOf<Name extends Operation["op"]> = Extract<Operation, { readonly op: Name }>;
+
+export function offsetOf(base: Local, delta = 0): Offset {
+  return { kind: "offset", base, delta };
+}
+
+export function plus({ base, delta }: Offset, size: number): Offset {
+  return offsetOf(base, delta + size);
+}
+
+export function isSameOffset(one: Offset, other: Offset): boolean {
+  return one.base.id === other.base.id && one.delta === other.delta;
+}
+
+export function literal(value: number | bigint | string | boolean | null): Expression {
+  return { kind: "literal", value };
+}
+
+export function distance(from: Offset, to: Offset): Expression {
+  return from.base.id === to.base.id ? literal(to.delta - from.delta) : { kind: "distance", from, to };
+}
+
+export function compare(left: Expression, operator: "<" | ">" | ">=" | "==" | "!=", right: Expression): Condition {
+  return { kind: "compare", left, operator, right };
+}
+
+export function sizeOf(fields: readonly FixedField[]): number {
+  return fields.reduce((sum, { size }) => sum + size, 0);
+}
+
+/** All operations, with those in branches and loops. */
+export function flattened(operations: readonly Operation[]): readonly Operation[] {
+  return operations.flatMap((one) => {
+    if (one.op === "switch") return [one, ...flattened([...one.cases.flatMap(({ body }) => body), ...one.otherwise])];
+    return "body" in one ? [one, ...flattened(one.body)] : [one];
+  });
+}

@@ -1,0 +1,110 @@
+import { baseOf, fieldsOf, fixedBits, isProperty } from "../model/measure.ts";
+import type { BytesStep, Extent, Part, ScopeStep, SequenceStep, Step, VersionModel } from "../model/model.ts";
+
+/** A value in a frame for which code is emitted: a field, or an entry of a list or map. */
+export interface WireValue {
+  /** Name of the field; `undefined` inside a list or map. */
+  readonly field: string | undefined;
+  /** The base name of local variables for the value. */
+  readonly name: string;
+  /** Literal of the value's path: `"Query.payload"`, or `".payload"` and `""` within a type. */
+  readonly path: string;
+  readonly step: Step;
+  /** The base name of functions that only this value needs: `QueryPayload`. */
+  readonly functionName: string;
+  /** Whether the value is the key of a map. Keys are often repeated, so their texts are cached. */
+  readonly isKey?: boolean;
+}
+
+/** A stretch of bytes whose presence is checked before it is read. Adjacent stretches share one check. */
+export interface Stretch {
+  readonly value: WireValue;
+  readonly size: number;
+}
+
+/** The names that all functions for the fields of a message, struct or case share. */
+export interface FieldOwner {
+  /** `Query` for a message; empty for types, whose paths are relative. */
+  readonly pathPrefix: string;
+  /** `Query` or `LogRecordCommand`, with the suffix of the layout. */
+  readonly functionName: string;
+  readonly parts: readonly Part[];
+  /** Decoders can pass over bytes behind the fields of a message. */
+  readonly isMessage?: boolean;
+  /** Parts of the head of the frame, if they are written with the fields. */
+  readonly head?: ReadonlySet<Part>;
+  /** The tag, which is read apart. */
+  readonly tag?: Part;
+}
+
+/** A field as a value on the wire, without the flag of an optional one. */
+export function fieldValue(part: Part, owner: FieldOwner): WireValue {
+  const { name = "", step } = part;
+  return {
+    field: name,
+    name,
+    path: JSON.stringify(`${owner.head?.has(part) ? "frame" : owner.pathPrefix}.${name}`),
+    step: step.kind === "optional" ? step.step : step,
+    functionName: owner.functionName + name.charAt(0).toUpperCase() + name.slice(1),
+  };
+}
+
+/** An entry of a list or map. Its path is empty, because the reader of the list or map adds the rest. */
+export function anonymousValue(step: Step, name: string, functionName: string): WireValue {
+  return { field: undefined, name, path: '""', step, functionName };
+}
+
+/** Whether a version has a part. */
+export function isInVersion({ step }: Part): boolean {
+  return step.kind !== "lacking";
+}
+
+/** Whether a part is a flag, or begins with one. */
+export function isFlag({ step }: Part, version: VersionModel): boolean {
+  if (step.kind === "optional") return true;
+  const base = baseOf(step, version);
+  return base.kind === "number" && base.value === "boolean";
+}
+
+/** Size in bytes of a value that always has the same and needs no function of its own; else `undefined`. */
+export function scalarSize(step: Step, version: VersionModel): number | undefined {
+  const base = baseOf(step, version);
+  const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
+  const bits = isScalar ? fixedBits(base) : undefined;
+  return bits === undefined ? undefined : bits / 8;
+}
+
+/**
+ * Whether a part has a fixed size and lies within bytes that are known to be there. Then the stretches behind it were
+ * checked with it. Collecting them again for each part would take time that grows with the square of the parts.
+ */
+export function isChecked({ step }: Part, checked: number, version: VersionModel): boolean {
+  const size = step.kind === "optional" ? undefined : scalarSize(step, version);
+  return size !== undefined && size <= checked;
+}
+
+type Prefix = Extract<Extent, { readonly kind: "prefix" }>;
+
+/** A value that is written as a length and its content. */
+export type SizedStep = (BytesStep | ScopeStep) & { readonly extent: Prefix };
+
+export function isSized(step: Step): step is SizedStep {
+  return (step.kind === "bytes" || step.kind === "scope") && step.extent.kind === "prefix";
+}
+
+/** A value whose length can stand for null. */
+export type NullableStep = SizedStep & { readonly extent: { readonly null: number } };
+
+export function isNullable(step: Step): step is NullableStep {
+  return isSized(step) && step.extent.null !== undefined;
+}
+
+/** Size in bytes of a length or count; 0 for a value that reaches to the end of the frame. */
+export function prefixSize(extent: Extent): number {
+  return extent.kind === "prefix" ? extent.number.bits / 8 : 0;
+}
+
+/** The properties of the value of a sequence. */
+export function propertiesOf(step: SequenceStep): readonly Part[] {
+  return fieldsOf(step).filter(isProperty);
+}

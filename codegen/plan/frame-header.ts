@@ -1,0 +1,25 @@
+import type { Model, NumberStep, VersionModel } from "../model/model.ts";
+import { partWith } from "./frame-parts.ts";
+
+/** What begins every frame: bytes that are always the same, then the number of the version. */
+export interface Header {
+  readonly magic: readonly number[];
+  readonly version: NumberStep | undefined;
+  readonly size: number;
+}
+
+/** The header, which is the same for all families. */
+export function headerOf(model: Model): Header {
+  const [family] = model.all.families;
+  if (family === undefined) return { magic: [], version: undefined, size: 0 };
+  const magic = [...(partWith(family.frame, "magic")?.role.value ?? "")].map((character) => character.charCodeAt(0));
+  const step = partWith(family.frame, "version")?.part.step;
+  const version = step?.kind === "number" ? step : undefined;
+  return { magic, version, size: magic.length + (version === undefined ? 0 : version.bits / 8) };
+}
+
+/** The number that frames of a version carry. */
+export function wireNumberOf(version: VersionModel): number {
+  const [family] = version.families;
+  return (family === undefined ? undefined : partWith(family.frame, "version")?.role.value) ?? version.number;
+}

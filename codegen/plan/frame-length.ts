@@ -1,0 +1,55 @@
+import { baseOf, fixedBits } from "../model/measure.ts";
+import type { Family, Model, NumberStep, Part, Scale, VersionModel } from "../model/model.ts";
+import { isInVersion } from "./fields.ts";
+import { headerOf } from "./frame-header.ts";
+import { messagesIn } from "./frame-parts.ts";
+import { frameOwner } from "./framed-messages.ts";
+
+/** Where frames have the length of all that follows. */
+export interface LengthField {
+  readonly name: string;
+  /** The bytes before the number. */
+  readonly offset: number;
+  readonly number: NumberStep;
+  readonly scale: Scale;
+}
+
+/** Where frames have their length: one place without a family if the frames of all begin alike, else one for each that has it. */
+export function lengthFields(
+  model: Model,
+): readonly { readonly family: Family | undefined; readonly place: LengthField }[] {
+  const places = model.all.families.map((family) => ({ family, place: lengthField(model, family) }));
+  const found = places.flatMap(({ family, place }) => (place === undefined ? [] : [{ family, place }]));
+  const [first] = found;
+  const isSame = found.every(({ place }) => JSON.stringify(place) === JSON.stringify(first?.place));
+  return first !== undefined && isSame && found.length === places.length
+    ? [{ family: undefined, place: first.place }]
+    : found;
+}
+
+/** The place that all messages of a family have in common, in every version. */
+function lengthField(model: Model, family: Family): LengthField | undefined {
+  const places = model.versions.flatMap((version) =>
+    messagesIn(version, family).map(({ type }) => {
+      const { parts } = frameOwner(version, family, type.name, "");
+      return lengthFieldIn(parts, version, headerOf(model).size);
+    }),
+  );
+  const [first] = places;
+  return places.every((place) => JSON.stringify(place) === JSON.stringify(first)) ? first : undefined;
+}
+
+function lengthFieldIn(parts: readonly Part[], version: VersionModel, start: number): LengthField | undefined {
+  let bits = start * 8;
+  for (const { name = "", role, step } of parts.filter(isInVersion)) {
+    const base = baseOf(step, version);
+    if (role?.kind === "length" && base.kind === "number") {
+      const { notation: _, checks: __, ...number } = base;
+      return base.longer === undefined ? { name, offset: bits / 8, number, scale: role.scale } : undefined;
+    }
+    const size = fixedBits(step, version);
+    if (size === undefined) return undefined;
+    bits += size;
+  }
+  return undefined;
+}

@@ -1,0 +1,101 @@
+import { sequencesOf } from "../model/measure.ts";
+import type {
+  ChoiceStep,
+  Family,
+  Model,
+  Part,
+  Role,
+  SequenceStep,
+  SequenceType,
+  VersionModel,
+} from "../model/model.ts";
+
+/** A message, with the parts that stand behind its tag. */
+export type MessageStep = SequenceStep & { readonly type: SequenceType };
+
+/** The messages of a family in one version. */
+export function messagesIn(version: VersionModel, family: Family): readonly MessageStep[] {
+  return messagesOf(bodyIn(version, family));
+}
+
+/** A frame without what begins the frames of all families: magic and version. */
+export function bodyIn(version: VersionModel, { name }: Family): SequenceStep {
+  const { frame } = familyIn(version, name);
+  let body = bodies.get(frame);
+  if (body === undefined) {
+    const parts = frame.parts.filter(({ role }) => role?.kind !== "magic" && role?.kind !== "version");
+    body = { ...frame, parts };
+    bodies.set(frame, body);
+  }
+  return body;
+}
+
+const bodies = new WeakMap<SequenceStep, SequenceStep>();
+
+export function messageIn(version: VersionModel, family: Family, name: string): MessageStep {
+  const message = findMessage(version, family, name);
+  if (message === undefined) throw new Error(`version ${version.number} has no message ${name}`);
+  return message;
+}
+
+/** The message in one version; `undefined` if it lacks the message. */
+export function findMessage(version: VersionModel, family: Family, name: string): MessageStep | undefined {
+  const body = bodyIn(version, family);
+  let messages = messagesByBody.get(body);
+  if (messages === undefined) {
+    messages = new Map(messagesOf(body).map((message) => [message.type.name, message]));
+    messagesByBody.set(body, messages);
+  }
+  return messages.get(name);
+}
+
+/** A search each time would take the square of the number of messages. */
+const messagesByBody = new WeakMap<SequenceStep, ReadonlyMap<string, MessageStep>>();
+
+export function familyIn({ families, number }: VersionModel, name: string): Family {
+  const family = families.find((candidate) => candidate.name === name);
+  if (family === undefined) throw new Error(`version ${number} has no family ${name}`);
+  return family;
+}
+
+/** The messages of a frame, or those that another message can hold. */
+export function messagesOf(step: SequenceStep | ChoiceStep): readonly MessageStep[] {
+  let messages = messagesByStep.get(step);
+  if (messages === undefined) {
+    messages = sequencesOf(step).filter(isMessage);
+    messagesByStep.set(step, messages);
+  }
+  return messages;
+}
+
+const messagesByStep = new WeakMap<SequenceStep | ChoiceStep, readonly MessageStep[]>();
+
+function isMessage(step: SequenceStep): step is MessageStep {
+  return step.type !== undefined;
+}
+
+/** The choice between the messages of a frame; `undefined` if there is only one message. */
+export function choiceOf({ parts }: SequenceStep): ChoiceStep | undefined {
+  const step = parts.at(-1)?.step;
+  return step?.kind === "choice" && parts.at(-1)?.name === undefined ? step : undefined;
+}
+
+/** The part of a frame with one role, and the role. */
+export function partWith<Kind extends Role["kind"]>(
+  { parts }: SequenceStep,
+  kind: Kind,
+): { readonly part: Part; readonly role: Extract<Role, { readonly kind: Kind }> } | undefined {
+  for (const part of parts) {
+    if (part.role !== undefined && isOf(part.role, kind)) return { part, role: part.role };
+  }
+  return undefined;
+}
+
+function isOf<Kind extends Role["kind"]>(role: Role, kind: Kind): role is Extract<Role, { readonly kind: Kind }> {
+  return role.kind === kind;
+}
+
+/** Whether frames say the version in which they are written. */
+export function isVersioned({ versions }: Model): boolean {
+  return versions.some(({ families }) => families.some(({ frame }) => partWith(frame, "version") !== undefined));
+}

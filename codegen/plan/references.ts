@@ -1,0 +1,79 @@
+import { fieldsOf } from "../model/measure.ts";
+import type { Extent, Part, Step } from "../model/model.ts";
+
+/** The earlier parts that a step uses, from outside of it. Named types use none. */
+export function referencesOf(step: Step): ReadonlySet<string> {
+  return new Set(namesIn(step));
+}
+
+/** The parts of a sequence that others of it use. */
+export function referencesWithin(parts: readonly Part[]): ReadonlySet<string> {
+  return new Set(parts.flatMap((part) => namesIn(part.step)));
+}
+
+function namesIn(step: Step): readonly string[] {
+  switch (step.kind) {
+    case "bytes":
+      return namesOf(step.extent);
+    case "list":
+      return [...namesOf(step.extent), ...namesIn(step.item), ...(step.key === undefined ? [] : namesIn(step.key))];
+    case "scope":
+      return [...namesOf(step.extent), ...namesIn(step.step)];
+    case "optional":
+      return [...(step.by.kind === "part" ? [step.by.part] : []), ...namesIn(step.step)];
+    case "choice": {
+      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
+      return [
+        ...(step.by.kind === "part" ? [step.by.part] : []),
+        ...(step.size === undefined ? [] : namesOf(step.size)),
+        ...steps.flatMap(namesIn),
+      ];
+    }
+    case "sequence": {
+      const own = new Set(step.parts.map(({ name }) => name));
+      return step.parts.flatMap((part) => namesIn(part.step)).filter((name) => !own.has(name));
+    }
+    default:
+      return [];
+  }
+}
+
+function namesOf(extent: Extent): readonly string[] {
+  return extent.kind === "part" ? [extent.part] : [];
+}
+
+/** How the parts of a sequence use a number as their length or count. */
+export interface Uses {
+  /** The number of places that say what it is. */
+  readonly count: number;
+  /** Whether such a place can be absent. */
+  readonly isConditional: boolean;
+  /** Whether elements of a list use it, each for itself. */
+  readonly isInElements: boolean;
+}
+
+export function usesOf(name: string, parts: readonly Part[]): Uses {
+  const uses = { count: 0, isConditional: false, isInElements: false };
+  const look = (step: Step, isConditional: boolean): void => {
+    if ("extent" in step && step.extent.kind === "part" && step.extent.part === name) {
+      uses.count++;
+      uses.isConditional ||= isConditional;
+    }
+    if (step.kind === "list") uses.isInElements ||= namesIn(step.item).includes(name);
+    if (step.kind === "scope") look(step.step, isConditional);
+    if (step.kind === "optional") look(step.step, true);
+    if (step.kind === "sequence") for (const part of step.parts) look(part.step, isConditional);
+    if (step.kind === "choice") {
+      for (const one of step.cases) look(one.step, true);
+      if (step.otherwise !== undefined) look(step.otherwise, true);
+    }
+  };
+  for (const part of parts) look(part.step, false);
+  return uses;
+}
+
+/** The names of the parts at which a checksum among some parts begins. */
+export function checksumStarts(parts: readonly Part[]): ReadonlySet<string | undefined> {
+  const fields = fieldsOf({ kind: "sequence", parts });
+  return new Set(fields.flatMap(({ role }) => (role?.kind === "check" ? [role.from] : [])));
+}
