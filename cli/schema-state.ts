@@ -59,7 +59,7 @@ export async function readLockOf({ file, document }: LoadedSchema, output: Comma
   const text = await readIfThere(path);
   if (text === undefined) return { kind: "absent", path, lock: undefined };
   try {
-    return { kind: "present", path, lock: parseLock(text, document.protocol) };
+    return { kind: "present", path, lock: parseLock(text, document.protocol, document) };
   } catch (error) {
     if (!(error instanceof LockError)) throw error;
     output.printError(`${path} cannot be used: ${error.message}`);

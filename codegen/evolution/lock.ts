@@ -5,6 +5,7 @@ import { mergeConflictIn } from "../text-file.ts";
 import type { Baseline } from "./baseline.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
 import { exampleDigests } from "./examples.ts";
+import { keyOrders } from "./key-orders.ts";
 import { lockShape } from "./lock-shape.ts";
 import { resolveProjection } from "./projected-version.ts";
 import { projectVersion, type TagProjection, type VersionProjection } from "./projection.ts";
@@ -50,23 +51,33 @@ export function lockPathOf(schema: string): string {
   return `${schema.replace(/\.ya?ml$/, "")}.lock.json`;
 }
 
-/** Parses the lock of a protocol, and checks its shape, its digests and its references to types. Throws LockError. */
-export function parseLock(text: string, protocol: string): Lock {
+/**
+ * Parses the lock of a protocol, and checks its shape, its digests and its references to types. Throws LockError. The schema
+ * helps to read a lock whose keys a formatter has sorted.
+ */
+export function parseLock(text: string, protocol: string, document?: SchemaDocument): Lock {
   const lock = parseShape(text);
   if (lock.protocol !== protocol) {
     throw new LockError(`it is that of the protocol ${lock.protocol}, and the schema is ${protocol}; rename neither`);
   }
-  for (const [number, locked] of Object.entries(lock.versions)) {
-    const digests = readDigests(number, locked.projection);
-    for (const key of ["wire", "accept", "source"] as const) {
-      if (digests[key] === locked[key]) continue;
-      throw new LockError(
-        `version ${number} says ${key} ${locked[key].slice(0, 15)}…, and what it holds gives ${digests[key].slice(0, 15)}…: it was edited; ${wayOut(number)}`,
-      );
-    }
-    checkTakenHas(lock.taken, number, locked.projection);
+  const versions = Object.entries(lock.versions).map(([number, locked]) => {
+    const projection = checkedProjection(number, locked, document);
+    checkTakenHas(lock.taken, number, projection);
+    return [number, { ...locked, projection }] as const;
+  });
+  return { ...lock, versions: Object.fromEntries(versions) };
+}
+
+/** The projection of a locked version, with its keys in the order that gives its digests. */
+function checkedProjection(number: string, locked: LockedVersion, document?: SchemaDocument): VersionProjection {
+  let problem: string | undefined;
+  for (const projection of keyOrders(locked.projection, document, Number(number))) {
+    const digests = readDigests(number, projection);
+    const key = (["wire", "accept", "source"] as const).find((one) => digests[one] !== locked[one]);
+    if (key === undefined) return projection;
+    problem = `${key} ${locked[key].slice(0, 15)}…, and what it holds gives ${digests[key].slice(0, 15)}…`;
   }
-  return lock;
+  throw new LockError(`version ${number} says ${problem}: it was edited; ${wayOut(number)}`);
 }
 
 /** The text of the lock file. Equal locks give the same text. */

@@ -399,7 +399,8 @@ function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]
 
 type Tagged = readonly [string, { readonly tag?: TagProjection }];
 
-function byTag([, { tag: a = 0 }]: Tagged, [, { tag: b = 0 }]: Tagged): number {
+/** The order of messages, cases and the values of enums in a projection. */
+export function byTag([, { tag: a = 0 }]: Tagged, [, { tag: b = 0 }]: Tagged): number {
   return a < b ? -1 : 1;
 }
 

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { type Baseline, schemaBaseline } from "../../codegen/evolution/baseline.ts";
+import { canonicalJson } from "../../codegen/evolution/canonical-json.ts";
 import { compareSchemas, versionNumbers } from "../../codegen/evolution/compare-schemas.ts";
 import { evolutionRules } from "../../codegen/evolution/evolution-rules.ts";
 import { findingDiagnostics } from "../../codegen/evolution/finding-diagnostics.ts";
@@ -51,6 +52,8 @@ describe("changes", () => {
     const findings = (baseline: Baseline) =>
       compareSchemas(baseline, { document: to.document, source: sourceOf(after) }).filter(isGrave);
     expect(findings(lockBaseline(lock))).toEqual(findings(schemaBaseline(from.document)));
+    const sorted = parseLock(canonicalJson(lock), "shop", to.document);
+    expect(findings(lockBaseline(sorted)), "with sorted keys").toEqual(findings(lockBaseline(lock)));
   });
 });
 

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { projectTasks } from "../../cli/project/tasks.ts";
+import { canonicalJson } from "../../codegen/evolution/canonical-json.ts";
 import { compareSchemas, versionNumbers } from "../../codegen/evolution/compare-schemas.ts";
 import { evolutionRules } from "../../codegen/evolution/evolution-rules.ts";
 import { lockBaseline, lockPathOf, lockText, parseLock, withVersion } from "../../codegen/evolution/lock.ts";
@@ -32,6 +33,24 @@ describe("schemas of this repository", () => {
     expect(frozen.reduce((before, number) => withVersion(before, document, number, []), lock)).toEqual(lock);
     expect(lockText(lock)).toBe(read(path));
   });
+
+  const protocols = readdirSync(join(root, "schema/protocols")).filter((name) => name.endsWith(".yaml"));
+  test.each([...projectTasks.map(({ schema }) => schema), ...protocols.map((name) => `schema/protocols/${name}`)])(
+    "a lock of %s with sorted keys is the same lock",
+    (schema) => {
+      const loaded = loadSchema(read(schema), schema);
+      if (!loaded.ok) throw new Error(`${schema} is no schema`);
+      const { document } = loaded;
+      const lock = withVersion(undefined, document, versionNumbers(document).at(-1) ?? 1, []);
+      const sorted = canonicalJson(lock);
+      expect(parseLock(sorted, document.protocol, document)).toEqual(lock);
+      const edited = sorted.replace(
+        /"trailing":"(\w+)"/,
+        (_, rule) => `"trailing":"${rule === "ignore" ? "reject" : "ignore"}"`,
+      );
+      expect(() => parseLock(edited, document.protocol, document)).toThrow("it was edited");
+    },
+  );
 
   test("version 1 of the protocol has the bytes that peers in the field speak", () => {
     const { versions } = parseLock(read("schema/messages.lock.json"), "zraft");
