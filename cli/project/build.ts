@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runCommand } from "../command.ts";
@@ -16,7 +16,15 @@ if ((await runCommand("build", () => generateProject(false, quiet), processOutpu
 rmSync("dist", { recursive: true, force: true });
 compile("-p", "tsconfig.build.json");
 chmodSync("dist/cli/main.js", 0o755);
+copyRuntimeSources();
 removePrivateDeclarations();
+
+/** The generator reads the runtimes of other languages from files beside its modules. */
+function copyRuntimeSources(): void {
+  for (const name of readdirSync("codegen", { recursive: true, encoding: "utf8" })) {
+    if (/\.(go|lua|py)$/.test(name)) cpSync(join("codegen", name), join("dist", "codegen", name));
+  }
+}
 
 function removePrivateDeclarations(): void {
   const { exports }: { readonly exports: Readonly<Record<string, string | { readonly default: string }>> } = JSON.parse(

@@ -15,7 +15,7 @@ export function sharedText(name: string, root: LuaTable): string {
 }
 
 class Tables {
-  /** Tables that others refer to. Each stands behind those that it refers to itself. */
+  /** Tables that others refer to. Each comes after those that it refers to itself. */
   readonly shared: LuaValue[] = [];
   readonly #numbers = new Map<LuaValue, number>();
   readonly #byContent = new Map<string, LuaValue>();

@@ -1,5 +1,21 @@
-/** Lua code that cuts streams into frames, and that selects the dissector by port, by "Decode As" or by the bytes. */
-export const streamsLua: string = String.raw`-- Frames with their length in some bytes before them.
+-- Cuts streams into frames, and selects the dissector by port, by "Decode As" or by the bytes.
+local schema = require("schema")
+local unsigned = require("integers").unsigned
+local registry = require("fields")
+local experts, fields, own, proto = registry.experts, registry.fields, registry.own, registry.proto
+local reading = require("reading")
+local new_walk, silent = reading.new_walk, reading.silent
+local direction = require("direction")
+local conversation_of, ends_of, family_of = direction.conversation_of, direction.ends_of, direction.family_of
+local framings, guesses, preferences = direction.framings, direction.guesses, direction.preferences
+local servers = direction.servers
+local frames = require("frames")
+local dissect_frame, read_frame, read_header = frames.dissect_frame, frames.read_frame, frames.read_header
+local show_in_columns = frames.show_in_columns
+local zmtp = require("zmtp")
+local dissect_zmtp, frame_bytes_max, measure_zmtp = zmtp.dissect_zmtp, zmtp.frame_bytes_max, zmtp.measure_zmtp
+
+-- Frames with their length in some bytes before them.
 local function length_framing(size)
   return {
     measure = function(tvb, offset, available)
@@ -115,7 +131,7 @@ local function is_ours(tvb, at, pinfo)
   if length <= #schema.magic or tvb:range(at, #schema.magic):raw() ~= schema.magic then return false end
   local walk = new_walk(tvb, at, length, family_of(pinfo))
   walk.is_measuring = true
-  local ok, found = pcall(read_opening, walk, silent, function() end)
+  local ok, found = pcall(read_header, walk, silent, function() end)
   return ok and walk.at < length or type(found) == "table" and found.frame_bytes ~= nil
 end
 
@@ -187,4 +203,3 @@ if #schema.magic > 0 then
   proto:register_heuristic("tcp", guess_stream)
   proto:register_heuristic("udp", guess_datagram)
 end
-`;

@@ -1,5 +1,9 @@
-/** Lua code that prepares the steps of the schema for reading: with the field of Wireshark that shows each. */
-export const nodesLua: string = `-- Versions share the field of what they share: "owner" is its place in the schema. Gives its name in filters too.
+-- Prepares the steps of the schema for reading: each gets the field of Wireshark that shows it.
+local schema = require("schema")
+local registry = require("fields")
+local claim, decimal, new_field, snake_case = registry.claim, registry.decimal, registry.new_field, registry.snake_case
+
+-- Versions share the field of what they share: "owner" is its place in the schema. Gives its name in filters too.
 local shown_fields = {}
 local function field_of(owner, wanted, label, ftype, options)
   owner = owner .. " " .. ftype
@@ -128,11 +132,12 @@ function completing.scope(node, place, types)
   node.inner = compile(node.step, place, types)
 end
 
--- Cases behind a tag of their own have names. Others are called after the number that selects them.
+-- Cases after a tag of their own have names. Others are called after the number that selects them.
 function completing.choice(node, place, types)
   local by, cases = node.by, {}
   for _, case in ipairs(node.cases) do
-    local message, compiled = case.step.message, nil
+    local message = case.step.message
+    local compiled
     if message then
       compiled = { name = message.name, parts = compile_parts(case.step.parts, below(place, message.name), types) }
     else
@@ -152,4 +157,10 @@ end
 function completing.padding(node, place) show(node, place, ftypes.BYTES) end
 completing["function"] = completing.padding
 function completing.held(node, place) show(node, place, ftypes.NONE) end
-`;
+
+return {
+  below = below,
+  compile = compile,
+  compile_parts = compile_parts,
+  field_of = field_of,
+}

@@ -1,8 +1,10 @@
-/**
- * Lua code that finds out which side sent a frame, and to which request an answer belongs. A single frame does not say
- * this.
- */
-export const directionLua: string = `local framings = { zmtp = 0, u16 = 1, u32 = 2, datagram = 3, own = 4 }
+-- Finds out which side sent a frame, and to which request an answer belongs. A single frame does not say this.
+local registry = require("fields")
+local own, proto = registry.own, registry.proto
+local families = require("families")
+local has_length, versions = families.has_length, families.versions
+
+local framings = { zmtp = 0, u16 = 1, u32 = 2, datagram = 3, own = 4 }
 local preferences = proto.prefs
 preferences.ports = Pref.range("Ports of servers", "", "Ports at which servers listen, such as 7000-7002,7100", 65535)
 preferences.framing = Pref.enum("Framing", has_length and framings.own or framings.zmtp, "How frames travel: over TCP by "
@@ -31,7 +33,9 @@ preferences.from_servers = Pref.enum("Sent by servers", family_index("server", 2
 local servers, guesses, requests, answered, answers = {}, {}, {}, {}, {}
 
 function proto.init()
-  servers, guesses, requests, answered, answers = {}, {}, {}, {}, {}
+  for _, known in ipairs({ servers, guesses, requests, answered, answers }) do
+    for key in pairs(known) do known[key] = nil end
+  end
 end
 
 local function ends_of(pinfo)
@@ -117,4 +121,14 @@ local function link(pinfo, tree, message, matched)
   end
   if #answer_keys > 0 then link_answer(pinfo, tree, answer_keys) end
 end
-`;
+
+return {
+  conversation_of = conversation_of,
+  ends_of = ends_of,
+  family_of = family_of,
+  framings = framings,
+  guesses = guesses,
+  link = link,
+  preferences = preferences,
+  servers = servers,
+}

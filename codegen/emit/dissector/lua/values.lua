@@ -1,5 +1,13 @@
-/** Lua code that reads and shows what each kind of step reads. */
-export const valuesLua: string = String.raw`local function is_utf8(text)
+-- Reads and shows the value of each kind of step.
+local integers = require("integers")
+local as_number, as_wide, integer_text = integers.as_number, integers.as_wide, integers.integer_text
+local wide, wide_object = integers.wide, integers.wide_object
+local own = require("fields").own
+local reading = require("reading")
+local byte_aligned = reading.byte_aligned
+local Walk, problem, truncated = reading.Walk, reading.problem, reading.truncated
+
+local function is_utf8(text)
   if not text:find("[\128-\255]") then return true end
   local at, length = 1, #text
   while at <= length do
@@ -126,15 +134,15 @@ end
 function readers.float(walk, node, tree, path)
   local bit = walk.bit
   local bytes, range = walk:take(node.bits / 8, path)
-  range = walk:straight(range, bit, bytes, path)
+  range = byte_aligned(range, bit, bytes, path)
   if not walk:counted() then return end
   walk.item = node.is_little and tree:add_le(node.field, range) or tree:add(node.field, range)
 end
 
 local size_form, count_form = "has a length of %.0f bytes, the smallest is 0", "has %.0f entries, the smallest is 0"
 
--- What a number before a value, or an earlier one, says of it: how many bytes or entries, or that it is null.
-local function announced(walk, extent, path, at, form)
+-- The number of bytes or entries that a length prefix or an earlier field gives; nil for null.
+local function declared_size(walk, extent, path, at, form)
   local number
   if extent.kind == "part" then number = as_number(walk.values[extent.part].value)
   else number = as_number(walk:number(extent.number, path)) end
@@ -144,11 +152,11 @@ local function announced(walk, extent, path, at, form)
   return count
 end
 
--- The bytes of a value, and how many follow that belong to it but say nothing; nothing for null.
+-- The size of a value and that of its terminator; nil for null.
 local function read_size(walk, extent, path, at)
   if extent.kind == "fixed" then return extent.count, 0 end
   if extent.kind == "end" then return math.max(0, walk.last - walk.at - extent.before), 0 end
-  if extent.kind ~= "stop" then return announced(walk, extent, path, at, size_form), 0 end
+  if extent.kind ~= "stop" then return declared_size(walk, extent, path, at, size_form), 0 end
   local rest = walk:range(walk.at, walk.last - walk.at):raw()
   local found = rest:find(string.char(extent.byte), 1, true)
   if not found then truncated(path, walk.at, walk.last, #rest + 1) end
@@ -163,7 +171,7 @@ end
 
 function readers.bytes(walk, node, tree, path)
   local at = walk.at
-  local size, behind = read_size(walk, node.extent, path, at)
+  local size, terminator = read_size(walk, node.extent, path, at)
   if not size then
     walk:add(tree, node.field, walk:range(walk.at, 0)):append_text(" (null)")
     return
@@ -177,10 +185,10 @@ function readers.bytes(walk, node, tree, path)
     if not is_valid and not node.is_tag then problem("ERR_WIRE_INVALID_UTF8", path, at, "is not valid UTF-8") end
   else
     if node.fill and bit == 0 then range = range:range(0, #bytes) end
-    local item = walk:add(tree, node.field, walk:straight(range, bit, bytes, path))
+    local item = walk:add(tree, node.field, byte_aligned(range, bit, bytes, path))
     if node.extent.kind ~= "fixed" then item:append_text(string.format(" (%.0f bytes)", size)) end
   end
-  walk.at = walk.at + behind
+  walk.at = walk.at + terminator
   check_size(node, "length", #bytes, path, at)
   if node.form ~= "utf8" then return nil, bytes end
   check_value(node, bytes, quoted, path, at)
@@ -237,7 +245,7 @@ local function read_count(walk, node, item, path)
   local at, extent = walk.at, node.extent
   if extent.kind == "fixed" then return extent.count end
   if extent.kind ~= "prefix" and extent.kind ~= "part" then return nil end
-  local count = announced(walk, extent, path, at, count_form)
+  local count = declared_size(walk, extent, path, at, count_form)
   if not count then return 0, item:append_text(": null") end
   if extent.kind == "prefix" then walk:add(item, node.count, walk:covered(at), count) end
   item:append_text(count == 1 and ": 1 entry" or string.format(": %.0f entries", count))
@@ -321,10 +329,10 @@ readers["function"] = function(walk, node, tree)
 end
 
 function readers.held(walk, node, tree, path)
-  walk:held_message(node, tree, path)
+  walk:nested_message(node, tree, path)
 end
 
--- Bits that fill the last byte, and bytes behind what was read. Behind a message some versions allow them.
+-- Bits that fill the last byte, and bytes after the last field. After a message some versions allow them.
 function Walk:finish(tree, path, is_strict)
   local at = self.at
   local form = string.format("ends at byte %%.0f, the bytes go on to %.0f", self.last)
@@ -340,8 +348,8 @@ function Walk:finish(tree, path, is_strict)
   self.at = self.last
 end
 
--- Reads what has an end of its own: so many bytes from here on. "at" is where the number stands that says so. What reads the
--- end of a message itself leaves nothing behind it.
+-- Reads what has an end of its own: so many bytes from here on. "at" is the offset of its length prefix. What reads the
+-- end of a message itself leaves nothing after it.
 function Walk:within(size, path, at, read)
   self:need(size, path, at)
   local last, values = self.last, self.values
@@ -420,4 +428,12 @@ function Walk:unnamed(node, tree, path)
     self:finish(tree, path, self:is_strict())
   end)
 end
-`;
+
+return {
+  apart = apart,
+  is_utf8 = is_utf8,
+  read_value = read_value,
+  shown_text = shown_text,
+  unknown = unknown,
+  unread = unread,
+}

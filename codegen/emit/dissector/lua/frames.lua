@@ -1,5 +1,19 @@
-/** Lua code that reads and shows a frame: what stands before the message, the message and its problems. */
-export const framesLua: string = `-- The message that the tag at the walk's place stands for.
+-- Reads and shows a frame: the header, the message and its problems.
+local schema = require("schema")
+local as_number = require("integers").as_number
+local registry = require("fields")
+local experts, own = registry.experts, registry.own
+local versions = require("families").versions
+local reading = require("reading")
+local Walk, items_max, new_walk, problem = reading.Walk, reading.items_max, reading.new_walk, reading.problem
+local silent = reading.silent
+local value_readers = require("values")
+local apart, is_utf8, read_value = value_readers.apart, value_readers.is_utf8, value_readers.read_value
+local shown_text, unknown, unread = value_readers.shown_text, value_readers.unknown, value_readers.unread
+local direction = require("direction")
+local family_of, link = direction.family_of, direction.link
+
+-- Reads a tag, and returns its message.
 local function read_tag(walk, tree, choice, path)
   local at = walk.at
   local text, tag = read_value(walk, choice.tag, tree, path)
@@ -31,7 +45,7 @@ local function read_message(walk, tree, message, path)
 end
 
 -- A message inside of another one; it holds none itself.
-function Walk:held_message(node, tree, path)
+function Walk:nested_message(node, tree, path)
   local item = self:add(tree, node.field, self:range(self.at, self.last - self.at))
   apart(self, function()
     local message = read_tag(self, item, self.family.held, path .. ".tag")
@@ -56,7 +70,7 @@ function header.magic(walk, part, tree)
   end
 end
 
--- The frame of the version that has the number; what stood before it is the same in all.
+-- The frame of the version that has the number; the bytes before it are the same in all.
 function header.version(walk, part, tree, index)
   local at = walk.at
   local number = walk:number(part.step, "frame.version")
@@ -75,8 +89,8 @@ function header.version(walk, part, tree, index)
   problem("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", at, text)
 end
 
--- What stands before the message, then what "read" reads. After a length the rest has an end of its own.
-local function read_opening(walk, tree, read, first)
+-- Reads the header, then what "read" reads. After a length the rest has an end of its own.
+local function read_header(walk, tree, read, first)
   for index = first or 1, #walk.family.opening do
     local part, at = walk.family.opening[index], walk.at
     local role = part.role and part.role.kind
@@ -86,7 +100,7 @@ local function read_opening(walk, tree, read, first)
       local value = walk:part(part, tree, path)
       if role == "length" then
         return walk:within(walk:length_of(part.role, value, path, at), path, at, function()
-          read_opening(walk, tree, read, index + 1)
+          read_header(walk, tree, read, index + 1)
         end)
       end
     end
@@ -95,23 +109,23 @@ local function read_opening(walk, tree, read, first)
 end
 
 local function read_frame(walk, tree)
-  read_opening(walk, tree, function()
+  read_header(walk, tree, function()
     local choice, message = walk.family.choice, walk.family.message
     if choice then message = read_tag(walk, tree, choice, "frame." .. choice.name) end
     walk.message = message.name
     read_message(walk, tree, message, message.name)
   end)
-  -- Behind what the length of the frame counts.
+  -- Bytes after those that the frame's length counts.
   walk:finish(tree, walk.message, walk.version.trailing == "refuse")
 end
 
--- Says at the place what is wrong, and what was not read because of it.
+-- Says what is wrong and where, and what was not read because of it.
 local function show_problem(walk, root, found)
   local is_known = type(found) == "table"
   local is_truncated = is_known and found.code == "ERR_WIRE_TRUNCATED"
   local last = walk.frame_bytes
-  local unread = math.min(is_truncated and found.offset or walk.at, last)
-  if unread < last then root:add(own.unread, walk:range(unread, last - unread)) end
+  local stop = math.min(is_truncated and found.offset or walk.at, last)
+  if stop < last then root:add(own.unread, walk:range(stop, last - stop)) end
   if not is_known then
     root:add_proto_expert_info(experts.failed, tostring(found))
     return
@@ -160,4 +174,10 @@ local function dissect_frame(tvb, pinfo, root, start, length)
   root:set_text(schema.name:upper() .. ": " .. what .. version .. ", family " .. walk.family.name)
   show_in_columns(pinfo, what)
 end
-`;
+
+return {
+  dissect_frame = dissect_frame,
+  read_frame = read_frame,
+  read_header = read_header,
+  show_in_columns = show_in_columns,
+}

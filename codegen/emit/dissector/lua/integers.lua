@@ -1,9 +1,10 @@
-/** Lua code for 64-bit integers, which numbers of Lua 5.2 cannot hold, and for reading integers from bytes. */
-export const integersLua: string = `-- Integers of more than 32 bits in two halves, since numbers of Lua 5.2 hold 53 bits. The upper half has the sign.
+-- Integers of 64 bits, which numbers of Lua 5.2 cannot hold, and reading integers from bytes.
+
+-- Integers of more than 32 bits in two halves, since numbers of Lua 5.2 hold 53 bits. The upper half has the sign.
 local Wide = {}
 Wide.__eq = function(a, b) return a.high == b.high and a.low == b.low end
 Wide.__lt = function(a, b) return a.high < b.high or (a.high == b.high and a.low < b.low) end
-Wide.__le = function(a, b) return not (b < a) end
+Wide.__le = function(a, b) return a < b or a == b end
 
 local function wide(high, low)
   return setmetatable({ high = high, low = low }, Wide)
@@ -51,4 +52,14 @@ local function integer_text(value, is_signed)
   if type(value) == "table" then return tostring(wide_object(value, is_signed)) end
   return string.format("%.0f", value)
 end
-`;
+
+return {
+  as_number = as_number,
+  as_wide = as_wide,
+  integer_of = integer_of,
+  integer_text = integer_text,
+  two_to_32 = two_to_32,
+  unsigned = unsigned,
+  wide = wide,
+  wide_object = wide_object,
+}

@@ -1,5 +1,18 @@
-/** Lua code for ZMTP 3, in which ZeroMQ carries frames over TCP: greeting, commands and frame headers. */
-export const zmtpLua: string = String.raw`local zmtp = {
+-- ZMTP 3, in which ZeroMQ carries frames over TCP: greeting, commands and frame headers.
+local schema = require("schema")
+local integers = require("integers")
+local two_to_32, unsigned = integers.two_to_32, integers.unsigned
+local registry = require("fields")
+local decimal, experts, own_field, proto = registry.decimal, registry.experts, registry.own_field, registry.proto
+local new_walk = require("reading").new_walk
+local value_readers = require("values")
+local is_utf8, shown_text = value_readers.is_utf8, value_readers.shown_text
+local direction = require("direction")
+local conversation_of, ends_of, servers = direction.conversation_of, direction.ends_of, direction.servers
+local frames = require("frames")
+local dissect_frame, show_in_columns = frames.dissect_frame, frames.show_in_columns
+
+local zmtp = {
   major = own_field("zmtp.major", "Major version", ftypes.UINT8, decimal),
   minor = own_field("zmtp.minor", "Minor version", ftypes.UINT8, decimal),
   mechanism = own_field("zmtp.mechanism", "Mechanism", ftypes.STRING),
@@ -118,4 +131,5 @@ local function dissect_zmtp(tvb, pinfo, tree, offset, length)
   if flags >= 4 then dissect_command(tvb, pinfo, item, offset + header, body)
   else dissect_frame(tvb, pinfo, item, offset + header, body) end
 end
-`;
+
+return { dissect_zmtp = dissect_zmtp, frame_bytes_max = frame_bytes_max, measure_zmtp = measure_zmtp }

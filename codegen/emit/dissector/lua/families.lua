@@ -1,5 +1,11 @@
-/** Lua code that prepares the frames of each version and family: what stands before a message, and the messages by tag. */
-export const familiesLua: string = `-- What a message asks or answers, by the flows of the schema.
+-- Prepares the frames of each version and family: the header, and the messages by tag.
+local schema = require("schema")
+local registry = require("fields")
+local filter_name, snake_case = registry.filter_name, registry.snake_case
+local nodes = require("nodes")
+local below, compile, compile_parts, field_of = nodes.below, nodes.compile, nodes.compile_parts, nodes.field_of
+
+-- What a message asks or answers, by the flows of the schema.
 local function roles_of(name)
   local roles = {}
   for _, flow in ipairs(schema.flows) do
@@ -26,7 +32,6 @@ end
 -- The tag of messages, and the messages by their tags.
 local function compile_choice(choice, family, types)
   local tag, name = choice.by.tag, choice.by.name
-  local ftype = tag.kind == "bytes" and ftypes.STRING or number_type(tag)
   local label = name == "tag" and "Tag" or name
   local place = { owner = "frame", name = filter_name .. ".frame" }
   local compiled = { name = name, tag = compile(tag, below(place, name, label), types), messages = {} }
@@ -38,7 +43,7 @@ local function compile_choice(choice, family, types)
   return compiled
 end
 
--- What every schema can have before the tag is shown the same way for all.
+-- Magic and version are shown in the same way for all schemas.
 local is_header = { magic = true, version = true }
 
 local function compile_opening(parts, types)
@@ -53,16 +58,16 @@ end
 
 -- "opening" has the parts before the tag, or where there is none, before the fields of the only message.
 local function compile_frame(sequence, family, types)
-  local opening, behind, choice = {}, {}, nil
+  local opening, body, choice = {}, {}, nil
   for _, part in ipairs(sequence.parts) do
     if not part.name and part.step.kind == "choice" then choice = compile_choice(part.step, family, types)
-    elseif sequence.message and not (part.role and is_header[part.role.kind]) then behind[#behind + 1] = part
+    elseif sequence.message and not (part.role and is_header[part.role.kind]) then body[#body + 1] = part
     else opening[#opening + 1] = part end
   end
   return {
     opening = compile_opening(opening, types),
     choice = choice,
-    message = sequence.message and compile_message(sequence, behind, family, types),
+    message = sequence.message and compile_message(sequence, body, family, types),
   }
 end
 
@@ -87,4 +92,5 @@ for index, version in ipairs(schema.versions) do
   end
   versions[index] = compiled
 end
-`;
+
+return { has_length = has_length, versions = versions }

@@ -1,5 +1,9 @@
-/** Lua code that takes bytes from a frame, even if they begin within a byte, and adds items to the tree. */
-export const readingLua: string = `-- Ends the reading of a frame: why it is no message, and where. The texts are those of generated decoders.
+-- Takes bytes from a frame, even if they begin within a byte, and adds items to the tree.
+local integers = require("integers")
+local integer_of, two_to_32, unsigned = integers.integer_of, integers.two_to_32, integers.unsigned
+local versions = require("families").versions
+
+-- Ends the reading of a frame: why it is no message, and where. The texts are those of generated decoders.
 local function problem(code, path, offset, text)
   error({ code = code, path = path, offset = offset, text = path .. " " .. text }, 0)
 end
@@ -38,8 +42,8 @@ end
 
 -- Requires that the next bytes are there; "at" is where the value begins that they belong to.
 function Walk:need(size, path, at)
-  local behind = self.at + size + (self.bit == 0 and 0 or 1)
-  if behind > self.last then truncated(path, at, self.last, behind - at) end
+  local stop = self.at + size + (self.bit == 0 and 0 or 1)
+  if stop > self.last then truncated(path, at, self.last, stop - at) end
 end
 
 -- Bytes as a string, put together where they do not begin at a byte.
@@ -57,7 +61,7 @@ function Walk:bytes(at, bit, size)
   return table.concat(parts)
 end
 
--- The next bytes, as a string and as a range of the buffer; goes behind them.
+-- The next bytes, as a string and as a range of the buffer; moves past them.
 function Walk:take(size, path, at)
   self:need(size, path, at or self.at)
   local from, bit = self.at, self.bit
@@ -97,8 +101,8 @@ function Walk:halves(step, path)
   return first, second
 end
 
--- Two halves of a number that has seven bits in a byte, and an eighth one where another byte follows.
-function Walk:groups(step, path)
+-- The two halves of a varint.
+function Walk:varint(step, path)
   local at, high, low, shift = self.at, 0, 0, 0
   local byte
   repeat
@@ -121,10 +125,10 @@ function Walk:groups(step, path)
   return math.floor(high), math.floor(low)
 end
 
--- A number of the schema, before anything is demanded of it. The greatest ones can announce a longer one.
+-- A number of the schema, before anything is demanded of it. Its greatest values can select a longer form.
 function Walk:number(step, path)
   local at = self.at
-  local high, low = (step.coding and self.groups or self.halves)(self, step, path)
+  local high, low = (step.coding and self.varint or self.halves)(self, step, path)
   local bits = step.coding and (step.bits > 32 and 64 or 32) or step.bits
   local value = integer_of(high, low, bits, step.is_signed)
   local index = step.longer and #step.longer - (2 ^ step.bits - 1 - value)
@@ -152,9 +156,18 @@ function Walk:add(tree, field, range, value)
   return self.item
 end
 
--- A range of the buffer that holds what bytes are, of a buffer of their own where they do not begin at a byte.
-function Walk:straight(range, bit, bytes, label)
+-- A range that holds the bytes. Bytes that begin within a byte get a buffer of their own.
+local function byte_aligned(range, bit, bytes, label)
   if bit == 0 then return range end
   return ByteArray.new(bytes, true):tvb(label):range()
 end
-`;
+
+return {
+  byte_aligned = byte_aligned,
+  Walk = Walk,
+  items_max = items_max,
+  new_walk = new_walk,
+  problem = problem,
+  silent = silent,
+  truncated = truncated,
+}
