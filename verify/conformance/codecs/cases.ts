@@ -1,11 +1,11 @@
 import { dirname, join } from "node:path";
-import { isVersioned } from "../../../codegen/emit/typescript/frame-parts.ts";
 import type { GoldenVector } from "../../../codegen/emit/vectors/golden-vectors.ts";
 import type { RefusedVector } from "../../../codegen/emit/vectors/refused-vectors.ts";
 import { generate } from "../../../codegen/generate.ts";
 import { loadFunctions } from "../../../codegen/interpret/load-functions.ts";
 import { isList, isRecord, type Value, type ValueRecord } from "../../../codegen/interpret/value.ts";
 import type { Family } from "../../../codegen/model/model.ts";
+import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
 import { type BuiltCodec, buildCodec } from "../../../test/support/build-codec.ts";
 import { otherSteps, protocolFrames, protocolNames } from "../../../test/support/protocol-frames.ts";

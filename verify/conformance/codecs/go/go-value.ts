@@ -1,12 +1,12 @@
 import { fieldNames, goName, PackageNames } from "../../../../codegen/emit/go/names.ts";
 import { shapeOf, type TypeContext, targetName } from "../../../../codegen/emit/go/value-types.ts";
-import { messagesIn } from "../../../../codegen/emit/typescript/frame-parts.ts";
-import { frameOwner } from "../../../../codegen/emit/typescript/framed-messages.ts";
 import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
 import { isAmong, type Known } from "../../../../codegen/interpret/names.ts";
 import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
 import { baseOf } from "../../../../codegen/model/measure.ts";
 import type { Family, Model, Part, SequenceStep, Step } from "../../../../codegen/model/model.ts";
+import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
+import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
 
 /** A value as check/main.go reads it. Numbers are texts, bytes hexadecimal, and a value of an interface says its type. */
 export type GoValue = null | boolean | string | readonly GoValue[] | { readonly [name: string]: GoValue };

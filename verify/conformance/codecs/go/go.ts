@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PackageNames } from "../../../../codegen/emit/go/names.ts";
-import { isVersioned } from "../../../../codegen/emit/typescript/frame-parts.ts";
+import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
 import { run, runStep } from "../../run-command.ts";
 import { type CodecLanguage, packageFolder, writePackage } from "../language.ts";
 import type { CheckedSchema } from "../schemas.ts";

@@ -1,12 +1,12 @@
 import { className, fieldNames, memberName } from "../../../../codegen/emit/python/names.ts";
 import { bytesLiteral, quoted } from "../../../../codegen/emit/python/python-text.ts";
 import { propertiesOf } from "../../../../codegen/emit/python/value-types.ts";
-import { messagesIn } from "../../../../codegen/emit/typescript/frame-parts.ts";
-import { frameOwner } from "../../../../codegen/emit/typescript/framed-messages.ts";
 import { isAmong, type Known } from "../../../../codegen/interpret/names.ts";
 import { isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
 import { baseOf, typeNamed } from "../../../../codegen/model/measure.ts";
 import type { Family, Model, SequenceStep, Step } from "../../../../codegen/model/model.ts";
+import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
+import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
 
 /** Writes messages as expressions that give the same value with a generated package of Python. */
 export class PythonText {
