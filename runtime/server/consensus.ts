@@ -123,6 +123,8 @@ export interface EngineFigures {
   readonly storageBytes?: number | undefined;
   /** The size at which the store refuses commands: its quota, or its size and the free space of its disk together. */
   readonly storageQuotaBytes?: number | undefined;
+  /** Whether the store refuses writes for lack of space, as far as this member knows, whether or not it leads. */
+  readonly isStorageFull?: boolean | undefined;
   /** How long the write that is under way has lasted; 0 if there is none. */
   readonly writeWaitMs?: number | undefined;
   /** Whether the log grows because too few members store snapshots on their own disks. */
