@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { DirectoryDisk } from "../../runtime/server/lmdb/ahead-disk.ts";
-import { AheadStore } from "../../runtime/server/lmdb/ahead-store.ts";
 import { type LmdbEngineOptions, lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
+import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
+import { WriteAheadStore } from "../../runtime/server/lmdb/write-ahead-store.ts";
 import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
@@ -228,7 +228,7 @@ describe("the fence, when a second process got past the lock", () => {
       };
       return { write, close: file.close };
     };
-    const engine = new SingleMemberEngine(new AheadStore(new LmdbStore(directory), disk));
+    const engine = new SingleMemberEngine(new WriteAheadStore(new LmdbStore(directory), disk));
     onTestFinished(() => engine.stop());
     await engine.start(new Recorder());
     expect(await rejectionOf(engine.propose(bytes("a")))).toMatchObject({

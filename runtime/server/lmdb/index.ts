@@ -2,9 +2,9 @@ import { resolve } from "node:path";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import type { ConsensusEngine } from "../consensus.ts";
 import { SingleMemberEngine } from "../single-member-engine.ts";
-import { DirectoryDisk } from "./ahead-disk.ts";
-import { AheadStore } from "./ahead-store.ts";
 import { LmdbStore } from "./lmdb-store.ts";
+import { DirectoryDisk } from "./write-ahead-disk.ts";
+import { WriteAheadStore } from "./write-ahead-store.ts";
 
 export { EngineError, type EngineErrorCode } from "../consensus.ts";
 
@@ -41,5 +41,5 @@ export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
     throw new InvalidArgumentError(`directory must be a path, not ${JSON.stringify(directory)}`);
   }
   const path = resolve(directory);
-  return new SingleMemberEngine(new AheadStore(new LmdbStore(path), new DirectoryDisk(path)));
+  return new SingleMemberEngine(new WriteAheadStore(new LmdbStore(path), new DirectoryDisk(path)));
 }

@@ -11,7 +11,7 @@ import { LmdbFiles, loadLmdb } from "./lmdb-files.ts";
 import { commitErrorOf, LmdbWriter, supersededError, type WritePurpose } from "./lmdb-writer.ts";
 
 /**
- * A log in LMDB, except for its newest entries, which are in write-ahead files (`ahead-store.ts`). The methods are those of
+ * A log in LMDB, except for its newest entries, which are in write-ahead files (`write-ahead-store.ts`). The methods are those of
  * `LogStore`, with differences that they describe. The store has these tables, and every record has a checksum
  * (`stored-records.ts`):
  *
@@ -35,7 +35,7 @@ export class LmdbStore {
   /** Holds the records of one `append` until they are written. */
   #appended = Buffer.alloc(0);
   #term = 0;
-  #aheadFiles: readonly string[] = [];
+  #writeAheadFiles: readonly string[] = [];
   /** Indexes of the oldest and the newest stored entry. If the first is greater than the last, the log is empty. */
   #firstIndex = 1;
   #lastIndex = 0;
@@ -53,8 +53,8 @@ export class LmdbStore {
   }
 
   /** Ids of the write-ahead files that can have entries which the store lacks, oldest first. */
-  get aheadFiles(): readonly string[] {
-    return this.#aheadFiles;
+  get writeAheadFiles(): readonly string[] {
+    return this.#writeAheadFiles;
   }
 
   async open(): Promise<StoredLog> {
@@ -100,8 +100,8 @@ export class LmdbStore {
         const former = member.getEntry(claimKey);
         if ((former?.version ?? 0) !== this.#term) return false;
         // The former process may have named other files since the store was opened.
-        if (former !== undefined) this.#aheadFiles = records.decodeMember(former.value).files;
-        void member.put(claimKey, this.#memberRecord(term, this.#aheadFiles), term);
+        if (former !== undefined) this.#writeAheadFiles = records.decodeMember(former.value).files;
+        void member.put(claimKey, this.#memberRecord(term, this.#writeAheadFiles), term);
         return true;
       });
     } catch (error) {
@@ -159,7 +159,7 @@ export class LmdbStore {
     const { member } = this.#opened();
     const record = this.#memberRecord(this.#term, ids);
     await this.#ready().write("upkeep", record.length, () => void member.put(claimKey, record, this.#term));
-    this.#aheadFiles = ids;
+    this.#writeAheadFiles = ids;
   }
 
   /** Throws a `StoreWriteError` if the disk has no room for another file of this length. */
@@ -235,7 +235,7 @@ export class LmdbStore {
     }
     const member = this.#read("the record of the member", () => records.decodeMember(claim));
     this.#term = member.term;
-    this.#aheadFiles = member.files;
+    this.#writeAheadFiles = member.files;
     if (header !== undefined) {
       this.#snapshot = this.#read("the record of the snapshot", () => records.decodeSnapshot(header));
       this.#readTerm = this.#snapshot.term;

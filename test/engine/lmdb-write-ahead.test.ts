@@ -2,10 +2,10 @@ import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileS
 import { join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, test } from "vitest";
-import { DirectoryDisk } from "../../runtime/server/lmdb/ahead-disk.ts";
-import { type AheadDisk, AheadStore } from "../../runtime/server/lmdb/ahead-store.ts";
 import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
+import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
+import { type WriteAheadDisk, WriteAheadStore } from "../../runtime/server/lmdb/write-ahead-store.ts";
 import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
@@ -25,7 +25,7 @@ describe("the write-ahead files of a killed process", () => {
 
   test("are refused with a flipped byte, also in the last record, and stay as they are", async () => {
     const directory = await killedStore();
-    const path = aheadFileOf(directory);
+    const path = writeAheadFileOf(directory);
     const file = readFileSync(path);
     for (const mark of ["a", "b", "c"]) {
       const damaged = Buffer.from(file);
@@ -42,7 +42,7 @@ describe("the write-ahead files of a killed process", () => {
 
   test("are missed if they are not there, such as in an incomplete backup", async () => {
     const directory = await killedStore();
-    const path = aheadFileOf(directory);
+    const path = writeAheadFileOf(directory);
     renameSync(path, `${path}-elsewhere`);
     const error = await rejectionOf(lmdbEngine({ directory }).start(new Recorder()));
     expect(error).toMatchObject({ code: "ERR_STORE_CORRUPT", message: expect.stringContaining(path) });
@@ -67,7 +67,7 @@ describe("the write-ahead files of a killed process", () => {
 
   test("do not matter once the store no longer names them", async () => {
     const directory = await killedStore();
-    const path = aheadFileOf(directory);
+    const path = writeAheadFileOf(directory);
     copyFileSync(path, `${directory}-copy`);
     await (await startEngine(directory)).engine.stop();
     renameSync(`${directory}-copy`, path);
@@ -103,7 +103,7 @@ test("an entry that is written while another process takes over is in the log, a
   const directory = await makeDirectory();
   const disk = new DirectoryDisk(directory);
   let second: Awaited<ReturnType<typeof startEngine>> | undefined;
-  const interrupted: AheadDisk = {
+  const interrupted: WriteAheadDisk = {
     directory,
     pathOf: (id) => disk.pathOf(id),
     read: (id) => disk.read(id),
@@ -120,7 +120,7 @@ test("an entry that is written while another process takes over is in the log, a
       return { write, close: () => file.close() };
     },
   };
-  const first = new SingleMemberEngine(new AheadStore(new LmdbStore(directory), interrupted));
+  const first = new SingleMemberEngine(new WriteAheadStore(new LmdbStore(directory), interrupted));
   const application = new Recorder();
   await first.start(application);
   await first.propose(bytes("a"));
@@ -146,7 +146,7 @@ async function killedStore(): Promise<string> {
   return directory;
 }
 
-function aheadFileOf(directory: string): string {
+function writeAheadFileOf(directory: string): string {
   const names = readdirSync(directory).filter((name) => name.endsWith(".ahead"));
   expect(names.length).toBe(1);
   return join(directory, names[0] ?? "");

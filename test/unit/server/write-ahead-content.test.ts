@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { AheadContent } from "../../../runtime/server/lmdb/ahead-content.ts";
+import { WriteAheadContent } from "../../../runtime/server/lmdb/write-ahead-content.ts";
 
 // A sector has 512 bytes. The records lie across several of them, so that some begin or end close to a border.
 
@@ -8,7 +8,7 @@ const lengths = [0, 130, 300, 1_200, 440, 7, 900];
 
 describe("a write-ahead file", () => {
   test("gives back its entries, however many it has", () => {
-    const content = new AheadContent(AheadContent.newId());
+    const content = new WriteAheadContent(WriteAheadContent.newId());
     expect(content.entriesOf(content.unwritten(Buffer.alloc(fileBytes)))).toEqual([]);
     for (let count = 1; count <= lengths.length; count++) {
       expect(content.entriesOf(fileOf(content, count).file).map(({ index }) => index)).toEqual(indexes(count));
@@ -16,7 +16,7 @@ describe("a write-ahead file", () => {
   });
 
   test("refuses any flipped byte of a record, also of the last one", () => {
-    const content = new AheadContent(AheadContent.newId());
+    const content = new WriteAheadContent(WriteAheadContent.newId());
     for (const count of [1, 2, lengths.length]) {
       const { file, ends } = fileOf(content, count);
       for (let at = 0; at < (ends.at(-1) ?? 0); at++) {
@@ -29,7 +29,7 @@ describe("a write-ahead file", () => {
 
   test("refuses a flipped byte also where the beginning of a record lies in two sectors", () => {
     for (let start = 480; start <= 512; start++) {
-      const content = new AheadContent(AheadContent.newId());
+      const content = new WriteAheadContent(WriteAheadContent.newId());
       const file = content.unwritten(Buffer.alloc(fileBytes));
       const overhead = content.record({ index: 1, term: 1, payload: new Uint8Array() }, file, 0).length;
       content.record({ index: 1, term: 1, payload: new Uint8Array(start - overhead) }, file, 0);
@@ -44,7 +44,7 @@ describe("a write-ahead file", () => {
   });
 
   test("ends before a last record that lacks any of its sectors, because nobody was answered", () => {
-    const content = new AheadContent(AheadContent.newId());
+    const content = new WriteAheadContent(WriteAheadContent.newId());
     for (let count = 1; count <= lengths.length; count++) {
       const whole = fileOf(content, count);
       const before = fileOf(content, count - 1).file;
@@ -66,7 +66,7 @@ describe("a write-ahead file", () => {
   });
 
   test("refuses a lost sector if a later record shows that the damaged one was answered", () => {
-    const content = new AheadContent(AheadContent.newId());
+    const content = new WriteAheadContent(WriteAheadContent.newId());
     const { file, ends } = fileOf(content, lengths.length);
     for (let at = 0; at + 512 < (ends.at(-2) ?? 0); at += 512) {
       const damaged = Buffer.from(file);
@@ -76,8 +76,8 @@ describe("a write-ahead file", () => {
   });
 
   test("is not confused by a payload with the records of another file", () => {
-    const other = fileOf(new AheadContent(AheadContent.newId()), 3);
-    const content = new AheadContent(AheadContent.newId());
+    const other = fileOf(new WriteAheadContent(WriteAheadContent.newId()), 3);
+    const content = new WriteAheadContent(WriteAheadContent.newId());
     const file = content.unwritten(Buffer.alloc(fileBytes));
     content.record({ index: 1, term: 1, payload: other.file.subarray(0, other.ends[2]) }, file, 0);
     expect(content.entriesOf(file).length).toBe(1);
@@ -87,7 +87,7 @@ describe("a write-ahead file", () => {
 });
 
 /** A file with the first `count` entries, and where each of them ends. */
-function fileOf(content: AheadContent, count: number): { file: Buffer; ends: number[] } {
+function fileOf(content: WriteAheadContent, count: number): { file: Buffer; ends: number[] } {
   const file = content.unwritten(Buffer.alloc(fileBytes));
   const ends: number[] = [];
   let at = 0;

@@ -13,7 +13,7 @@ import { DamagedRecordError, decodeAheadEntry, encodeAheadEntry, type SummedEntr
  * lacks at least one piece, where the pattern still stands. A record that is complete but wrong is damaged, and so is an
  * incomplete one before others. The pattern and the mark of the records are random, so no payload can look like them.
  */
-export class AheadContent {
+export class WriteAheadContent {
   readonly id: string;
   readonly #mark: Buffer;
   /** One sector of unwritten space. */

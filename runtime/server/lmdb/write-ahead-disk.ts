@@ -13,11 +13,11 @@ import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { syncDirectory } from "../data-directory.ts";
-import type { AheadDisk, AheadFile } from "./ahead-store.ts";
 import { lmdbLimits } from "./limits.ts";
+import type { WriteAheadDisk, WriteAheadFile } from "./write-ahead-store.ts";
 
 /** The write-ahead files in a data directory. */
-export class DirectoryDisk implements AheadDisk {
+export class DirectoryDisk implements WriteAheadDisk {
   readonly directory: string;
   /** About half of the recent flushes took longer, in milliseconds. A single slow one hardly matters. */
   #flushMs = 0.1;
@@ -34,7 +34,7 @@ export class DirectoryDisk implements AheadDisk {
     return readFileSync(this.pathOf(id));
   }
 
-  async create(id: string, content: Buffer): Promise<AheadFile> {
+  async create(id: string, content: Buffer): Promise<WriteAheadFile> {
     const path = this.pathOf(id);
     try {
       // The space is written, not only reserved. Otherwise the first write to each part would also flush the journal of the

@@ -3,11 +3,11 @@ import { keptBytes } from "../../protocol/shared/own-bytes.ts";
 import type { EngineError, Entry } from "../consensus.ts";
 import { type LogStore, type StoredLog, StoreWriteError } from "../log-store.ts";
 import { envelopeBytesMax, readAheadEntry, type SummedEntry } from "../stored-records.ts";
-import { AheadContent } from "./ahead-content.ts";
 import { lmdbLimits } from "./limits.ts";
 import { corrupt, dataFile } from "./lmdb-data-file.ts";
 import type { LmdbStore } from "./lmdb-store.ts";
 import type { WritePurpose } from "./lmdb-writer.ts";
+import { WriteAheadContent } from "./write-ahead-content.ts";
 
 /**
  * A log whose newest entries are in write-ahead files, and all others in a store. An entry is durable after one flush of one
@@ -25,11 +25,11 @@ import type { WritePurpose } from "./lmdb-writer.ts";
  *
  * A good stop moves everything into the store and removes the files.
  */
-export class AheadStore implements LogStore {
+export class WriteAheadStore implements LogStore {
   readonly #store: SettledStore;
-  readonly #disk: AheadDisk;
+  readonly #disk: WriteAheadDisk;
   /** Entries that the store lacks, oldest first. The application never sees their memory, because it may change what it gets. */
-  #ahead: SummedEntry[] = [];
+  #unsettled: SummedEntry[] = [];
   #lastIndex = 0;
   /** The file that takes new entries. */
   #current: CurrentFile | undefined;
@@ -43,7 +43,7 @@ export class AheadStore implements LogStore {
   #failure: StoreWriteError | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(store: SettledStore, disk: AheadDisk) {
+  constructor(store: SettledStore, disk: WriteAheadDisk) {
     this.#store = store;
     this.#disk = disk;
   }
@@ -64,8 +64,8 @@ export class AheadStore implements LogStore {
   }
 
   entry(index: number): Entry {
-    const [first] = this.#ahead;
-    const entry = first && this.#ahead[index - first.index];
+    const [first] = this.#unsettled;
+    const entry = first && this.#unsettled[index - first.index];
     if (entry === undefined) return this.#store.entry(index);
     return { index, term: entry.term, payload: keptBytes(entry.payload) };
   }
@@ -73,7 +73,7 @@ export class AheadStore implements LogStore {
   async claim(term: number): Promise<number> {
     // The former process may have written until now.
     this.#recover(await this.#store.claim(term));
-    await this.#disk.removeAllBut(this.#store.aheadFiles);
+    await this.#disk.removeAllBut(this.#store.writeAheadFiles);
     this.#isClaimed = true;
     return this.#lastIndex;
   }
@@ -98,7 +98,7 @@ export class AheadStore implements LogStore {
       throw unknownOutcome(error);
     }
     current.used += record.length;
-    this.#ahead.push(readAheadEntry(record));
+    this.#unsettled.push(readAheadEntry(record));
     this.#lastIndex = entry.index;
     if (current.used > current.image.length / 4) void this.#prepareNext();
   }
@@ -132,12 +132,12 @@ export class AheadStore implements LogStore {
   /** Reads what the store lacks. `storedIndex`: the newest entry that it has. */
   #recover(storedIndex: number): void {
     this.#lastIndex = storedIndex;
-    this.#ahead = [];
-    for (const id of this.#store.aheadFiles) {
+    this.#unsettled = [];
+    for (const id of this.#store.writeAheadFiles) {
       for (const entry of this.#read(id)) {
         if (entry.index <= this.#lastIndex) continue;
         if (entry.index !== this.#lastIndex + 1) throw this.#damaged(id, `entry ${this.#lastIndex + 1} is missing`);
-        this.#ahead.push(entry);
+        this.#unsettled.push(entry);
         this.#lastIndex = entry.index;
       }
     }
@@ -145,7 +145,7 @@ export class AheadStore implements LogStore {
 
   #read(id: string): readonly SummedEntry[] {
     try {
-      return new AheadContent(id).entriesOf(this.#disk.read(id));
+      return new WriteAheadContent(id).entriesOf(this.#disk.read(id));
     } catch (error) {
       throw this.#damaged(id, error instanceof Error ? error.message : String(error), error);
     }
@@ -186,7 +186,7 @@ export class AheadStore implements LogStore {
 
   async #makeNext(current: CurrentFile | undefined): Promise<NamedFile> {
     await this.#transfer(current?.lastIndexBefore ?? this.#lastIndex, "entries");
-    const content = new AheadContent(AheadContent.newId());
+    const content = new WriteAheadContent(WriteAheadContent.newId());
     this.#store.assertRoom(lmdbLimits.aheadFileBytes);
     const image = content.unwritten(this.#spareImage ?? Buffer.allocUnsafeSlow(lmdbLimits.aheadFileBytes));
     const file = await this.#disk.create(content.id, image);
@@ -216,7 +216,7 @@ export class AheadStore implements LogStore {
     const transferred = this.#transferring.then(async () => {
       for (let batch = this.#batch(index); batch.length > 0; batch = this.#batch(index)) {
         await this.#store.append(batch, purpose);
-        this.#ahead.splice(0, batch.length);
+        this.#unsettled.splice(0, batch.length);
       }
     });
     this.#transferring = transferred.catch(ignore);
@@ -227,13 +227,13 @@ export class AheadStore implements LogStore {
   #batch(index: number): readonly SummedEntry[] {
     let count = 0;
     let bytes = 0;
-    for (const entry of this.#ahead) {
+    for (const entry of this.#unsettled) {
       bytes += entry.payload.length;
       const isFull = count === lmdbLimits.transferEntriesMax || bytes > lmdbLimits.transferBytesMax;
       if (entry.index > index || (isFull && count > 0)) break;
       count += 1;
     }
-    return this.#ahead.slice(0, count);
+    return this.#unsettled.slice(0, count);
   }
 
   /** The store must have the entries of a snapshot before the snapshot replaces them. */
@@ -246,7 +246,7 @@ export class AheadStore implements LogStore {
 /** The store behind the write-ahead files. `LmdbStore` describes the methods. */
 export type SettledStore = Pick<
   LmdbStore,
-  | "aheadFiles"
+  | "writeAheadFiles"
   | "append"
   | "assertNotSuperseded"
   | "assertRoom"
@@ -260,27 +260,27 @@ export type SettledStore = Pick<
 >;
 
 /** Where the write-ahead files are. */
-export interface AheadDisk {
+export interface WriteAheadDisk {
   readonly directory: string;
   /** The place of a file, for messages. */
   pathOf(id: string): string;
   read(id: string): Buffer;
   /** Creates a file. Its content and its name are durable when the promise resolves. */
-  create(id: string, content: Buffer): Promise<AheadFile>;
+  create(id: string, content: Buffer): Promise<WriteAheadFile>;
   hasFiles(): Promise<boolean>;
   removeAllBut(ids: readonly string[]): Promise<void>;
 }
 
 /** A file that takes records. */
-export interface AheadFile {
+export interface WriteAheadFile {
   /** Writes and flushes a record. Returns a promise unless it was done at once. */
   write(record: Uint8Array, position: number): void | Promise<void>;
   close(): void;
 }
 
 interface NamedFile {
-  readonly content: AheadContent;
-  readonly file: AheadFile;
+  readonly content: WriteAheadContent;
+  readonly file: WriteAheadFile;
   /**
    * The bytes of the file in memory, where its entries wait for the store. Two images take turns, because new memory for
    * what waits that long causes full garbage collections.
