@@ -399,6 +399,57 @@ test("stop settles, announces and resigns, in this order", () => {
   expect(scene.store.get(keys.leader)?.modRevision).toBe(scene.store.revision);
 });
 
+describe("a leader that hands over", () => {
+  const handOver = { type: "handOver", timeoutMs: 2_000 } as const;
+  const successors = () => scene.of("handedOver").map(({ successor }) => successor);
+
+  test("settles its proposals, resigns although the first attempt is lost, and names the member that takes over", () => {
+    scene.lead();
+    const other = new Scene("bob");
+    other.store = scene.store;
+    other.step({ type: "start" });
+    scene.answers = false;
+    scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+    scene.step(handOver);
+    scene.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
+    expect(scene.member.leadership.role).toBe("leader");
+    scene.answer();
+    expect(scene.of("settle").map(({ outcome }) => outcome.type)).toEqual(["rejected", "committed"]);
+    scene.lose();
+    scene.answers = true;
+    scene.pass(limits.etcdRetryPauseMs);
+    other.watch();
+    // This is much less than the time for which a silent leader is waited for.
+    other.pass(100);
+    expect(successors()).toEqual([]);
+    scene.watch();
+    expect(successors()).toEqual(["bob"]);
+    expect(scene.member.leadership).toEqual({ role: "follower", leader: "bob" });
+  });
+
+  test("waits until its time is over if nobody takes over, and does not lead again", () => {
+    scene.lead();
+    scene.step(handOver);
+    scene.watch();
+    scene.pass(1_999);
+    expect(successors()).toEqual([]);
+    scene.pass(1);
+    expect(successors()).toEqual([undefined]);
+    scene.pass(10_000);
+    expect(scene.of("leadership").map(({ leadership }) => leadership.role)).toEqual(["leader", "follower"]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ["it is the only member", () => Object.assign(scene, { hosts: [{ memberId: "alice", address: "tcp://a:1" }] })],
+    ["etcd is full", () => Object.assign(scene.store, { space: "full" })],
+  ])("does not wait if %s", (_name, arrange) => {
+    scene.lead();
+    arrange();
+    scene.step(handOver);
+    expect(successors()).toEqual([undefined]);
+  });
+});
+
 describe("a store that is not what it was ends the member", () => {
   const code = () => scene.of("fatal")[0]?.error;
 

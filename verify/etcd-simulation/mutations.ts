@@ -277,6 +277,24 @@ export const mutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "own-successor",
+    doc: "a leader that has handed over claims the leadership again",
+    edits: [
+      { file: "member/member.ts", original: "    if (this.#handOver !== undefined) return false;\n", mutated: "" },
+    ],
+  },
+  {
+    name: "hand-over-without-end",
+    doc: "a leader waits for a successor as long as it takes",
+    edits: [
+      {
+        file: "member/hand-over.ts",
+        original: "this.#endsAtMs = output.now + timeoutMs;",
+        mutated: "this.#endsAtMs = output.now + 1_000 * timeoutMs;",
+      },
+    ],
+  },
+  {
     name: "one-copy-is-enough",
     doc: "entries are deleted that only one member has in a snapshot",
     edits: [{ file: "member/log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],

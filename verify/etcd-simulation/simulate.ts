@@ -12,7 +12,7 @@ import { runWorld } from "./world.ts";
  */
 const usage = `npm run verify -- simulate-etcd [options]
 
-  --seed N         the first world (default: another one each time)
+  --seed N         the first world (default: 1)
   --seeds K        how many worlds (default: 1000)
   --trace          prints what happens in the first world, and runs no other
   --mutation NAME  puts a bug into a copy of the sources first: ${mutations.map(({ name }) => name).join(", ")}

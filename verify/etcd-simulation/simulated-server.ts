@@ -33,6 +33,8 @@ export class SimulatedServer {
   #isRestoring = false;
   #isSavingSnapshot = false;
   #leadership: Leadership = { role: "follower" };
+  /** Given once the member was asked to hand over. `term`: the one in which it led then. */
+  #handOver: { readonly term: number | undefined; isOver: boolean } | undefined;
   #hasStarted = false;
   #proposals = 0;
   #timerMs: number | undefined;
@@ -151,6 +153,28 @@ export class SimulatedServer {
 
   stop(): void {
     if (this.#state === "running") this.#step({ type: "stop" });
+  }
+
+  /** Lets another member lead, and stops some time after that. */
+  handOver(): void {
+    if (this.#state !== "running" || this.#handOver !== undefined) return;
+    const handOver = { term: this.#member.authority?.term, isOver: false };
+    this.#handOver = handOver;
+    this.#step({ type: "handOver", timeoutMs: HAND_OVER_MS });
+    this.#after(HAND_OVER_MS + 1, () => {
+      this.#step({ type: "deadline" });
+      check(handOver.isOver, "hand-over", () => `${this.memberId} still waits for its successor`);
+    });
+  }
+
+  #handedOver(successor: string | undefined): void {
+    this.#trace(`has handed over to ${successor}`);
+    const handOver = this.#handOver;
+    check(handOver?.isOver === false, "hand-over", () => "it was reported twice, or without a request");
+    handOver.isOver = true;
+    const isTrue = successor === undefined || (successor !== this.memberId && this.#leadership.role === "follower");
+    check(isTrue, "hand-over", () => `${this.memberId} names ${successor} before it has given way`);
+    this.#after(this.#world.chance.around(100), () => this.stop());
   }
 
   /** Writes a snapshot to the member's own disk, if it has one for that, and to etcd if it leads. */
@@ -287,6 +311,9 @@ export class SimulatedServer {
         check(!this.#hasStarted, "shell", () => "it started twice");
         this.#hasStarted = true;
         return;
+      case "handedOver":
+        this.#handedOver(effect.successor);
+        return;
       case "settle":
         this.#truth.settled(`${this.processId}#${effect.proposalId}`, effect.outcome);
         return;
@@ -320,6 +347,8 @@ export class SimulatedServer {
   #announced(leadership: Leadership): void {
     this.#trace(leadership.role === "leader" ? `leads in term ${leadership.term}` : `follows ${leadership.leader}`);
     this.#leadership = leadership;
+    const isBack = leadership.role === "leader" && this.#handOver?.term !== undefined;
+    check(!isBack, "hand-over", () => `${this.memberId} leads again`);
     if (leadership.role === "leader") this.#truth.announced(this.memberId, leadership.term, this.appliedIndex);
   }
 
@@ -477,6 +506,7 @@ export const PREFIX = "hawser/";
 export const keys: StoreKeys = new StoreKeys(PREFIX);
 const HOSTS = ["m0", "m1", "m2"].map((memberId) => ({ memberId, address: `tcp://${memberId}:7000` }));
 const transactions = new StoreTransactions(keys);
+const HAND_OVER_MS = 1_000;
 const ROUNDING_MS = 0.001;
 /** Probability that a file turns out to be damaged when it is loaded. */
 const DAMAGE = 0.1;

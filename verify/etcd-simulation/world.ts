@@ -349,7 +349,7 @@ const faults: readonly Fault[] = [
     },
   },
   { name: "crash", strike: ({ server }) => server?.crash() },
-  { name: "stop", strike: ({ server }) => server?.stop() },
+  { name: "stop", strike: ({ server, chance }) => (chance.happens(0.5) ? server?.stop() : server?.handOver()) },
   {
     name: "etcd member dies",
     strike: ({ endpoint, cluster, chance, after }) => {

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Member as Host } from "../../protocol/index.ts";
+import type { Member as Host, MemberId } from "../../protocol/index.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import {
@@ -72,6 +72,8 @@ export class EtcdEngine implements ConsensusEngine {
   #leadership: Leadership = { role: "follower" };
   #started: { resolve(): void; reject(error: Error): void } | undefined;
   #stopped: (() => void) | undefined;
+  #handedOver: ((successor: MemberId | undefined) => void) | undefined;
+  #handingOver: Promise<MemberId | undefined> | undefined;
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #isStepping = false;
@@ -156,6 +158,15 @@ export class EtcdEngine implements ConsensusEngine {
     } finally {
       this.#isSavingSnapshot = false;
     }
+  }
+
+  handOver(timeoutMs: number): Promise<MemberId | undefined> {
+    if (this.#refusal() !== undefined) return Promise.resolve(undefined);
+    this.#handingOver ??= new Promise((resolve) => {
+      this.#handedOver = resolve;
+      this.#step({ type: "handOver", timeoutMs });
+    });
+    return this.#handingOver;
   }
 
   stop(): Promise<void> {
@@ -302,6 +313,9 @@ export class EtcdEngine implements ConsensusEngine {
       case "nameTaken":
         this.#application?.onNameTaken?.(effect.isTaken);
         if (effect.isTaken) this.#options.onReport({ type: "nameTaken", memberId: this.#options.memberId });
+        return;
+      case "handedOver":
+        this.#handedOver?.(effect.successor);
         return;
       case "started":
       case "fatal":

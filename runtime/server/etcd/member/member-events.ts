@@ -58,6 +58,11 @@ export type MemberEvent =
   | { readonly type: "broken"; readonly error: Error }
   /** The instant `nextDeadline` has come. Early or unnecessary events of this type do no harm. */
   | { readonly type: "deadline" }
+  /**
+   * Refuse new requests, settle the present ones, resign, and never lead again. One `handedOver` answers it within
+   * `timeoutMs`. Comes at most once, before `stop`.
+   */
+  | { readonly type: "handOver"; readonly timeoutMs: number }
   /** Refuse new requests, settle the present ones, resign, and report `stopped`. Repetitions change nothing. */
   | { readonly type: "stop" };
 
@@ -113,6 +118,8 @@ export type MemberEffect =
    * Let `start` resolve: everything that was stored at the start is applied, and the watch is established. Comes once.
    */
   | { readonly type: "started" }
+  /** Answers `handOver`. `successor`: the member that leads now; `undefined` if none has taken over. */
+  | { readonly type: "handedOver"; readonly successor: string | undefined }
   | { readonly type: "settle"; readonly proposalId: number; readonly outcome: ProposalOutcome }
   | { readonly type: "settleBarrier"; readonly barrierId: number; readonly outcome: BarrierOutcome }
   /**

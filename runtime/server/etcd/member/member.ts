@@ -1,10 +1,11 @@
 import { EngineError, type Entry, type Leadership, NotLeaderError, UnavailableError } from "../../consensus.ts";
 import { limits as serverLimits } from "../../limits.ts";
-import type { KeyValue } from "../client/etcd-api.ts";
+import type { KeyValue, Transaction } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { StoreKeys } from "../store/store-keys.ts";
 import { type Leading, leaderOf, StoreTransactions, type StoreView } from "../store/store-transactions.ts";
+import { HandOver } from "./hand-over.ts";
 import { type KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LeaderElection } from "./leader-election.ts";
 import { LogAppender } from "./log-appender.ts";
@@ -47,6 +48,7 @@ export class Member {
   readonly #name: MemberName;
   readonly #keeper: SnapshotKeeper | undefined;
   readonly #cutter: LogCutter | undefined;
+  #handOver: HandOver | undefined;
   #leadership: Leadership = { role: "follower" };
   #state: "new" | "running" | "stopping" | "resigning" | "stopped" | "failed" = "new";
 
@@ -129,6 +131,7 @@ export class Member {
       this.#mindsName ? this.#name.nextDeadline : undefined,
       this.#mindsName && !this.#name.isTaken ? this.#keeper?.nextDeadline : undefined,
       this.#cutter?.nextDeadline,
+      this.#state === "running" ? this.#handOver?.nextDeadline : undefined,
       namesLeader ? this.#leaderSilentAtMs : undefined,
     );
   }
@@ -207,9 +210,13 @@ export class Member {
         return;
       case "deadline":
         return;
+      case "handOver":
+        this.#handOver ??= new HandOver(this.#output, event.timeoutMs, this.#options.hosts().length === 1);
+        return;
       case "stop":
         if (this.#state === "new") this.#stopped();
         else if (this.#state === "running") this.#state = "stopping";
+        this.#handOver?.end(undefined);
     }
   }
 
@@ -224,6 +231,7 @@ export class Member {
     if (this.#mindsName && !this.#name.isTaken) this.#keeper?.tick();
     this.#cutter?.tick(this.#election.leading);
     if (this.#leadership.role === "follower" && this.#leadership.leader !== this.#leaderHint) this.#announce();
+    if (this.#state === "running" && this.#handOver !== undefined) this.#giveWay(this.#handOver);
     if (this.#state === "stopping") this.#wind();
   }
 
@@ -249,7 +257,8 @@ export class Member {
       case "failed":
         return new UnavailableError("the engine has failed; onFatal or start said why");
       default:
-        return this.#election.leading === undefined ? new NotLeaderError(this.#leaderHint) : undefined;
+        if (this.#election.leading === undefined) return new NotLeaderError(this.#leaderHint);
+        return this.#handOver === undefined ? undefined : new UnavailableError("the engine is stopping");
     }
   }
 
@@ -297,6 +306,7 @@ export class Member {
   }
 
   #mayCampaign(): boolean {
+    if (this.#handOver !== undefined) return false;
     const { committedIndex, appliedIndex } = this.#known;
     const isUpToDate = this.#follower.isLive && appliedIndex === committedIndex;
     return this.#mindsName && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
@@ -347,12 +357,29 @@ export class Member {
       if (!this.#election.isClaiming && !this.#appender.isAppending) this.#stopped();
       return;
     }
-    const { committedIndex, appliedIndex } = this.#known;
-    if (!this.#appender.isIdle || !this.#barriers.isIdle || appliedIndex < committedIndex) return;
+    if (!this.#isSettled) return;
     this.#state = "resigning";
     this.#announce();
-    const claim = Math.floor(this.#options.random() * Number.MAX_SAFE_INTEGER);
-    this.#output.call(this.#transactions.resign(leading.guard, claim), () => this.#stopped());
+    this.#output.call(this.#resignation(leading), () => this.#stopped());
+  }
+
+  /** Resigns once every proposal is settled and applied, and then looks out for the successor. */
+  #giveWay(handOver: HandOver): void {
+    const { leading } = this.#election;
+    if (leading !== undefined && this.#isSettled) {
+      this.#stepDown();
+      handOver.resign(this.#resignation(leading));
+    }
+    handOver.tick(this.#leaderHint);
+  }
+
+  get #isSettled(): boolean {
+    const { committedIndex, appliedIndex } = this.#known;
+    return this.#appender.isIdle && this.#barriers.isIdle && appliedIndex >= committedIndex;
+  }
+
+  #resignation({ guard }: Leading): Transaction {
+    return this.#transactions.resign(guard, Math.floor(this.#options.random() * Number.MAX_SAFE_INTEGER));
   }
 
   #stopped(): void {
@@ -374,6 +401,7 @@ export class Member {
     this.#appender.end(error);
     this.#barriers.end(error);
     this.#announce();
+    this.#handOver?.end(undefined);
   }
 
   get #isOver(): boolean {

@@ -1,0 +1,54 @@
+import type { Transaction } from "../client/etcd-api.ts";
+import { limits } from "../limits.ts";
+import type { MemberOutput } from "./member-output.ts";
+
+/**
+ * The last part of a leader's work: it resigns, and waits until the watch shows its successor. The server can then tell
+ * its clients where to go. The wait has a time limit, because the other members may be down.
+ */
+export class HandOver {
+  readonly #output: MemberOutput;
+  readonly #endsAtMs: number;
+  /** Whether this is the only member of its service. */
+  readonly #isAlone: boolean;
+  #isOver = false;
+  /** A resignation that got no answer, and when it is sent again. */
+  #retry: { readonly resignation: Transaction; readonly atMs: number } | undefined;
+
+  constructor(output: MemberOutput, timeoutMs: number, isAlone: boolean) {
+    this.#output = output;
+    this.#endsAtMs = output.now + timeoutMs;
+    this.#isAlone = isAlone;
+  }
+
+  get nextDeadline(): number | undefined {
+    return this.#isOver ? undefined : Math.min(this.#endsAtMs, this.#retry?.atMs ?? this.#endsAtMs);
+  }
+
+  /** Sends the resignation until etcd answers. It depends on the term, so a repetition cannot end a later one. */
+  resign(resignation: Transaction): void {
+    this.#retry = undefined;
+    this.#output.call(resignation, (reply) => {
+      if (reply.type === "failed" && reply.failure.reason === "unavailable") {
+        this.#retry = { resignation, atMs: this.#output.now + limits.etcdRetryPauseMs };
+      } else if (reply.type === "failed" || this.#isAlone) {
+        // A store that refuses the resignation refuses claims as well.
+        this.end(undefined);
+      }
+    });
+  }
+
+  /** `successor`: the member that leads in place of this one, if it is known. */
+  tick(successor: string | undefined): void {
+    const { now } = this.#output;
+    if (successor !== undefined || now >= this.#endsAtMs) this.end(successor);
+    if (!this.#isOver && this.#retry !== undefined && now >= this.#retry.atMs) this.resign(this.#retry.resignation);
+  }
+
+  /** Reports the result, unless it was reported before. */
+  end(successor: string | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#output.push({ type: "handedOver", successor });
+  }
+}
