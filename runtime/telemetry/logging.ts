@@ -224,7 +224,7 @@ const serverLines: Lines<ServerReport> = {
   },
 };
 
-const clientLines: Lines<ClientStatus> = {
+const clientLines: Lines<ClientStatus | { readonly type: "sessionRenewing" }> = {
   connecting: {
     level: "debug",
     message: "the client asks a member for a session",
@@ -260,6 +260,7 @@ const clientLines: Lines<ClientStatus> = {
     message: "the session could not be stored",
     identity: ({ reason }) => ({ reason }),
   },
+  sessionRenewing: { level: "warn", message: "the cluster ended the session, and the client begins a new one" },
   sessionExpired: { level: "error", message: "the cluster ended the session", fields: ({ error }) => codeOf(error) },
   sessionRejected: {
     level: "error",
