@@ -1,4 +1,14 @@
 /** Entry point `hawser/admin`: an HTTP endpoint by which operators and their programs examine a running server. */
-export type { AdminStatus, MemberStatus, SessionRow, SessionsAnswer } from "./answers.ts";
+export type {
+  AdminStatus,
+  MemberStatus,
+  Readiness,
+  Sample,
+  SamplesAnswer,
+  SessionRow,
+  SessionState,
+  SessionsAnswer,
+} from "./answers.ts";
 export { type AdminEndpoint, startAdminEndpoint } from "./endpoint.ts";
 export type { AdminOptions } from "./options.ts";
+export type { SeriesId } from "./series.ts";

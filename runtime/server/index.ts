@@ -14,16 +14,42 @@ export type {
   Work,
   WorkId,
 } from "../protocol/replicated/state-machine.ts";
+export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";
 export type { RateName, Rates } from "../protocol/server/rates.ts";
 export type { ServerReport } from "../protocol/server/server-events.ts";
 export type { SessionStatus } from "../protocol/server/session-status.ts";
 export { InvalidArgumentError, ListenError, type ListenErrorCode } from "../protocol/shared/errors.ts";
-export type { PayloadCodec, PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
+export type {
+  Decoded,
+  Encoded,
+  PayloadCodec,
+  PayloadDecoder,
+  PayloadEncoder,
+} from "../protocol/shared/payload-codec.ts";
+export type { TraceContext } from "../protocol/shared/trace-context.ts";
 export type { Logger } from "../telemetry/logging.ts";
+export type {
+  AttributesOf,
+  Catalogue,
+  CollectedName,
+  HistogramName,
+  MetricKind,
+  MetricName,
+  NameOfKind,
+} from "../telemetry/metrics.ts";
 export type { ObservationOptions } from "../telemetry/options.ts";
-export type { Telemetry } from "../telemetry/telemetry.ts";
+export type {
+  Attributes,
+  MetricSource,
+  Observe,
+  Recorder,
+  Span,
+  SpanOptions,
+  Telemetry,
+  Tracer,
+} from "../telemetry/telemetry.ts";
 export type { TransportName } from "../transport/named.ts";
 export type {
   ClientConnection,
@@ -58,10 +84,13 @@ export type { ServerOptions } from "./options.ts";
 export { type Server, startServer } from "./server.ts";
 export type { ServedSession, ServerStatus } from "./server-status.ts";
 export {
+  type ChunkOf,
+  type SnapshotOf,
   type StateMachineCodec,
   type TypedApplyContext,
   type TypedCommandContext,
   type TypedStateMachine,
   type TypedWork,
   typed,
+  type WithSnapshot,
 } from "./typed-state-machine.ts";

@@ -115,17 +115,18 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
 }
 
 /** The return type of `snapshot` with a codec. */
-type SnapshotOf<Codec extends StateMachineCodec> = ReturnType<TypedStateMachine<Codec>["snapshot"]>;
+export type SnapshotOf<Codec extends StateMachineCodec> = ReturnType<TypedStateMachine<Codec>["snapshot"]>;
 
 /**
  * Requires the codec's part `snapshot` if the state machine returns something other than bytes. The compiler would also
  * find the mistake without this type, but its message would begin with ten lines about iterators.
  */
-type WithSnapshot<Codec extends StateMachineCodec, Snapshot> = { of: Snapshot } extends { of: SnapshotOf<Codec> }
+export type WithSnapshot<Codec extends StateMachineCodec, Snapshot> = { of: Snapshot } extends { of: SnapshotOf<Codec> }
   ? unknown
   : { readonly snapshot: PayloadCodec<ChunkOf<Snapshot>> };
 
-type ChunkOf<Snapshot> = Snapshot extends Iterable<infer Chunk> | AsyncIterable<infer Chunk> ? Chunk : never;
+/** The type of the chunks that a `snapshot` method yields. */
+export type ChunkOf<Snapshot> = Snapshot extends Iterable<infer Chunk> | AsyncIterable<infer Chunk> ? Chunk : never;
 
 /**
  * The types of `TypedStateMachine` ensure that the encoder takes `value`, or that it is bytes if there is no encoder.

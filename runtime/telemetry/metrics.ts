@@ -57,9 +57,13 @@ export function prometheusName(name: MetricName): string {
   return [name.replaceAll(".", "_"), ...suffixes].filter((part) => part !== undefined).join("_");
 }
 
-type Catalogue = typeof serverMetrics & typeof clientMetrics & typeof processMetrics;
+/** Every metric with its exact kind and attributes. */
+export interface Catalogue extends MetricTables {}
 
-type NameOfKind<Kind extends MetricKind> = {
+type MetricTables = typeof serverMetrics & typeof clientMetrics & typeof processMetrics;
+
+/** The names of the metrics of some kinds. */
+export type NameOfKind<Kind extends MetricKind> = {
   [Name in MetricName]: Catalogue[Name]["kind"] extends Kind ? Name : never;
 }[MetricName];
 

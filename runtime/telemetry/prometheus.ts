@@ -9,6 +9,8 @@ import {
 import { type Figure, Sources } from "./sources.ts";
 import type { Attributes, MetricSource, Recorder, Telemetry } from "./telemetry.ts";
 
+export type { Attributes, CollectedName, Figure, HistogramName };
+
 /** A telemetry whose figures Prometheus can read. */
 export interface PrometheusTelemetry extends Telemetry {
   /** Returns the answer to a scrape: every figure with its present value. */

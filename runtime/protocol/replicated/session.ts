@@ -17,7 +17,7 @@ export interface SessionOrigin {
   readonly capabilities: Capabilities;
   /** The session timeout in milliseconds, if the client asked for one. */
   readonly sessionTimeoutMs: number | undefined;
-  /** The public key of the client that created the session, in Z85; `undefined` if the client had no key. */
+  /** Who created the session, as in `SessionInfo.owner`. */
   readonly owner: string | undefined;
   readonly sessionIndex: number;
   readonly createdAtUnixMs: number;
@@ -37,10 +37,7 @@ export class Session {
   readonly capabilities: Capabilities;
   /** The session timeout in milliseconds, if the client asked for one. */
   readonly sessionTimeoutMs: number | undefined;
-  /**
-   * The public key of the client that created the session, in Z85. Only a client with this key may continue the
-   * session. `undefined` if the client had no key.
-   */
+  /** Who created the session, as in `SessionInfo.owner`. Only this client may continue the session. */
   readonly owner: string | undefined;
   readonly sessionIndex: number;
   readonly createdAtUnixMs: number;

@@ -12,8 +12,8 @@ export interface SessionStatus {
   /** When the session was created, in milliseconds since the Unix epoch, by the clock of the leader at that time. */
   readonly createdAtUnixMs: number;
   /**
-   * The public key of the client that created the session, in Z85. Only a client with this key may continue the
-   * session. `undefined` if the client had no key.
+   * Who created the session: a public key in Z85, or `user NAME` for a user of a WebSocket server. Only this client may
+   * continue the session. `undefined` if the client proved neither.
    */
   readonly owner: string | undefined;
   /** Whether the client is connected to this member. Always false on a follower. */
