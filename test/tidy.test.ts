@@ -188,6 +188,11 @@ const layers: readonly Layer[] = [
     why: "the generator must run when what it generates is broken",
   },
   {
+    folder: "codegen/plan",
+    mayImport: ["codegen/model", "codegen/schema/document.ts"],
+    why: "the plan decides for all languages, so it knows none of them",
+  },
+  {
     folder: "examples",
     mayImport: ["hawser", "esbuild", "node:"],
     why: "examples show what a user can write",
@@ -300,6 +305,23 @@ describe("layers", () => {
   test.each(confined)("$name", ({ name, to, why }) => {
     const wrong = sources.filter((file) => imports(file).includes(name) && !to.test(file));
     expect(wrong.map((file) => `${file} imports ${name}: ${why}`)).toEqual([]);
+  });
+
+  test("no target of the generator imports another", () => {
+    const targetOf = (file: string) => /^codegen\/emit\/([^/]+)\//.exec(file)?.[1];
+    const wrong = filesIn("codegen/emit").flatMap((file) =>
+      imports(file)
+        .filter((other) => new Set([targetOf(file), targetOf(other), undefined]).size === 3)
+        .map((other) => `${file} imports ${other}: what several targets need belongs to codegen/plan`),
+    );
+    expect(wrong).toEqual([]);
+  });
+
+  test("the interpreter is independent of the plan and the targets, because it checks them", () => {
+    const wrong = filesIn("codegen/interpret").filter((file) =>
+      imports(file).some((other) => isWithin(other, "codegen/plan") || isWithin(other, "codegen/emit")),
+    );
+    expect(wrong).toEqual([]);
   });
 
   test("examples and benchmarks use the package as its users do", () => {

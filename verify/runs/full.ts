@@ -2,7 +2,7 @@
 import { runPlan } from "./steps.ts";
 
 process.exitCode = await runPlan({
-  alone: ["npm run bench -- packages", "npx vitest run --project slow --project isolated"],
+  alone: ["npm run bench -- packages", "npm run api", "npx vitest run --project slow --project isolated"],
   together: [
     "npm run verify -- conformance --only readers",
     "npm run verify -- newer-etcd",
@@ -16,5 +16,6 @@ process.exitCode = await runPlan({
     "npm run verify -- fuzz --seed 1 --inputs 5000",
     "npx --yes knip@6.44.2",
     "npx tsc -p bench",
+    "npx tsc -p api",
   ],
 });
