@@ -18,9 +18,20 @@ export {
   type SessionErrorCode,
 } from "../protocol/shared/errors.ts";
 export type { PayloadCodec, PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
+export type { TraceContext } from "../protocol/shared/trace-context.ts";
 export type { Logger } from "../telemetry/logging.ts";
+export type { AttributesOf, CollectedName, HistogramName, MetricName } from "../telemetry/metrics.ts";
 export type { ObservationOptions } from "../telemetry/options.ts";
-export type { Telemetry } from "../telemetry/telemetry.ts";
+export type {
+  Attributes,
+  MetricSource,
+  Observe,
+  Recorder,
+  Span,
+  SpanOptions,
+  Telemetry,
+  Tracer,
+} from "../telemetry/telemetry.ts";
 export type { TransportName } from "../transport/named.ts";
 export type { ClientConnection, ConnectionHandlers, LongFrame, Transport } from "../transport/transport.ts";
 export { type Client, connect } from "./client.ts";

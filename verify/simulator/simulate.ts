@@ -13,7 +13,7 @@ import { runWorld, type WorldResult } from "./world.ts";
  */
 const usage = `npm run verify -- simulate [options]
 
-  --seed N         the first world (default: another one each time)
+  --seed N         the first world (default: 1, or HAWSER_SEED)
   --steps M        ends after so many operations of clients (default 100000, or none with --seeds or --seconds)
   --seeds K        ends after so many worlds
   --seconds S      ends after so many seconds

@@ -2,10 +2,9 @@ import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { RequestId, ServerMessage } from "../../../generated/protocol/messages.ts";
 import type { CallId } from "./call.ts";
 import type { ClientEvent } from "./client-events.ts";
-import type { ClientState } from "./client-state.ts";
 
 /** The name of a state of a client's connection. */
-export type ClientStateName = ClientState["name"];
+export type ClientStateName = "idle" | "waiting" | "connecting" | "connected" | "closing" | "over";
 
 /**
  * One event that drove a client, with the client's state at that moment. Payloads are left out, because they may be
