@@ -1,12 +1,11 @@
 import { createRequire } from "node:module";
-import { buffer } from "node:stream/consumers";
-import { bytesOfContent, bytesOfHex, hexFault } from "../codegen/explain/frame-input.ts";
 import type { OwnFunctions } from "../codegen/interpret/functions.ts";
 import type { FrameReading } from "../codegen/interpret/read-frame.ts";
 import type { Model } from "../codegen/model/model.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { type GivenFrame, givenFrame } from "./given-frame.ts";
 import { ownFunctions } from "./own-functions.ts";
-import { loadSchemaFile, readBinaryFile, requirePeers } from "./schema-file.ts";
+import { loadSchemaFile, requirePeers } from "./schema-file.ts";
 
 export const explainCommand: Command = {
   name: "explain",
@@ -15,25 +14,29 @@ export const explainCommand: Command = {
 not a valid message, it marks the byte at which decoding fails, and gives the reason.
 
 Usage:
-  hawser explain HEX|FILE|- [--schema FILE] [--family NAME]
+  hawser explain HEX|FILE|- [--schema FILE] [--family NAME] [--raw]
 
   HEX     hexadecimal digits, with spaces, commas, colons or 0x between them, in one argument or several
   FILE    a file with hexadecimal digits, or with the bytes themselves (write ./cafe for a file named cafe)
   -       the same from standard input
 
+The digits can also be a dump of Wireshark, tcpdump, xxd, hexdump -C or od -tx1, or bytes as C, Go, Python
+and Node print them.
+
 Options:
   --schema FILE    the schema of the protocol (default: hawser's own, between its clients and servers)
   --family NAME    the family of the message (default: every family that the bytes fit)
+  --raw            the file has the bytes themselves, even if they are printable
 
-Exits with 1 if the bytes are not a valid message.
+Exits with 1 if the bytes are not a valid message, and with 2 if the input does not say which bytes it means.
 
 Example:
   hawser explain 7a 72 61 66 74 01 03 00 00 01 9b 78 42 28 00`,
 
   async run(args, output) {
-    const options = { schema: { type: "string" }, family: { type: "string" } } as const;
+    const options = { schema: { type: "string" }, family: { type: "string" }, raw: { type: "boolean" } } as const;
     const { values, positionals } = parseOptions("explain", args, options);
-    const frame = await readFrame(positionals);
+    const frame = await givenFrame(positionals, values.raw === true);
     const schema = values.schema ?? ownSchema();
     const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
@@ -45,7 +48,7 @@ Example:
 };
 
 async function explain(
-  frame: Uint8Array,
+  { bytes: frame, doubt }: GivenFrame,
   model: Model,
   families: readonly string[],
   functions: OwnFunctions,
@@ -55,6 +58,8 @@ async function explain(
   const { problemText, renderExplanation } = await import("../codegen/explain/render-explanation.ts");
   const all = families.map((family) => readFrame(frame, model, family, functions));
   const fitting = all.filter(({ problem }) => problem === undefined);
+  if (doubt !== undefined && fitting.length === 0) throw new CommandError(doubt.refusal);
+  if (doubt !== undefined) output.printError(doubt.note);
   const shown = fitting.length > 0 ? fitting : all.toSorted((a, b) => progressOf(b) - progressOf(a)).slice(0, 1);
   const tables = shown.map((reading) => renderExplanation(reading, frame, model, output.paint));
   output.print(tables.join("\n\n"));
@@ -79,30 +84,6 @@ function familiesNamed(model: Model, name: string | undefined): readonly string[
   if (name === undefined) return all;
   if (all.includes(name)) return [name];
   throw new CommandError(`${model.protocol} has no family "${name}", it has ${all.join(", ")}`);
-}
-
-async function readFrame(operands: readonly string[]): Promise<Uint8Array> {
-  const [first] = operands;
-  if (first === undefined) {
-    throw new CommandError("explain needs a frame: HEX, FILE or - (see hawser explain --help)");
-  }
-  if (first === "-" && operands.length === 1) return bytesOfContent(await buffer(process.stdin));
-  const text = operands.join(" ");
-  const bytes = bytesOfHex(text);
-  if (bytes !== undefined) return bytes;
-  const fault = hexFault(text);
-  if (operands.length > 1) {
-    throw new CommandError(
-      `expected hexadecimal digits or one file, got ${text}${fault === undefined ? "" : `: ${fault}`}`,
-    );
-  }
-  try {
-    return bytesOfContent(await readBinaryFile(first));
-  } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    const why = fault === undefined ? "it is not hexadecimal" : `it is not hexadecimal, since ${fault}`;
-    throw new CommandError(`${error.message}, and ${why}`, { cause: error });
-  }
 }
 
 /** The schema in this module's own package, whether the module is compiled or not. */

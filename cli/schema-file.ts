@@ -1,3 +1,4 @@
+import { constants } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import { reasonOf } from "../codegen/output.ts";
 import type { Diagnostic } from "../codegen/schema/diagnostics.ts";
@@ -28,7 +29,9 @@ export async function readTextFile(path: string): Promise<string> {
   try {
     return decodeText(bytes);
   } catch (error) {
-    throw new CommandError(`cannot read ${path}: it is not UTF-8 text`, { cause: error });
+    const isTooLong = bytes.length > constants.MAX_STRING_LENGTH;
+    const why = isTooLong ? `it has more than ${constants.MAX_STRING_LENGTH} bytes` : "it is not UTF-8 text";
+    throw new CommandError(`cannot read ${path}: ${why}`, { cause: error });
   }
 }
 

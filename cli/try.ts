@@ -1,4 +1,4 @@
-import type { CapturedFrame } from "../codegen/trial/frames-file.ts";
+import type { FramesFile } from "../codegen/trial/frames-file.ts";
 import type { Trial } from "../codegen/trial/try-frame.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
 import { ownFunctions } from "./own-functions.ts";
@@ -30,9 +30,10 @@ The file with the frames:
 
   family     a family of the schema; with another text or none, every family is tried
   name       for the output
-  hex        the bytes
+  hex        the bytes, in any form that hawser explain reads
   meaning    the message by field; without it only the bytes are compared. Bytes are { "hex": "00ff" }, whole
              numbers beyond 2^53 are texts. Numbers and texts of the wire can stand for names of messages and enums.
+  note, source    for people. Other keys are named, and one that looks like a mistyped key is an error.
 
 Exits with 1 if a frame has a difference.
 
@@ -46,7 +47,9 @@ Example:
       throw new CommandError("try needs a schema and a file with frames (see hawser try --help)");
     const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
-    const frames = await readFrames(file);
+    const { frames, unknownKeys } = await readFrames(file);
+    for (const [key, where] of unknownKeys)
+      output.printError(`${file}: the unknown key ${JSON.stringify(key)} has no effect (first in ${where})`);
     const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
     const { tryFrame } = await import("../codegen/trial/try-frame.ts");
     const model = lowerSchema(document);
@@ -58,11 +61,11 @@ Example:
   },
 };
 
-async function readFrames(file: string): Promise<readonly CapturedFrame[]> {
+async function readFrames(file: string): Promise<FramesFile> {
   const text = await readTextFile(file);
-  const { capturedFrames, FramesFileError } = await import("../codegen/trial/frames-file.ts");
+  const { parseFramesFile, FramesFileError } = await import("../codegen/trial/frames-file.ts");
   try {
-    return capturedFrames(text);
+    return parseFramesFile(text);
   } catch (error) {
     if (!(error instanceof FramesFileError)) throw error;
     throw new CommandError(`${file} ${error.message} (see hawser try --help)`, { cause: error });
@@ -70,8 +73,8 @@ async function readFrames(file: string): Promise<readonly CapturedFrame[]> {
 }
 
 function report(trials: readonly Trial[], paint: CommandOutput["paint"]): string {
-  const familyWidth = Math.max(...trials.map(({ family }) => family.length));
-  const messageWidth = Math.max(...trials.map(({ message = "" }) => message.length));
+  const familyWidth = trials.reduce((width, { family }) => Math.max(width, family.length), 0);
+  const messageWidth = trials.reduce((width, { message = "" }) => Math.max(width, message.length), 0);
   const lines = trials.flatMap(({ frame, family, message = "", difference }) => {
     const sign = difference === undefined ? paint("added", "✓") : paint("error", "✗");
     const what = `${family.padEnd(familyWidth)}  ${paint("name", message)}${" ".repeat(messageWidth - message.length)}`;

@@ -99,7 +99,7 @@ function rowsOf({ parts, problem }: Explained, frame: Uint8Array): Row[] {
       text: "not read",
       doc: undefined,
     };
-    rows.push(...partRows(part, frame, "", at).map((row) => ({ ...row, isRead: false })));
+    for (const row of partRows(part, frame, "", at)) rows.push({ ...row, isRead: false });
   } else if (at !== undefined) {
     const offset = String(problem.offset);
     rows.push({ offset, bytes: "", path: "", text: "the frame ends", doc: "", isMarked: true, isRead: false });

@@ -1,3 +1,5 @@
+import { HexError } from "../hex/hex-error.ts";
+import { parseHex } from "../hex/parse-hex.ts";
 import type { FrameReading } from "../interpret/read-frame.ts";
 import { isList, isRecord, type Value, type ValueRecord } from "../interpret/value.ts";
 import { type Difference, propertyOf, shownValue } from "./difference.ts";
@@ -64,7 +66,8 @@ class Comparer {
       } else if (!this.#isTag(expected, value, owners)) {
         const path = this.#pathOf(name, owners);
         const number = this.#facts.numberOf(path);
-        const found = number === undefined ? "not there" : number;
+        const type = name === "type" && value["type"] !== undefined ? shownValue(value["type"]) : undefined;
+        const found = number ?? type ?? "not there";
         return { path, problem: `is ${found}, expected ${shownValue(expected)}`, byte: this.#facts.byteOf(path) };
       }
     }
@@ -135,7 +138,13 @@ class Comparer {
 function bytesOf(expected: unknown): Uint8Array | undefined {
   if (typeof expected === "string") return Buffer.from(expected);
   const hex = isObject(expected) ? hexOf(expected) : undefined;
-  return hex === undefined ? undefined : Buffer.from(hex.replaceAll(/\s/g, ""), "hex");
+  try {
+    return hex === undefined ? undefined : hex.trim() === "" ? new Uint8Array(0) : parseHex(hex);
+  } catch (error) {
+    // Digits that spell no bytes are equal to nothing, so the difference shows them.
+    if (error instanceof HexError) return undefined;
+    throw error;
+  }
 }
 
 function hexOf(expected: Readonly<Record<string, unknown>>): string | undefined {

@@ -1,4 +1,6 @@
-import { bytesOfHex, hexFault } from "../explain/frame-input.ts";
+import { HexError } from "../hex/hex-error.ts";
+import { parseHex } from "../hex/parse-hex.ts";
+import { nearestName } from "../nearest-name.ts";
 
 /** A frame that was captured, and what it means. */
 export interface CapturedFrame {
@@ -15,41 +17,62 @@ export class FramesFileError extends Error {
   override readonly name = "FramesFileError";
 }
 
-/** Reads a file of the form `{ "frames": [{ "family", "name", "hex", "meaning" }] }`. Only `hex` is required, and other keys are ignored. */
-export function capturedFrames(text: string): readonly CapturedFrame[] {
+export interface FramesFile {
+  readonly frames: readonly CapturedFrame[];
+  /** The keys of frames that have no effect, each with the first frame that has it. */
+  readonly unknownKeys: ReadonlyMap<string, string>;
+}
+
+/** Reads a file of the form `{ "frames": [{ "family", "name", "hex", "meaning" }] }`. Only `hex` is required. */
+export function parseFramesFile(text: string): FramesFile {
   const file = parsed(text);
   const frames = isObject(file) ? file["frames"] : undefined;
   if (!Array.isArray(frames)) throw new FramesFileError('has no list "frames"');
   if (frames.length === 0) throw new FramesFileError("has no frames: the list is empty");
-  return frames.map(capturedFrame);
+  const unknownKeys = new Map<string, string>();
+  return { frames: frames.map((frame, index) => capturedFrame(frame, index, unknownKeys)), unknownKeys };
 }
 
-function capturedFrame(frame: unknown, index: number): CapturedFrame {
+function capturedFrame(frame: unknown, index: number, unknownKeys: Map<string, string>): CapturedFrame {
   const number = `frame ${index + 1}`;
   if (!isObject(frame)) throw new FramesFileError(`has no object as ${number}`);
   const { family, name = number, hex, meaning } = frame;
-  if (typeof name !== "string") throw new FramesFileError(`has a name of ${number} that is no text`);
+  if (typeof name !== "string") throw new FramesFileError(`has a name of ${number} that is not a string`);
   const where = name === number ? number : `${number}, ${name}`;
+  for (const key of Object.keys(frame)) {
+    if (knownKeys.includes(key)) continue;
+    // A mistyped key would switch its check off, and the frame would pass.
+    const meant = nearestName(key, checkedKeys);
+    if (meant !== undefined && frame[meant] === undefined)
+      throw new FramesFileError(`has the unknown key ${JSON.stringify(key)} in ${where}; did you mean "${meant}"?`);
+    if (!unknownKeys.has(key)) unknownKeys.set(key, where);
+  }
   if (family !== undefined && typeof family !== "string")
-    throw new FramesFileError(`has a family of ${where} that is no text`);
+    throw new FramesFileError(`has a family of ${where} that is not a string`);
   if (typeof hex !== "string") throw new FramesFileError(`has no "hex" with the bytes of ${where}`);
-  const bytes = hex.trim() === "" ? new Uint8Array(0) : bytesOfHex(hex);
-  if (bytes === undefined)
-    throw new FramesFileError(`has no hexadecimal digits as "hex" of ${where}${because(hexFault(hex))}`);
   if (meaning !== undefined && !isObject(meaning))
-    throw new FramesFileError(`has a meaning of ${where} that is no object`);
-  return { family, name, bytes, meaning };
+    throw new FramesFileError(`has a meaning of ${where} that is not an object`);
+  return { family, name, bytes: bytesOf(hex, where), meaning };
 }
 
-function because(fault: string | undefined): string {
-  return fault === undefined ? "" : `: ${fault}`;
+const checkedKeys: readonly string[] = ["family", "hex", "meaning"];
+/** `note` and `source` are for people. */
+const knownKeys: readonly string[] = [...checkedKeys, "name", "note", "source"];
+
+function bytesOf(hex: string, where: string): Uint8Array {
+  try {
+    return hex.trim() === "" ? new Uint8Array(0) : parseHex(hex);
+  } catch (error) {
+    if (!(error instanceof HexError)) throw error;
+    throw new FramesFileError(`has no hexadecimal digits as "hex" of ${where}: ${error.message}`, { cause: error });
+  }
 }
 
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text.replace(/^\ufeff/, ""));
   } catch (error) {
-    throw new FramesFileError(`is no JSON: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new FramesFileError(`is not JSON: ${error instanceof Error ? error.message : String(error)}`, {
       cause: error,
     });
   }

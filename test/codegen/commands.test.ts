@@ -175,6 +175,42 @@ describe("hawser explain", () => {
     expect(await hawser("explain", "dump.txt")).toEqual(await hawser("explain", bytes));
   });
 
+  test("refuses digits with a slip, instead of explaining their characters", async () => {
+    write("slip.txt", keepAlive.replace("9b", "9g"));
+    const { status, stdout, stderr } = await hawser("explain", "slip.txt");
+    expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
+    expect(stderr).toContain('slip.txt is text, but not hexadecimal: "g" in "9g" is not a hexadecimal digit');
+    expect((await hawser("explain", "slip.txt", "--raw")).stdout).toContain("no message, 44 bytes");
+  });
+
+  test("takes other text for the frame only if it is a valid message, and says so", async () => {
+    write(
+      "lines.yaml",
+      `protocol: lines
+doc: Lines of text.
+frame: { tag: u8 }
+messages:
+  server:
+    Status: { tag: 43, doc: "A status.", fields: { text: { type: string<rest>, example: OK, doc: "The status." } } }
+`,
+    );
+    const args = ["--schema", "lines.yaml"];
+    write("simple.txt", "+PONG\r\n");
+    const valid = await hawser("explain", "simple.txt", ...args);
+    expect(valid).toMatchObject({
+      status: 0,
+      stderr: "simple.txt is not hexadecimal, so its characters are the frame\n",
+    });
+    expect(valid.stdout).toContain("PONG");
+    write("prose.txt", "see the attachment");
+    expect(await hawser("explain", "prose.txt", ...args)).toMatchObject({ status: 2, stdout: "" });
+  });
+
+  test("does not take a capture for a frame", async () => {
+    writeFileSync(join(directory, "capture.bin"), Buffer.from("d4c3b2a102000400", "hex"));
+    expect((await hawser("explain", "capture.bin")).stderr).toContain("capture.bin is a capture of packets");
+  });
+
   test("reads hexadecimal as the programs of Windows save it", async () => {
     write("plain.txt", keepAlive);
     const text = `\ufeff${keepAlive.replace(" 00 00", "\r\n00 00")}\r\n`;
@@ -216,11 +252,14 @@ describe("hawser explain", () => {
     [[], "explain needs a frame: HEX, FILE or - (see hawser explain --help)"],
     [
       ["7a7"],
-      "cannot read 7a7: no such file or directory, and it is not hexadecimal, since two digits make a byte, and this has 3",
+      'cannot read 7a7: no such file or directory, and it is not hexadecimal, since two digits make a byte, and "7a7" has 3',
     ],
     [["frame"], "cannot read frame: no such file or directory, and it is not hexadecimal"],
-    [["7a", "7"], "expected hexadecimal digits or one file, got 7a 7: two digits make a byte, and this has 3"],
-    [["7a", "open.yaml"], "expected hexadecimal digits or one file, got 7a open.yaml"],
+    [["7a", "7"], 'expected hexadecimal digits or one file, got 7a 7: two digits make a byte, and "7" has 1'],
+    [
+      ["7a", "frame"],
+      'expected hexadecimal digits or one file, got 7a frame: "r" in "frame" is not a hexadecimal digit',
+    ],
     [["00", "--family", "peer"], 'zraft has no family "peer", it has client, server'],
     [["00", "--schema", "none.yaml"], "cannot read none.yaml: no such file or directory"],
   ])("%j is refused in one line", async (args, message) => {

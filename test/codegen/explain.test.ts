@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { bytesOfContent, bytesOfHex } from "../../codegen/explain/frame-input.ts";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
 import { generate } from "../../codegen/generate.ts";
+import { parseHex } from "../../codegen/hex/parse-hex.ts";
 import { type FrameReading, readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
@@ -160,7 +160,7 @@ describe("conformance vectors", () => {
 describe("tables", () => {
   const table = (file: string, family: string, hex: string): string => {
     const model = modelOf(file);
-    const frame = bytesOfHex(hex) ?? new Uint8Array(0);
+    const frame = hex === "" ? new Uint8Array(0) : parseHex(hex);
     return `\n${renderExplanation(readFrame(frame, model, family), frame, model)}\n`;
   };
 
@@ -309,25 +309,6 @@ describe("tables", () => {
       frame.signature needs 5 bytes, 0 are left (byte 0, ERR_WIRE_TRUNCATED)
       "
     `);
-  });
-});
-
-describe("what a frame is given as", () => {
-  const ping = Uint8Array.of(0x0a, 0xff);
-
-  test.each(["0aff", "0A FF", "0x0a, 0xff", "0a:ff", " 0a\nff\n"])("%j is hexadecimal", (text) => {
-    expect(bytesOfHex(text)).toEqual(ping);
-    expect(bytesOfContent(Buffer.from(text))).toEqual(ping);
-  });
-
-  test.each(["", "0af", "zz", "0a ff?", "0x"])("%j is not", (text) => {
-    expect(bytesOfHex(text)).toBeUndefined();
-    expect(Buffer.from(bytesOfContent(Buffer.from(text))).toString()).toBe(text);
-  });
-
-  test("a file of other bytes is the frame itself", () => {
-    const frame = Uint8Array.of(0x7a, 0x00, 0x80);
-    expect(bytesOfContent(frame)).toEqual(frame);
   });
 });
 

@@ -152,15 +152,43 @@ test("--json prints an object", async () => {
 });
 
 test.each([
-  ["{", /^hawser: frames\.json is no JSON: /],
+  ["{", /^hawser: frames\.json is not JSON: /],
   [[], 'hawser: frames.json has no list "frames"'],
   [{ frames: [] }, "hawser: frames.json has no frames: the list is empty"],
   [{ frames: [{ name: "a" }] }, 'hawser: frames.json has no "hex" with the bytes of frame 1, a'],
-  [{ frames: [{ hex: "012" }] }, "of frame 1: two digits make a byte, and this has 3"],
+  [{ frames: [{ hex: "012" }] }, 'of frame 1: two digits make a byte, and "012" has 3'],
   [{ frames: [{ hex: "xyz" }] }, 'hawser: frames.json has no hexadecimal digits as "hex" of frame 1'],
-  [{ frames: [{ hex: "01", meaning: 5 }] }, "hawser: frames.json has a meaning of frame 1 that is no object"],
+  [{ frames: [{ hex: "01", meanng: {} }] }, 'has the unknown key "meanng" in frame 1; did you mean "meaning"?'],
+  [{ frames: [{ hex: "01", Meaning: {} }] }, 'has the unknown key "Meaning" in frame 1; did you mean "meaning"?'],
+  [{ frames: [{ hex: "01", meaning: 5 }] }, "hawser: frames.json has a meaning of frame 1 that is not an object"],
 ])("a file like %j is refused", async (file, problem) => {
   const { status, stderr } = await tryFrames(modbus, file);
   expect(status).toBe(2);
   expect(stderr).toMatch(problem);
+});
+
+test("a key without an effect is named once, and notes are not", async () => {
+  const frame = { hex: read.hex, note: "from the specification", capturedAt: 5 };
+  expect(await tryFrames(modbus, { frames: [frame, frame] })).toMatchObject({
+    status: 0,
+    stderr: expect.stringMatching(
+      /^[^\n]*frames\.json: the unknown key "capturedAt" has no effect \(first in frame 1\)\n?$/,
+    ),
+  });
+});
+
+test("a frame can be a dump of Wireshark", async () => {
+  const hex = "0000   00 01 00 00 00 06 11 03 00 6b 00 03               .........k..";
+  expect((await tryFrames(modbus, { frames: [{ hex, meaning: whole }] })).stdout).toContain("1 frame, no difference");
+});
+
+test("another message than the expected one is named", async () => {
+  const frames = [{ hex: read.hex, meaning: { type: 104, ...whole } }];
+  expect((await tryFrames(modbus, { frames })).stdout).toContain('type is "ReadHoldingRegisters", expected 104');
+});
+
+test("a capture can have more frames than a function takes arguments", async () => {
+  const frames = Array.from({ length: 130_000 }, () => ({ family: "request", hex: "00" }));
+  const { stdout } = await tryFrames(modbus, { frames });
+  expect(stdout.slice(-100)).toContain("130000 frames, 130000 with a difference");
 });

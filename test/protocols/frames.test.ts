@@ -6,7 +6,7 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { capturedFrames } from "../../codegen/trial/frames-file.ts";
+import { parseFramesFile } from "../../codegen/trial/frames-file.ts";
 import { tryFrame } from "../../codegen/trial/try-frame.ts";
 import { buildCodec } from "../support/build-codec.ts";
 
@@ -22,7 +22,7 @@ describe.each(protocols)("%s", async (name) => {
   const file = join(schemas, `${name}.yaml`);
   const document = documentOf(file);
   const model = lowerSchema(document);
-  const frames = capturedFrames(readFileSync(join(import.meta.dirname, "frames", `${name}.json`), "utf8"));
+  const { frames } = parseFramesFile(readFileSync(join(import.meta.dirname, "frames", `${name}.json`), "utf8"));
   const functions = document.functions === undefined ? {} : await loadFunctions(file, document.functions);
   const trials = frames.map((frame) => tryFrame(frame, model, functions));
 

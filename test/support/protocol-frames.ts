@@ -7,7 +7,7 @@ import { jsonOfValue } from "../../codegen/interpret/value.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { capturedFrames } from "../../codegen/trial/frames-file.ts";
+import { parseFramesFile } from "../../codegen/trial/frames-file.ts";
 import { tryFrame } from "../../codegen/trial/try-frame.ts";
 
 /** A schema of an existing protocol, with frames from its specification. */
@@ -47,7 +47,7 @@ async function framesOf(schema: string, captured: string): Promise<ProtocolFrame
   if (!loaded.ok) throw new Error(`${file} has errors`);
   const model = lowerSchema(loaded.document);
   const functions = model.functions === undefined ? {} : await loadFunctions(file, model.functions);
-  const frames = capturedFrames(readFileSync(join(root, captured), "utf8")).map((frame) => {
+  const frames = parseFramesFile(readFileSync(join(root, captured), "utf8")).frames.map((frame) => {
     const { family } = tryFrame(frame, model, functions);
     const { value } = readFrame(frame.bytes, model, family, functions);
     if (value === undefined) throw new Error(`${schema} does not read ${frame.name}`);
