@@ -15,11 +15,12 @@ import type {
   Step,
   VersionModel,
 } from "../model/model.ts";
+import { unscaledNumber, unusedNumber } from "../model/unused-lengths.ts";
 import { bytesOf, recordOf, required } from "./expected-values.ts";
 import { bytesOfText, constantOf } from "./forms.ts";
 import { FrameRecorder, type PartKind, type WrittenPart } from "./frame-recorder.ts";
 import { checksum, type OwnFunctions, ownType } from "./functions.ts";
-import { type Computed, unscaledNumber, unusedNumber } from "./later-numbers.ts";
+import type { Computed } from "./later-numbers.ts";
 import { isAmong, type Known } from "./names.ts";
 import { integerOf, NotEncodable } from "./number-form.ts";
 import { isList, type Value, type ValueRecord, WrittenMessage } from "./value.ts";

@@ -1,8 +1,10 @@
 import type {
+  BytesStep,
   Case,
   Checks,
   ChoiceStep,
   Extent,
+  ListStep,
   NamedStep,
   NamedType,
   NumberStep,
@@ -101,6 +103,11 @@ export function leastBits(step: Step, version: VersionModel): number {
   return bits;
 }
 
+/** The fewest bits of an element of a list, or of an entry of a map. */
+export function leastEntryBits({ item, key }: ListStep, version: VersionModel): number {
+  return leastBits(item, version) + (key === undefined ? 0 : leastBits(key, version));
+}
+
 const leastByStep = new WeakMap<VersionModel, WeakMap<Step, number>>();
 
 function measuredLeast(step: Step, version: VersionModel): number {
@@ -109,10 +116,8 @@ function measuredLeast(step: Step, version: VersionModel): number {
       return step.coding === "fixed" ? step.bits : 8;
     case "bytes":
       return leastOfExtent(step.extent, 8);
-    case "list": {
-      const item = leastBits(step.item, version) + (step.key === undefined ? 0 : leastBits(step.key, version));
-      return leastOfExtent(step.extent, item);
-    }
+    case "list":
+      return leastOfExtent(step.extent, leastEntryBits(step, version));
     case "sequence":
       return leastOfParts(step, version);
     case "choice": {
@@ -154,13 +159,20 @@ function leastOfParts({ parts }: SequenceStep, version: VersionModel): number {
 }
 
 /** The numbers that a number step can hold, before its constraints. */
-export function numberRange({ bits, isSigned, value }: NumberStep): { readonly min: bigint; readonly max: bigint } {
+export function numberRange(step: NumberStep): { readonly min: bigint; readonly max: bigint } {
+  const { isSigned, value, bytesMax } = step;
+  const bits = bytesMax === undefined ? step.bits : bytesMax * 7;
   if (value === "boolean") return { min: 0n, max: 1n };
   // A `number` of 64 bits is a safe integer.
   const width = BigInt(value === "number" && bits > 53 ? 53 : bits);
   if (!isSigned) return { min: 0n, max: 2n ** width - 1n };
   if (value === "number" && bits > 53) return { min: -(2n ** width) + 1n, max: 2n ** width - 1n };
   return { min: -(2n ** (width - 1n)), max: 2n ** (width - 1n) - 1n };
+}
+
+/** Whether a string of a fixed size ends at its first zero, as in an array of C. */
+export function endsAtZero({ form, fill, keepsZeros }: BytesStep): boolean {
+  return form === "utf8" && fill === 0 && keepsZeros !== true;
 }
 
 /** Whether a part is a property of the value. */

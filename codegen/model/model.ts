@@ -144,9 +144,13 @@ export interface NumberStep extends Checked {
   readonly bits: number;
   /**
    * `fixed` takes all bits. `base128` takes seven bits in a byte, the lowest first; the highest bit says that another byte follows.
-   * `zigzag` does the same with the sign in the lowest bit. Both are read in any length and written in the shortest.
+   * `zigzag` does the same with the sign in the lowest bit. Both are written in the shortest form.
    */
   readonly coding: "fixed" | "base128" | "zigzag";
+  /** Decoders refuse a varint that has more bytes than its number needs. Otherwise they read it. */
+  readonly isShortest?: boolean | undefined;
+  /** The most bytes of a `base128` or `zigzag` number, if they are fewer than `bits` need. */
+  readonly bytesMax?: number | undefined;
   readonly isSigned: boolean;
   /** Which byte comes first, and for numbers that do not fill whole bytes which bit. */
   readonly order: "big" | "little";
@@ -188,8 +192,13 @@ export interface BytesStep extends Checked {
   readonly extent: Extent;
   /** How the bytes look in the value. `bytes` stay as they are, all others are texts. */
   readonly form: "bytes" | "utf8" | "uuid" | "ipv4" | "ipv6";
-  /** Fills a fixed extent behind the content. Reading takes all such bytes off the end. */
+  /**
+   * Fills a fixed extent after the content. Reading takes all such bytes off the end. A string that is filled with 0 ends at its first
+   * zero, whatever follows, unless it `keepsZeros`.
+   */
   readonly fill?: number | undefined;
+  /** Zeros before the last other byte belong to the string. */
+  readonly keepsZeros?: boolean | undefined;
 }
 
 /** Elements of one kind: an array, or an object if each element is a key and a value. */

@@ -1,4 +1,5 @@
-import type { Case, Part } from "./model.ts";
+import { fixedBits } from "./measure.ts";
+import type { Case, Extent, Part, Scale, Step, VersionModel } from "./model.ts";
 
 /**
  * A length or count in the head of a frame belongs to all messages of the family, but some have nothing that it could count. It is 0
@@ -30,4 +31,42 @@ function partsOf(step: Case["step"]): readonly Part[] {
 /** Flags are used too, but say something on their own. */
 function isLength({ role, step }: Part): boolean {
   return role?.kind === "used" && !(step.kind === "number" && step.value === "boolean");
+}
+
+/** The number on the wire for something that has so many bytes or elements; `undefined` if no number says it. */
+export function unscaledNumber(count: number, { times, more }: Scale): bigint | undefined {
+  const number = (count + more) / times;
+  return Number.isInteger(number) && number >= 0 ? BigInt(number) : undefined;
+}
+
+/**
+ * The number that a writer takes where nothing uses an earlier part: the fixed size of the elements that an empty list would have, and
+ * 0 for a field that is absent.
+ */
+export function unusedNumber(name: string, parts: readonly Part[], version: VersionModel): bigint {
+  for (const { step } of parts) {
+    const size = sizeCountedBy(name, step, version);
+    if (size !== undefined) return size;
+  }
+  return 0n;
+}
+
+function sizeCountedBy(name: string, step: Step, version: VersionModel): bigint | undefined {
+  switch (step.kind) {
+    case "scope": {
+      const bits = isCountedBy(name, step.extent) ? fixedBits(step.step, version) : undefined;
+      if (bits === undefined || step.extent.kind !== "part") return sizeCountedBy(name, step.step, version);
+      return unscaledNumber(bits / 8, step.extent.scale);
+    }
+    case "list":
+      return sizeCountedBy(name, step.item, version);
+    case "sequence":
+      return step.parts.map((part) => sizeCountedBy(name, part.step, version)).find((size) => size !== undefined);
+    default:
+      return undefined;
+  }
+}
+
+function isCountedBy(name: string, extent: Extent): boolean {
+  return extent.kind === "part" && extent.part === name;
 }

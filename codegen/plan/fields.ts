@@ -1,5 +1,5 @@
 import { baseOf, fieldsOf, fixedBits, isProperty } from "../model/measure.ts";
-import type { BytesStep, Extent, Part, ScopeStep, SequenceStep, Step, VersionModel } from "../model/model.ts";
+import type { BytesStep, Extent, Part, Plain, ScopeStep, SequenceStep, Step, VersionModel } from "../model/model.ts";
 
 /** A value in a frame for which code is emitted: a field, or an entry of a list or map. */
 export interface WireValue {
@@ -16,12 +16,6 @@ export interface WireValue {
   readonly isKey?: boolean;
 }
 
-/** A stretch of bytes whose presence is checked before it is read. Adjacent stretches share one check. */
-export interface Stretch {
-  readonly value: WireValue;
-  readonly size: number;
-}
-
 /** The names that all functions for the fields of a message, struct or case share. */
 export interface FieldOwner {
   /** `Query` for a message; empty for types, whose paths are relative. */
@@ -33,8 +27,8 @@ export interface FieldOwner {
   readonly isMessage?: boolean;
   /** Parts of the head of the frame, if they are written with the fields. */
   readonly head?: ReadonlySet<Part>;
-  /** The tag, which is read apart. */
-  readonly tag?: Part;
+  /** The tag among the parts of the header, and the values that the message can have there. */
+  readonly tag?: { readonly part: Part; readonly values: readonly Plain[] };
 }
 
 /** A field as a value on the wire, without the flag of an optional one. */
@@ -72,15 +66,6 @@ export function scalarSize(step: Step, version: VersionModel): number | undefine
   const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
   const bits = isScalar ? fixedBits(base) : undefined;
   return bits === undefined ? undefined : bits / 8;
-}
-
-/**
- * Whether a part has a fixed size and lies within bytes that are known to be there. Then the stretches behind it were
- * checked with it. Collecting them again for each part would take time that grows with the square of the parts.
- */
-export function isChecked({ step }: Part, checked: number, version: VersionModel): boolean {
-  const size = step.kind === "optional" ? undefined : scalarSize(step, version);
-  return size !== undefined && size <= checked;
 }
 
 type Prefix = Extract<Extent, { readonly kind: "prefix" }>;

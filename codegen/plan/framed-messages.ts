@@ -18,7 +18,15 @@ export function frameOwner(version: VersionModel, family: Family, name: string, 
   };
   tagParts.add(tag);
   const head = [...body.parts.slice(0, -1), tag];
-  return { pathPrefix: name, functionName, parts: [...head, ...parts], isMessage: true, head: new Set(head) };
+  const all = [...head, ...parts];
+  return {
+    pathPrefix: name,
+    functionName,
+    parts: all,
+    isMessage: true,
+    head: new Set(head),
+    tag: { part: tag, values: is },
+  };
 }
 
 const tagParts = new WeakSet<Part>();

@@ -1,5 +1,5 @@
-import { fieldsOf } from "../model/measure.ts";
-import type { Extent, Part, Step } from "../model/model.ts";
+import { fieldsOf, fixedBits } from "../model/measure.ts";
+import type { Extent, Part, Scale, Step, VersionModel } from "../model/model.ts";
 
 /** The earlier parts that a step uses, from outside of it. Named types use none. */
 export function referencesOf(step: Step): ReadonlySet<string> {
@@ -76,4 +76,25 @@ export function usesOf(name: string, parts: readonly Part[]): Uses {
 export function checksumStarts(parts: readonly Part[]): ReadonlySet<string | undefined> {
   const fields = fieldsOf({ kind: "sequence", parts });
   return new Set(fields.flatMap(({ role }) => (role?.kind === "check" ? [role.from] : [])));
+}
+
+/** The fields that are present if an earlier field is set, or is not 0. */
+export function fieldsWhen(name: string, fields: readonly Part[]): readonly Part[] {
+  return fields.filter(({ step }) => step.kind === "optional" && step.by.kind === "part" && step.by.part === name);
+}
+
+/** An earlier field that holds the length of each element of a list. Such elements have a fixed size. */
+export interface ElementSize {
+  readonly field: string;
+  readonly scale: Scale;
+  /** In bytes. */
+  readonly size: number;
+}
+
+export function elementSizesOf(step: Step, version: VersionModel): readonly ElementSize[] {
+  if (step.kind === "list") return elementSizesOf(step.item, version);
+  if (step.kind !== "scope") return [];
+  const { extent } = step;
+  if (extent.kind !== "part") return elementSizesOf(step.step, version);
+  return [{ field: extent.part, scale: extent.scale, size: (fixedBits(step.step, version) ?? 0) / 8 }];
 }

@@ -316,10 +316,10 @@ function writeContinueSession(target: wire.Target, start: number, message: Conti
   const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
   const sessionIdLength = sessionIdEnd - (start + 1);
   if (sessionIdLength > 255) throw wire.tooLarge("ContinueSession.sessionId", start, sessionIdLength, "bytes", 255);
-  wire.setU8(target, start, sessionIdLength);
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
   }
+  wire.setU8(target, start, sessionIdLength);
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
   if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -382,10 +382,10 @@ function writeQuery(target: wire.Target, start: number, message: Query): number 
   if (correlationIdLength > 65535) {
     throw wire.tooLarge("Query.correlationId", start, correlationIdLength, "bytes", 65535);
   }
-  wire.setU16(target, start, correlationIdLength);
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
   }
+  wire.setU16(target, start, correlationIdLength);
   const payload = message.payload;
   const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
   const payloadLength = payloadEnd - (correlationIdEnd + 4);
@@ -1177,10 +1177,10 @@ function writeSessionCreatedV1(target: wire.Target, start: number, message: Sess
   const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
   const sessionIdLength = sessionIdEnd - (start + 1);
   if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  wire.setU8(target, start, sessionIdLength);
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
   }
+  wire.setU8(target, start, sessionIdLength);
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -1352,10 +1352,10 @@ function writeQueryResponse(target: wire.Target, start: number, message: QueryRe
   if (correlationIdLength > 65535) {
     throw wire.tooLarge("QueryResponse.correlationId", start, correlationIdLength, "bytes", 65535);
   }
-  wire.setU16(target, start, correlationIdLength);
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
   }
+  wire.setU16(target, start, correlationIdLength);
   const result = message.result;
   const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
   const resultLength = resultEnd - (correlationIdEnd + 4);
@@ -1416,10 +1416,10 @@ function writeSessionCreatedV2(target: wire.Target, start: number, message: Sess
   const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
   const sessionIdLength = sessionIdEnd - (start + 1);
   if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  wire.setU8(target, start, sessionIdLength);
   if (sessionIdLength < 1) {
     throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
   }
+  wire.setU8(target, start, sessionIdLength);
   const nonce = message.nonce;
   wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
@@ -1480,11 +1480,11 @@ function writeMember(target: wire.Target, start: number, value: Member, path: st
     const addressEnd = wire.writeString(target, memberIdEnd + 2, address, ".address", memberIdEnd);
     const addressLength = addressEnd - (memberIdEnd + 2);
     if (addressLength > 65535) throw wire.tooLarge(".address", memberIdEnd, addressLength, "bytes", 65535);
-    wire.setU16(target, memberIdEnd, addressLength);
     if (addressLength < 1) throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the smallest is 1");
     if (addressLength > 1024) {
       throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the largest is 1024");
     }
+    wire.setU16(target, memberIdEnd, addressLength);
     return addressEnd;
   } catch (error) {
     throw wire.within(error, path);
@@ -1557,10 +1557,10 @@ function writeSessionRejectedV2(target: wire.Target, start: number, message: Ses
     if (detailLength > 65535) {
       throw wire.tooLarge("SessionRejected.detail", membersEnd + 1, detailLength, "bytes", 65535);
     }
-    wire.setU16(target, membersEnd + 1, detailLength);
     if (detailLength > 1024) {
       throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
     }
+    wire.setU16(target, membersEnd + 1, detailLength);
     detailEnd = detailEndField;
   }
   return detailEnd;
@@ -1682,8 +1682,8 @@ function writeRequestFailureV2InvalidRequest(
   const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  wire.setU16(target, start, detailLength);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
   return detailEnd;
 }
 
@@ -1704,10 +1704,10 @@ function writeQueryError(target: wire.Target, start: number, message: QueryError
   if (correlationIdLength > 65535) {
     throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
   }
-  wire.setU16(target, start, correlationIdLength);
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
   }
+  wire.setU16(target, start, correlationIdLength);
   const reason = message.reason;
   const reasonEnd = writeQueryFailure(target, correlationIdEnd, reason, "QueryError.reason");
   return reasonEnd;
@@ -1760,8 +1760,8 @@ function writeQueryFailureInvalidRequest(
   const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
   const detailLength = detailEnd - (start + 2);
   if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  wire.setU16(target, start, detailLength);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
   return detailEnd;
 }
 

@@ -157,6 +157,12 @@ export function otherNumber(path: string, offset: number, field: string, number:
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, problem);
 }
 
+/** Returns the number that a value needs in a size field. Refuses it if an earlier value needs another; -1 stands for none. */
+export function agreedSize(others: number, number: number, field: string, path: string, offset: number): number {
+  if (others !== -1 && others !== number) throw otherNumber(path, offset, field, number, others);
+  return number;
+}
+
 /** The error for a value that is too long for its length prefix. */
 export function tooLarge(path: string, offset: number, size: number, unit: string, sizeMax: number): WireError {
   const problem = `has ${size} ${unit}, its prefix can say at most ${sizeMax}`;

@@ -1,68 +1,74 @@
 import type { CodeBlockWriter } from "ts-morph";
-import type { Checks, Range } from "../../model/model.ts";
+import type { Plain, Scale } from "../../model/model.ts";
+import type { EncoderCheck } from "../../plan/checks.ts";
+import { operand, positionText } from "../arithmetic-text.ts";
 import { throwIf } from "./codec-file.ts";
 
-/** The names of a value in the surrounding code. Every member is an expression. */
+/** The names of a value in the surrounding code. Every member but the first is an expression. */
 export interface CheckedValue {
   readonly isBigint?: boolean;
-  readonly value: string;
+  readonly value?: string | undefined;
   /** The length of a string or bytes, or the count of a list or map. */
-  readonly size: string | undefined;
+  readonly size?: string | undefined;
   readonly path: string;
   /** Where the value begins in the frame. */
   readonly at: string;
 }
 
-/** Emits checks for all constraints of a value. */
-export function emitChecks(
-  writer: CodeBlockWriter,
-  side: "read" | "write",
-  checks: readonly Checks[],
-  subject: CheckedValue,
-): void {
-  for (const { range, length, count, not, pattern, encodeOnly } of checks) {
-    if (side === "read" && encodeOnly) continue;
-    const { value, size = "", path, at } = subject;
-    const literal = subject.isBigint ? (bound: bigint) => `${bound}n` : String;
-    emitRange(writer, range, value, literal, (limit) => `wire.outOfRange(${path}, ${at}, ${value}, "${limit}")`);
-    emitRange(writer, length, size, String, (limit) => `wire.lengthOutOfRange(${path}, ${at}, ${size}, "${limit}")`);
-    emitRange(writer, count, size, String, (limit) => `wire.countOutOfRange(${path}, ${at}, ${size}, "${limit}")`);
-    for (const refused of not ?? []) {
-      const text = typeof refused === "string" ? JSON.stringify(refused) : literal(BigInt(refused));
-      throwIf(writer, `${value} === ${text}`, `wire.outOfRange(${path}, ${at}, ${value}, "which is not allowed")`);
+/** Prints checks of the encoder's plan. */
+export function emitChecks(writer: CodeBlockWriter, checks: readonly EncoderCheck[], checked: CheckedValue): void {
+  const { value, size = "", path, at } = checked;
+  for (const check of checks) {
+    const refuse = (condition: string, error: string, ...details: unknown[]) =>
+      throwIf(writer, condition, `wire.${error}(${[path, at, ...details].join(", ")})`);
+    switch (check.kind) {
+      case "limit": {
+        const { operator, bound, error, reason } = check;
+        const subject = check.subject === "value" ? value : size;
+        const suffix = check.subject === "value" && checked.isBigint ? "n" : "";
+        const literal = typeof bound === "string" ? JSON.stringify(bound) : bound + suffix;
+        const strict = operator === "==" || operator === "!=" ? `${operator}=` : operator;
+        refuse(`${subject} ${strict} ${literal}`, error, subject, JSON.stringify(reason));
+        break;
+      }
+      case "pattern":
+        refuse(
+          `!${patternLiteral(check.pattern)}.test(${value})`,
+          "invalidValue",
+          value,
+          JSON.stringify(check.expected),
+        );
+        break;
+      case "tooLarge":
+        refuse(`${size} > ${check.max}`, "tooLarge", size, `"${check.unit}"`, check.max);
+        break;
+      case "multiple": {
+        const { scale, error, reason } = check;
+        refuse(`${sumText(size, scale)} % ${scale.times} !== 0`, error, size, JSON.stringify(reason));
+        break;
+      }
     }
-    if (pattern !== undefined) {
-      const whole = new RegExp(`^(?:${pattern})$`, "u");
-      const expected = JSON.stringify(`a string like ${pattern}`);
-      throwIf(writer, `!${whole}.test(${value})`, `wire.invalidValue(${path}, ${at}, ${value}, ${expected})`);
-    }
   }
 }
 
-/** Whether one side checks anything about the value. */
-export function looksAtValue(checks: readonly Checks[], side: "read" | "write"): boolean {
-  return checks.some(({ encodeOnly }) => !(side === "read" && encodeOnly));
+/** Emits a check that `value.unknown` is none of the known tags, which a decoder would read as something else. */
+export function emitKnownTagCheck(writer: CodeBlockWriter, known: readonly Plain[], where: string): void {
+  if (known.length === 0) return;
+  const error = `wire.outOfRange(${where}, value.unknown, "which has a name")`;
+  throwIf(writer, `[${known.join(", ")}].includes(value.unknown)`, error);
 }
 
-/** Whether one side checks the length in bytes. */
-export function looksAtLength(checks: readonly Checks[], side: "read" | "write"): boolean {
-  return looksAtValue(
-    checks.filter(({ length }) => length !== undefined),
-    side,
-  );
+/** The regular expression that matches a whole string. */
+export function patternLiteral(pattern: string): string {
+  return String(new RegExp(`^(?:${pattern})$`, "u"));
 }
 
-function emitRange(
-  writer: CodeBlockWriter,
-  range: Range | undefined,
-  value: string,
-  literal: (bound: bigint) => string,
-  error: (limit: string) => string,
-): void {
-  if (range?.min !== undefined) {
-    throwIf(writer, `${value} < ${literal(range.min)}`, error(`the smallest is ${range.min}`));
-  }
-  if (range?.max !== undefined) {
-    throwIf(writer, `${value} > ${literal(range.max)}`, error(`the largest is ${range.max}`));
-  }
+/** The number on the wire for a length or count. */
+export function unscaledText(size: string, scale: Scale): string {
+  if (scale.times !== 1) return `${sumText(size, scale)} / ${scale.times}`;
+  return positionText({ base: size, delta: scale.more });
+}
+
+function sumText(size: string, { more }: Scale): string {
+  return operand(positionText({ base: size, delta: more }));
 }

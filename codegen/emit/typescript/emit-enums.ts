@@ -2,6 +2,7 @@ import { typeNamed } from "../../model/measure.ts";
 import type { NumberStep, VersionModel } from "../../model/model.ts";
 import { maxValueOf } from "../../plan/numbers.ts";
 import { type CodecFile, type CodecFunction, throwIf } from "./codec-file.ts";
+import { emitKnownTagCheck } from "./emit-checks.ts";
 
 /**
  * Returns the name of the function that finds the name for a number on the wire: `readRejectionReason(tag, path,
@@ -27,6 +28,7 @@ function enumReader(file: CodecFile, name: string, version: VersionModel): Codec
   return {
     parameters: ["tag: number", "path: string", "offset: number"],
     returns: file.type(name),
+    unused: () => (keepsUnknown ? ["path", "offset"] : []),
     body: (writer) =>
       writer.write("switch (tag)").block(() => {
         for (const value of names) {
@@ -55,6 +57,7 @@ function enumWriter(file: CodecFile, name: string, version: VersionModel): Codec
             `!Number.isInteger(value.unknown) || value.unknown < 0 || value.unknown > ${max}`,
             `wire.invalidValue(\`\${path}.unknown\`, offset, value.unknown, "an integer from 0 to ${max}")`,
           );
+          emitKnownTagCheck(writer, [...numbers.values()], "`${path}.unknown`, offset");
           writer.writeLine("return value.unknown;");
         });
       }

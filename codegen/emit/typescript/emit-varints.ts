@@ -15,7 +15,7 @@ export function afterVarint(file: CodecFile, number: NumberStep, at: string): st
 }
 
 /** The expression that writes such a number and returns its end. */
-export function writeSpread(file: CodecFile, number: NumberStep, at: string, value: string, path: string): string {
+export function writeVarint(file: CodecFile, number: NumberStep, at: string, value: string, path: string): string {
   const name = number.longer === undefined ? `wire.write${codingName(number)}` : longerWriter(file, number);
   return `${name}(target, ${at}, ${value}, ${path})`;
 }
@@ -24,7 +24,7 @@ export function writeSpread(file: CodecFile, number: NumberStep, at: string, val
  * The expression that writes the length of the bytes that stand from one byte, or the shortest form of the number, behind `at` up to
  * `end`. It moves them if the number needs more room, and returns where they end.
  */
-export function setSpreadLength(file: CodecFile, number: NumberStep, at: string, end: string, scale: Scale): string {
+export function setVarintLength(file: CodecFile, number: NumberStep, at: string, end: string, scale: Scale): string {
   const name = number.longer === undefined ? `wire.setLength${codingName(number)}` : longerLength(file, number);
   return `${name}(target, ${at}, ${end}, ${scale.more})`;
 }

@@ -1,15 +1,15 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { checksOf } from "../../model/measure.ts";
 import type { Extent, ListStep, Step } from "../../model/model.ts";
+import type { ListPlan } from "../../plan/encoder-operations.ts";
 import { anonymousValue, type WireValue } from "../../plan/fields.ts";
 import { isVarint } from "../../plan/numbers.ts";
+import { planList } from "../../plan/plan-encoder.ts";
 import { type Position, positionText } from "../arithmetic-text.ts";
 import { type CodecFunction, type Context, NameScope, throwIf } from "./codec-file.ts";
-import { emitChecks } from "./emit-checks.ts";
+import { emitChecks, unscaledText } from "./emit-checks.ts";
 import { catchWithin } from "./emit-try.ts";
-import { writeSpread } from "./emit-varints.ts";
+import { writeVarint } from "./emit-varints.ts";
 import { ValueWriter } from "./emit-write-value.ts";
-import { emitNumber, emitNumberChecks } from "./later-numbers.ts";
 import { numberSize, setFunction } from "./number-functions.ts";
 import { typeText } from "./value-type.ts";
 
@@ -31,7 +31,7 @@ function emitNull(writer: CodeBlockWriter, { file }: Context, extent: Extent): v
   if (extent.kind !== "prefix" || extent.null === undefined) return;
   const { number, null: none } = extent;
   writer.write("if (value === null)").block(() => {
-    if (isVarint(number)) writer.writeLine(`return ${writeSpread(file, number, "start", String(none), "path")};`);
+    if (isVarint(number)) writer.writeLine(`return ${writeVarint(file, number, "start", String(none), "path")};`);
     else {
       writer.writeLine(`${setFunction(number)}(target, start, ${none});`);
       writer.writeLine(`return start + ${numberSize(number)};`);
@@ -42,7 +42,9 @@ function emitNull(writer: CodeBlockWriter, { file }: Context, extent: Extent): v
 function emitList(writer: CodeBlockWriter, context: Context, value: WireValue, list: ListStep, name: string): void {
   throwIf(writer, "!wire.isList(value)", 'wire.invalidValue(path, start, value, "an array")');
   writer.writeLine("const count = value.length;");
-  const first = emitCount(writer, context, value, list.extent);
+  const plan = planList(value.step, context.version);
+  emitChecks(writer, plan.checks, counted);
+  const first = emitCount(writer, context, list.extent, "count");
   writer.writeLine(`let offset = ${first};`);
   writer.writeLine("let index = 0;");
   catchWithin(writer, "`${path}[${index}]`", () => {
@@ -50,11 +52,12 @@ function emitList(writer: CodeBlockWriter, context: Context, value: WireValue, l
       writer.writeLine(`const item = value[index] as ${typeText(list.item, context)};`);
       const values = new ValueWriter(writer, context, new NameScope(), { base: "offset", delta: 0 });
       values.value(anonymousValue(list.item, "element", `${name}Element`), "item");
+      emitElementCheck(writer, plan, values.position);
       if (list.extent.kind === "stop") {
         const error = `wire.invalidValue("", offset, item, "an element that does not begin with the byte ${list.extent.byte}")`;
         throwIf(writer, `target.bytes[offset] === ${list.extent.byte}`, error);
       }
-      writer.writeLine(advance(values.place));
+      writer.writeLine(advance(values.position));
     });
   });
   if (list.extent.kind === "stop") {
@@ -63,24 +66,20 @@ function emitList(writer: CodeBlockWriter, context: Context, value: WireValue, l
   } else writer.writeLine("return offset;");
 }
 
-/** Emits the count of a list. Returns where its first entry begins. */
-function emitCount(writer: CodeBlockWriter, context: Context, value: WireValue, extent: Extent): string {
-  if (extent.kind === "fixed") {
-    throwIf(writer, `count !== ${extent.count}`, `wire.countOutOfRange(path, start, count, "not ${extent.count}")`);
-  }
-  if (extent.kind !== "prefix") {
-    emitCountChecks(writer, context, value);
-    return "start";
-  }
+const counted = { size: "count", path: "path", at: "start" };
+
+/** Emits code that writes the count of a list, if it has a prefix. Returns where its first entry begins. */
+function emitCount(writer: CodeBlockWriter, { file }: Context, extent: Extent, count: string): string {
+  if (extent.kind !== "prefix") return "start";
   const { number, scale } = extent;
-  const counted = { path: "path", at: "start", length: "count", unit: "entries" } as const;
-  if (isVarint(number)) {
-    const said = emitNumberChecks(writer, number, scale, counted);
-    emitCountChecks(writer, context, value);
-    return writeSpread(context.file, number, "start", said, "path");
-  }
-  emitNumber(writer, number, scale, counted, "start", () => emitCountChecks(writer, context, value));
+  if (isVarint(number)) return writeVarint(file, number, "start", unscaledText(count, scale), "path");
+  writer.writeLine(`${setFunction(number)}(target, start, ${unscaledText(count, scale)});`);
   return `start + ${numberSize(number)}`;
+}
+
+function emitElementCheck(writer: CodeBlockWriter, { elementCheck }: ListPlan, end: Position): void {
+  if (elementCheck !== undefined)
+    emitChecks(writer, [elementCheck], { size: `${positionText(end)} - offset`, path: '""', at: "offset" });
 }
 
 function emitMap(
@@ -92,13 +91,14 @@ function emitMap(
 ): void {
   const { extent } = map;
   throwIf(writer, "!wire.isRecord(value)", 'wire.invalidValue(path, start, value, "an object with entries")');
-  const isAhead = extent.kind === "prefix" && isVarint(extent.number);
+  const { checks } = planList(value.step, context.version);
+  // The entries begin after a varint, so its number must be known before them.
+  const isCountedFirst = extent.kind === "prefix" && isVarint(extent.number);
   let first = extent.kind === "prefix" ? `start + ${numberSize(extent.number)}` : "start";
-  if (isAhead) {
+  if (isCountedFirst) {
     writer.writeLine("const keyCount = Object.keys(value).length;");
-    const counted = { path: "path", at: "start", length: "keyCount", unit: "entries" } as const;
-    const said = emitNumberChecks(writer, extent.number, extent.scale, counted);
-    first = writeSpread(context.file, extent.number, "start", said, "path");
+    emitChecks(writer, checks, { ...counted, size: "keyCount" });
+    first = emitCount(writer, context, extent, "keyCount");
   }
   writer.writeLine(`let offset = ${first};`);
   writer.writeLine("let count = 0;");
@@ -111,29 +111,22 @@ function emitMap(
       writer.writeLine("key = entryKey;");
       values.value(anonymousValue(map.key, "entryKey", `${name}Key`), "entryKey");
       values.value(anonymousValue(map.item, "entryValue", `${name}Value`), "entryValue");
-      writer.writeLine(advance(values.place));
+      writer.writeLine(advance(values.position));
       writer.writeLine("count++;");
     });
   };
-  const counted = { path: "path", at: "start", length: "count", unit: "entries" } as const;
-  // Entries are counted while they are written, which is faster. A wrong count is still the first error, as in other languages.
+  // Entries are counted while they are written, which is faster. A wrong count is still the first error, as the plan says.
   catchWithin(writer, "wire.entryPath(path, key, count)", emitEntries, () => {
     writer.writeLine("count = Object.keys(value).length;");
-    if (extent.kind === "prefix" && !isAhead) emitNumberChecks(writer, extent.number, extent.scale, counted);
-    emitCountChecks(writer, context, value);
+    if (!isCountedFirst) emitChecks(writer, checks, counted);
   });
-  if (extent.kind === "prefix" && !isAhead) {
-    const check = () => emitCountChecks(writer, context, value);
-    emitNumber(writer, extent.number, extent.scale, counted, "start", check);
-  } else emitCountChecks(writer, context, value);
+  if (!isCountedFirst) {
+    emitChecks(writer, checks, counted);
+    emitCount(writer, context, extent, "count");
+  }
   writer.writeLine("return offset;");
 }
 
-function emitCountChecks(writer: CodeBlockWriter, { version }: Context, value: WireValue): void {
-  const checks = checksOf(value.step, version);
-  emitChecks(writer, "write", checks, { value: "value", size: "count", path: "path", at: "start" });
-}
-
-function advance(place: Position): string {
-  return place.base === "offset" ? `offset += ${place.delta};` : `offset = ${positionText(place)};`;
+function advance(end: Position): string {
+  return end.base === "offset" ? `offset += ${end.delta};` : `offset = ${positionText(end)};`;
 }

@@ -1,9 +1,10 @@
 import type { CodeBlockWriter } from "ts-morph";
 import { baseOf } from "../../model/measure.ts";
 import { bytesOf, numberOf } from "../../plan/constants.ts";
+import type { WriteOperationOf } from "../../plan/encoder-operations.ts";
 import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { after, positionText } from "../arithmetic-text.ts";
+import { after, type Position, positionText } from "../arithmetic-text.ts";
 import type { Context } from "./codec-file.ts";
 import { magicPieces } from "./constant-bytes.ts";
 import type { ValueWriter } from "./emit-write-value.ts";
@@ -19,7 +20,7 @@ export function emitConstantWrite(
   constant: SchemaValue,
 ): void {
   const base = baseOf(value.step, version);
-  const start = values.place;
+  const start = values.position;
   const size = scalarSize(base, version);
   const isText = base.kind === "bytes" && (base.form === "bytes" || base.form === "utf8");
   if (size === undefined || (base.kind !== "number" && !isText)) {
@@ -42,25 +43,22 @@ export function emitConstantWrite(
   values.goTo(after(start, size));
 }
 
-/** Emits code that writes a checksum at `at`. `range` has the start and the end of the bytes that it covers. */
-export function emitSum(
+/** Emits code that writes a checksum. `end` is where the fields end. */
+export function emitChecksum(
   writer: CodeBlockWriter,
   { file, version }: Context,
-  value: WireValue,
-  name: string,
-  at: string,
-  range: string,
+  { value, step, function: name, from }: WriteOperationOf<"setChecksum">,
+  startOf: (field: string) => Position,
+  end: string,
 ): void {
-  const base = baseOf(value.step, version);
-  const place = `${value.path}, ${at}`;
-  const sum = `wire.sumOf(${file.checksum(name)}, target.bytes, ${range}, ${place})`;
-  if (base.kind === "number") {
-    const convert = base.value === "bigint" ? "sumBigint" : "sumNumber";
-    writer.writeLine(
-      `${wireFunction("write", base)}(target, ${at}, wire.${convert}(${sum}, ${place}), ${value.path});`,
-    );
-  } else {
-    const size = scalarSize(base, version);
-    writer.writeLine(`wire.writeFixedBytes(target, ${at}, wire.sumBytes(${sum}, ${place}), ${size}, ${place});`);
-  }
+  const start = startOf(value.name);
+  const size = scalarSize(step, version) ?? 0;
+  const at = positionText(start);
+  const where = `${value.path}, ${at}`;
+  const range = from === undefined ? [positionText(after(start, size)), end] : [positionText(startOf(from)), at];
+  const sum = `wire.sumOf(${file.checksum(name)}, target.bytes, ${range.join(", ")}, ${where})`;
+  if (step.kind === "number") {
+    const number = `wire.${step.value === "bigint" ? "sumBigint" : "sumNumber"}(${sum}, ${where})`;
+    writer.writeLine(`${wireFunction("write", step)}(target, ${at}, ${number}, ${value.path});`);
+  } else writer.writeLine(`wire.writeFixedBytes(target, ${at}, wire.sumBytes(${sum}, ${where}), ${size}, ${where});`);
 }

@@ -1,5 +1,5 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseOf, checksOf } from "../../model/measure.ts";
+import { baseOf } from "../../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -10,88 +10,90 @@ import type {
   ScopeStep,
   Step,
 } from "../../model/model.ts";
+import { isCheck, type SizeFields, type ValueOperation } from "../../plan/encoder-operations.ts";
 import { isNullable, type NullableStep, scalarSize, type WireValue } from "../../plan/fields.ts";
 import { isVarint, reservedSizeOf } from "../../plan/numbers.ts";
+import { planValue } from "../../plan/plan-encoder.ts";
 import { enumNameOf } from "../../plan/type-names.ts";
-import { after, type Position, positionText } from "../arithmetic-text.ts";
+import { after, operand, type Position, positionText } from "../arithmetic-text.ts";
 import { type Context, type NameScope, throwIf } from "./codec-file.ts";
-import { type EarlierPart, isMet } from "./earlier-parts.ts";
-import { emitChecks, looksAtLength, looksAtValue } from "./emit-checks.ts";
+import type { EarlierPart } from "./earlier-parts.ts";
+import { type CheckedValue, emitChecks, unscaledText } from "./emit-checks.ts";
 import { tagOfEnumName } from "./emit-enums.ts";
 import { ownWriter } from "./emit-own.ts";
 import { scalarWrite } from "./emit-scalars.ts";
-import { setSpreadLength, writeSpread } from "./emit-varints.ts";
-import { emitNumber, emitNumberChecks, type LaterNumbers, saysEveryLength } from "./later-numbers.ts";
+import { setVarintLength, writeVarint } from "./emit-varints.ts";
 import { setFunction } from "./number-functions.ts";
-import { isBigint, typeText } from "./value-type.ts";
+import { countText, isBigint, typeText } from "./value-type.ts";
 
-/** What the values use from around them. */
-export interface WriterStart {
-  /** Earlier parts that the value has, by name. */
-  readonly earlier?: Map<string, EarlierPart>;
-  /** Earlier numbers that the code sets when it knows them. */
-  readonly later?: LaterNumbers;
-  /** Names of values whose numbers others use. */
-  readonly referenced?: ReadonlySet<string>;
+/** The fields before a value, by name. */
+export interface EarlierFields {
+  /** Those that the program gives. */
+  readonly earlier: Map<string, EarlierPart>;
+  readonly sizeFields: SizeFields;
+  readonly sizes: Map<string, ReservedSize>;
+}
+
+/** The room for a size field. */
+export interface ReservedSize {
+  /** Gives the statement that writes the number. */
+  readonly set: (number: string) => string;
+  /** The variable with the number, which is -1 while it is unknown; `undefined` if the number is set once. */
+  readonly local: string | undefined;
 }
 
 /** Emits code that writes values that follow one another in whole bytes. */
 export class ValueWriter {
-  readonly earlier: Map<string, EarlierPart>;
+  readonly fields: EarlierFields;
   readonly #writer: CodeBlockWriter;
   readonly #context: Context;
   readonly #scope: NameScope;
-  readonly #later: LaterNumbers | undefined;
-  readonly #referenced: ReadonlySet<string>;
-  #place: Position;
+  #position: Position;
 
   constructor(
     writer: CodeBlockWriter,
     context: Context,
     scope: NameScope,
     start: Position,
-    { earlier = new Map(), later, referenced = new Set() }: WriterStart = {},
+    fields: EarlierFields = { earlier: new Map(), sizeFields: {}, sizes: new Map() },
   ) {
     this.#writer = writer;
     this.#context = context;
     this.#scope = scope;
-    this.#place = start;
-    this.earlier = earlier;
-    this.#later = later;
-    this.#referenced = referenced;
+    this.#position = start;
+    this.fields = fields;
   }
 
-  /** The place after the last value. */
-  get place(): Position {
-    return this.#place;
+  /** The position after the last value. */
+  get position(): Position {
+    return this.#position;
   }
 
-  /** Emits code that writes the value of the variable `local`. */
-  value(value: WireValue, local: string): void {
+  /** Emits code that writes the value of the variable `local`. `isReferenced`: later fields need its number. */
+  value(value: WireValue, local: string, isReferenced = false): void {
     const { version } = this.#context;
     const base = baseOf(value.step, version);
-    if (base.kind === "bytes") this.earlier.set(value.name, { value: local });
-    if (scalarSize(base, version) !== undefined) this.#scalar(value, local);
-    else if (base.kind === "number") this.#spread(value, base, local);
+    if (base.kind === "bytes") this.fields.earlier.set(value.name, { value: local });
+    if (scalarSize(base, version) !== undefined) this.#scalar(value, local, isReferenced);
+    else if (base.kind === "number") this.#varint(value, base, local);
     else if (isNullable(base)) this.#nullable(value, base, local);
     else if (base.kind === "bytes" || base.kind === "scope") this.#sized(value, base, local);
-    else if (base.kind === "function") this.#own(value, base, local);
+    else if (base.kind === "function") this.#custom(value, base, local);
     else if (base.kind === "choice" && base.by.kind === "part") this.#chosen(value, base, base.by.part, local);
     else this.#composite(value, local);
   }
 
   /** Emits code that writes a value if there is one, and the flag before it. */
   optional(value: WireValue, { by }: OptionalStep, local: string): void {
-    const at = positionText(this.#place);
-    if (by.kind === "part") this.#requirePresence(value, by, local, at);
+    const at = positionText(this.#position);
     const end = this.#scope.declare(`${value.name}End`);
-    const content = by.kind === "prefix" ? after(this.#place, 1) : this.#place;
+    const content = by.kind === "prefix" ? after(this.#position, 1) : this.#position;
     if (by.kind === "prefix") this.#writer.writeLine(`wire.setU8(target, ${at}, ${local} === undefined ? 0 : 1);`);
     this.#writer.writeLine(`let ${end} = ${positionText(content)};`);
     this.#writer.write(`if (${local} !== undefined)`).block(() => {
       const inner = this.#inner(content);
       inner.value(value, local);
-      this.#writer.writeLine(`${end} = ${positionText(inner.place)};`);
+      this.#writer.writeLine(`${end} = ${positionText(inner.position)};`);
     });
     this.#moveTo(end);
   }
@@ -107,80 +109,94 @@ export class ValueWriter {
 
   /** Emits the constraints of a number, which do not apply to null. */
   checkNumber(value: WireValue, base: NumberStep, local: string, at: string): void {
-    if (!looksAtValue(checksOf(value.step, this.#context.version), "write")) return;
+    if (this.#plan(value).length === 0) return;
     const emit = () => this.#checks(value, local, undefined, at);
     if (base.null === undefined) emit();
     else this.#writer.write(`if (${local} !== null)`).block(emit);
   }
 
-  isReferenced(name: string): boolean {
-    return this.#referenced.has(name);
+  /** Goes on at another position, where other code has written something. */
+  goTo(position: Position): void {
+    this.#position = position;
   }
 
-  /** Gives a variable of the function a name. */
-  declare(wanted: string): string {
-    return this.#scope.declare(wanted);
+  skip(size: number): void {
+    this.#position = after(this.#position, size);
   }
 
-  /** Goes on at another place, where other code has written something. */
-  goTo(place: Position): void {
-    this.#place = place;
+  /** Emits a variable with the end that an expression gives, and goes on there. */
+  advance(wanted: string, end: string): void {
+    const name = this.#scope.declare(wanted);
+    this.#writer.writeLine(`const ${name} = ${end};`);
+    this.#moveTo(name);
+  }
+
+  earlierField(name: string): EarlierPart {
+    const earlier = this.fields.earlier.get(name);
+    if (earlier === undefined) throw new Error(`the field ${name} is used before it is written`);
+    return earlier;
+  }
+
+  sizeField(name: string): ReservedSize {
+    const size = this.fields.sizes.get(name);
+    if (size === undefined) throw new Error(`the field ${name} is set before it has its room`);
+    return size;
   }
 
   /** Emits code that writes a length for what `body` writes. */
   within(value: WireValue, extent: Extent, body: () => void): void {
-    const at = this.#place;
+    const at = this.#position;
     const start = contentStart(at, extent);
-    this.#place = start;
+    this.#position = start;
     body();
-    this.#bounded(value, extent, at, start, this.#place, undefined);
+    this.#bounded(value, extent, at, start, this.#position, undefined);
   }
 
   // ------------------------------------------------------------------- kinds
 
-  #scalar(value: WireValue, local: string): void {
+  #scalar(value: WireValue, local: string, isReferenced: boolean): void {
     const { version } = this.#context;
     const base = baseOf(value.step, version);
-    const at = positionText(this.#place);
-    if (base.kind === "number") this.#number(value, base, local, at);
+    const at = positionText(this.#position);
+    if (base.kind === "number") this.#number(value, base, local, at, isReferenced);
     else {
       this.#writer.writeLine(scalarWrite(value, this.#context, local, at));
       this.#checks(value, local, undefined, at);
     }
-    this.#place = after(this.#place, scalarSize(base, version) ?? 0);
+    this.#position = after(this.#position, scalarSize(base, version) ?? 0);
   }
 
-  #number(value: WireValue, base: NumberStep, local: string, at: string): void {
+  #number(value: WireValue, base: NumberStep, local: string, at: string, isReferenced: boolean): void {
     const { file, version } = this.#context;
     const enumName = enumNameOf(value.step, version);
-    if (enumName !== undefined && this.#referenced.has(value.name)) {
+    if (enumName !== undefined && isReferenced) {
       const number = this.#scope.declare(`${value.name}Number`);
       this.#writer.writeLine(
         `const ${number} = ${tagOfEnumName(file, enumName, version)}(${local}, ${value.path}, ${at});`,
       );
       this.#writer.writeLine(`${setFunction(base)}(target, ${at}, ${number});`);
-      this.earlier.set(value.name, { value: local, number });
+      this.fields.earlier.set(value.name, { value: local, number });
       return;
     }
-    this.earlier.set(value.name, { value: local, isFlag: base.value === "boolean" });
+    this.fields.earlier.set(value.name, { value: local, isFlag: base.value === "boolean" });
     this.#writer.writeLine(scalarWrite(value, this.#context, this.orNull(value, base, local, at), at));
     this.checkNumber(value, base, local, at);
   }
 
-  #spread(value: WireValue, base: NumberStep, local: string): void {
-    const at = positionText(this.#place);
+  #varint(value: WireValue, base: NumberStep, local: string): void {
+    const at = positionText(this.#position);
     const end = this.#scope.declare(`${value.name}End`);
     const number = this.orNull(value, base, local, at);
-    this.#writer.writeLine(`const ${end} = ${writeSpread(this.#context.file, base, at, number, value.path)};`);
-    this.earlier.set(value.name, { value: local });
+    this.#writer.writeLine(`const ${end} = ${writeVarint(this.#context.file, base, at, number, value.path)};`);
+    this.fields.earlier.set(value.name, { value: local });
     this.checkNumber(value, base, local, at);
     this.#moveTo(end);
   }
 
   #sized(value: WireValue, base: BytesStep | ScopeStep, local: string): void {
-    const at = this.#place;
+    const at = this.#position;
     if (base.kind === "bytes" && base.form === "utf8" && base.extent.kind === "stop") {
-      this.#stoppedText(value, base.extent.byte, local);
+      this.#terminatedString(value, base.extent.byte, local);
       return;
     }
     const start = contentStart(at, base.extent);
@@ -189,15 +205,15 @@ export class ValueWriter {
   }
 
   /** A text and the byte that ends it. */
-  #stoppedText(value: WireValue, stop: number, local: string): void {
-    const at = positionText(this.#place);
+  #terminatedString(value: WireValue, stop: number, local: string): void {
+    const at = positionText(this.#position);
     const end = this.#scope.declare(`${value.name}End`);
     const write = `wire.writeStoppedString(target, ${at}, ${local}, ${stop}, ${value.path}, ${at})`;
     this.#writer.writeLine(`const ${end} = ${write};`);
     let length: string | undefined;
-    if (looksAtLength(checksOf(value.step, this.#context.version), "write")) {
+    if (this.#plan(value).some(needsSize)) {
       length = this.#scope.declare(`${value.name}Length`);
-      this.#writer.writeLine(`const ${length} = ${end} - 1 - ${lengthBase(this.#place)};`);
+      this.#writer.writeLine(`const ${length} = ${end} - 1 - ${operand(at)};`);
     }
     this.#checks(value, local, length, at);
     this.#moveTo(end);
@@ -205,12 +221,12 @@ export class ValueWriter {
 
   /** Emits code that writes a text, bytes or what a scope holds. Returns the variable with its end. */
   #content(value: WireValue, base: BytesStep | ScopeStep, local: string, start: Position): Position {
-    const at = positionText(this.#place);
+    const at = positionText(this.#position);
     const content = positionText(start);
     if (base.kind === "scope" && base.step.kind !== "held") {
       const inner = this.#inner(start);
       inner.value({ ...value, step: base.step }, local);
-      return inner.place;
+      return inner.position;
     }
     const end = this.#scope.declare(`${value.name}End`);
     if (base.kind === "scope") {
@@ -232,89 +248,66 @@ export class ValueWriter {
     contentEnd: Position,
     local: string | undefined,
   ): void {
-    const writer = this.#writer;
-    const place = positionText(at);
-    const end = positionText(contentEnd);
-    const checks = checksOf(value.step, this.#context.version);
-    const needsLength =
-      (extent.kind === "prefix" && !(isVarint(extent.number) && saysEveryLength(extent.number, extent.scale))) ||
-      (extent.kind === "part" && this.#later?.has(extent.part) === true) ||
-      extent.kind === "fixed";
-    let length: string | undefined;
-    if (needsLength || looksAtLength(checks, "write")) {
-      length = this.#scope.declare(`${value.name}Length`);
-      writer.writeLine(`const ${length} = ${end} - ${lengthBase(start)};`);
+    const [offset, end] = [positionText(at), positionText(contentEnd)];
+    const hasFixedPrefix = extent.kind === "prefix" && !isVarint(extent.number);
+    let size = "";
+    if (hasFixedPrefix || this.#plan(value).some(needsSize)) {
+      size = this.#scope.declare(`${value.name}Length`);
+      this.#writer.writeLine(`const ${size} = ${end} - ${operand(positionText(start))};`);
     }
-    let next = contentEnd;
-    const subject = { path: value.path, at: place, length: length ?? "0", unit: "bytes" } as const;
-    if (extent.kind === "prefix") {
-      if (isVarint(extent.number)) {
-        emitNumberChecks(writer, extent.number, extent.scale, subject);
-        const moved = this.#scope.declare(`${value.name}NewEnd`);
-        const set = setSpreadLength(this.#context.file, extent.number, place, end, extent.scale);
-        writer.writeLine(`const ${moved} = ${set};`);
-        next = { base: moved, delta: 0 };
-      } else emitNumber(writer, extent.number, extent.scale, subject, place);
-    }
-    if (extent.kind === "part") this.#later?.say(extent.part, extent.scale, subject);
+    this.#position = contentEnd;
     if (extent.kind === "stop") {
-      const stopped = this.#scope.declare(`${value.name}Next`);
-      const content = `${positionText(start)}, ${end}`;
-      writer.writeLine(
-        `const ${stopped} = wire.writeStop(target, ${content}, ${extent.byte}, ${local}, ${value.path}, ${place});`,
-      );
-      next = { base: stopped, delta: 0 };
+      const content = `${positionText(start)}, ${end}, ${extent.byte}, ${local}`;
+      this.advance(`${value.name}Next`, `wire.writeStop(target, ${content}, ${value.path}, ${offset})`);
     }
-    if (extent.kind === "fixed") {
-      const error = `wire.lengthOutOfRange(${value.path}, ${place}, ${length}, "not ${extent.count}")`;
-      throwIf(writer, `${length} !== ${extent.count}`, error);
-    }
-    if (local !== undefined) this.#checks(value, local, length, place);
-    this.#place = next;
+    this.#checks(value, local, size, offset);
+    if (extent.kind !== "prefix") return;
+    const { number, scale } = extent;
+    if (hasFixedPrefix)
+      this.#writer.writeLine(`${setFunction(number)}(target, ${offset}, ${unscaledText(size, scale)});`);
+    else this.advance(`${value.name}NewEnd`, setVarintLength(this.#context.file, number, offset, end, scale));
   }
 
   /** A value whose length can stand for null. */
   #nullable(value: WireValue, base: NullableStep, local: string): void {
     const writer = this.#writer;
-    const at = this.#place;
+    const at = this.#position;
     const { number } = base.extent;
     const end = this.#scope.declare(`${value.name}End`);
     const start = contentStart(at, base.extent);
     writer.writeLine(`let ${end} = ${positionText(start)};`);
     writer.write(`if (${local} === null)`).block(() => {
       if (isVarint(number)) {
-        const write = writeSpread(this.#context.file, number, positionText(at), String(base.extent.null), value.path);
+        const write = writeVarint(this.#context.file, number, positionText(at), String(base.extent.null), value.path);
         writer.writeLine(`${end} = ${write};`);
       } else writer.writeLine(`${setFunction(number)}(target, ${positionText(at)}, ${base.extent.null});`);
     });
     writer.write("else").block(() => {
       const inner = this.#inner(at);
-      inner.#sized(value, { ...base, extent: { ...base.extent, null: undefined } }, local);
-      writer.writeLine(`${end} = ${positionText(inner.place)};`);
+      inner.#sized(value, base, local);
+      writer.writeLine(`${end} = ${positionText(inner.position)};`);
     });
     this.#moveTo(end);
   }
 
-  #own(value: WireValue, { name }: FunctionStep, local: string): void {
-    const end = this.#scope.declare(`${value.name}End`);
+  #custom(value: WireValue, { name }: FunctionStep, local: string): void {
     const write = ownWriter(this.#context.file, name);
-    this.#writer.writeLine(`const ${end} = ${write}(target, ${positionText(this.#place)}, ${local}, ${value.path});`);
-    this.#moveTo(end);
+    this.advance(`${value.name}End`, `${write}(target, ${positionText(this.#position)}, ${local}, ${value.path})`);
   }
 
   /** A value whose type an earlier part decides. */
   #chosen(value: WireValue, choice: ChoiceStep, part: string, local: string): void {
     const writer = this.#writer;
-    const earlier = this.#earlier(part);
+    const earlier = this.earlierField(part);
     const end = this.#scope.declare(`${value.name}End`);
     writer.writeLine(`let ${end}: number;`);
     const branch = (step: Step) => {
       const typed = this.#scope.declare(`${value.name}Value`);
       const type = typeText(step, this.#context);
       writer.writeLine(`const ${typed} = ${local} as ${type};`);
-      const inner = this.#inner(this.#place);
+      const inner = this.#inner(this.#position);
       inner.value({ ...value, step }, typed);
-      writer.writeLine(`${end} = ${positionText(inner.place)};`);
+      writer.writeLine(`${end} = ${positionText(inner.position)};`);
       writer.writeLine("break;");
     };
     writer.write(`switch (${earlier.number ?? earlier.value})`).block(() => {
@@ -326,7 +319,7 @@ export class ValueWriter {
       writer.write("default: ").block(() => {
         if (choice.otherwise !== undefined) branch(choice.otherwise);
         else {
-          const error = `wire.invalidValue(${value.path}, ${positionText(this.#place)}, ${local}, "no value, as ${part} says")`;
+          const error = `wire.invalidValue(${value.path}, ${positionText(this.#position)}, ${local}, "no value, as ${part} says")`;
           writer.writeLine(`throw ${error};`);
         }
       });
@@ -335,55 +328,47 @@ export class ValueWriter {
   }
 
   #composite(value: WireValue, local: string): void {
-    const end = this.#scope.declare(`${value.name}End`);
-    const at = positionText(this.#place);
+    const at = positionText(this.#position);
     const base = baseOf(value.step, this.#context.version);
-    const { name } = this.#context.file.inner.compositeWriter(this.#context, value);
-    this.#writer.writeLine(`const ${end} = ${name}(target, ${at}, ${local}, ${value.path});`);
-    if (base.kind === "list" && base.extent.kind === "part") {
-      const length = base.key === undefined ? `${local}.length` : `Object.keys(${local}).length`;
-      this.#later?.say(base.extent.part, base.extent.scale, { path: value.path, at, length, unit: "entries" });
-    }
-    this.#moveTo(end);
+    const write = this.#context.file.inner.compositeWriter(this.#context, value);
+    this.advance(`${value.name}End`, `${write}(target, ${at}, ${local}, ${value.path})`);
+    if (base.kind === "list") this.#checks(value, local, countText(local, base), at);
   }
 
   // ------------------------------------------------------------------ checks
 
-  /** Emits a check that a value is there if and only if an earlier part says so. */
-  #requirePresence(value: WireValue, by: Parameters<typeof isMet>[0], local: string, at: string): void {
-    const flag = this.#later?.flag(by.part);
-    // The first value that a flag announces decides about the flag, and a length is set by what it counts.
-    if (flag?.first === local || this.#later?.has(by.part)) return;
-    const condition = flag === undefined ? isMet(by, this.#earlier(by.part)) : `${flag.first} !== undefined`;
-    const part = JSON.stringify(by.part);
-    this.#writer.writeLine(`wire.requirePresence(${local}, ${condition}, ${part}, ${value.path}, ${at});`);
+  #plan({ step }: WireValue): readonly ValueOperation[] {
+    return planValue(step, this.#context.version, this.fields.sizeFields);
   }
 
-  #earlier(part: string): EarlierPart {
-    const earlier = this.earlier.get(part);
-    if (earlier === undefined) throw new Error(`${part} does not stand before what uses it`);
-    return earlier;
+  #checks(value: WireValue, local: string | undefined, size: string | undefined, at: string): void {
+    const checked = { isBigint: isBigint(value.step, this.#context.version), value: local, size, path: value.path, at };
+    for (const one of this.#plan(value)) this.#print(one, checked);
   }
 
-  #checks(value: WireValue, local: string, size: string | undefined, at: string): void {
-    const checks = checksOf(value.step, this.#context.version);
-    if (!looksAtValue(checks, "write")) return;
-    emitChecks(this.#writer, "write", checks, {
-      isBigint: isBigint(value.step, this.#context.version),
-      value: local,
-      size,
-      path: value.path,
-      at,
-    });
+  /** The functions of the runtime that write a terminator look for it in the content, so `noTerminator` needs no code. */
+  #print(one: ValueOperation, checked: CheckedValue): void {
+    const writer = this.#writer;
+    if (isCheck(one)) emitChecks(writer, [one], checked);
+    else if (one.kind === "ifNotEmpty") {
+      writer.write(`if (${checked.size} > 0)`).block(() => {
+        for (const inner of one.operations) this.#print(inner, { ...checked, size: String(one.size) });
+      });
+    } else if (one.kind === "setSize") {
+      const { set, local } = this.sizeField(one.field);
+      const number = unscaledText(checked.size ?? "", one.scale);
+      const where = `${checked.path}, ${checked.at}`;
+      const agreed = `${local} = wire.agreedSize(${local}, ${number}, "${one.field}", ${where});`;
+      writer.writeLine(local === undefined ? set(number) : agreed);
+    }
   }
 
   #inner(start: Position): ValueWriter {
-    const inner = { earlier: this.earlier, ...(this.#later === undefined ? {} : { later: this.#later }) };
-    return new ValueWriter(this.#writer, this.#context, this.#scope, start, inner);
+    return new ValueWriter(this.#writer, this.#context, this.#scope, start, this.fields);
   }
 
   #moveTo(variable: string): void {
-    this.#place = { base: variable, delta: 0 };
+    this.#position = { base: variable, delta: 0 };
   }
 }
 
@@ -392,6 +377,6 @@ function contentStart(at: Position, extent: Extent): Position {
   return extent.kind === "prefix" ? after(at, reservedSizeOf(extent.number)) : at;
 }
 
-function lengthBase({ base, delta }: Position): string {
-  return delta === 0 ? base : `(${base} + ${delta})`;
+function needsSize(one: ValueOperation): boolean {
+  return one.kind === "limit" ? one.subject === "size" : one.kind !== "pattern" && one.kind !== "noTerminator";
 }

@@ -1,6 +1,5 @@
 import { baseOf, isProperty } from "../../model/measure.ts";
-import type { BytesStep, Family, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
-
+import type { BytesStep, Family, ListStep, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 import type { Context } from "./codec-file.ts";
 
 /** The TypeScript type of a value in the codec, which imports what the type needs. */
@@ -61,6 +60,12 @@ export function valueType(step: Step, context: TypeContext): string {
 export function isBigint(step: Step, version: VersionModel): boolean {
   const base = baseOf(step, version);
   return base.kind === "number" && base.value === "bigint";
+}
+
+/** The expression for the count of a list or map. Null has none. */
+export function countText(list: string, step: ListStep): string {
+  const present = isNullable(step) ? `(${list} ?? [])` : list;
+  return step.key === undefined ? `${present}.length` : `Object.keys(${present}).length`;
 }
 
 function numberType(step: NumberStep): string {

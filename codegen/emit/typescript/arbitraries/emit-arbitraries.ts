@@ -17,7 +17,6 @@ import type {
 import { camelCase } from "../../../model/naming.ts";
 import { reservedWords } from "../../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
-import { usesOfUnused } from "../parameters.ts";
 import { literalOf } from "../schema-literals.ts";
 import { printSourceFile } from "../source-file.ts";
 import { valueType } from "../value-type.ts";
@@ -58,6 +57,8 @@ class ArbitrariesFile {
   readonly #sharedFunctions = new Set<SharedFunction>();
   /** Names of the codec's functions, which are taken. */
   readonly #functions = new Set<string>();
+  /** Whether the function that is being emitted uses its parameter. */
+  #isVersionUsed = false;
 
   constructor(model: Model, options: GenerateOptions) {
     this.#model = model;
@@ -122,14 +123,15 @@ class ArbitrariesFile {
     return this.#oneOf(
       messages.map(({ type }) => type),
       undefined,
-      ({ typeName }) => `${functionName(typeName)}(${this.#conditions.isVersioned ? "version" : ""})`,
+      ({ typeName }) => `${functionName(typeName)}(${this.#versionArgument()})`,
     );
   }
 
   #message(message: Owner, family: Family): string {
     const { type } = message;
-    const condition = this.#conditions.of(type);
+    const condition = this.#condition(type);
     const lacks = `throw new RangeError(\`version \${version} has no ${type.name}\`);`;
+    this.#isVersionUsed ||= condition === "never";
     const refusal =
       condition === "always" ? [] : condition === "never" ? [lacks] : [`if (${negated(condition)}) ${lacks}`];
     const record = `return ${this.#record(message, type, family)}${this.#onlyWritable(message, family)};`;
@@ -146,7 +148,7 @@ class ArbitrariesFile {
     if (!hasByteConditions({ kind: "sequence", parts }, this.#model.all)) return "";
     this.#functions.add(`encode${typeName}`);
     this.#sharedFunctions.add("$writable");
-    const version = this.#conditions.isVersioned ? ", version" : "";
+    const version = this.#conditions.isVersioned ? `, ${this.#versionArgument()}` : "";
     return `.filter($writable((message: ${this.#use(typeName)}) => encode${typeName}(message${version})))`;
   }
 
@@ -186,7 +188,7 @@ class ArbitrariesFile {
     further: readonly string[] = [],
   ): string {
     const lines = members.flatMap((member) => {
-      const condition = this.#conditions.of(member, owner);
+      const condition = this.#condition(member, owner);
       if (condition === "never") return [];
       return [condition === "always" ? expression(member) : `...(${condition} ? [${expression(member)}] : [])`];
     });
@@ -219,17 +221,19 @@ class ArbitrariesFile {
   #field(part: Part, owner: Lifetime, fitting: DependentParts, context: ValueContext): string {
     const { step, default: given } = part;
     const isOptional = step.kind === "optional";
-    const value = this.#value(part, isOptional ? step.step : step, fitting, { ...context, example: part.example });
-    const present = isOptional && step.by.kind === "prefix" ? `fc.option(${value}, { nil: undefined })` : value;
-    const condition = this.#conditions.of(part, owner);
-    if (condition === "always") return present;
+    const present = () => {
+      const value = this.#value(part, isOptional ? step.step : step, fitting, { ...context, example: part.example });
+      return isOptional && step.by.kind === "prefix" ? `fc.option(${value}, { nil: undefined })` : value;
+    };
+    const condition = this.#condition(part, owner);
+    if (condition === "always") return present();
     const types = { all: this.#model.all, family: context.family, use: (name: string) => this.#use(name) };
     const type = valueType(isOptional ? step.step : step, types);
     const lacking =
       given === undefined || given === null
         ? "fc.constant(undefined)"
         : `fc.constant<${type}>(${literalOf(given, step, this.#model.all)})`;
-    return condition === "never" ? lacking : `${condition} ? ${present} : ${lacking}`;
+    return condition === "never" ? lacking : `${condition} ? ${present()} : ${lacking}`;
   }
 
   #value(part: Part, step: Step, fitting: DependentParts, context: ValueContext): string {
@@ -250,7 +254,7 @@ class ArbitrariesFile {
       family,
       call: (name) => {
         const { step, ...type } = typeNamed(name, all);
-        return `${functionName(name)}(${this.#conditions.differ(step, type) ? "version" : ""})`;
+        return `${functionName(name)}(${this.#conditions.differ(step, type) ? this.#versionArgument() : ""})`;
       },
       callHeld: (extent) => this.#callHeld(extent, family),
       record: (step) => this.#record({ parts: fieldsOf(step) }, { since: 1 }, family),
@@ -272,7 +276,7 @@ class ArbitrariesFile {
    */
   #callHeld(extent: Extent, family: Family | undefined): string {
     if (family === undefined) throw new Error("only fields of messages hold messages");
-    const version = this.#conditions.isVersioned ? "version" : "";
+    const version = this.#versionArgument();
     const call = `${heldName(family)}(${version})`;
     if (extent.kind !== "prefix" || extent.number.bits > 8) return call;
     const header = family.frame.parts.filter(({ role }) => role !== undefined);
@@ -285,6 +289,17 @@ class ArbitrariesFile {
 
   get #versionParameter(): string {
     return this.#conditions.isVersioned ? "version: ProtocolVersion" : "";
+  }
+
+  #versionArgument(): string {
+    this.#isVersionUsed = true;
+    return this.#conditions.isVersioned ? "version" : "";
+  }
+
+  #condition(member: Lifetime, owner?: Lifetime): string {
+    const condition = this.#conditions.of(member, owner);
+    this.#isVersionUsed ||= condition !== "always" && condition !== "never";
+    return condition;
   }
 
   #use(name: string): string {
@@ -300,7 +315,9 @@ class ArbitrariesFile {
     lines: readonly string[],
     isExported = true,
   ): string {
-    const unused = parameters === "" ? [] : usesOfUnused([parameters], lines.join("\n"));
+    // Strict compilers and linters refuse an unused parameter.
+    const unused = parameters === "" || this.#isVersionUsed ? [] : ["void version;"];
+    this.#isVersionUsed = false;
     const text = [...unused, ...lines].map((line) => `  ${line}`).join("\n");
     const start = `${isExported ? "export " : ""}function ${name}(${parameters}): fc.Arbitrary<${this.#use(type)}> {`;
     return ["", commentText(...doc), start, text, "}"].join("\n");

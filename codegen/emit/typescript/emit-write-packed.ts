@@ -1,11 +1,12 @@
 import type { CodeBlockWriter } from "ts-morph";
-import { baseOf, checksOf } from "../../model/measure.ts";
+import { baseOf } from "../../model/measure.ts";
 import type { Part, Step } from "../../model/model.ts";
+import { isCheck } from "../../plan/encoder-operations.ts";
 import { isSized, prefixSize, type SizedStep, scalarSize, type WireValue } from "../../plan/fields.ts";
-import { maxValueOf } from "../../plan/numbers.ts";
+import { planValue } from "../../plan/plan-encoder.ts";
 import { after, type Position, positionText } from "../arithmetic-text.ts";
-import { type Context, type NameScope, throwIf } from "./codec-file.ts";
-import { emitChecks } from "./emit-checks.ts";
+import type { Context, NameScope } from "./codec-file.ts";
+import { emitChecks, unscaledText } from "./emit-checks.ts";
 import { scalarWrite } from "./emit-scalars.ts";
 import { catchBeginning } from "./emit-try.ts";
 import { setFunction } from "./number-functions.ts";
@@ -15,42 +16,42 @@ const explanation =
   "// From here on flags are single bits, and what follows them is not moved up to the next byte: see bit-packing.ts.";
 
 /** A place in the frame, and the number of bits already used in its byte: 0 to 7. The schema alone determines both. */
-class BitPlace {
-  place: Position;
+class BitPosition {
+  position: Position;
   used = 0;
 
-  constructor(place: Position) {
-    this.place = place;
+  constructor(position: Position) {
+    this.position = position;
   }
 
   /** The arguments for the position of a value: `start + 9, 1`. */
   get text(): string {
-    return `${positionText(this.place)}, ${this.used}`;
+    return `${positionText(this.position)}, ${this.used}`;
   }
 
   /** The first byte of which no bit is used. */
   get nextWhole(): Position {
-    return this.used === 0 ? this.place : after(this.place, 1);
+    return this.used === 0 ? this.position : after(this.position, 1);
   }
 
   skipBit(): void {
     this.used = (this.used + 1) % 8;
-    if (this.used === 0) this.place = after(this.place, 1);
+    if (this.used === 0) this.position = after(this.position, 1);
   }
 }
 
 /** Emits the writer for the end of a message in a bit-packed version. */
-export class BitTailWriter {
+export class PackedWriter {
   readonly #writer: CodeBlockWriter;
   readonly #context: Context;
   readonly #scope: NameScope;
-  readonly #next: BitPlace;
+  readonly #next: BitPosition;
 
   constructor(writer: CodeBlockWriter, context: Context, scope: NameScope, start: Position) {
     this.#writer = writer;
     this.#context = context;
     this.#scope = scope;
-    this.#next = new BitPlace(start);
+    this.#next = new BitPosition(start);
     writer.writeLine(explanation);
   }
 
@@ -70,12 +71,12 @@ export class BitTailWriter {
     writer.writeLine(`wire.setBit(target, ${next.text}, ${expression} !== undefined);`);
     next.skipBit();
     const end = this.#scope.declare(`${value.name}End`);
-    writer.writeLine(`let ${end} = ${positionText(next.place)};`);
+    writer.writeLine(`let ${end} = ${positionText(next.position)};`);
     writer.write(`if (${expression} !== undefined)`).block(() => {
       this.#value(value, expression);
-      writer.writeLine(`${end} = ${positionText(next.place)};`);
+      writer.writeLine(`${end} = ${positionText(next.position)};`);
     });
-    next.place = { base: end, delta: 0 };
+    next.position = { base: end, delta: 0 };
   }
 
   #value(value: WireValue, expression: string): void {
@@ -83,7 +84,7 @@ export class BitTailWriter {
     const writer = this.#writer;
     const next = this.#next;
     const base = baseOf(value.step, version);
-    const at = positionText(next.place);
+    const at = positionText(next.position);
     if (isBool(base)) {
       writer.writeLine(`wire.setBit(target, ${next.text}, wire.checkBool(${expression}, ${value.path}, ${at}));`);
       next.skipBit();
@@ -99,25 +100,22 @@ export class BitTailWriter {
       if (start === at) write();
       else catchBeginning(writer, at, write);
     } else {
-      throw notInTail(value);
+      throw notPackable(value);
     }
-    const checks = checksOf(value.step, version);
-    emitChecks(writer, "write", checks, {
-      isBigint: isBigint(value.step, version),
-      value: expression,
-      size,
-      path: value.path,
-      at,
-    });
+    const checked = { isBigint: isBigint(value.step, version), value: expression, size, path: value.path, at };
+    emitChecks(writer, planValue(value.step, version).filter(isCheck), checked);
+    if (isSized(base)) {
+      const { number, scale } = base.extent;
+      writer.writeLine(`${setFunction(number)}(target, ${start}, ${unscaledText(size ?? "", scale)});`);
+    }
     this.#join(value, end);
   }
 
   /** Returns the constants that hold the length and the end of the whole bytes. */
   #sized(value: WireValue, base: SizedStep, expression: string): { readonly size: string; readonly end: string } {
-    if (base.kind !== "bytes") throw notInTail(value);
-    const { number } = base.extent;
+    if (base.kind !== "bytes") throw notPackable(value);
     const writer = this.#writer;
-    const at = positionText(this.#next.place);
+    const at = positionText(this.#next.position);
     const start = this.#next.nextWhole;
     const prefix = prefixSize(base.extent);
     const content = positionText(after(start, prefix));
@@ -126,9 +124,6 @@ export class BitTailWriter {
     const write = base.form === "utf8" ? "writeString" : "writeBytes";
     writer.writeLine(`const ${end} = wire.${write}(target, ${content}, ${expression}, ${value.path}, ${at});`);
     writer.writeLine(`const ${size} = ${end} - (${content});`);
-    const max = maxValueOf(number);
-    throwIf(writer, `${size} > ${max}`, `wire.tooLarge(${value.path}, ${at}, ${size}, "bytes", ${max})`);
-    writer.writeLine(`${setFunction(number)}(target, ${positionText(start)}, ${size});`);
     return { size, end };
   }
 
@@ -136,12 +131,12 @@ export class BitTailWriter {
   #join(value: WireValue, wholeEnd: string): void {
     const next = this.#next;
     if (next.used === 0) {
-      next.place = { base: wholeEnd, delta: 0 };
+      next.position = { base: wholeEnd, delta: 0 };
       return;
     }
     const packed = this.#scope.declare(`${value.name}PackedEnd`);
     this.#writer.writeLine(`const ${packed} = wire.pack(target, ${next.text}, ${wholeEnd});`);
-    next.place = { base: packed, delta: 0 };
+    next.position = { base: packed, delta: 0 };
   }
 }
 
@@ -149,6 +144,6 @@ function isBool(step: Step): boolean {
   return step.kind === "number" && step.value === "boolean";
 }
 
-function notInTail({ functionName }: WireValue): Error {
+function notPackable({ functionName }: WireValue): Error {
   return new Error(`${functionName}: its type cannot follow a flag in a bit-packed version`);
 }

@@ -1,0 +1,113 @@
+import { integerBounds } from "../model/accepted-values.ts";
+import { baseOf, checksOf } from "../model/measure.ts";
+import type { NumberStep, Range, Scale, Step, VersionModel } from "../model/model.ts";
+
+/** What a length or count measures. */
+export type Unit = "bytes" | "entries";
+
+/** A check of one value. Its size is its length in bytes, or the count of a list or map. The error names the value's path and offset. */
+export type Check = Readonly<
+  /** Fails if `subject operator bound` holds, with the error `error(path, offset, subject, reason)`. */
+  | {
+      kind: "limit";
+      subject: "value" | "size";
+      operator: "<" | ">" | "==" | "!=";
+      bound: bigint | string;
+      error: "outOfRange" | "lengthOutOfRange" | "countOutOfRange";
+      reason: string;
+    }
+  /** Fails unless the whole string matches, with `invalidValue(path, offset, value, expected)`. */
+  | { kind: "pattern"; pattern: string; expected: string }
+>;
+
+/** A check that only encoders make. */
+export type EncoderCheck =
+  | Check
+  | Readonly<
+      /** Fails if the size is above `max`, with `tooLarge(path, offset, size, unit, max)`. */
+      | { kind: "tooLarge"; unit: Unit; max: bigint }
+      /** Fails unless the size plus `scale.more` is a multiple of `scale.times`, with `error(path, offset, size, reason)`. */
+      | { kind: "multiple"; scale: Scale; error: "lengthOutOfRange" | "countOutOfRange"; reason: string }
+    >;
+
+/** The checks for the constraints of a value, in order. They do not apply to null. */
+export function constraintChecks(step: Step, version: VersionModel, side: "decode" | "encode"): readonly Check[] {
+  const base = baseOf(step, version);
+  return checksOf(step, version).flatMap(({ range, length, count, not = [], pattern, encodeOnly }): Check[] => {
+    if (side === "decode" && encodeOnly) return [];
+    return [
+      ...rangeChecks("value", "outOfRange", range, base.kind === "number" ? integerBounds(base) : {}),
+      ...rangeChecks("size", "lengthOutOfRange", length, { min: 0n }),
+      ...rangeChecks("size", "countOutOfRange", count, { min: 0n }),
+      ...not.map((one) =>
+        limit("value", "==", typeof one === "string" ? one : BigInt(one), "outOfRange", "which is not allowed"),
+      ),
+      ...(pattern === undefined ? [] : [{ kind: "pattern", pattern, expected: `a string like ${pattern}` } as const]),
+    ];
+  });
+}
+
+/** The checks that a number on the wire can hold a size. Afterwards the number is `(size + more) / times`. */
+export function sizeChecks(number: NumberStep, scale: Scale, unit: Unit): readonly EncoderCheck[] {
+  const { times, more } = scale;
+  const error = sizeError(unit);
+  const max = integerBounds(number).max * BigInt(times) - BigInt(more);
+  const reason = `which is no multiple of ${times}${more === 0 ? "" : ` less ${more}`}`;
+  return [
+    // No program has a value of 2^53 bytes.
+    ...(max < Number.MAX_SAFE_INTEGER ? [{ kind: "tooLarge", unit, max } as const] : []),
+    ...(more < 0 ? [limit("size", "<", BigInt(-more), error, `the smallest is ${-more}`)] : []),
+    ...(times === 1 ? [] : [{ kind: "multiple", scale, error, reason } as const]),
+  ];
+}
+
+/** The checks that a number fits a varint with fewer bytes than its type allows. */
+export function varintRangeChecks(step: NumberStep): readonly Check[] {
+  if (step.bytesMax === undefined) return [];
+  return rangeChecks("value", "outOfRange", integerBounds(step), step.isSigned ? {} : { min: 0n });
+}
+
+/** The check that a value has exactly this size. */
+export function exactSizeCheck(size: number, unit: Unit): Check {
+  return limit("size", "!=", BigInt(size), sizeError(unit), `not ${size}`);
+}
+
+/** The check that a value does not have this size. */
+export function refusedSizeCheck(size: bigint, reason: string): Check {
+  return limit("size", "==", size, "lengthOutOfRange", reason);
+}
+
+/** Without this check a few bytes could announce billions of elements, or a list without a count would never end. */
+export const emptyElementCheck: Check = limit("size", "<", 1n, "lengthOutOfRange", "the smallest is 1");
+
+/** `possible`: what the type can hold anyway. */
+function rangeChecks(
+  subject: Limit["subject"],
+  error: Limit["error"],
+  range: Range | undefined,
+  possible: Range,
+): Check[] {
+  const { min, max } = range ?? {};
+  const hasMin = min !== undefined && (possible.min === undefined || min > possible.min);
+  const hasMax = max !== undefined && (possible.max === undefined || max < possible.max);
+  return [
+    ...(hasMin ? [limit(subject, "<", min, error, `the smallest is ${min}`)] : []),
+    ...(hasMax ? [limit(subject, ">", max, error, `the largest is ${max}`)] : []),
+  ];
+}
+
+type Limit = Extract<Check, { readonly kind: "limit" }>;
+
+function limit(
+  subject: Limit["subject"],
+  operator: Limit["operator"],
+  bound: Limit["bound"],
+  error: Limit["error"],
+  reason: string,
+): Check {
+  return { kind: "limit", subject, operator, bound, error, reason };
+}
+
+function sizeError(unit: Unit): "lengthOutOfRange" | "countOutOfRange" {
+  return unit === "bytes" ? "lengthOutOfRange" : "countOutOfRange";
+}

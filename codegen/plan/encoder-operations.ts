@@ -1,0 +1,120 @@
+import type { Extent, NumberStep, Part, Plain, Presence, Scale, Step } from "../model/model.ts";
+import type { SchemaValue } from "../schema/document.ts";
+import type { BitGroup } from "./bit-groups.ts";
+import type { Check, EncoderCheck } from "./checks.ts";
+import type { WireValue } from "./fields.ts";
+
+/**
+ * What an encoder computes and checks for one message, struct or case, in order, as plain data.
+ *
+ * The plan does not say how bytes are put together: TypeScript writes in place, Go appends and patches, and Python joins pieces.
+ */
+export interface EncoderPlan {
+  readonly operations: readonly WriteOperation[];
+  readonly sizeFields: SizeFields;
+}
+
+/** By name. */
+export type SizeFields = Readonly<Record<string, SizeField>>;
+
+/** A field that holds the length or count of later fields. The encoder computes it. */
+export interface SizeField {
+  readonly step: NumberStep;
+  /**
+   * Exactly one place sets the number, always, and nothing looks at it afterwards. Otherwise it starts as unknown: the first place
+   * that is reached sets it, and each further one verifies it.
+   */
+  readonly isSetOnce: boolean;
+}
+
+interface OfField {
+  readonly part: Part;
+  /** Its step is that of the present value, if the field is optional. */
+  readonly value: WireValue;
+}
+
+/** A field, or the room for one that is computed after the others. */
+export type FieldOperation = OfField &
+  Readonly<
+    /** The program gives the value. */
+    | {
+        op: "given";
+        presence: PresenceCheck | undefined;
+        /** The field is the tag of a message that has several. Fails for other values. */
+        tags: { readonly message: string; readonly values: readonly Plain[] } | undefined;
+        /** A later field depends on its number. */
+        isReferenced: boolean;
+      }
+    | { op: "constant"; constant: SchemaValue }
+    /** A flag that is set if the field `source` is present. Without a source it is 0. */
+    | { op: "flag"; step: NumberStep; source: Part | undefined }
+    | { op: "reserveSize"; step: NumberStep; isSetOnce: boolean }
+  >;
+
+/** Fails with the error for a wrong presence, which names the field `decider`. */
+export type PresenceCheck = Readonly<
+  /** The value is present if and only if an earlier field meets a condition. */
+  | { kind: "condition"; decider: string; by: Extract<Presence, { readonly kind: "part" }> }
+  /** The value is present if and only if `other` is, because they share a flag. */
+  | { kind: "together"; decider: string; other: Part }
+  /** The value is absent if `other` is, because the bytes end there. */
+  | { kind: "after"; decider: string; other: Part }
+>;
+
+export type WriteOperation =
+  | FieldOperation
+  | Readonly<
+      /** The version lacks the field. Fails unless it is absent or has its default. */
+      | (OfField & { op: "refuseIfSet" })
+      | (OfField & { op: "padding"; to: number })
+      | (OfField & { op: "reserveLength"; step: NumberStep })
+      | (OfField & { op: "reserveChecksum"; size: number })
+      /** Numbers that share bytes. `fields` has one operation for each member of the group. */
+      | { op: "bitFields"; group: BitGroup; fields: readonly FieldOperation[] }
+      /** The end of a bit-packed message, from its first flag on. The program gives all of these fields. */
+      | { op: "packed"; fields: readonly OfField[] }
+      /** Fields with a common extent. `value.step` is the scope, which `planValue` takes. */
+      | { op: "scope"; value: WireValue; extent: Extent; body: readonly WriteOperation[] }
+      /**
+       * Completes a size field. If nothing has set it, it is `unused`. Then the number must pass `checks`, and each of `announces`
+       * must be present if and only if the number is not 0. Errors name the offset of the size field.
+       */
+      | (OfField & {
+          op: "setSize";
+          step: NumberStep;
+          isSetOnce: boolean;
+          unused: bigint;
+          checks: readonly Check[];
+          announces: readonly OfField[];
+        })
+      /** Sets the length of all that follows the field. A varint moves those bytes, so it is the last operation. */
+      | (OfField & { op: "setLength"; step: NumberStep; scale: Scale; checks: readonly EncoderCheck[] })
+      /** Sets a checksum of the bytes from the field `from` up to this one, or without `from` of all that follow it. */
+      | (OfField & { op: "setChecksum"; step: Step; function: string; from: string | undefined })
+    >;
+
+export type WriteOperationOf<Name extends WriteOperation["op"]> = Extract<WriteOperation, { readonly op: Name }>;
+
+/** What an encoder does for a value, after it has checked the value's type. */
+export type ValueOperation =
+  | EncoderCheck
+  | Readonly<
+      /** Fails if the content has the byte that ends it. */
+      | { kind: "noTerminator"; byte: number }
+      /** Sets or verifies a size field, as `(size + more) / times`. Another number fails with `otherNumber`. */
+      | { kind: "setSize"; field: string; scale: Scale; isSetOnce: boolean }
+      /** Unless the list is empty or null, does `operations` with the fixed `size` of its elements. */
+      | { kind: "ifNotEmpty"; size: number; operations: readonly ValueOperation[] }
+    >;
+
+export function isCheck(operation: ValueOperation): operation is EncoderCheck {
+  return operation.kind !== "noTerminator" && operation.kind !== "setSize" && operation.kind !== "ifNotEmpty";
+}
+
+/** What an encoder does for a list or map. What follows its elements is in `planValue`. */
+export interface ListPlan {
+  /** The checks of the count, which come before those of the elements. */
+  readonly checks: readonly EncoderCheck[];
+  /** The check of the bytes that an element or entry took, if it can take none. */
+  readonly elementCheck: Check | undefined;
+}

@@ -1,0 +1,215 @@
+import { baseOf, checksOf, endsAtZero, fieldsOf, leastEntryBits } from "../model/measure.ts";
+import type { BytesStep, NumberStep, Part, Scale, ScopeStep, Step, VersionModel } from "../model/model.ts";
+import { unusedNumber } from "../model/unused-lengths.ts";
+import { bitGroupAt, firstPackedIndex } from "./bit-groups.ts";
+import { constraintChecks, emptyElementCheck, exactSizeCheck, refusedSizeCheck, sizeChecks, type Unit, varintRangeChecks } from "./checks.ts";
+import type { EncoderPlan, FieldOperation, ListPlan, PresenceCheck, SizeField, SizeFields, ValueOperation, WriteOperation, WriteOperationOf } from "./encoder-operations.ts";
+import { type FieldOwner, fieldValue, isInVersion, scalarSize } from "./fields.ts";
+import { isVarint } from "./numbers.ts";
+import { elementSizesOf, fieldsWhen, referencesWithin, usesOf } from "./references.ts";
+
+/** Plans the encoder for the fields of a message, struct or case. */
+export function planEncoder(owner: FieldOwner, version: VersionModel): EncoderPlan {
+  return new EncoderPlanner(owner, version).plan();
+}
+
+/**
+ * Plans the checks of a value that is not absent: its terminator, its size, then its constraints. For a list or map these are only the
+ * operations that follow its elements, and the elements themselves are planned without `sizeFields`.
+ */
+export function planValue(step: Step, version: VersionModel, sizeFields: SizeFields = {}): readonly ValueOperation[] {
+  const base = baseOf(step, version);
+  if (base.kind === "list") {
+    const elements = elementSizesOf(base, version).flatMap(({ field, scale, size }): ValueOperation[] => {
+      // The size is known, so most checks are decided already.
+      const operations = setSize(field, scale, "bytes", sizeFields).filter(
+        (one) => one.kind !== "tooLarge" || size > one.max,
+      );
+      return operations.length === 0 ? [] : [{ kind: "ifNotEmpty", size, operations }];
+    });
+    return [
+      ...elements,
+      ...(base.extent.kind === "part" ? setSize(base.extent.part, base.extent.scale, "entries", sizeFields) : []),
+    ];
+  }
+  const isDelimited = base.kind === "bytes" || base.kind === "scope";
+  const fitting = base.kind === "number" ? varintRangeChecks(base) : isDelimited ? planExtent(base, sizeFields) : [];
+  return [...fitting, ...constraintChecks(step, version, "encode")];
+}
+
+function planExtent(step: BytesStep | ScopeStep, sizeFields: SizeFields): readonly ValueOperation[] {
+  const { extent } = step;
+  switch (extent.kind) {
+    case "part":
+      return setSize(extent.part, extent.scale, "bytes", sizeFields);
+    case "prefix":
+      return sizeChecks(extent.number, extent.scale, "bytes");
+    case "stop":
+      return [{ kind: "noTerminator", byte: extent.byte }];
+    case "fixed":
+      if (step.kind === "scope") return [exactSizeCheck(extent.count, "bytes")];
+      return endsAtZero(step) ? [{ kind: "noTerminator", byte: 0 }] : [];
+    case "end":
+      return [];
+  }
+}
+
+function setSize(field: string, scale: Scale, unit: Unit, sizeFields: SizeFields): readonly ValueOperation[] {
+  if (!Object.hasOwn(sizeFields, field)) return [];
+  const { step, isSetOnce } = sizeFields[field] as SizeField;
+  return [...sizeChecks(step, scale, unit), { kind: "setSize", field, scale, isSetOnce }];
+}
+
+/** Plans the checks of a list or map. */
+export function planList(step: Step, version: VersionModel): ListPlan {
+  const base = baseOf(step, version);
+  if (base.kind !== "list") throw new Error(`expected a list, found a ${base.kind}`);
+  const { extent } = base;
+  return {
+    checks: [
+      ...(extent.kind === "fixed" ? [exactSizeCheck(extent.count, "entries")] : []),
+      ...(extent.kind === "prefix" ? sizeChecks(extent.number, extent.scale, "entries") : []),
+      ...constraintChecks(step, version, "encode"),
+    ],
+    elementCheck: extent.kind !== "fixed" && leastEntryBits(base, version) === 0 ? emptyElementCheck : undefined,
+  };
+}
+
+class EncoderPlanner {
+  readonly #owner: FieldOwner;
+  readonly #version: VersionModel;
+  readonly #fields: readonly Part[];
+  readonly #referenced: ReadonlySet<string>;
+  readonly #sizes: WriteOperationOf<"setSize">[] = [];
+  readonly #lengths: WriteOperationOf<"setLength">[] = [];
+  readonly #checksums: WriteOperationOf<"setChecksum">[] = [];
+  /** The last field so far that is only there if bytes are left. */
+  #lastOfRest: Part | undefined;
+
+  constructor(owner: FieldOwner, version: VersionModel) {
+    this.#owner = owner;
+    this.#version = version;
+    this.#fields = fieldsOf({ kind: "sequence", parts: owner.parts });
+    this.#referenced = referencesWithin(this.#fields);
+  }
+
+  plan(): EncoderPlan {
+    const lost = this.#fields.filter((part) => !isInVersion(part) && !part.isIgnorable);
+    const fields = this.#sequence(this.#owner.parts);
+    // A checksum comes after the numbers and checksums that it covers. None covers a varint length.
+    const operations = [
+      ...lost.map((part) => ({ op: "refuseIfSet", ...this.#of(part) }) as const),
+      ...fields,
+      ...this.#sizes,
+      ...this.#lengths.filter(({ step }) => !isVarint(step)),
+      ...this.#checksums.filter(({ from }) => from !== undefined),
+      ...this.#checksums.filter(({ from }) => from === undefined).reverse(),
+      ...this.#lengths.filter(({ step }) => isVarint(step)),
+    ];
+    const sizeFields = this.#sizes.map(({ value, step, isSetOnce }): [string, SizeField] => [
+      value.name,
+      { step, isSetOnce },
+    ]);
+    return { operations, sizeFields: Object.fromEntries(sizeFields) };
+  }
+
+  #sequence(parts: readonly Part[]): readonly WriteOperation[] {
+    const present = parts.filter(isInVersion);
+    const firstFlag = firstPackedIndex(present, this.#version);
+    const whole = firstFlag === -1 ? present : present.slice(0, firstFlag);
+    const operations: WriteOperation[] = [];
+    for (let index = 0; index < whole.length; index++) {
+      const part = whole[index] as Part;
+      const group = bitGroupAt(whole, index, this.#version);
+      if (part.name === undefined) operations.push(...this.#inline(part.step));
+      else if (group === undefined) operations.push(this.#part(part));
+      else {
+        operations.push({ op: "bitFields", group, fields: group.members.map((member) => this.#field(member.part)) });
+        index += group.members.length - 1;
+      }
+    }
+    if (firstFlag === -1) return operations;
+    return [...operations, { op: "packed", fields: present.slice(firstFlag).map((part) => this.#of(part)) }];
+  }
+
+  /** Plans a part without a name, whose fields belong to this sequence. */
+  #inline(step: Step): readonly WriteOperation[] {
+    if (step.kind === "sequence") return this.#sequence(step.parts);
+    if (step.kind !== "scope") throw new Error(`a part without a name is a ${step.kind}`);
+    const { pathPrefix, functionName } = this.#owner;
+    const value = { field: undefined, name: "body", path: JSON.stringify(pathPrefix), step, functionName };
+    const body = this.#inline(step.step);
+    this.#lastOfRest = undefined;
+    return [{ op: "scope", value, extent: step.extent, body }];
+  }
+
+  #part(part: Part): WriteOperation {
+    const field = this.#of(part);
+    const { role } = part;
+    const base = baseOf(part.step, this.#version);
+    if (base.kind === "padding") return { op: "padding", ...field, to: base.to };
+    if (role?.kind === "check") {
+      this.#checksums.push({ op: "setChecksum", ...field, step: base, function: role.function, from: role.from });
+      return { op: "reserveChecksum", ...field, size: scalarSize(base, this.#version) ?? 0 };
+    }
+    if (role?.kind !== "length") return this.#field(part);
+    const step = this.#numberOf(part);
+    const { scale } = role;
+    const refused = checksOf(part.step, this.#version)
+      .flatMap(({ not = [] }) => not)
+      .map((one) => refusedSizeCheck(BigInt(one) * BigInt(scale.times) - BigInt(scale.more), "which is not allowed"));
+    const checks = [...sizeChecks(step, scale, "bytes"), ...refused];
+    this.#lengths.push({ op: "setLength", ...field, step, scale, checks });
+    return { op: "reserveLength", ...field, step };
+  }
+
+  #field(part: Part): FieldOperation {
+    const field = this.#of(part);
+    const { name } = field.value;
+    const { role } = part;
+    if (role === undefined) {
+      const { tag, pathPrefix } = this.#owner;
+      const tags = part === tag?.part ? { message: pathPrefix, values: tag.values } : undefined;
+      return { op: "given", ...field, presence: this.#presence(part), tags, isReferenced: this.#referenced.has(name) };
+    }
+    if (role.kind === "constant") return { op: "constant", ...field, constant: role.value };
+    if (role.kind !== "used") throw new Error(`the field ${name} cannot have the role ${role.kind} here`);
+    const step = this.#numberOf(part);
+    const announced = fieldsWhen(name, this.#fields);
+    if (step.value === "boolean") return { op: "flag", ...field, step, source: announced[0] };
+    const { count, isConditional, isInElements } = usesOf(name, this.#owner.parts);
+    const checks = constraintChecks(part.step, this.#version, "encode");
+    const isSetOnce = count === 1 && !isConditional && !isInElements && checks.length === 0;
+    const unused = unusedNumber(name, this.#owner.parts, this.#version);
+    const announces = announced.map((one) => this.#of(one));
+    this.#sizes.push({ op: "setSize", ...field, step, isSetOnce, unused, checks, announces });
+    return { op: "reserveSize", ...field, step, isSetOnce };
+  }
+
+  #presence(part: Part): PresenceCheck | undefined {
+    if (part.step.kind !== "optional") return undefined;
+    const { by } = part.step;
+    if (by.kind === "prefix") return undefined;
+    if (by.kind === "rest") {
+      const other = this.#lastOfRest;
+      this.#lastOfRest = part;
+      return other && { kind: "after", decider: other.name ?? "", other };
+    }
+    const decider = this.#fields.find(({ name }) => name === by.part);
+    if (decider?.role?.kind !== "used") return { kind: "condition", decider: by.part, by };
+    // The first field that a flag announces sets the flag. `setSize` checks the fields that a size announces.
+    const [other = part] = fieldsWhen(by.part, this.#fields);
+    const isFlag = this.#numberOf(decider).value === "boolean";
+    return isFlag && other !== part ? { kind: "together", decider: by.part, other } : undefined;
+  }
+
+  #of(part: Part): Pick<FieldOperation, "part" | "value"> {
+    return { part, value: fieldValue(part, this.#owner) };
+  }
+
+  #numberOf({ name, step }: Part): NumberStep {
+    const base = baseOf(step, this.#version);
+    if (base.kind !== "number") throw new Error(`the field ${name} is not a number`);
+    return base;
+  }
+}
