@@ -84,6 +84,7 @@ export class ClientTelemetry {
         counts.disconnections += 1;
         return;
       case "sessionExpired":
+      case "sessionRenewing":
         counts.ended.expired += 1;
         return;
       case "sessionRejected":

@@ -6,7 +6,7 @@ import {
   openingVersion,
   telemetryOf,
 } from "#needs-node";
-import type { Member, SessionId } from "../../generated/protocol/messages.ts";
+import type { Member, ServerMessage, SessionId } from "../../generated/protocol/messages.ts";
 import {
   type ClientEffect,
   type ClientEvent,
@@ -28,6 +28,8 @@ import type { BytesCodec, ClientCodec, CommandOf, QueryOf, QueryResultOf, Result
 import { Observers } from "./observers.ts";
 import { type CallOptions, type CheckedConnectOptions, type ConnectOptions, checkConnectOptions } from "./options.ts";
 import { type ReceivedServerRequest, ServerRequests } from "./server-request.ts";
+import { SessionClaim } from "./session-claim.ts";
+import { sessionKeepers } from "./session-keeper.ts";
 import { encodeSessionToken } from "./session-token.ts";
 import { onAbort } from "./signals.ts";
 
@@ -42,15 +44,8 @@ export async function connect<Codec extends ClientCodec = BytesCodec>(
   options: ConnectOptions<Codec>,
 ): Promise<Client<Codec>> {
   const checked = checkConnectOptions(options);
-  checked.signal?.throwIfAborted();
-  const client = new Client<Codec>(checked);
-  try {
-    await client.connect({ signal: checked.signal });
-  } catch (error) {
-    await client.close();
-    throw error;
-  }
-  return client;
+  const keeper = checked.saveSession && sessionKeepers.get(checked.saveSession);
+  return await (keeper === undefined ? Client.open<Codec>(checked) : keeper(checked, Client.open<Codec>));
 }
 
 /**
@@ -71,8 +66,28 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   readonly #log: (status: ClientStatus) => void;
   readonly #hangUps = new Set<Promise<void>>();
   #connection: ClientConnection | undefined;
-  #isSaved: boolean;
+  /** The second connection, over which the client asks who leads. */
+  #question: ClientConnection | undefined;
+  #claim: SessionClaim | undefined;
+  #sessionId: SessionId = "";
+  #isSaved = false;
   #closed: Promise<void> | undefined;
+
+  /** @internal Use `connect` instead. */
+  static async open<Codec extends ClientCodec>(options: CheckedConnectOptions): Promise<Client<Codec>> {
+    options.signal?.throwIfAborted();
+    const client = new Client<Codec>(options);
+    try {
+      await client.connect({ signal: options.signal });
+    } catch (error) {
+      // The caller still has the token of a session that this client did not begin.
+      if (client.#session.sessionId === options.resumed?.sessionId)
+        await client.#end({ type: "leave", reason: "connect failed" });
+      else await client.close();
+      throw error;
+    }
+    return client;
+  }
 
   /** Use `connect` instead of this constructor. */
   constructor(options: CheckedConnectOptions) {
@@ -81,6 +96,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       ...options,
       openingVersion,
       savesSession: options.saveSession !== undefined,
+      firstFreeId: SessionClaim.firstFreeId,
+      asksForLeader: true,
       epochOffsetMs: performance.timeOrigin,
       random: Math.random,
       newNonce,
@@ -88,7 +105,6 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     });
     this.#telemetry = telemetryOf(options, this.#measured());
     this.#log = logOf(options);
-    this.#isSaved = options.saveSession === undefined;
     this.#alarm = new Alarm((asOf) => this.#deadline(asOf), this.#receivedFrames);
     this.#calls = new Calls(options, {
       made: () => this.#capacity.called(),
@@ -100,9 +116,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     this.#serverRequests = new ServerRequests(options, (event) => this.#step(event));
   }
 
-  /** The session's name in the cluster. It never changes during the life of the client. */
+  /** The session's name in the cluster. It changes only with `renewSession`, when the client has its new session. */
   get sessionId(): SessionId {
-    return this.#session.sessionId ?? "";
+    return this.#sessionId;
   }
 
   /**
@@ -115,9 +131,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Work that the cluster sends to this session, in order, each item once. The stream ends when the client is closed or
-   * the session is over. With `acknowledge: "explicit"`, call `ack()` on each item when you are done with it, in any
-   * order.
+   * The messages and pieces of work that the state machine sends to this session, in order, each item once. The stream
+   * ends with the client, and yields no item of a session that is over. With `acknowledge: "explicit"`, call `ack()` on
+   * each item when you are done with it, in any order.
    */
   get serverRequests(): AsyncIterable<ReceivedServerRequest<ServerRequestOf<Codec>>> {
     return this.#serverRequests.stream as AsyncIterable<ReceivedServerRequest<ServerRequestOf<Codec>>>;
@@ -186,7 +202,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /**
    * Connects again after `disconnect()`. Resolves when the session has a connection, at once if it already has one.
    * Rejects with `ERR_CONNECT_TIMEOUT` after `connectTimeoutMs`, or with the reason of `signal`; the client still keeps
-   * trying after that.
+   * trying after that. Rejects with `ERR_DISCONNECTED` if you call `disconnect()` meanwhile.
    */
   async connect({ signal }: Pick<CallOptions, "signal"> = {}): Promise<void> {
     signal?.throwIfAborted();
@@ -196,6 +212,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       problem = await new Promise((resolve) => {
         const look = (status: ClientStatus | undefined): void => {
           if (status !== undefined && isLastStatus(status)) resolve(() => endOf(status));
+          else if (this.#session.state === "idle")
+            resolve(() => new RequestError("ERR_DISCONNECTED", "not-applied", "the client was disconnected"));
           else if (this.#session.state === "connected" && this.#isSaved) resolve(undefined);
         };
         const giveUp = (): void => resolve(() => this.#connectTimeout());
@@ -217,7 +235,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
    * cluster has confirmed the end, or after `limits.closeTimeoutMs`. You may call it twice.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#close();
+    this.#options.closing?.();
+    this.#closed ??= this.#end({ type: "close" });
     return this.#closed;
   }
 
@@ -225,16 +244,16 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     return this.close();
   }
 
-  async #close(): Promise<void> {
+  async #end(event: ClientEvent): Promise<void> {
+    this.#serverRequests.drop();
     await new Promise<void>((resolve) => {
       const look = () => {
         if (this.#session.state === "over") resolve();
       };
       this.#observers.watch(look);
-      this.#step({ type: "close" });
+      this.#step(event);
       look();
     });
-    this.#alarm.clear();
     await Promise.all(this.#hangUps);
   }
 
@@ -280,11 +299,18 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   #stepAlone(event: ClientEvent, now: number = performance.now()): void {
+    if (this.#claim?.isLost === true) {
+      this.#claim = undefined;
+      this.#stepAlone({ type: "leave", reason: "another client of this program has continued the session" }, now);
+    }
     if (this.#observers.wantEvents) {
       for (const each of observations(event, this.#session.state, now)) this.#observers.observe(each);
     }
     for (const effect of this.#session.step(event, now)) this.#perform(effect);
-    this.#alarm.set(this.#session.nextDeadline);
+    const { nextDeadline } = this.#session;
+    // A timer that nothing needs would keep the process alive.
+    if (nextDeadline === undefined) this.#alarm.clear();
+    else this.#alarm.set(nextDeadline);
     this.#capacity.admit();
   }
 
@@ -294,7 +320,15 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         this.#dial(effect.member);
         return;
       case "hangUp":
-        this.#hangUp();
+        this.#hangUp(this.#connection);
+        this.#connection = undefined;
+        return;
+      case "ask":
+        this.#ask(effect);
+        return;
+      case "stopAsking":
+        this.#hangUp(this.#question);
+        this.#question = undefined;
         return;
       case "send": {
         const frame = encodeClientMessage(effect.message, effect.version);
@@ -325,6 +359,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const connection: ClientConnection = this.#options.transport.connect(address, {
       received: (frame) => this.#received(frame),
       tooLong: (frame) => this.#tooLong(frame),
+      progressed: () => this.#step({ type: "progressed" }),
       lost: (reason) => {
         if (this.#connection === connection) this.#step({ type: "connectionLost", reason });
       },
@@ -335,10 +370,23 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     this.#connection = connection;
   }
 
-  #hangUp(): void {
-    const connection = this.#connection;
+  #ask({ member, message, version }: ClientEffect & { type: "ask" }): void {
+    const asked = (frame?: Uint8Array): void => {
+      let answer: ServerMessage | undefined;
+      try {
+        answer = frame && decodeServerMessage(frame).message;
+      } catch {
+        // A frame that is not a message counts as no answer.
+      }
+      if (this.#question === question) this.#step({ type: "asked", answer });
+    };
+    const question = this.#options.transport.connect(member.address, { received: asked, lost: () => asked() });
+    this.#question = question;
+    question.send(encodeClientMessage(message, version));
+  }
+
+  #hangUp(connection: ClientConnection | undefined): void {
     if (connection === undefined) return;
-    this.#connection = undefined;
     const closed = connection.close().finally(() => this.#hangUps.delete(closed));
     this.#hangUps.add(closed);
   }
@@ -372,8 +420,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const { saveSession } = this.#options;
     // The save runs in a later turn, so that errors thrown by `saveSession`, or calls that it makes, cannot
     // interrupt the effects of this step.
-    Promise.resolve(givenBytes(encodeSessionToken(session)))
-      .then(saveSession)
+    this.#claim
+      ?.save(session, () => saveSession?.(givenBytes(encodeSessionToken(session))))
       .then(
         () => this.#step({ type: "saved" }),
         (error) => this.#step({ type: "saveFailed", reason: error instanceof Error ? error.message : String(error) }),
@@ -382,12 +430,17 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   #report(status: ClientStatus): void {
     if (status.type === "sessionSaved") this.#isSaved = true;
+    if (status.type === "sessionRenewing") this.#serverRequests.drop();
+    if (status.type === "connected" && status.sessionId !== this.#sessionId) {
+      this.#sessionId = status.sessionId;
+      this.#isSaved = this.#options.saveSession === undefined;
+      if (!this.#isSaved) this.#claim = new SessionClaim(status.sessionId);
+    }
     this.#telemetry?.report(status);
     this.#log(status);
     this.#observers.report(status);
     if (!isLastStatus(status)) return;
     this.#telemetry?.detach();
-    this.#alarm.clear();
     this.#capacity.end();
     this.#serverRequests.end("error" in status ? status.error : undefined);
   }
@@ -395,7 +448,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
 /** The error for calls on a client that has ended. */
 function endOf(status: ClientStatus): Error {
-  if (!("error" in status)) return new RequestError("ERR_CLOSED", "not-applied", "the client is closed");
+  if (!("error" in status))
+    return new RequestError(
+      "ERR_CLOSED",
+      "not-applied",
+      ("reason" in status && status.reason) || "the client is closed",
+    );
   const { code, outcome, message } = status.error;
   return new SessionError(code, outcome, message);
 }

@@ -94,5 +94,6 @@ const PASSING: readonly ClientStatus["type"][] = [
   "leaderChanged",
   "serverRequestsHeldUp",
   "sessionNotSaved",
+  "sessionRenewing",
   "sessionSaved",
 ];

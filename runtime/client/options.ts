@@ -12,6 +12,7 @@ import {
   checkKeys,
   describe,
   duration,
+  flag,
   memberList,
   optionalDuration,
   protocolVersion,
@@ -44,7 +45,7 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    * The newest token that `saveSession` was given by an earlier process, to continue that process's session. Commands
    * of that process that never got an answer may still be applied. The session keeps its original settings, so
    * `capabilities` and `sessionTimeoutMs` change nothing. `connect` rejects with `ERR_SESSION_EXPIRED` when the cluster
-   * has ended the session.
+   * has ended the session. If another client of this process has the session, that client ends.
    */
   readonly session?: Uint8Array | undefined;
   /**
@@ -54,6 +55,12 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    * again a second later. docs/client.md explains its use.
    */
   readonly saveSession?: ((token: Uint8Array) => Promise<void> | void) | undefined;
+  /**
+   * Whether the client begins a new session when the cluster has ended its session, or the one of `session`. Commands
+   * that the old session may have applied fail with `ERR_SESSION_EXPIRED` and are never sent again. All other calls go on
+   * in the new session, which has another `sessionId`. Default: false, and the client ends with its session.
+   */
+  readonly renewSession?: boolean | undefined;
   /**
    * When a server request counts as received. `"taken"` (default): when the application takes it from `serverRequests`.
    * `"explicit"`: when the application calls `ack()`. With `"explicit"`, a request whose handling was cut short is
@@ -115,6 +122,9 @@ export interface CheckedConnectOptions extends CheckedObservation {
   readonly codec: ClientCodec;
   readonly resumed: SavedSession | undefined;
   readonly saveSession: ((token: Uint8Array) => Promise<void> | void) | undefined;
+  /** Called when the application closes the client, so that whoever keeps the token can forget it. */
+  readonly closing?: () => void;
+  readonly renewSession: boolean;
   readonly acknowledge: "taken" | "explicit";
   readonly sessionTimeoutMs: number | undefined;
   readonly keepAliveIntervalMs: number | undefined;
@@ -148,6 +158,7 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec>): Check
     capabilities: capabilities(options.capabilities, { protocolVersionMax, sessionTimeoutMs }),
     codec: checkCodec(options.codec),
     ...savedSession(options, protocolVersionMax),
+    renewSession: flag("renewSession", options.renewSession),
     acknowledge,
     sessionTimeoutMs,
     keepAliveIntervalMs: optionalDuration("keepAliveIntervalMs", options.keepAliveIntervalMs),
@@ -223,6 +234,7 @@ const KEYS: readonly (keyof ConnectOptions)[] = [
   "codec",
   "session",
   "saveSession",
+  "renewSession",
   "acknowledge",
   "sessionTimeoutMs",
   "keepAliveIntervalMs",

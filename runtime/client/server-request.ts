@@ -3,10 +3,11 @@ import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { HandledRequests } from "../protocol/client/handled-requests.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder } from "../protocol/shared/payload-codec.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
 import type { CheckedConnectOptions } from "./options.ts";
 import { Stream } from "./stream.ts";
 
-/** One piece of work that the cluster sent to this client. */
+/** One message or piece of work that the state machine sent to this client's session. */
 export interface ReceivedServerRequest<Payload = Uint8Array> {
   /** The request's number in the session: 1, 2, 3, … */
   readonly requestId: number;
@@ -38,7 +39,8 @@ export class ServerRequests {
   readonly stream: Stream<ReceivedServerRequest<unknown>>;
   readonly #decoder: PayloadDecoder<unknown> | undefined;
   readonly #step: (event: ClientEvent) => void;
-  readonly #handled = new HandledRequests();
+  /** Replaced when the session is over, so that requests of that session can be told from later ones. */
+  #handled = new HandledRequests();
 
   constructor(
     { acknowledge, codec }: Pick<CheckedConnectOptions, "acknowledge" | "codec">,
@@ -58,19 +60,33 @@ export class ServerRequests {
 
   /** Delivers a request that has arrived, or that the application has returned. */
   deliver(request: ServerRequest, attempt: number): void {
-    if (attempt === 1) this.#handled.delivered(request.requestId);
-    this.stream.push(new IncomingServerRequest(request, attempt, this.#decoder, this.#settled));
+    const handled = this.#handled;
+    if (attempt === 1) handled.delivered(request.requestId);
+    const incoming = new IncomingServerRequest(request, attempt, this.#decoder, (verdict) => {
+      if (handled !== this.#handled) return;
+      if (verdict === "giveBack") this.#step({ type: "giveBack", request, attempt });
+      else this.#done(request.requestId);
+    });
+    // The end of the session may have arrived together with the request.
+    inMicrotask(() => {
+      if (handled === this.#handled) this.stream.push(incoming);
+    });
+  }
+
+  /**
+   * Drops the requests that the application has not taken, because their session is over and the cluster gives its work
+   * to others. `ack` and `nack` of that session's requests do nothing from now on.
+   */
+  drop(): void {
+    this.#handled = new HandledRequests();
+    this.stream.clear();
   }
 
   /** Ends the stream. `error` gives the reason, unless the application closed the client. */
   end(error?: Error): void {
+    this.drop();
     this.stream.end(error);
   }
-
-  readonly #settled: Settle = (verdict, request, attempt) => {
-    if (verdict === "giveBack") this.#step({ type: "giveBack", request, attempt });
-    else this.#done(request.requestId);
-  };
 
   #done(handledId: number): void {
     const requestId = this.#handled.handled(handledId);
@@ -78,8 +94,8 @@ export class ServerRequests {
   }
 }
 
-/** Handles the application's verdict on a server request that it received for the `attempt`th time. */
-type Settle = (verdict: "done" | "giveBack", request: ServerRequest, attempt: number) => void;
+/** Handles the application's verdict on a server request. */
+type Settle = (verdict: "done" | "giveBack") => void;
 
 /** A server request as the application sees it. */
 class IncomingServerRequest implements ReceivedServerRequest<unknown> {
@@ -120,6 +136,6 @@ class IncomingServerRequest implements ReceivedServerRequest<unknown> {
   #say(verdict: Parameters<Settle>[0]): void {
     const settle = this.#settle;
     this.#settle = undefined;
-    settle?.(verdict, this.#request, this.attempt);
+    settle?.(verdict);
   }
 }

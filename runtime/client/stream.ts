@@ -50,6 +50,11 @@ export class Stream<Item> implements AsyncIterable<Item> {
     this.#dropped += 1;
   }
 
+  /** Drops the items that wait for a reader. */
+  clear(): void {
+    this.#items.clear();
+  }
+
   /**
    * Ends the stream. Waiting items can still be read. After them each reader's loop throws `error`, if there is one.
    */
@@ -84,7 +89,7 @@ export class Stream<Item> implements AsyncIterable<Item> {
     this.#waiting = this.#waiting.filter((waiting) => waiting.reader !== reader);
     for (const { resolve } of leaving) resolve(done);
     if (this.#options.left !== undefined) {
-      this.#items.clear();
+      this.clear();
       this.end();
       this.#options.left();
     }

@@ -18,7 +18,8 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  * a call times out after 60 s.
  *
  *     with OPTION=NUMBER            comes first: an option that is not the usual one, such as protocolVersionMax=1;
- *                                   members=1 is a client that knows only the first of them
+ *                                   members=1 is a client that knows only the first of them, and 1 switches
+ *                                   on asksForLeader and renewSession
  *     saving                        comes first: the session is stored for another process
  *     resumed FIRST-ID              comes first: the same, and it is session s1 of a former process
  *     observe                       from now on the events that drive the client are shown, with the state that they meet
@@ -37,6 +38,10 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     <- MESSAGE                    a message of the server arrives, in version 1
  *     <-2 MESSAGE                   in version 2
  *     long BYTES MESSAGE            a message of version 1 begins that is too long for the transport
+ *     progress                      more of a long frame has arrived
+ *     answer MESSAGE                the member that was asked who leads answers
+ *     no-answer                     the connection to that member ends
+ *     leave                         another client has continued the session
  *     lost                          the connection is lost
  *     advance 10s                   time passes
  */
@@ -44,7 +49,7 @@ export function clientConversation(): (command: string) => readonly string[] {
   let now = 0;
   let lastNonce = 0n;
   const calls: Call[] = [];
-  const options: ClientSessionOptions = {
+  let options: ClientSessionOptions = {
     members: ["a", "b", "c"].map((memberId) => ({ memberId, address: `tcp://${memberId}` })),
     capabilities: { resize: "2" },
     protocolVersionMax: 2,
@@ -90,7 +95,9 @@ export function clientConversation(): (command: string) => readonly string[] {
         const settings = words(command).map((word) => word.split("="));
         const changes = Object.fromEntries(settings.slice(1).map(([name, value]) => [name, Number(value)]));
         const members = options.members.slice(0, changes["members"]);
-        session = new ClientSession({ ...options, ...changes, members });
+        const switches = { asksForLeader: changes["asksForLeader"] === 1, renewSession: changes["renewSession"] === 1 };
+        options = { ...options, ...changes, ...switches, members };
+        session = new ClientSession(options);
         return [];
       }
       case "commit-index":
@@ -148,6 +155,14 @@ export function clientConversation(): (command: string) => readonly string[] {
         const frame = { byteLength: Number(argument), byteLengthMax: limits.answerFrameBytesMax };
         return step({ type: "tooLong", answer, frame });
       }
+      case "progress":
+        return step({ type: "progressed" });
+      case "answer":
+        return step({ type: "asked", answer: parseServerMessage(command.slice(verb.length), 1) });
+      case "no-answer":
+        return step({ type: "asked", answer: undefined });
+      case "leave":
+        return step({ type: "leave", reason: "another client has the session" });
       case "lost":
         return step({ type: "connectionLost", reason: "the connection was closed" });
       case "advance":
@@ -166,6 +181,10 @@ function formatEffect(effect: ClientEffect): string {
       return "hang up";
     case "send":
       return `${arrow("->", effect.version)} ${formatClientMessage(effect.message, effect.version)}`;
+    case "ask":
+      return `ask ${effect.member.memberId}: ${formatClientMessage(effect.message, effect.version)}`;
+    case "stopAsking":
+      return "stop asking";
     case "resolve":
       return `call ${effect.call.callId} resolves with ${formatValue(effect.result)}`;
     case "reject":

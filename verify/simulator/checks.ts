@@ -65,7 +65,7 @@ export class Checks {
   }
 
   /** A client was told that its session has ended. */
-  expired({ name, sessionId }: ClientProcess): void {
+  expired({ name }: ClientProcess, sessionId: string | undefined): void {
     check(sessionId === undefined || !this.#world.truth.isLiving(sessionId), "session kept", () => {
       return `${name} is told that ${sessionId} has expired, and the log does not say so`;
     });

@@ -2,7 +2,12 @@ import { decodeServerMessage, encodeClientMessage, type ProtocolVersion } from "
 import type { CreateSession, ServerRequest } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
 import { Call } from "../../runtime/protocol/client/call.ts";
-import type { ClientEffect, ClientEvent, ClientSessionOptions } from "../../runtime/protocol/client/client-events.ts";
+import type {
+  ClientEffect,
+  ClientEvent,
+  ClientSessionOptions,
+  ClientStatus,
+} from "../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
@@ -14,6 +19,8 @@ import { describe } from "./describe.ts";
 import type { ConnectionEnd, Link } from "./network.ts";
 import { Patience } from "./patience.ts";
 import { SimulatedProcess } from "./process.ts";
+import { Promptness } from "./promptness.ts";
+import { Question } from "./question.ts";
 import { check } from "./violation.ts";
 import type { World } from "./world.ts";
 
@@ -43,7 +50,14 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
   #lastCalls: Pick<RegisterCommand, "verb" | "key">[] | undefined;
   #core!: ClientSession;
   readonly #savesSession: boolean;
+  readonly #renewsSession: boolean;
   #saved: SavedSession | undefined;
+  /** The token before the newest one. */
+  #savedBefore: SavedSession | undefined;
+  /** Whether the application waits for its session before it makes calls. */
+  #awaitsSession = false;
+  #question: Question | undefined;
+  #promptness!: Promptness;
   #isResumed = false;
   #isWatching = false;
   /** Ids of server requests that were delivered but not taken, and of those taken but not acknowledged. */
@@ -60,6 +74,7 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
     this.name = name;
     this.versionMax = versionMax;
     this.#savesSession = world.chance.happens(0.4);
+    this.#renewsSession = world.chance.happens(0.4);
     this.#boot(undefined);
   }
 
@@ -93,11 +108,29 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
       else this.link.cut();
     }
     this.link = undefined;
+    this.#stopAsking();
   }
 
   restart(): void {
     this.reborn();
-    this.#boot(this.#saved);
+    // A program may also make a second client with a token that the first one has replaced. Like every caller of the real
+    // `connect`, it makes no call before it has the session.
+    const isOfSession = this.#saved !== undefined && this.#savedBefore?.sessionId === this.#saved.sessionId;
+    this.#awaitsSession = isOfSession && this.world.chance.happens(0.5);
+    if (this.#awaitsSession) this.world.count("old token");
+    this.#boot(this.#awaitsSession ? this.#savedBefore : this.#saved);
+  }
+
+  /** A long frame occupies the link for a while, and its parts keep arriving. */
+  crawl(link: Link, durationMs: number): void {
+    const untilMs = this.world.nowMs + durationMs;
+    link.stall(untilMs);
+    const progress = (): void => {
+      if (this.link !== link || link.isSilent || this.world.isCalm || this.world.nowMs > untilMs) return;
+      this.#step({ type: "progressed" });
+      this.after(PART_EVERY_MS, progress);
+    };
+    this.after(0, progress);
   }
 
   /** The application ends the session, and later begins another one. */
@@ -133,12 +166,12 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
     const { profile, chance } = this.world;
     const isOldAround = this.versionMax === 1 || profile.memberVersions.includes(1);
     this.world.note(() => `${this.name} starts${resumed === undefined ? "" : ` with ${resumed.sessionId}`}`);
+    // A client of version 2 learns the other members, unless it requests a session that no member knows any more.
+    const knowsAll = isOldAround || this.#savesSession || chance.happens(0.5);
+    const members = knowsAll ? this.world.addresses : this.world.addresses.slice(0, 1);
+    this.#promptness = new Promptness(this.name, members.length > 1);
     this.#core = new ClientSession({
-      // A client of version 2 learns the other members, unless it requests a session that no member knows any more.
-      members:
-        isOldAround || this.#savesSession || chance.happens(0.5)
-          ? this.world.addresses
-          : this.world.addresses.slice(0, 1),
+      members,
       capabilities: { a: "1" },
       protocolVersionMax: this.versionMax,
       sessionTimeoutMs: profile.askedSessionTimeoutMs,
@@ -152,17 +185,24 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
       isAddress: () => true,
       resumed,
       savesSession: this.#savesSession,
+      firstFreeId: () => this.#saved?.nextRequestId ?? 1,
+      renewSession: this.#renewsSession,
+      asksForLeader: true,
     });
     this.#patience.begin();
+    this.#beginSession(resumed);
+    this.after(chance.around(20), () => {
+      this.#step({ type: "connect" });
+      if (!this.#awaitsSession) this.#act();
+    });
+  }
+
+  #beginSession(resumed: SavedSession | undefined): void {
     this.#isResumed = resumed !== undefined;
     this.#isWatching = resumed !== undefined;
     this.#untaken = [];
     this.#unacknowledged = [];
     this.#deliveredId = resumed === undefined ? 0 : undefined;
-    this.after(chance.around(20), () => {
-      this.#step({ type: "connect" });
-      this.#act();
-    });
   }
 
   // ---------------------------------------------------------------- the application
@@ -192,7 +232,7 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
   }
 
   #nextLastCall(): void {
-    const next = this.isUp && this.open.size === 0 ? this.#lastCalls?.[0] : undefined;
+    const next = this.isUp && !this.#awaitsSession && this.open.size === 0 ? this.#lastCalls?.[0] : undefined;
     if (next !== undefined) this.#call(next, LAST_CALL_TIMEOUT_MS);
   }
 
@@ -334,7 +374,20 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
   #step(event: ClientEvent): void {
     this.world.steps += 1;
     const core = this.#core;
-    for (const effect of core.step(event, this.nowMs)) this.#perform(effect);
+    const { nowMs: now } = this;
+    const before = core.state;
+    const effects = core.step(event, now);
+    const step = {
+      event,
+      effects,
+      before,
+      after: core.state,
+      hasCalls: this.open.size > effects.filter(({ type }) => type === "resolve" || type === "reject").length,
+      now,
+    };
+    const stoodStill = (sinceMs: number) => this.awakeSinceMs(Number.MIN_VALUE, sinceMs) !== undefined;
+    this.#promptness.stepped(step, this.#patience.noHandshakeBeforeMs, stoodStill);
+    for (const effect of effects) this.#perform(effect);
     if (core !== this.#core) return;
     this.arm();
     if (core.state === "over" && this.isUp) this.#over();
@@ -361,6 +414,12 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
         this.link?.closeFromClient();
         this.link = undefined;
         return;
+      case "ask":
+        this.#ask(effect);
+        return;
+      case "stopAsking":
+        this.#stopAsking();
+        return;
       case "send":
         this.#send(effect);
         return;
@@ -377,10 +436,37 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
         this.#save(effect.session);
         return;
       case "report":
-        this.world.note(() => `${this.name}: ${JSON.stringify(effect.status)}`);
-        if (effect.status.type === "sessionExpired") this.world.checks.expired(this);
+        this.#reported(effect.status);
         return;
     }
+  }
+
+  #reported(status: ClientStatus): void {
+    this.world.note(() => `${this.name}: ${JSON.stringify(status)}`);
+    if (status.type === "sessionExpired") this.world.checks.expired(this, this.sessionId);
+    if (status.type === "sessionRenewing") {
+      this.world.checks.expired(this, status.sessionId);
+      this.world.count("session renewed");
+      this.#beginSession(undefined);
+    }
+    if (status.type === "connected" && this.#awaitsSession) {
+      this.#awaitsSession = false;
+      this.after(0, () => this.#act());
+    }
+  }
+
+  #ask(effect: ClientEffect & { type: "ask" }): void {
+    const question = new Question(this.world, this, effect, (answer) =>
+      this.arrives(() => {
+        if (this.#question === question) this.#step({ type: "asked", answer });
+      }),
+    );
+    this.#question = question;
+  }
+
+  #stopAsking(): void {
+    this.#question?.link?.closeFromClient();
+    this.#question = undefined;
   }
 
   #save(session: SavedSession): void {
@@ -390,6 +476,7 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
         this.#step({ type: "saveFailed", reason: "the disk is full" });
         return;
       }
+      this.#savedBefore = this.#saved;
       this.#saved = session;
       this.#step({ type: "saved" });
     });
@@ -409,3 +496,5 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
 
 /** Longer than every remaining delay after the faults: backoffs, leases, silent connections. */
 const LAST_CALL_TIMEOUT_MS = 200_000;
+/** The time between two parts of a long frame. */
+const PART_EVERY_MS = 200;

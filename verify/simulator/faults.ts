@@ -32,6 +32,9 @@ function inject(world: World, kind: FaultKind): boolean {
     case "connection silent":
       link?.silence();
       return link !== undefined;
+    case "slow link":
+      if (link !== undefined) client.crawl(link, chance.around(chance.oneOf(500, 4_000)));
+      return link !== undefined;
     case "garbage frame":
       link?.garble();
       return link !== undefined;

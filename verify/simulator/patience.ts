@@ -13,6 +13,11 @@ export class Patience {
     this.#name = name;
   }
 
+  /** The end of the pause that a server has set. */
+  get noHandshakeBeforeMs(): number {
+    return this.#noHandshakeBeforeMs;
+  }
+
   /** Records a server's message. `now` is the client's time. */
   heard(message: ServerMessage, now: number): void {
     if (message.type === "Batch") {

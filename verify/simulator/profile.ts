@@ -8,6 +8,7 @@ import { type Access, drawAccess } from "./access.ts";
 export type FaultKind =
   | "connection cut"
   | "connection silent"
+  | "slow link"
   | "partition"
   | "garbage frame"
   | "member crash"
@@ -158,6 +159,7 @@ type LoweredLimits = { -readonly [Name in keyof Limits]?: Limits[Name] };
 const TIMED_FAULTS: readonly (readonly [FaultKind, number])[] = [
   ["connection cut", 1_500],
   ["connection silent", 4_000],
+  ["slow link", 8_000],
   ["partition", 4_000],
   ["garbage frame", 5_000],
   ["member crash", 5_000],

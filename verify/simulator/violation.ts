@@ -30,6 +30,8 @@ export type PromiseName =
   | "rates"
   | "fair share"
   | "patience"
+  | "prompt"
+  | "slow server kept"
   | "no fault of ours";
 
 /** Throws unless a condition holds. `problem` is only called then, because most checks pass. */

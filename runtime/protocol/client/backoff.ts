@@ -32,12 +32,12 @@ export class Backoff {
     const { minMs, maxMs, repeats } = this.#options;
     const doublings = Math.min(Math.floor(this.#attempts / repeats), EXPONENT_MAX);
     this.#attempts += 1;
-    return this.#jittered(Math.min(maxMs, minMs * FACTOR ** doublings));
+    return this.jittered(Math.min(maxMs, minMs * FACTOR ** doublings));
   }
 
   /** The shortest delay, in whole milliseconds. It does not count as an attempt. */
   shortest(): number {
-    return this.#jittered(this.#options.minMs);
+    return this.jittered(this.#options.minMs);
   }
 
   /** Starts again from `minMs`, because the last attempt succeeded. */
@@ -45,7 +45,8 @@ export class Backoff {
     this.#attempts = 0;
   }
 
-  #jittered(delayMs: number): number {
+  /** Any delay with jitter, in whole milliseconds. */
+  jittered(delayMs: number): number {
     return Math.round(delayMs * (1 + JITTER * (2 * this.#options.random() - 1)));
   }
 }

@@ -39,6 +39,8 @@ export class Call {
   sent = 0;
   /** Number of times a server answered that it is overloaded. */
   refusals = 0;
+  /** Whether the call has outlived a session. */
+  isCarriedOver = false;
 
   constructor(
     type: Call["type"],

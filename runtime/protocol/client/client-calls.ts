@@ -44,6 +44,10 @@ export class ClientCalls {
   /** The error for every later call, set when the client or its session has ended. */
   #end: { readonly code: SessionErrorCode | "ERR_CLOSED"; readonly message: string } | undefined;
   #commitIndex = 0;
+  /** When an answer or a part of a long frame last arrived. */
+  #progressedAt = Number.NEGATIVE_INFINITY;
+  /** When the youngest of the answered calls was made, in milliseconds since the Unix epoch. */
+  #answeredUpTo = Number.NEGATIVE_INFINITY;
 
   constructor(options: ClientCallsOptions, output: ClientOutput) {
     this.#options = options;
@@ -57,6 +61,16 @@ export class ClientCalls {
   get nextDeadline(): number | undefined {
     const resumeAt = this.#isConnected ? this.#order.resumeAt : undefined;
     return earliest(this.#pending.nextDeadline, this.#reserve.nextDeadline, resumeAt);
+  }
+
+  /** The same for the calls alone. */
+  get nextCallDeadline(): number | undefined {
+    return this.#pending.nextDeadline;
+  }
+
+  /** Total length of the payloads of the calls without an answer. */
+  get payloadBytes(): number {
+    return this.#pending.payloadBytes;
   }
 
   /** Index of the newest log entry that is known to hold a command of the session; 0 if no server has reported one. */
@@ -142,6 +156,11 @@ export class ClientCalls {
     }
   }
 
+  /** Leaves the request ids below this one to other clients. */
+  skipTo(requestId: RequestId): void {
+    this.#pending.skipTo(requestId);
+  }
+
   /** Saves the session when it is time to reserve more request ids. */
   save(sessionId: SessionId, protocolVersionMax: number, sessionTimeoutMs: number, now: number): void {
     const nextRequestId = this.#reserve.take(this.#pending.nextRequestId, now);
@@ -155,7 +174,8 @@ export class ClientCalls {
   saved(now: number): void {
     this.#reserve.saved();
     this.sendCommands(now);
-    this.#output.report({ type: "sessionSaved" });
+    // A token of the session before a renewal reserves nothing.
+    if (this.#reserve.allows(this.#pending.lowestPendingRequestId)) this.#output.report({ type: "sessionSaved" });
   }
 
   /** Handles a failed save, which will be tried again. */
@@ -171,8 +191,13 @@ export class ClientCalls {
     this.#pending.hold();
   }
 
+  /** Notes that a long frame is under way. Requests and answers may wait behind it, so nothing is sent again. */
+  progressed(now: number): void {
+    this.#progressedAt = now;
+  }
+
   /** Resolves the call that an answer belongs to. Late and repeated answers belong to no call and are ignored. */
-  answered(message: ClientResponse | QueryResponse): void {
+  answered(message: ClientResponse | QueryResponse, now: number): void {
     let call: Call | undefined;
     if (message.type === "ClientResponse") {
       if (message.commitIndex > this.#commitIndex) this.#commitIndex = message.commitIndex;
@@ -181,6 +206,8 @@ export class ClientCalls {
       call = this.#pending.query(message.correlationId);
     }
     if (call === undefined) return;
+    this.#progressedAt = now;
+    if (call.createdAt > this.#answeredUpTo) this.#answeredUpTo = call.createdAt;
     this.#settle(call);
     this.#output.resolve(call, message.result);
   }
@@ -246,10 +273,10 @@ export class ClientCalls {
     this.#failAll("ERR_DISCONNECTED", "the client was disconnected");
   }
 
-  /** Fails every call, now and later, because the application closes the client. */
-  close(): void {
-    this.#end = { code: "ERR_CLOSED", message: "the client is closed" };
-    this.#failAll("ERR_CLOSED", "the client was closed");
+  /** Fails every call, now and later, because the client is closed: by the application, or else for this `reason`. */
+  close(reason?: string): void {
+    this.#end = { code: "ERR_CLOSED", message: reason ?? "the client is closed" };
+    this.#failAll("ERR_CLOSED", reason ?? "the client was closed");
   }
 
   #failAll(code: RequestErrorCode, text: string): void {
@@ -259,10 +286,26 @@ export class ClientCalls {
   /** Fails every call, now and later, because the session has ended. */
   end(error: SessionError): void {
     this.#end = error;
+    for (const call of this.#pending.all()) this.#endWithSession(call, error);
+  }
+
+  /**
+   * Prepares for a new session. It would not recognise a command that the old one has applied, so every command in doubt
+   * fails. The other calls keep their ids, because a session may begin with any id. A query gets only one new session,
+   * because in version 1 a refused query ends each session that it is sent in.
+   */
+  renew(error: SessionError): void {
     for (const call of this.#pending.all()) {
-      this.#settle(call);
-      this.#output.reject(call, new SessionError(error.code, outcomeOf(call), error.message));
+      if (call.inDoubt > 0 && (call.type === "submit" || call.isCarriedOver)) this.#endWithSession(call, error);
+      call.isCarriedOver = true;
     }
+    this.#reserve.restart(this.#pending.lowestPendingRequestId);
+    this.#commitIndex = 0;
+  }
+
+  #endWithSession(call: Call, { code, message }: SessionError): void {
+    this.#settle(call);
+    this.#output.reject(call, new SessionError(code, outcomeOf(call), message));
   }
 
   /** Fails calls that have timed out, and sends calls again that are due, if there is a connection. */
@@ -274,10 +317,21 @@ export class ClientCalls {
         this.#fail(call, "ERR_TIMEOUT", text);
       } else if (!this.#isConnected || (call.type === "submit" && call.requestId >= this.#order.next)) {
         this.#pending.wait(call); // The call is sent on the next connection, or after the refused command before it.
+      } else if (this.#isUnderWay(call, now)) {
+        this.#pending.wait(call, this.#progressedAt + this.#options.resendAfterMs);
       } else {
         this.#send(call, now);
       }
     }
+  }
+
+  /**
+   * Whether a call or its answer probably waits in a slow link, which a repetition would only fill further. That is so
+   * while data keeps arriving, unless a much younger call has overtaken this one.
+   */
+  #isUnderWay({ sent, createdAt }: Call, now: number): boolean {
+    const { resendAfterMs } = this.#options;
+    return sent > 0 && now < this.#progressedAt + resendAfterMs && this.#answeredUpTo < createdAt + resendAfterMs / 2;
   }
 
   /** The known reason for a missing answer, worded as the end of a sentence. */

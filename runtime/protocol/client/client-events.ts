@@ -2,6 +2,7 @@ import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type {
   Capabilities,
   ClientMessage,
+  ContinueSession,
   Member,
   MemberId,
   RequestId,
@@ -52,6 +53,15 @@ export interface ClientSessionOptions {
   readonly resumed?: SavedSession | undefined;
   /** Whether the session is saved for another process. If so, commands wait until their ids are reserved. */
   readonly savesSession?: boolean;
+  /**
+   * Returns the first request id of a session that no other client of this process has reserved. It is called when the
+   * cluster grants the `resumed` session, because that token may be an old one by then.
+   */
+  readonly firstFreeId?: ((sessionId: SessionId) => RequestId) | undefined;
+  /** Whether the client begins a new session when the cluster has ended its session. */
+  readonly renewSession?: boolean;
+  /** Whether the shell performs the effects `ask` and `stopAsking`. Without them a silent leader costs half a minute. */
+  readonly asksForLeader?: boolean;
   /** The limits of this session; by default those of the exported `limits`. */
   readonly limits?: ClientSessionLimits | undefined;
 }
@@ -83,6 +93,10 @@ export type ClientEvent =
   | { readonly type: "received"; readonly version: ProtocolVersion; readonly message: ServerMessage }
   /** An answer of version 1 is arriving that is too long to receive. */
   | { readonly type: "tooLong"; readonly answer: AnswerHead; readonly frame: FrameLengths }
+  /** More of a long frame has arrived, at either end of the connection. */
+  | { readonly type: "progressed" }
+  /** The connection of the effect `ask` has brought its first message, or has ended without one. */
+  | { readonly type: "asked"; readonly answer: ServerMessage | undefined }
   /** The connection was lost. */
   | { readonly type: "connectionLost"; readonly reason: string }
   /** The transport has learned that the server does not admit this client, and would not admit it later either. */
@@ -93,6 +107,8 @@ export type ClientEvent =
   | { readonly type: "saveFailed"; readonly reason: string }
   /** The instant `nextDeadline` has come. */
   | { readonly type: "deadline" }
+  /** The client must end, but its session belongs to others too and continues. `reason` is told to its callers. */
+  | { readonly type: "leave"; readonly reason: string }
   /** The application closes the client: end the session and every call in it. */
   | { readonly type: "close" };
 
@@ -104,6 +120,15 @@ export type ClientEffect =
   | { readonly type: "hangUp" }
   /** Send a message over the connection, in the connection's version. */
   | { readonly type: "send"; readonly version: ProtocolVersion; readonly message: ClientMessage }
+  /** Open a second connection, send the message over it, and report `asked`. The first connection stays as it is. */
+  | {
+      readonly type: "ask";
+      readonly member: Member;
+      readonly version: ProtocolVersion;
+      readonly message: ContinueSession;
+    }
+  /** Close the second connection, and report nothing more of it. */
+  | { readonly type: "stopAsking" }
   /** Resolve a call with its result. */
   | { readonly type: "resolve"; readonly call: Call; readonly result: Uint8Array }
   /** Reject a call. */
@@ -167,12 +192,17 @@ export type ClientStatus =
    * The session could not be stored. The client will try again. Commands whose ids are not reserved wait until then.
    */
   | { readonly type: "sessionNotSaved"; readonly reason: string }
+  /**
+   * The cluster ended this session, and the client begins a new one because of `renewSession`. Commands that the cluster
+   * may have applied have failed. The other calls wait for the new session.
+   */
+  | { readonly type: "sessionRenewing"; readonly sessionId: SessionId }
   /** The cluster ended the session. All calls fail, and the client has ended. */
   | { readonly type: "sessionExpired"; readonly error: SessionError }
   /** The cluster refused the session, and the client has ended. */
   | { readonly type: "sessionRejected"; readonly error: SessionError }
-  /** The application closed the client. */
-  | { readonly type: "closed" };
+  /** The client was closed: by the application, or else for this `reason`. */
+  | { readonly type: "closed"; readonly reason?: string };
 
 /**
  * Whether the client has ended with this status. Other statuses may come before it in the same step, after the client's

@@ -21,11 +21,11 @@ export interface ClientObservation {
 
 /** The event itself. */
 export type ObservedEvent =
-  | { readonly type: "close" | "connect" | "disconnect" | "saved" | "taken" | "deadline" }
+  | { readonly type: "close" | "connect" | "disconnect" | "saved" | "taken" | "progressed" | "asked" | "deadline" }
   | { readonly type: "submit" | "query"; readonly callId: CallId; readonly payloadBytes: number }
   | { readonly type: "abort"; readonly callId: CallId }
   | { readonly type: "acknowledge" | "giveBack"; readonly requestId: RequestId }
-  | { readonly type: "saveFailed" | "connectionLost" | "connectionRefused"; readonly reason: string }
+  | { readonly type: "saveFailed" | "connectionLost" | "connectionRefused" | "leave"; readonly reason: string }
   | {
       readonly type: "received";
       readonly version: ProtocolVersion;
@@ -46,7 +46,7 @@ export function observations(event: ClientEvent, state: ClientStateName, now: nu
 
 function sourceOf({ type }: SingleEvent): ClientObservation["source"] {
   if (type === "deadline") return "timer";
-  return type === "received" || type === "tooLong" || type.startsWith("connection") ? "network" : "application";
+  return /^(received|tooLong|progressed|asked|connection)/.test(type) ? "network" : "application";
 }
 
 function observed(event: SingleEvent): ObservedEvent {
@@ -63,6 +63,8 @@ function observed(event: SingleEvent): ObservedEvent {
       const messages = message.type === "Batch" ? message.items.map(({ type }) => type) : [message.type];
       return { type: "received", version, messages };
     }
+    case "asked":
+      return { type: "asked" };
     case "tooLong":
       return { type: "received", version: 1, messages: [event.answer.type] };
     default:

@@ -1,5 +1,11 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
-import type { ClientMessage, Member, RequestId, ServerRequest } from "../../../generated/protocol/messages.ts";
+import type {
+  ClientMessage,
+  ContinueSession,
+  Member,
+  RequestId,
+  ServerRequest,
+} from "../../../generated/protocol/messages.ts";
 import type { RequestError, SessionError } from "../shared/errors.ts";
 import { clientBytesInBatch, FrameDraft } from "../shared/frame-draft.ts";
 import type { TraceContext } from "../shared/trace-context.ts";
@@ -41,6 +47,14 @@ export class ClientOutput {
   hangUp(): void {
     this.#draft = undefined;
     this.#effects.push({ type: "hangUp" });
+  }
+
+  ask(member: Member, message: ContinueSession): void {
+    this.#effects.push({ type: "ask", member, version: this.#openingVersion, message });
+  }
+
+  stopAsking(): void {
+    this.#effects.push({ type: "stopAsking" });
   }
 
   /** Sets the version of every message until the next `dial`. */

@@ -121,6 +121,24 @@ export class ClientRoute {
     this.#output.report({ type: "leaderChanged", leader: leaderId });
   }
 
+  /**
+   * The members to ask while the present one is silent. A server may be known by several names and addresses, and all of
+   * them are left out unless `withPresent` is set.
+   */
+  candidates(withPresent: boolean): readonly Member[] {
+    const { all, current } = this.#members;
+    const leaderId = this.#askedAt === undefined ? this.#leaderId : undefined;
+    const isOther = ({ memberId, address }: Member) =>
+      memberId !== current.memberId && memberId !== leaderId && address !== current.address;
+    return withPresent ? all : all.filter(isOther);
+  }
+
+  /** Directs the next attempt to a member that has just proven that it leads. */
+  found(leader: Member): void {
+    this.#members.choose(leader);
+    this.answered();
+  }
+
   /** Directs the next attempt to the next member. */
   advance(): void {
     this.#members.advance();
@@ -144,12 +162,20 @@ export class ClientRoute {
   }
 
   /**
-   * The delay before the next attempt. It is at least as long as the server asks. Otherwise it is at most `ownMaxMs`,
-   * so that the session does not expire during a long pause.
+   * The delay before the next attempt, and what remains of it if the application makes a call. Both are at least as long
+   * as the server asks. Otherwise the delay is at most `ownMaxMs`, so that the session does not expire during a long
+   * pause, and no longer than the newest call has waited.
    */
-  delayMs(retryAfterMs: number, ownMaxMs: number = this.#limits.backoffMaxMs): number {
+  delays(retryAfterMs: number, ownMaxMs: number, waitedMs: number): { delayMs: number; shortenedMs: number } {
     this.#redirects = 0;
-    return Math.max(Math.min(this.#ownDelayMs(), ownMaxMs), Math.min(retryAfterMs, this.#limits.backoffMaxMs));
+    const { backoffMaxMs, callBackoffMaxMs } = this.#limits;
+    const askedMs = Math.min(retryAfterMs, backoffMaxMs);
+    const ownMs = Math.min(this.#ownDelayMs(), ownMaxMs);
+    const shortMs = ownMs > callBackoffMaxMs ? this.#rounds.jittered(callBackoffMaxMs) : ownMs;
+    return {
+      delayMs: Math.max(askedMs, Math.min(ownMs, Math.max(shortMs, Math.round(waitedMs)))),
+      shortenedMs: Math.max(askedMs, shortMs),
+    };
   }
 
   #ownDelayMs(): number {

@@ -30,7 +30,9 @@ import {
   stateDeadline,
 } from "./client-state.ts";
 import type { ClientFigures } from "./client-tally.ts";
+import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
+import type { SavedSession } from "./request-id-reserve.ts";
 import { ServerRequestInbox } from "./server-request-inbox.ts";
 
 /**
@@ -40,7 +42,8 @@ import { ServerRequestInbox } from "./server-request-inbox.ts";
  * hints about the leader. `ClientCalls` holds the application's calls until they are answered. Calls are sent at once
  * while there is a connection, all of them again on every new connection, and again after `resendAfterMs` without an
  * answer. The cluster applies a repeated command only once. The session ends when the application closes it or the
- * cluster ends it; until then the client replaces every lost connection.
+ * cluster ends it; until then the client replaces every lost connection. `LeaderSearch` looks for another leader while
+ * the present one is silent. With `renewSession` a new session follows one that the cluster has ended.
  *
  * Every connection begins in version 1. The server's answer to the handshake sets the version of all later frames, in
  * both directions. If the server then sends a frame in another version, the client closes the connection.
@@ -48,14 +51,21 @@ import { ServerRequestInbox } from "./server-request-inbox.ts";
 export class ClientSession {
   readonly #options: ClientSessionOptions;
   readonly #limits: ClientSessionLimits;
-  readonly #handshakes: ClientHandshakes;
   readonly #output: ClientOutput;
   readonly #calls: ClientCalls;
   readonly #route: ClientRoute;
-  readonly #inbox: ServerRequestInbox;
+  readonly #search: LeaderSearch;
+  #handshakes: ClientHandshakes;
+  #inbox: ServerRequestInbox;
   #state: ClientState = { name: "idle" };
   #sessionId: SessionId | undefined;
   #sessionTimeoutMs: number;
+  /** The token that the present session was continued with. */
+  #resumed: SavedSession | undefined;
+  /** Whether the cluster has granted the present session to this client. */
+  #isGranted = false;
+  /** When the application made its newest call. */
+  #calledAt = 0;
   #now = 0;
 
   constructor(options: ClientSessionOptions) {
@@ -63,16 +73,18 @@ export class ClientSession {
     this.#options = options;
     this.#limits = options.limits ?? limits;
     this.#output = new ClientOutput(options.openingVersion);
+    this.#resumed = resumed;
     this.#sessionId = resumed?.sessionId;
     this.#sessionTimeoutMs = resumed?.sessionTimeoutMs ?? options.sessionTimeoutMs ?? 0;
     this.#handshakes = new ClientHandshakes(options);
     const firstRequestId = resumed?.nextRequestId ?? 1;
     this.#calls = new ClientCalls({ ...options, firstRequestId, savesSession, limits: this.#limits }, this.#output);
     this.#route = new ClientRoute({ ...options, limits: this.#limits }, this.#output);
+    this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }
 
-  /** The session's id; `undefined` before the first session. */
+  /** The session's id; `undefined` while there is none. */
   get sessionId(): SessionId | undefined {
     return this.#sessionId;
   }
@@ -105,7 +117,12 @@ export class ClientSession {
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
     if (this.#state.name === "over") return undefined;
-    return earliest(this.#calls.nextDeadline, stateDeadline(this.#state), this.#inbox.nextDeadline);
+    if (this.#state.name === "closing") return this.#state.at;
+    // A disconnected client keeps its process alive only for calls that wait.
+    if (this.#state.name === "idle") return this.#calls.nextCallDeadline;
+    const ofConnection = earliest(stateDeadline(this.#state), this.#search.nextDeadline, undefined);
+    const ofCalls = this.#isGranted ? this.#calls.nextDeadline : this.#calls.nextCallDeadline;
+    return earliest(ofCalls, ofConnection, this.#inbox.nextDeadline);
   }
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
@@ -114,6 +131,8 @@ export class ClientSession {
     this.#handle(event);
     // The event may have made room for commands that wait for their turn.
     this.#calls.sendCommands(now);
+    const { name } = this.#state;
+    if ((name === "connected" || name === "connecting") && this.#calls.size > 0) this.#search.waiting(now);
     return this.#output.take();
   }
 
@@ -121,6 +140,7 @@ export class ClientSession {
     switch (event.type) {
       case "connect":
         if (this.#state.name === "idle") this.#dial();
+        else this.#hurry();
         return;
       case "disconnect":
         this.#disconnect();
@@ -144,6 +164,12 @@ export class ClientSession {
       case "tooLong":
         if (this.#heard(1)) this.#calls.tooLong(event.answer, event.frame);
         return;
+      case "progressed":
+        this.#progressed();
+        return;
+      case "asked":
+        this.#asked(event.answer);
+        return;
       case "connectionLost":
         this.#lost(event.reason);
         return;
@@ -157,6 +183,9 @@ export class ClientSession {
       case "deadline":
         this.#deadline();
         return;
+      case "leave":
+        this.#leave(event.reason);
+        return;
       case "close":
         this.#close();
         return;
@@ -167,14 +196,25 @@ export class ClientSession {
 
   #submit(calls: readonly Call[]): void {
     for (const call of calls) this.#calls.add(call, this.#now);
+    this.#hurry();
     this.#save();
   }
 
-  /** Reserves more request ids if necessary, once there is a session. */
+  /** Shortens a long pause between attempts, because somebody now waits. */
+  #hurry(): void {
+    const state = this.#state;
+    this.#calledAt = this.#now;
+    if (state.name === "waiting" && state.soonestAt < state.at) this.#state = { ...state, at: state.soonestAt };
+  }
+
+  /**
+   * Reserves more request ids if necessary, once the session is granted. Until then another client may have it, whose
+   * newer token must not be replaced.
+   */
   #save(): void {
     const sessionId = this.#sessionId;
-    if (sessionId === undefined || this.#state.name === "over") return;
-    const { protocolVersionMax } = this.#options.resumed ?? this.#options;
+    if (sessionId === undefined || !this.#isGranted || this.#state.name === "over") return;
+    const { protocolVersionMax } = this.#resumed ?? this.#options;
     this.#calls.save(sessionId, protocolVersionMax, this.#sessionTimeoutMs, this.#now);
   }
 
@@ -202,8 +242,15 @@ export class ClientSession {
       this.#finish({ type: "closed" });
       return;
     }
+    this.#search.stop();
     for (const message of farewell(state.version, this.#now + this.#options.epochOffsetMs)) this.#output.send(message);
     this.#state = { name: "closing", at: this.#now + this.#limits.closeTimeoutMs };
+  }
+
+  #leave(reason: string): void {
+    if (this.#state.name === "over") return;
+    this.#calls.close(reason);
+    this.#finish({ type: "closed", reason });
   }
 
   // ---------------------------------------------------------------- events from the server
@@ -232,15 +279,33 @@ export class ClientSession {
       return false;
     }
     state.keepAlives.heard();
+    this.#search.stop();
     this.#route.served();
     return true;
+  }
+
+  #progressed(): void {
+    if (this.#state.name === "connected" && this.#heard(this.#state.version)) this.#calls.progressed(this.#now);
+  }
+
+  /** Leaves a silent member for one that has proven that it leads. */
+  #asked(answer: ServerMessage | undefined): void {
+    const leader = this.#search.answered(answer?.type === "SessionRejected" ? answer : undefined, this.#now);
+    if (leader === undefined) return;
+    const reason = `the server is silent, and ${leader.memberId} answers as the leader`;
+    this.#route.failed(this.#now);
+    this.#hangUp(reason);
+    this.#output.report({ type: "disconnected", reason, retryInMs: 0 });
+    this.#route.found(leader);
+    this.#dial();
   }
 
   #told(state: Connected, message: ServerMessage): void {
     switch (message.type) {
       case "ClientResponse":
       case "QueryResponse":
-        this.#calls.answered(message);
+        this.#calls.answered(message, this.#now);
+        this.#search.served();
         return;
       case "RequestError":
       case "QueryError":
@@ -285,6 +350,9 @@ export class ClientSession {
     const sessionId = answer.type === "SessionCreated" ? answer.sessionId : this.#sessionId;
     if (sessionId === undefined) return;
     this.#sessionId = sessionId;
+    if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
+    this.#isGranted = true;
+    this.#search.stop();
     const { sessionTimeout } = answer;
     // An older server cannot report the timeout that a newer one granted, so the earlier value stays valid.
     if (sessionTimeout > 0) this.#sessionTimeoutMs = sessionTimeout;
@@ -321,8 +389,28 @@ export class ClientSession {
   }
 
   #expired(): void {
-    const text = `session ${this.#sessionId} has expired or was ended by the cluster`;
-    this.#end("sessionExpired", new SessionError("ERR_SESSION_EXPIRED", "unknown", text));
+    const sessionId = this.#sessionId;
+    const text = `session ${sessionId} has expired or was ended by the cluster`;
+    const error = new SessionError("ERR_SESSION_EXPIRED", "unknown", text);
+    if (this.#options.renewSession !== true) {
+      this.#end("sessionExpired", error);
+      return;
+    }
+    if (sessionId !== undefined) this.#renew(sessionId, error);
+    // The pause keeps a client from beginning sessions without end if the cluster ends each one at once.
+    this.#retry("the session has ended", 0, true);
+  }
+
+  /** Forgets the session that has ended, so that the next handshake asks for a new one. */
+  #renew(sessionId: SessionId, error: SessionError): void {
+    this.#calls.renew(error);
+    this.#sessionId = undefined;
+    this.#resumed = undefined;
+    this.#isGranted = false;
+    this.#sessionTimeoutMs = this.#options.sessionTimeoutMs ?? 0;
+    this.#handshakes = new ClientHandshakes(this.#options);
+    this.#inbox = new ServerRequestInbox(false, this.#output, this.#limits);
+    this.#output.report({ type: "sessionRenewing", sessionId });
   }
 
   // ---------------------------------------------------------------- connections
@@ -365,16 +453,18 @@ export class ClientSession {
   }
 
   /** Closes the connection and tries again after a delay, which is at least as long as the server asks. */
-  #retry(reason: string, retryAfterMs = 0): void {
+  #retry(reason: string, retryAfterMs = 0, isLeader = false): void {
     this.#hangUp(reason);
     // After a lost connection the client tries the same member first, because it is usually back at once.
-    if (this.#state.name === "connecting") this.#route.advance();
-    const retryInMs = this.#route.delayMs(retryAfterMs, signOfLifeMs(this.#sessionTimeoutMs));
-    this.#state = { name: "waiting", at: this.#now + retryInMs };
-    this.#output.report({ type: "disconnected", reason, retryInMs });
+    if (this.#state.name === "connecting" && !isLeader) this.#route.advance();
+    const waitedMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
+    const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, signOfLifeMs(this.#sessionTimeoutMs), waitedMs);
+    this.#state = { name: "waiting", at: this.#now + delayMs, soonestAt: this.#now + shortenedMs };
+    this.#output.report({ type: "disconnected", reason, retryInMs: delayMs });
   }
 
   #hangUp(reason?: string): void {
+    this.#search.stop();
     this.#output.hangUp();
     this.#calls.hold(reason);
   }
@@ -383,9 +473,16 @@ export class ClientSession {
 
   #deadline(): void {
     this.#calls.deadline(this.#now);
+    const state = this.#state;
+    if (state.name === "closing" || state.name === "over") {
+      if (state.name === "closing" && state.at <= this.#now) this.#finish({ type: "closed" });
+      return;
+    }
     this.#inbox.deadline(this.#now);
     this.#save();
-    const state = this.#state;
+    if (this.#search.deadline(this.#now, this.#calls.payloadBytes) && state.name === "connected") {
+      this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.probe(this.#now) });
+    }
     if ((stateDeadline(state) ?? Number.POSITIVE_INFINITY) > this.#now) return;
     switch (state.name) {
       case "waiting":
@@ -397,11 +494,7 @@ export class ClientSession {
       case "connected":
         this.#keepAlive(state);
         return;
-      case "closing":
-        this.#finish({ type: "closed" });
-        return;
       case "idle":
-      case "over":
         return;
     }
   }

@@ -17,8 +17,8 @@ import { KeepAlives } from "./keep-alives.ts";
 export type ClientState =
   /** The client is not connected, and waits for the application to call `connect`. */
   | { readonly name: "idle" }
-  /** The client waits between two attempts. The next attempt begins at `at`. */
-  | { readonly name: "waiting"; readonly at: number }
+  /** The client waits between two attempts. The next attempt begins at `at`; a new call moves it to `soonestAt`. */
+  | { readonly name: "waiting"; readonly at: number; readonly soonestAt: number }
   | Connecting
   | Connected
   /** The client waits, until `at`, for the server to confirm that the session is closed. */

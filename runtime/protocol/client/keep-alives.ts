@@ -47,10 +47,14 @@ export class KeepAlives {
   /** Takes the timestamp of the keep-alive to send now; `undefined` if none is due. */
   take(now: number): Timestamp | undefined {
     if (this.#nextAt > now) return undefined;
-    const { intervalMs, timeoutMs, epochOffsetMs } = this.#options;
-    const timestamp = Math.round(now + epochOffsetMs);
-    this.#nextAt = now + intervalMs;
-    this.#answerDueAt ??= now + timeoutMs;
+    this.#nextAt = now + this.#options.intervalMs;
+    this.#answerDueAt ??= now + this.#options.timeoutMs;
+    return this.probe(now);
+  }
+
+  /** Takes the timestamp of a keep-alive out of turn. Its answer has no time limit, because the server may be slow. */
+  probe(now: number): Timestamp {
+    const timestamp = Math.round(now + this.#options.epochOffsetMs);
     this.#unanswered = { timestamp, sentAt: now };
     return timestamp;
   }

@@ -20,12 +20,21 @@ export class ClientSessionLimits {
 
   /** Default of the client's `connectionTimeoutMs`, for one attempt at one member. Deployed peers expect 5 s. */
   readonly connectionTimeoutMs: number = 5_000;
+  /**
+   * Silence of a server, while a call waits, after which the client sends a keep-alive. After half as long again it asks
+   * other members who leads. A healthy server answers much sooner, and an election takes longer.
+   */
+  readonly probeAfterMs: number = 1_000;
+  /** The slowest link for which a client allows before it suspects that a connection with a waiting payload is dead. */
+  readonly slowLinkBytesPerSecond: number = 16 * KiB;
   /** How long `close` waits for the server to confirm that the session is closed. */
   readonly closeTimeoutMs: number = 2_000;
   /** First delay between attempts to connect. */
   readonly backoffMinMs: number = 100;
   /** Longest delay between rounds of attempts while no member answers. */
   readonly backoffMaxMs: number = 30_000;
+  /** Longest delay between attempts after a new call. Later delays are no longer than the newest call has waited. */
+  readonly callBackoffMaxMs: number = 1_000;
   /** Longest delay between attempts while members answer but none of them leads. An election takes only seconds. */
   readonly electionBackoffMaxMs: number = 2_000;
   /**
@@ -50,6 +59,7 @@ export class ClientSessionLimits {
   readonly saveRetryMs: number = 1_000;
 }
 
-const MiB = 1024 * 1024;
+const KiB = 1024;
+const MiB = 1024 * KiB;
 
 export const limits: ClientSessionLimits = new ClientSessionLimits();

@@ -81,6 +81,13 @@ export class PendingCalls {
     return this.#lowestRequestId;
   }
 
+  /** Skips the ids below `requestId`, unless a command has its id already. */
+  skipTo(requestId: RequestId): void {
+    if (this.#commands.size > 0 || requestId <= this.#nextRequestId) return;
+    this.#nextRequestId = requestId;
+    this.#lowestRequestId = requestId;
+  }
+
   /** Adds a call with the next id of its kind. `createdAt`: milliseconds since the Unix epoch. */
   add(call: Call, now: number, createdAt: number): void {
     const isCommand = call.type === "submit";
@@ -117,9 +124,9 @@ export class PendingCalls {
     this.#look(call, at);
   }
 
-  /** Schedules the next check of the call at its timeout. */
-  wait(call: Call): void {
-    this.#look(call, call.timeoutAt);
+  /** Schedules the next check of the call, by default at its timeout. */
+  wait(call: Call, at: number = call.timeoutAt): void {
+    this.#look(call, at);
   }
 
   /** Schedules every call's next check at its timeout, because nothing is sent without a connection. */

@@ -66,6 +66,12 @@ export class RequestIdReserve {
     this.#savingBefore = undefined;
   }
 
+  /** Begins again for a new session. A save that is under way belongs to the old one, and reserves nothing. */
+  restart(first: RequestId): void {
+    if (this.#savedBefore !== Number.POSITIVE_INFINITY) this.#savedBefore = first;
+    this.#savingBefore &&= first;
+  }
+
   /** Notes that the token could not be stored. */
   failed(now: number): void {
     this.#savingBefore = undefined;

@@ -93,7 +93,7 @@ describe("delays", () => {
     const delays = Array.from({ length: 12 }, () => {
       route.take(0);
       route.failed(0);
-      return route.delayMs(0);
+      return route.delays(0, Infinity, Infinity).delayMs;
     });
     expect(delays).toEqual([100, 100, 100, 100, 100, 200, 100, 100, 400, 100, 100, 800]);
   });
@@ -104,7 +104,7 @@ describe("delays", () => {
       route.take(0);
       route.answered();
       expect(route.redirect(undefined, 0)).toBeDefined();
-      return route.delayMs(0);
+      return route.delays(0, Infinity, Infinity).delayMs;
     });
     expect(delays).toEqual([100, 100, 100, 200, 200, 200, 400, 400, 400, 800, 800, 800, 1600, 1600, 1600, 2000]);
   });
@@ -114,23 +114,23 @@ describe("delays", () => {
     for (let attempt = 0; attempt < 20; attempt++) {
       route.take(0);
       route.failed(0);
-      route.delayMs(0);
+      route.delays(0, Infinity, Infinity).delayMs;
     }
     route.take(0);
     route.answered();
-    expect(route.delayMs(0)).toBe(100);
+    expect(route.delays(0, Infinity, Infinity).delayMs).toBe(100);
     route.take(0);
     route.failed(0);
-    expect(route.delayMs(0)).toBe(100);
+    expect(route.delays(0, Infinity, Infinity).delayMs).toBe(100);
     for (let attempt = 0; attempt < 20; attempt++) {
       route.take(0);
       route.answered();
-      route.delayMs(0);
+      route.delays(0, Infinity, Infinity).delayMs;
     }
     route.served();
     route.take(0);
     route.answered();
-    expect(route.delayMs(0)).toBe(100);
+    expect(route.delays(0, Infinity, Infinity).delayMs).toBe(100);
   });
 });
 

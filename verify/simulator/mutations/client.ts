@@ -43,8 +43,8 @@ export const clientMutations: readonly Mutation[] = [
     seed: 74,
     doc: "a client reconnects before the time that the server has set",
     file: "client/client-session.ts",
-    original: "this.#route.delayMs(retryAfterMs,",
-    mutated: "this.#route.delayMs(0 * retryAfterMs,",
+    original: "this.#route.delays(retryAfterMs,",
+    mutated: "this.#route.delays(0 * retryAfterMs,",
   },
   {
     name: "commands-not-copied",
