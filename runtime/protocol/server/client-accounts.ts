@@ -1,4 +1,4 @@
-import { type ClientIdentity, ownerOf } from "./client-identity.ts";
+import { type ClientIdentity, isSameClient, ownerOf } from "./client-identity.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { type Admission, type Allowances, allowancesOf, type RateName, type Rates } from "./rates.ts";
 import type { ConnectionId } from "./server-events.ts";
@@ -69,8 +69,8 @@ export class ClientAccounts {
     }
     account.connections += 1;
     this.#idle.delete(key);
-    // Most clients of an account come from one address, so their connections share one object.
-    if (account.guest === undefined || account.guest.client.address !== client.address) {
+    // Most clients of an account are alike, so their connections share one object.
+    if (account.guest === undefined || !isSameClient(account.guest.client, client)) {
       account.guest = { client, account };
     }
     this.#connections.set(connectionId, account.guest);

@@ -13,6 +13,11 @@ export interface ClientIdentity {
   readonly origin?: string | undefined;
 }
 
+/** Whether `authorize` could not tell the two apart. */
+export function isSameClient(a: ClientIdentity, b: ClientIdentity): boolean {
+  return a.address === b.address && a.publicKey === b.publicKey && a.user === b.user && a.origin === b.origin;
+}
+
 /**
  * The owner of the sessions that the client creates, as the log stores it; `undefined` if the client has proven nothing. No
  * user's name can pass for a key, because keys contain no space.
