@@ -7,7 +7,6 @@ import {
   NotLeaderError,
   UnavailableError,
 } from "../../runtime/server/consensus.ts";
-import { slackMs } from "../support/busy-machine.ts";
 import { freePort } from "../support/child-server.ts";
 import { engineThat, examineAt, Practice, verdict } from "../support/practice.ts";
 import { slowed } from "../support/slowed-engine.ts";
@@ -54,13 +53,15 @@ describe("a server that is well", () => {
     [60_000, "behind"],
   ])("whose clock is %i ms from ours", async (offsetMs, words) => {
     const server = await practice.server();
+    const begunAt = performance.now();
     const found = await examineAt(server.address, { unixMs: () => Date.now() + offsetMs });
+    const tookMs = performance.now() - begunAt;
     expect(verdict(found)).toBe("clock-differs at close");
     expect(found.healthy).toBe(true);
     const [, seconds, said] =
       /^The server's clock is (\S+) s (.+) this machine's/.exec(found.findings[0]?.what ?? "") ?? [];
-    // The error is up to half of the time that the answer took.
-    expect(Math.abs(Number(seconds) * 1_000 - 60_000)).toBeLessThan(slackMs / 2);
+    // The error is up to half of the time that the answer took, and the figure is rounded.
+    expect(Math.abs(Number(seconds) * 1_000 - 60_000)).toBeLessThan(tookMs / 2 + 100);
     expect(said).toBe(words);
   });
 

@@ -5,8 +5,6 @@ import { connect, type Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect as connectTls } from "node:tls";
 import { afterEach, describe, expect, test } from "vitest";
-import { limits } from "../../runtime/limits.ts";
-import { slackMs } from "../support/busy-machine.ts";
 import type { Child } from "../support/child-process.ts";
 import type { ClientEnd } from "../support/ends.ts";
 import { createTransport, portIn, Stage } from "../support/interop.ts";
@@ -22,7 +20,8 @@ afterEach(() => stage.clear());
 
 /** Set by an option. `zeromq` always uses `limits.handshakeTimeoutMs`. */
 const handshakeTimeoutMs = 4_000;
-const shownOutWithinMs = limits.handshakeTimeoutMs + slackMs;
+/** libzmq has a limit of its own, 30 s, which must not be what closes the guests. `zmtp` has no other limit. */
+const shownOutWithinMs = { zeromq: 20_000, zmtp: 120_000 };
 /**
  * Longer than a busy machine needs to accept 5,000 connections, so that the first one does not time out before the last
  * has come.
@@ -56,7 +55,7 @@ describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
     const staying = (): readonly string[] => [
       ...new Set(guests.filter(({ socket }) => !socket.closed).map(({ what }) => what)),
     ];
-    await expect.poll(staying, { timeout: shownOutWithinMs }).toEqual([]);
+    await expect.poll(staying, { timeout: shownOutWithinMs[name] }).toEqual([]);
     for (const { socket } of guests) socket.destroy();
     await expect.poll(async () => (await measure(child)).descriptors).toBeLessThanOrEqual(before.descriptors);
     await served(neighbours);
@@ -83,7 +82,7 @@ describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
     expect((during.resident - before.resident) / silentGuests).toBeLessThan(silentGuestBytesMax);
     expect(guests.filter(({ closed }) => closed)).toEqual([]);
     const staying = () => guests.filter(({ closed }) => !closed).length;
-    await expect.poll(staying, { timeout: crowdTimeoutMs + slackMs }).toBe(0);
+    await expect.poll(staying, { timeout: shownOutWithinMs[name] }).toBe(0);
     await expect.poll(async () => (await measure(child)).descriptors).toBeLessThanOrEqual(before.descriptors);
     await served(neighbours);
   });

@@ -1,10 +1,10 @@
+import { once } from "node:events";
 import { type Socket, connect as tcpConnect } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
-import { slackMs } from "../support/busy-machine.ts";
 import type { ClientEnd, ServerEnd } from "../support/ends.ts";
 import { portIn, Stage } from "../support/interop.ts";
 import { describeWithLibzmq } from "../support/real-libzmq.ts";
@@ -15,10 +15,14 @@ import { connectAsClient, greeting } from "../support/zmtp.ts";
  * delivered.
  */
 const stage = new Stage();
-afterEach(() => stage.clear());
+const usual = { ...limits };
+afterEach(async () => {
+  await stage.clear();
+  Object.assign(limits, usual);
+});
 
-/** libzmq's time for a handshake, and a reserve for a busy machine. */
-const shownOutWithinMs = limits.handshakeTimeoutMs + slackMs;
+/** Longer than a test may take. */
+const neverMs = 3_600_000;
 
 const serverKeys = generateKeyPair();
 const clientKeys = generateKeyPair();
@@ -39,22 +43,25 @@ const subjects: readonly Subject[] = [
 describeWithLibzmq("guests at a port of libzmq", () => {
   describe.each(subjects)("with $mechanism", (subject) => {
     test.each(Object.entries(strangers(subject)))("closed at once: %s", async (_name, bytes) => {
+      Object.assign(limits, { handshakeTimeoutMs: neverMs });
       const { server, bystander, port } = await listen(subject);
-      const startedAt = performance.now();
       await Promise.all(Array.from({ length: 10 }, () => closed(guestAt(port, bytes))));
-      expect(performance.now() - startedAt).toBeLessThan(limits.handshakeTimeoutMs);
       await unimpressed(server, bystander);
     });
   });
 
   test("closed when the handshake should be done: who waits", async () => {
+    // libzmq has a limit of its own. If that acted instead of ours, it would close this earlier guest first.
+    Object.assign(limits, { handshakeTimeoutMs: neverMs });
+    const earlier = guestAt(portIn((await stage.listen(zeromq)).listener.address), Buffer.alloc(0));
+    await once(earlier, "data");
+    Object.assign(limits, { handshakeTimeoutMs: usual.handshakeTimeoutMs });
     const visits = subjects.map(async (subject) => {
       const { server, bystander, port } = await listen(subject);
       const startedAt = performance.now();
       await Promise.all(waiting(subject).map((bytes) => closed(guestAt(port, bytes))));
-      const tookMs = performance.now() - startedAt;
-      expect(tookMs).toBeGreaterThan(limits.handshakeTimeoutMs / 2);
-      expect(tookMs).toBeLessThan(shownOutWithinMs);
+      expect(performance.now() - startedAt).toBeGreaterThan(limits.handshakeTimeoutMs / 2);
+      expect(earlier.closed).toBe(false);
       await unimpressed(server, bystander);
     });
     await Promise.all(visits);

@@ -39,14 +39,16 @@ export interface ZeromqSettings {
 const curveOverheadBytes = 33;
 
 /** Options of both kinds of sockets. They set no heartbeats, because the protocol above has its own signs of life. */
-const commonOptions = {
-  linger: limits.closeLingerMs,
-  receiveHighWaterMark: receivePipeFramesMax,
-  sendHighWaterMark: sendPipeFramesMax,
-  // A send must fail at once if the pipe is full, because `Dispatcher` repeats it.
-  sendTimeout: 0,
-  handshakeInterval: limits.handshakeTimeoutMs,
-} as const;
+function commonOptions() {
+  return {
+    linger: limits.closeLingerMs,
+    receiveHighWaterMark: receivePipeFramesMax,
+    sendHighWaterMark: sendPipeFramesMax,
+    // A send must fail at once if the pipe is full, because `Dispatcher` repeats it.
+    sendTimeout: 0,
+    handshakeInterval: limits.handshakeTimeoutMs,
+  } as const;
+}
 
 /** The socket options of one client's connection. With CURVE the server must prove `serverKey`. */
 export function clientSocketOptions(
@@ -55,7 +57,7 @@ export function clientSocketOptions(
   serverKey: string | undefined,
 ): ZeromqSocketOptions {
   return {
-    ...commonOptions,
+    ...commonOptions(),
     ...keyOptions(settings),
     ...(serverKey === undefined ? {} : { curveServerKey: serverKey }),
     ipv6: isIPv6Endpoint(endpoint),
@@ -76,7 +78,7 @@ export function serverSocketOptions(
   zapDomain: string,
 ): ZeromqSocketOptions {
   return {
-    ...commonOptions,
+    ...commonOptions(),
     ...keyOptions(settings),
     ...(settings.curve === undefined ? {} : { curveServer: true }),
     zapDomain,
