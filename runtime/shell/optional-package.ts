@@ -1,9 +1,13 @@
+import { createRequire } from "node:module";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 
 /**
- * Loads a package that users install only if they need it. `load` must use `require`, because a missing package in an
- * `import` declaration would fail with Node's own message before this code could explain the solution. `alongside`:
- * other packages to install with it.
+ * Loads a package that users install only if they need it. This uses `require`, because a missing package in an `import`
+ * declaration would fail with Node's own message before this code could explain the solution. `alongside`: other packages to
+ * install with it.
+ *
+ * A package of plain JavaScript belongs into a bundle. So its `load` calls the global `require("name")`, which bundlers
+ * follow. A package with native code must stay in node_modules. So its `load` calls `requireInstalled`, which they do not.
  *
  * Throws `InvalidArgumentError` if the package is not installed or cannot be loaded.
  */
@@ -13,10 +17,31 @@ export function optionalPackage<Package>(
   load: () => unknown,
   alongside: readonly string[] = [],
 ): Package {
+  // ES modules have no `require`. Bundled packages need it too, for Node's own modules. `load` is synchronous, so the
+  // application never sees it.
+  const before = Object.getOwnPropertyDescriptor(globalThis, "require");
+  Reflect.defineProperty(globalThis, "require", { value: ownRequire(), configurable: true });
   try {
     return load() as Package;
   } catch (cause) {
     throw packageError(name, neededBy, cause, alongside);
+  } finally {
+    if (before === undefined) Reflect.deleteProperty(globalThis, "require");
+    else Reflect.defineProperty(globalThis, "require", before);
+  }
+}
+
+/** Loads a module from node_modules, even if this code is in a bundle. */
+export function requireInstalled(name: string): unknown {
+  return ownRequire()(name);
+}
+
+function ownRequire(): NodeJS.Require {
+  try {
+    return createRequire(import.meta.url);
+  } catch {
+    // A bundle in the format CommonJS has no `import.meta`.
+    return createRequire(__filename);
   }
 }
 

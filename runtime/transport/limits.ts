@@ -69,8 +69,8 @@ export class TransportLimits {
    */
   readonly commandBytesMax: number = 8 * KiB;
   /**
-   * How often each end of a connection checks whether both ends have sent something. If not, it requests a sign of
-   * life.
+   * After this time of silence in either direction, an end of a connection sends a ping. It is well below the 60 s after
+   * which nginx and many load balancers close an idle connection.
    */
   readonly heartbeatIntervalMs: number = 30_000;
   /**
@@ -78,6 +78,26 @@ export class TransportLimits {
    * 60 s of 90 s.
    */
   readonly silentHeartbeatsMax: number = 2;
+  /** How often the receiver of a long frame reports that more of it has arrived. */
+  readonly progressIntervalMs: number = 500;
+  /**
+   * Length from which a server asks whether a frame has arrived, so that it does not send it twice. A shorter frame
+   * arrives before a client repeats its request, even at 60 kbit/s.
+   */
+  readonly longFrameBytes: number = 64 * KiB;
+  /** How long a server waits for that answer, which some peers never give. The longest frame needs this time at 90 kbit/s. */
+  readonly receiptTimeoutMs: number = 120_000;
+
+  /**
+   * How long a client that had a connection over WebSocket asks its function `token` for a new token, after the server has
+   * said that the old one has ended. The function may keep a token until it ends by the client's own clock, which may be behind.
+   */
+  readonly tokenRenewalMs: number = 60_000;
+  /**
+   * `tokenRenewalMs` for the first connection, and for a token that was admitted before and is now refused without that
+   * word. It is short because the refusal is probably final.
+   */
+  readonly tokenRetryMs: number = 3_000;
 }
 
 const KiB = 1024;

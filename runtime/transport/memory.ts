@@ -1,4 +1,5 @@
 import { InvalidArgumentError, ListenError } from "../protocol/shared/errors.ts";
+import { inNextTurn } from "../shell/next-turn.ts";
 import { limits } from "./limits.ts";
 import type {
   ClientConnection,
@@ -208,7 +209,7 @@ const waiting: (() => void)[] = [];
  */
 function later(task: () => void): void {
   if (waiting.push(task) > 1) return;
-  setImmediate(() => {
+  inNextTurn(() => {
     for (const each of waiting.splice(0)) each();
   });
 }

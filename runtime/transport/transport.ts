@@ -112,6 +112,11 @@ export interface Listener {
    */
   send(routingId: RoutingId, frame: Uint8Array): void;
   /**
+   * Whether a long frame, or as many waiting bytes, are not known to have reached this client. A transport that cannot tell
+   * leaves the method out.
+   */
+  isSending?(routingId: RoutingId): boolean;
+  /**
    * Ends one connection after the frames already sent to it. A transport that cannot end a connection ignores
    * everything that the client sends from then on. `lost` is not called for the connection.
    */

@@ -7,6 +7,7 @@ import { webSocket } from "hawser/transport/websocket";
 import { type Visitor, type WebSocketServerOptions, webSocketServer } from "hawser/transport/websocket/server";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
+import { limits } from "../../runtime/limits.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
@@ -23,10 +24,10 @@ function over(token: string): Partial<ConnectOptions> {
 }
 
 /** The transport of a page with this origin. */
-function pageOf(origin: string): Partial<ConnectOptions> {
+function pageOf(origin: string | undefined, headers: Record<string, string> = {}): Partial<ConnectOptions> {
   class PageSocket extends WebSocket {
     constructor(address: string | URL, protocols: string[]) {
-      super(address, protocols, { origin });
+      super(address, protocols, { headers: { ...headers, ...(origin && { origin }) } });
     }
   }
   return { transport: webSocket({ WebSocket: PageSocket }), connectTimeoutMs: 5_000 };
@@ -52,6 +53,36 @@ test("authorize sees the user, the address and the origin", async () => {
   const server = await start({ user, origins: ["https://example.com"] }, { authorize });
   await open(server.address, over("token-of-ann"));
   expect(asked).toMatchObject([{ user: "ann", address: "127.0.0.1", origin: undefined, action: "create" }]);
+});
+
+test("authorize sees the origin and the address of the connection that asks, not of the user's other ones", async () => {
+  const asked: AuthorizationRequest[] = [];
+  const authorize = (request: AuthorizationRequest) => asked.push(request) > 0;
+  const [admin, shop] = ["https://admin.example", "https://shop.example"];
+  const server = await start({ user: () => "ann", origins: [admin, shop], proxies: 1 }, { authorize });
+  const visits = [admin, shop, undefined, admin].flatMap((origin) => [
+    { origin, address: "192.0.2.7" },
+    { origin, address: "192.0.2.8" },
+  ]);
+  visits.push(...visits.toSorted((a, b) => a.address.localeCompare(b.address)));
+  for (const { origin, address } of visits) await open(server.address, pageOf(origin, { "x-forwarded-for": address }));
+  expect(asked).toMatchObject(visits);
+});
+
+test.each([
+  [0, "192.0.2.7", "127.0.0.1"],
+  [1, "10.0.0.1, 192.0.2.7", "192.0.2.7"],
+  [2, "10.0.0.1,192.0.2.7 , 10.0.0.2", "192.0.2.7"],
+  [2, "192.0.2.7", "127.0.0.1"],
+  [1, "192.0.2.8:50001", "192.0.2.8"],
+  [1, "[2001:DB8:0::07]:50001", "2001:db8::7"],
+  [1, "not an address", "127.0.0.1"],
+  [1, "192.0.2.7, unknown", "127.0.0.1"],
+])("behind %d proxies, X-Forwarded-For %j is the address %s", async (proxies, forwarded, address) => {
+  const asked: AuthorizationRequest[] = [];
+  const server = await start({ proxies }, { authorize: (request) => asked.push(request) > 0 });
+  await open(server.address, pageOf(undefined, { "x-forwarded-for": forwarded }));
+  expect(asked).toMatchObject([{ address }]);
 });
 
 test("a session belongs to the user who began it", async () => {
@@ -82,6 +113,39 @@ test("when a token ends, so does the connection, and the session goes on with a 
   expect(issued).toBe(2);
 });
 
+test.each([
+  ["says that it has ended", (until: Date) => ({ name: "ann", until })],
+  ["no longer knows it", (until: Date) => (Date.now() < until.getTime() ? { name: "ann", until } : undefined)],
+])("a token that is kept a little too long is asked for again, if the server %s", async (_name, userUntil) => {
+  let until: Date | undefined;
+  const server = await start({
+    user({ token }) {
+      until ??= new Date(Date.now() + 1_000);
+      return token === "new" ? "ann" : userUntil(until);
+    },
+  });
+  const tokens = ["old", "old", "old"];
+  const client = await open(server.address, { transport: webSocket({ token: () => tokens.shift() ?? "new" }) });
+  const log = new StatusLog(client);
+  await log.next("disconnected");
+  expect(await submit(client, "add x")).toBe("1");
+  expect(await log.next("connected")).toMatchObject({ continued: true, sessionId: client.sessionId });
+});
+
+test("a function that never renews its token is given up, and one whose token was never valid at once", async () => {
+  const { tokenRenewalMs } = limits;
+  onTestFinished(() => void Object.assign(limits, { tokenRenewalMs }));
+  Object.assign(limits, { tokenRenewalMs: 200 });
+  const until = new Date(Date.now() + 1_000);
+  const server = await start({ user: ({ token }) => (token === "old" ? { name: "ann", until } : undefined) });
+  const client = await open(server.address, { transport: webSocket({ token: () => "old" }) });
+  expect((await new StatusLog(client).next("sessionRejected")).error.code).toBe("ERR_UNAUTHORIZED");
+  let asked = 0;
+  const forged = open(server.address, { transport: webSocket({ token: () => `forged-${++asked}` }) });
+  await expect(forged).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
+  expect(asked).toBe(1);
+});
+
 test("a client whose only token has ended fails at once, and its session waits for another", async () => {
   const until = new Date(Date.now() + 500);
   const server = await start({ user: () => ({ name: "ann", until }) });
@@ -103,13 +167,18 @@ test("a token that cannot be checked now is checked again", async () => {
   expect(await submit(await open(server.address, over("t")), "add x")).toBe("1");
 });
 
-test("a page is admitted by its origin", async () => {
-  const server = await start({ origins: ["https://example.com"] });
-  for (const origin of ["https://example.com", "http://localhost:3000", "http://127.0.0.1"]) {
-    expect(await submit(await open(server.address, pageOf(origin)), "add x")).toMatch(/\d/);
-  }
-  for (const origin of ["https://example.org", "http://example.com", "null", "http://localhost.example.org", "x"]) {
-    await expect(open(server.address, pageOf(origin))).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
+test.each<[WebSocketServerOptions, string[]]>([
+  [{}, ["http://localhost:3000", "http://127.0.0.1", "capacitor://localhost"]],
+  [{ origins: ["https://example.com"] }, ["https://example.com"]],
+  [{ origins: ["capacitor://localhost", "http://127.0.0.1"] }, ["capacitor://localhost", "http://127.0.0.1"]],
+  [{ proxies: 1 }, []],
+])("with the options %j, only the pages of %j are admitted", async (options, admitted) => {
+  const server = await start(options);
+  const local = ["http://localhost:3000", "http://127.0.0.1", "capacitor://localhost", "http://localhost.example.org"];
+  for (const origin of [...local, "https://example.com", "https://example.org", "http://example.com", "null", "x"]) {
+    const opened = open(server.address, pageOf(origin));
+    if (admitted.includes(origin)) await opened;
+    else await expect(opened, origin).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
   }
 });
 
@@ -178,12 +247,19 @@ test("options that are wrong are named", () => {
   expect(() => webSocketServer({ proxies: -1 })).toThrow(/whole number/);
   expect(() => webSocketServer({ user: "ann" as never })).toThrow(/must be a function/);
   expect(() => webSocketServer({ tls: {}, server: createServer() })).toThrow(/both given/);
+  expect(() => webSocketServer({ noServer: true, server: createServer() })).toThrow(/both given/);
+  expect(() => webSocketServer({ server: (() => {}) as never })).toThrow(/createServer\(app\)/);
+  expect(() => webSocketServer({ origins: "https://example.com" as never })).toThrow(/must be an array/);
   expect(() => webSocket({ token: 7 as never })).toThrow(/string or a function/);
 });
 
 test("a token that no header can carry is named, and not shown", async () => {
   const server = await start({ user });
-  const failed = open(server.address, { ...over("a secret"), connectTimeoutMs: 300 });
-  await expect(failed).rejects.toThrow(/characters that a header cannot carry/);
-  await expect(failed).rejects.not.toThrow(/a secret/);
+  const fixed = open(server.address, over("a secret"));
+  await expect(fixed).rejects.toThrow(InvalidArgumentError);
+  const given = open(server.address, { transport: webSocket({ token: () => "a secret" }), connectTimeoutMs: 300 });
+  for (const failed of [fixed, given]) {
+    await expect(failed).rejects.toThrow(/characters that a header cannot carry/);
+    await expect(failed).rejects.not.toThrow(/a secret/);
+  }
 });

@@ -32,7 +32,10 @@ export function zmtpConversation(): (command: string) => readonly string[] {
       return Buffer.from(head).toString().startsWith("known");
     };
     const effects = {
-      write: (bytes: Uint8Array) => lines.push(`-> ${describeSent(bytes)}`),
+      write(bytes: Uint8Array) {
+        lines.push(`-> ${describeSent(bytes)}`);
+        peer?.noteSaid(now);
+      },
       ready: () => lines.push("ready"),
       tooLong: passes ? tooLong : undefined,
     };

@@ -117,10 +117,12 @@ describe("a peer that does not finish the handshake is closed at its deadline", 
 
   test.each(Object.entries(late))("%s", async (_name, bytes) => {
     Object.assign(limits, { handshakeTimeoutMs: 200 });
-    const { bystander, port } = await listen();
+    const { server, bystander, port } = await listen();
     const guests = Array.from({ length: 10 }, () => guestAt(port));
     for (const guest of guests) guest.write(bytes);
     await Promise.all(guests.map((guest) => closed(guest)));
+    // Node has a limit of its own for requests, which gives another reason.
+    for (const _ of guests) expect((await server.refused.next()).reason).toContain("no handshake within 200 ms");
     expect(await bystander.echo("after")).toBe("after");
   });
 

@@ -22,9 +22,7 @@ test("docs/protocol.md shows what is on the wire", () => {
   client.next(0);
   for (const bytes of said.slice(1)) server.receive(bytes);
   server.next(0);
-  // Both sides sent READY in the first interval, and nothing in the second.
   client.deadline(limits.heartbeatIntervalMs);
-  client.deadline(2 * limits.heartbeatIntervalMs);
   server.receive(said.at(-1) ?? Buffer.alloc(0));
   server.next(0);
 

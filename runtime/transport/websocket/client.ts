@@ -8,6 +8,9 @@ import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { Transport } from "../transport.ts";
 import { parseWebSocketAddress } from "./address.ts";
 import { type SocketClass, WebSocketConnection } from "./connection.ts";
+import { Tokens, tokenProblem } from "./tokens.ts";
+
+export type { Socket, SocketClass } from "./connection.ts";
 
 /** Options of `webSocket`. */
 export interface WebSocketOptions {
@@ -27,13 +30,18 @@ export function webSocket(options: WebSocketOptions = {}): Transport {
   if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
     throw new InvalidArgumentError(`token is ${describe(token)}, it must be a string or a function`);
   }
+  const tokens = new Tokens(token);
   return {
     name: "websocket",
     authenticatesClients: false,
-    checkAddress: (address) => void parseWebSocketAddress(address),
+    checkAddress(address) {
+      parseWebSocketAddress(address);
+      const problem = typeof token === "string" ? tokenProblem(token) : undefined;
+      if (problem !== undefined) throw new InvalidArgumentError(problem);
+    },
     connect(address, handlers) {
       const url = parseWebSocketAddress(address);
-      return new WebSocketConnection(url, WebSocket, token, handlers);
+      return new WebSocketConnection(url, WebSocket, tokens, handlers);
     },
     listen: async () => {
       throw new InvalidArgumentError("webSocket() only connects: a server needs webSocketServer()");

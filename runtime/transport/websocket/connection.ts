@@ -1,11 +1,14 @@
+import { inMicrotask } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
-import { closeCodes, framesProtocol, tokenPrefix } from "./subprotocol.ts";
+import { closeCodes, framesProtocol, pieceBytes, piecesProtocol, tokenPrefix } from "./subprotocol.ts";
+import { type Tokens, tokenProblem } from "./tokens.ts";
 
 /** What a connection uses of the standard's `WebSocket`. */
 export interface Socket {
   binaryType: string;
   readonly bufferedAmount?: number;
+  readonly protocol?: string;
   readonly readyState: number;
   onopen: unknown;
   onmessage: unknown;
@@ -15,23 +18,34 @@ export interface Socket {
   close(code?: number): void;
   /** Only sockets of the package `ws` can end without the peer's consent. */
   terminate?(): void;
+  /** Why the socket could not connect, if its event `error` does not say so. */
+  readonly failure?: string | undefined;
 }
 
 export type SocketClass = new (url: string | URL, protocols: string[]) => Socket;
 
-type Token = string | (() => string | Promise<string>) | undefined;
+/** Browsers tell a page nothing about an error. Sockets of other platforms have these properties. */
+interface SocketError {
+  readonly message?: string;
+  readonly error?: { readonly code?: string };
+}
 
 /** A client's connection over one WebSocket. Frames that are sent before it is open wait here. */
 export class WebSocketConnection implements ClientConnection {
   readonly #handlers: ConnectionHandlers;
+  readonly #tokens: Tokens;
   readonly #ended: Promise<void>;
   #end: () => void = () => {};
   #socket: Socket | undefined;
   #early: Uint8Array[] = [];
   #earlyBytes = 0;
+  /** The first pieces of the frame that is arriving. */
+  #pieces: Uint8Array[] = [];
   #phase: "open" | "closing" | "over" = "open";
 
-  constructor(url: URL, SocketOf: SocketClass, token: Token, handlers: ConnectionHandlers) {
+  constructor(url: URL, SocketOf: SocketClass, tokens: Tokens, handlers: ConnectionHandlers) {
+    const token = tokens.source;
+    this.#tokens = tokens;
     this.#handlers = handlers;
     this.#ended = new Promise((resolve) => {
       this.#end = resolve;
@@ -75,30 +89,62 @@ export class WebSocketConnection implements ClientConnection {
 
   #dial(url: URL, SocketOf: SocketClass, token: string | undefined): void {
     if (this.#phase === "over") return;
-    const protocols = token === undefined ? [framesProtocol] : [framesProtocol, tokenPrefix + token];
+    const protocols = [framesProtocol, ...(token === undefined ? [] : [tokenPrefix + token]), piecesProtocol];
     let socket: Socket;
     try {
+      // The socket's own error would show the token.
+      const problem = tokenProblem(token);
+      if (problem !== undefined) throw new Error(problem);
       socket = new SocketOf(url, protocols);
     } catch (error) {
-      // The error may contain the token, so it is not shown.
-      const isSyntax = error instanceof Error && error.name === "SyntaxError" && token !== undefined;
-      this.#loseSoon(isSyntax ? "the token has characters that a header cannot carry" : String(error));
+      this.#loseSoon((error as Error).message);
       return;
     }
     this.#socket = socket;
     socket.binaryType = "arraybuffer";
-    socket.onopen = () => this.#opened(socket);
-    socket.onmessage = ({ data }: { readonly data: unknown }) => {
-      if (this.#phase !== "open") return;
-      if (data instanceof ArrayBuffer) this.#handlers.received(new Uint8Array(data));
-      else this.#lose("the server sent a text, hawser's frames are binary");
+    let isOpen = false;
+    let failure: string | undefined;
+    socket.onopen = () => {
+      isOpen = true;
+      this.#opened(socket);
     };
-    // The event `close` follows. A page never learns the cause of an error.
-    socket.onerror = () => {};
+    socket.onmessage = ({ data }: { readonly data: ArrayBuffer | string }) => {
+      this.#tokens.admitted(token);
+      if (this.#phase === "open") this.#received(data, socket.protocol === piecesProtocol);
+    };
+    socket.onerror = ({ message, error }: SocketError) => {
+      failure = message || error?.code;
+      // The event `close` should follow, but Node 22 leaves it out if the socket was never open.
+      if (!isOpen)
+        this.#loseSoon(socket.failure || failure || "the WebSocket did not open; a browser's console says why");
+    };
     socket.onclose = ({ code, reason }: { readonly code: number; readonly reason: string }) => {
-      const isRefusal = code === closeCodes.unauthorized && this.#handlers.refused !== undefined;
-      this.#lose(reason || `the connection was closed with code ${code}`, isRefusal);
+      const isRefusal = this.#tokens.closed(token, code, reason) && this.#handlers.refused !== undefined;
+      const why = reason || failure || `the connection was closed with code ${code}`;
+      // This comes after the loss that the event `error` has reported.
+      inMicrotask(() => this.#lose(why, isRefusal));
     };
+  }
+
+  #received(data: ArrayBuffer | string, isInPieces: boolean): void {
+    if (typeof data === "string") {
+      if (isInPieces && data === "") this.#handlers.progressed?.();
+      else this.#lose("the server sent a text, hawser's frames are binary");
+      return;
+    }
+    const bytes = new Uint8Array(data);
+    if (!isInPieces || bytes.length !== pieceBytes) this.#handlers.received(this.#joined(bytes));
+    else if (this.#pieces.push(bytes) * pieceBytes <= limits.answerFrameBytesMax) this.#handlers.progressed?.();
+    else this.#lose(`the server sent a frame of more than ${limits.answerFrameBytesMax} bytes`);
+  }
+
+  /** The frame that ends with this piece. */
+  #joined(last: Uint8Array): Uint8Array {
+    if (this.#pieces.length === 0) return last;
+    const frame = new Uint8Array(this.#pieces.length * pieceBytes + last.length);
+    for (const [index, piece] of [...this.#pieces, last].entries()) frame.set(piece, index * pieceBytes);
+    this.#pieces = [];
+    return frame;
   }
 
   #opened(socket: Socket): void {
@@ -110,7 +156,7 @@ export class WebSocketConnection implements ClientConnection {
 
   /** Ends the connection in a later turn, because the owner is in the middle of a call. */
   #loseSoon(reason: string): void {
-    queueMicrotask(() => this.#lose(reason));
+    inMicrotask(() => this.#lose(reason));
   }
 
   #lose(reason: string, isRefusal = false): void {

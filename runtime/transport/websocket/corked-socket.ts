@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { atEndOfTurn } from "../../shell/next-turn.ts";
 import type { SocketClass } from "./connection.ts";
 
 /**
@@ -21,7 +22,7 @@ export function corkedSocketOf({ WebSocket }: typeof import("ws")): SocketClass 
       if (!this.#isCorked && this.#tcp !== undefined) {
         this.#isCorked = true;
         this.#tcp.cork();
-        process.nextTick(this.#uncork);
+        atEndOfTurn(this.#uncork);
       }
       super.send(frame, { binary: true, compress: false });
     }

@@ -7,13 +7,27 @@ interface Guest {
   readonly deadline: number;
 }
 
+/** Names a connection. TLS has a second socket for the same one, with the same addresses. A Unix socket has no address. */
+type Key = string | Socket;
+
+function keyOf(socket: Socket): Key {
+  const { remoteAddress, remotePort, localAddress, localPort } = socket;
+  return remotePort === undefined ? socket : `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
+}
+
 /**
  * The connections of one listener whose handshake is under way, oldest first: TCP, TLS, the HTTP request, and the check of
  * the token. Ends those that take too long, and the oldest one when there are too many.
  */
 export class Handshakes {
-  readonly #guests = new Map<string, Guest>();
+  readonly #guests = new Map<Key, Guest>();
   readonly #alarm = new Alarm((asOf) => this.#endLate(asOf));
+  readonly #late: (socket: Socket) => void;
+
+  /** `late` is called before a connection ends because it has taken too long. */
+  constructor(late: (socket: Socket) => void) {
+    this.#late = late;
+  }
 
   get count(): number {
     return this.#guests.size;
@@ -24,7 +38,7 @@ export class Handshakes {
    * which takes the place of the first one.
    */
   add(socket: Socket): void {
-    const name = `${socket.remoteAddress} ${socket.remotePort}`;
+    const name = keyOf(socket);
     const known = this.#guests.get(name);
     if (known?.socket === socket) return;
     if (known === undefined) {
@@ -42,7 +56,7 @@ export class Handshakes {
 
   /** Removes a connection whose handshake is complete. */
   completed(socket: Socket): void {
-    this.#guests.delete(`${socket.remoteAddress} ${socket.remotePort}`);
+    this.#guests.delete(keyOf(socket));
   }
 
   /** Ends every connection whose handshake is under way. */
@@ -61,11 +75,12 @@ export class Handshakes {
   }
 
   #endLate(asOf: number): void {
-    for (const { deadline } of this.#guests.values()) {
+    for (const { socket, deadline } of this.#guests.values()) {
       if (deadline > asOf) {
         this.#alarm.set(deadline);
         return;
       }
+      this.#late(socket);
       this.#endOldest();
     }
   }

@@ -1,101 +1,54 @@
-import { once } from "node:events";
-import { type IncomingMessage, type Server, STATUS_CODES } from "node:http";
+import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import type { WebSocket, WebSocketServer } from "ws";
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
-import { formatTcpAddress, parseTcpAddress, resolveHost } from "../address.ts";
 import { limits } from "../limits.ts";
-import { listenError } from "../listen-error.ts";
 import { loadOf } from "../listener-load.ts";
-import type { ClientIdentity, Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
+import { heartbeatStepMs } from "../signs-of-life.ts";
+import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
+import { type AdmissionRules, identify, type Refusal } from "./admission.ts";
 import { Handshakes } from "./handshakes.ts";
 import { Peer } from "./peer.ts";
-import { closeCodes, framesProtocol } from "./subprotocol.ts";
-import {
-  type FindUser,
-  isOriginAdmitted,
-  speaksFrames,
-  userNameBytesMax,
-  type Visitor,
-  visitorOf,
-  type WebSocketUser,
-} from "./visitor.ts";
+import { closeCodes, framesProtocol, piecesProtocol, tokenEnded } from "./subprotocol.ts";
+import { speaksFrames, type Visitor, visitorOf, type WebSocketUser } from "./visitor.ts";
 
-export interface ListenerSettings {
+export interface ListenerSettings extends AdmissionRules {
   readonly WebSocketServer: typeof WebSocketServer;
-  readonly http: Server;
-  /** Whether the HTTP server belongs to the transport, and not to the program. */
-  readonly isOwn: boolean;
-  readonly isEncrypted: boolean;
-  readonly user: FindUser | undefined;
-  readonly origins: readonly string[];
-  readonly proxies: number;
 }
 
-/** Starts to listen. Rejects with `InvalidArgumentError` or `ListenError`. */
-export async function listenWebSocket(
-  address: string,
-  settings: ListenerSettings,
-  handlers: ListenerHandlers,
-): Promise<Listener> {
-  const { http, isEncrypted } = settings;
-  const scheme = isEncrypted ? "wss" : "ws";
-  const [, host = "", path = "/"] = new RegExp(`^${scheme}://([^/\\s]+)(/[^\\s?#]*)?$`).exec(address) ?? [];
-  if (host === "") throw malformed(address, scheme);
-  const { host: name, port } = parsedHost(host, address, scheme);
-  if (!http.listening) {
-    try {
-      http.listen({ host: await resolveHost(name), port, backlog: limits.listenBacklog });
-      await once(http, "listening");
-    } catch (error) {
-      throw listenError(address, error);
-    }
-  }
-  return new WebSocketListener(scheme, path, settings, handlers);
-}
-
-function parsedHost(host: string, address: string, scheme: string): ReturnType<typeof parseTcpAddress> {
-  try {
-    return parseTcpAddress(`tcp://${host}`, "listen");
-  } catch {
-    throw malformed(address, scheme);
-  }
-}
-
-function malformed(address: string, scheme: string): InvalidArgumentError {
-  const hint = scheme === "ws" && address.startsWith("wss:") ? "; a wss:// address needs the option tls" : "";
-  const form = `write it like ${scheme}://127.0.0.1:7000/hawser${hint}`;
-  return new InvalidArgumentError(`address "${address}" cannot be used to listen: ${form}`);
-}
-
-/** A server with all of its clients. */
-class WebSocketListener implements Listener {
+/**
+ * A server with all of its clients. It is given the requests for a WebSocket, by an HTTP server (`http-server.ts`) or by the
+ * program.
+ */
+export class WebSocketListener implements Listener {
   readonly address: string;
   arrivals = 0;
-  readonly #path: string;
   readonly #settings: ListenerSettings;
   readonly #handlers: ListenerHandlers;
+  readonly #detach: () => Promise<void> | void;
   readonly #upgrades: WebSocketServer;
-  readonly #handshakes = new Handshakes();
+  readonly #handshakes = new Handshakes((socket) =>
+    this.report(socket, `no handshake within ${limits.handshakeTimeoutMs} ms, including the check of the token`),
+  );
   readonly #clients = new Map<RoutingId, Peer>();
   #newestRoutingId: RoutingId = 0;
   /** Dropped connections whose waiting frames are still being sent. */
   readonly #finishing = new Set<Promise<void>>();
   readonly #heartbeat: Alarm = new Alarm((asOf) => this.#beat(asOf));
-  /** The clients that still have their turn in this round of heartbeats. */
-  #round: Iterator<Peer> = [].values();
   #closed: Promise<void> | undefined;
 
-  constructor(scheme: string, path: string, settings: ListenerSettings, handlers: ListenerHandlers) {
-    const { http, isOwn } = settings;
-    const bound = http.address();
-    if (bound === null || typeof bound === "string") throw new TypeError("a listening HTTP server has an address");
-    const host = formatTcpAddress({ host: bound.address, port: bound.port }).slice("tcp://".length);
-    this.address = `${scheme}://${host}${path === "/" ? "" : path}`;
-    this.#path = path;
+  /** `detach` is called by `close`, and stops further requests. */
+  constructor(
+    address: string,
+    settings: ListenerSettings,
+    handlers: ListenerHandlers,
+    detach: () => Promise<void> | void,
+  ) {
+    this.address = address;
     this.#settings = settings;
     this.#handlers = handlers;
+    this.#detach = detach;
     const options = {
       noServer: true,
       clientTracking: false,
@@ -104,21 +57,20 @@ class WebSocketListener implements Listener {
       autoPong: false,
       closeTimeout: limits.closeLingerMs,
       maxPayload: limits.frameBytesMax,
-      handleProtocols: () => framesProtocol,
+      handleProtocols: (offered: Set<string>) => (offered.has(piecesProtocol) ? piecesProtocol : framesProtocol),
     };
     this.#upgrades = new settings.WebSocketServer(options);
-    if (isOwn) {
-      http.maxConnections = limits.connectionsMax;
-      http.on("connection", this.#arrived);
-      http.on("secureConnection", this.#arrived);
-    }
-    http.on("upgrade", this.#upgrade);
-    http.on("error", this.#acceptFailed);
-    this.#heartbeat.set(performance.now() + heartbeatPauseMs);
+    this.#upgrades.on("wsClientError", (error, _socket, request) =>
+      this.refuse(request, 400, `the request for a WebSocket is not valid: ${error.message}`),
+    );
   }
 
   send(routingId: RoutingId, frame: Uint8Array): void {
     this.#clients.get(routingId)?.send(frame);
+  }
+
+  isSending(routingId: RoutingId): boolean {
+    return this.#clients.get(routingId)?.isSending === true;
   }
 
   drop(routingId: RoutingId): void {
@@ -136,82 +88,91 @@ class WebSocketListener implements Listener {
 
   // ---------------------------------------------------------------- handshakes
 
-  readonly #arrived = (socket: Socket): void => {
+  /** Begins the time limit of a connection's handshake. */
+  arrived(socket: Socket): void {
     this.arrivals += 1;
     this.#handshakes.add(socket);
-  };
-
-  readonly #upgrade = (request: IncomingMessage, _socket: unknown, head: Buffer): void => {
-    const { http, isOwn, proxies } = this.#settings;
-    const { socket } = request;
-    if (request.url?.split("?", 1)[0] !== this.#path) {
-      // Another listener of the program's own server may want the request. Without one, nobody would ever answer.
-      if (isOwn || http.listenerCount("upgrade") === 1) refuse(socket, 404);
-      return;
-    }
-    this.#arrived(socket);
-    socket.on("error", () => socket.destroy());
-    const visitor = visitorOf(request, proxies);
-    if (!speaksFrames(request.headers)) {
-      this.#report(visitor, `the client does not speak the subprotocol ${framesProtocol}`);
-      refuse(socket, 400);
-    } else if (this.#clients.size >= limits.connectionsMax) {
-      refuse(socket, 503);
-    } else {
-      void this.#identify(visitor).then((user) => this.#complete(request, head, visitor, user));
-    }
-  };
-
-  /** Finds out who the visitor is. Resolves with `undefined` if the server identifies nobody. */
-  async #identify(visitor: Visitor): Promise<WebSocketUser | Refusal | undefined> {
-    const { user, origins } = this.#settings;
-    if (!isOriginAdmitted(visitor, origins)) {
-      return { code: closeCodes.unauthorized, reason: "the server does not admit pages of this origin" };
-    }
-    if (user === undefined) return undefined;
-    try {
-      const found = await user(visitor);
-      if (found === undefined) return { code: closeCodes.unauthorized, reason: "the token is not valid" };
-      const checked = checkedUser(found);
-      const hasEnded = checked.until !== undefined && checked.until.getTime() <= Date.now();
-      return hasEnded ? { code: closeCodes.unauthorized, reason: "the token has ended" } : checked;
-    } catch (error) {
-      return { code: closeCodes.tryLater, reason: "the token could not be checked", error };
-    }
   }
 
   /**
-   * Completes the handshake, also for a client that is refused: a web page learns the code of a close, but not the status of
-   * an HTTP answer.
+   * Takes a request for a WebSocket. The handshake is answered before the token is checked, and nothing is read meanwhile.
+   * A refusal needs the answer too, because a web page learns the code of a close, but no status of HTTP. And socket.io ends
+   * every request of its HTTP server that has no answer after a second.
    */
-  #complete(request: IncomingMessage, head: Buffer, visitor: Visitor, user: WebSocketUser | Refusal | undefined): void {
+  upgrade(request: IncomingMessage, head: Buffer): void {
     const { socket } = request;
-    if (this.#closed !== undefined || socket.destroyed) return;
-    this.#upgrades.handleUpgrade(request, socket, head, (webSocket) => {
-      this.#handshakes.completed(socket);
-      if (user === undefined || "name" in user) {
-        const { address, origin } = visitor;
-        this.#accept(webSocket, socket, { address, publicKey: undefined, user: user?.name, origin }, user?.until);
-      } else {
-        this.#report(visitor, user.error === undefined ? user.reason : `${user.reason}: ${user.error}`);
-        webSocket.on("error", () => {});
-        webSocket.close(user.code, user.reason);
+    if (socket.destroyed) return;
+    if (this.#closed !== undefined) {
+      answer(socket, 503);
+    } else if (!speaksFrames(request.headers)) {
+      this.refuse(request, 400, `the client does not speak the subprotocol ${framesProtocol}`);
+    } else if (this.#clients.size >= limits.connectionsMax) {
+      this.refuse(request, 503, `the server has ${limits.connectionsMax} connections, which is limits.connectionsMax`);
+    } else {
+      this.arrived(socket);
+      try {
+        this.#upgrades.handleUpgrade(request, socket, head, (webSocket) => void this.#admit(request, webSocket));
+      } catch {
+        // The package throws if the socket already has a WebSocket.
+        this.#handshakes.completed(socket);
+        this.report(request, takenByAnother);
       }
-    });
+    }
   }
 
-  #accept(webSocket: WebSocket, socket: Socket, identity: ClientIdentity, until: Date | undefined): void {
+  /** Answers a request for a WebSocket with a status of HTTP, and tells the operator. */
+  refuse(request: IncomingMessage, status: number, reason: string): void {
+    this.report(request, reason);
+    answer(request.socket, status);
+  }
+
+  /** Tells the operator that a connection was refused. */
+  report(from: IncomingMessage | Socket, reason: string): void {
+    if ("headers" in from) this.#report(visitorOf(from, this.#settings.proxies), reason);
+    else this.#report({ address: from.remoteAddress, origin: undefined }, reason);
+  }
+
+  /** Ends the listener because its HTTP server has failed. */
+  fail(error: Error): void {
+    if (this.#closed !== undefined) return;
+    this.#handlers.failed(error);
+    void this.close();
+  }
+
+  async #admit(request: IncomingMessage, webSocket: WebSocket): Promise<void> {
+    const { socket } = request;
+    // The event `close` follows.
+    webSocket.on("error", () => {});
+    webSocket.pause();
+    const visitor = visitorOf(request, this.#settings.proxies);
+    const user = await identify(visitor, this.#settings);
+    if (socket.destroyed || webSocket.readyState !== webSocket.OPEN) return;
+    this.#handshakes.completed(socket);
+    // Data flows from a later turn on.
+    webSocket.resume();
+    if (user === undefined || "name" in user) this.#accept(webSocket, socket, visitor, user);
+    else this.#turnAway(webSocket, visitor, user);
+  }
+
+  #turnAway(webSocket: WebSocket, visitor: Visitor, { code, reason, detail }: Refusal): void {
+    webSocket.close(code, reason);
+    this.#report(visitor, detail === undefined ? reason : `${reason}: ${detail}`);
+  }
+
+  #accept(webSocket: WebSocket, socket: Socket, { address, origin }: Visitor, user: WebSocketUser | undefined): void {
     this.#newestRoutingId += 1;
     const routingId = this.#newestRoutingId;
     const peer = new Peer(webSocket, socket, {
       received: (frame) => this.#handlers.received(routingId, frame),
+      progressed: () => this.#handlers.progressed?.(routingId),
       lost: () => {
         if (this.#clients.delete(routingId)) this.#handlers.lost(routingId);
       },
     });
     this.#clients.set(routingId, peer);
-    this.#handlers.connected(routingId, identity);
-    if (until !== undefined) webSocket.once("close", this.#endAt(until, routingId));
+    this.#beatLater(performance.now());
+    if (user?.until !== undefined) webSocket.once("close", this.#endAt(user.until, routingId));
+    this.#handlers.connected(routingId, { address, publicKey: undefined, user: user?.name, origin });
   }
 
   /** Ends a connection when the user's token ends. Returns a function that stops the wait. */
@@ -220,31 +181,26 @@ class WebSocketListener implements Listener {
     const alarm = new Alarm((asOf) => {
       const leftMs = until.getTime() - Date.now();
       if (leftMs > 0) alarm.set(asOf + leftMs);
-      else if (this.#finish(routingId, closeCodes.tryLater, "the token has ended")) this.#handlers.lost(routingId);
+      else if (this.#finish(routingId, closeCodes.tryLater, tokenEnded)) this.#handlers.lost(routingId);
     });
     alarm.set(performance.now() + until.getTime() - Date.now());
     return () => alarm.clear();
   }
 
-  #report({ address, origin }: Visitor, reason: string): void {
+  #report({ address, origin }: Pick<Visitor, "address" | "origin">, reason: string): void {
     if (this.#closed === undefined) this.#handlers.refused?.({ address, publicKey: undefined, origin }, reason);
   }
 
   // ---------------------------------------------------------------- life and end
 
-  /** Each client has its turn once in `limits.heartbeatIntervalMs`. All at once would stop the server for a while. */
+  /** Each client keeps its own times. A look at all of them costs less than a timer for each. */
   #beat(asOf: number): void {
-    const count = Math.ceil((this.#clients.size * heartbeatPauseMs) / limits.heartbeatIntervalMs);
-    for (let index = 0; index < count; index++) {
-      const next = this.#round.next();
-      if (next.done !== true) {
-        next.value.beat();
-      } else {
-        this.#round = this.#clients.values();
-        break;
-      }
-    }
-    this.#heartbeat.set(asOf + heartbeatPauseMs);
+    for (const client of this.#clients.values()) client.beat(asOf);
+    if (this.#clients.size > 0) this.#beatLater(asOf);
+  }
+
+  #beatLater(now: number): void {
+    this.#heartbeat.set(now + heartbeatStepMs(limits.heartbeatIntervalMs));
   }
 
   /** Returns false if there is no such client. */
@@ -257,44 +213,26 @@ class WebSocketListener implements Listener {
     return true;
   }
 
-  readonly #acceptFailed = (error: Error): void => {
-    if (this.#closed !== undefined) return;
-    this.#handlers.failed(error);
-    void this.close();
-  };
-
   async #close(): Promise<void> {
-    const { http, isOwn } = this.#settings;
     this.#heartbeat.clear();
     this.#handshakes.close();
-    http.off("upgrade", this.#upgrade);
-    // From now on the errors of the program's own server are the program's.
-    if (!isOwn) http.off("error", this.#acceptFailed);
-    const closed = isOwn && new Promise((resolve) => http.close(resolve));
+    const detached = this.#detach();
     for (const routingId of [...this.#clients.keys()]) this.#finish(routingId, closeCodes.stopping);
-    await Promise.all([...this.#finishing, closed]);
+    await Promise.all([...this.#finishing, detached]);
   }
 }
 
-interface Refusal {
-  readonly code: number;
-  readonly reason: string;
-  readonly error?: unknown;
+export const takenByAnother =
+  'another listener of the event "upgrade" has taken the request: use the option noServer, and route the requests yourself';
+
+/** Node takes its own listener for errors from a socket before the event `upgrade`. Without one, a reset ends the process. */
+export function ignoreErrors(socket: Duplex): void {
+  socket.on("error", () => socket.destroy());
 }
 
-function checkedUser(found: string | WebSocketUser): WebSocketUser {
-  const { name, until } = typeof found === "string" ? { name: found, until: undefined } : found;
-  if (typeof name !== "string" || name === "" || Buffer.byteLength(name) > userNameBytesMax) {
-    throw new TypeError(`the option user must return a name of 1 to ${userNameBytesMax} bytes`);
-  }
-  if (until === undefined || (until instanceof Date && !Number.isNaN(until.getTime()))) return { name, until };
-  throw new TypeError("the option user must return a Date as until");
+/** Sends a status of HTTP, and closes the connection. */
+export function answer(socket: Duplex, status: number): void {
+  const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
+  if (socket.writable) socket.end(head, () => socket.destroy());
+  else socket.destroy();
 }
-
-function refuse(socket: Socket, status: number): void {
-  socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
-  socket.destroySoon();
-}
-
-/** Time between two groups of clients that are asked for a sign of life. */
-const heartbeatPauseMs = 1_000;

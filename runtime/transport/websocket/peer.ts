@@ -1,12 +1,17 @@
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
+import { atEndOfTurn, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import { ReadingTurns } from "../reading-turns.ts";
-import { closeCodes } from "./subprotocol.ts";
+import { FrameProgress, Heartbeat, Receipts } from "../signs-of-life.ts";
+import { takenBytes } from "../taken-bytes.ts";
+import { closeCodes, pieceBytes, piecesProtocol } from "./subprotocol.ts";
 
 /** Callbacks of a peer. None is called after `lost` or `finish`. */
 export interface PeerHandlers {
   received(frame: Uint8Array): void;
+  /** More of a long frame has arrived. */
+  progressed(): void;
   /** The connection was lost. This is never called during `send`. */
   lost(): void;
 }
@@ -32,7 +37,14 @@ export class Peer {
   #turnStartedAt = 0;
   #turnMs = Number.POSITIVE_INFINITY;
   #turnFrames = 0;
-  #silentIntervals = 0;
+  readonly #heartbeat = new Heartbeat(limits.heartbeatIntervalMs, performance.now());
+  readonly #receipts = new Receipts();
+  readonly #progress = new FrameProgress();
+  /** Whether the present piece of data has completed a message, a ping or a pong. */
+  #hasCompleted = false;
+  #bytesSincePing = 0;
+  /** How many bytes the kernel had taken at the last look while reading is paused. */
+  #takenBytes = 0;
 
   constructor(socket: WebSocket, tcp: Socket, handlers: PeerHandlers) {
     this.#socket = socket;
@@ -40,16 +52,19 @@ export class Peer {
     this.#handlers = handlers;
     // The package reads each piece of data between these two functions.
     tcp.prependListener("data", () => this.#beginTurn());
-    tcp.on("data", ({ byteLength }) => this.#endTurn(byteLength >= readBytesMax));
+    tcp.on("data", ({ byteLength }) => this.#pieceRead(byteLength >= readBytesMax));
     tcp.on("drain", () => this.#drained());
     socket.on("message", (frame: Uint8Array, isBinary: boolean) => this.#received(frame, isBinary));
+    socket.on("pong", (data) => {
+      this.#receipts.answered(data);
+      this.#hasCompleted = true;
+    });
     socket.on("ping", (data) => {
+      this.#hasCompleted = true;
       this.#cork();
       socket.pong(data);
       this.#wrote();
     });
-    // The event `close` follows.
-    socket.on("error", () => {});
     socket.on("close", () => this.#closed());
   }
 
@@ -58,6 +73,11 @@ export class Peer {
     const bytes = this.#socket.bufferedAmount;
     // No frame has less than two bytes.
     return bytes + Math.min(this.#waitingFrames, bytes / 2) * limits.waitingFrameOverheadBytes;
+  }
+
+  /** Like `Listener.isSending`. */
+  get isSending(): boolean {
+    return this.#receipts.isPending(performance.now()) || this.#socket.bufferedAmount >= limits.longFrameBytes;
   }
 
   get isThrottled(): boolean {
@@ -72,7 +92,10 @@ export class Peer {
       return;
     }
     this.#cork();
-    this.#socket.send(frame, frameOptions);
+    if (frame.byteLength < pieceBytes) this.#write(frame, true);
+    else if (this.#socket.protocol === piecesProtocol) this.#writePieces(frame);
+    else this.#writeFragments(frame);
+    this.#receipts.sent(frame);
     this.#wrote();
   }
 
@@ -88,23 +111,25 @@ export class Peer {
     });
   }
 
-  /** Asks a silent client for a sign of life, and ends its connection after `limits.silentHeartbeatsMax` intervals. */
-  beat(): void {
-    this.#silentIntervals += 1;
-    if (this.#silentIntervals > limits.silentHeartbeatsMax) this.#socket.terminate();
-    else if (this.#silentIntervals > 1) this.#socket.ping();
+  /** Sends a ping if one is due, and ends the connection of a client that has been silent for too long. */
+  beat(asOf: number): void {
+    if (this.#isThrottled) this.#lookAtKernel(asOf);
+    const due = this.#heartbeat.take(asOf);
+    if (due === "ping") this.#ping();
+    else if (due === "lost") this.#socket.terminate();
   }
 
   // ---------------------------------------------------------------- receiving
 
   #beginTurn(): void {
-    this.#silentIntervals = 0;
     this.#turnStartedAt = performance.now();
+    this.#heartbeat.heard(this.#turnStartedAt);
     this.#turnMs = turns.begin(this, this.#turnStartedAt);
     this.#turnFrames = 0;
   }
 
   #received(frame: Uint8Array, isBinary: boolean): void {
+    this.#hasCompleted = true;
     if (this.#phase !== "open" || this.#socket.readyState !== this.#socket.OPEN) return;
     if (!isBinary) this.#socket.close(closeCodes.notBinary, "hawser's frames are binary");
     else if (this.#isYielding) this.#yielded.push(frame);
@@ -119,15 +144,24 @@ export class Peer {
   }
 
   /** `hasMore`: there is probably more data to read. */
-  #endTurn(hasMore: boolean): void {
+  #pieceRead(hasMore: boolean): void {
+    if (this.#hasCompleted) this.#progress.completed();
+    else if (this.#progress.continued(this.#turnStartedAt)) this.#reportProgress();
+    this.#hasCompleted = false;
     if (hasMore && !this.#isYielding && !turns.mayReadOn(this.#turnStartedAt)) this.#yield();
+  }
+
+  #reportProgress(): void {
+    if (this.#phase !== "open" || this.#socket.readyState !== this.#socket.OPEN) return;
+    if (this.#socket.protocol === piecesProtocol) this.#socket.send("");
+    this.#handlers.progressed();
   }
 
   /** Gives other connections their turn. */
   #yield(): void {
     this.#isYielding = true;
     this.#socket.pause();
-    setImmediate(() => this.#takeTurn());
+    inNextTurn(() => this.#takeTurn());
   }
 
   #takeTurn(): void {
@@ -147,12 +181,40 @@ export class Peer {
 
   // ---------------------------------------------------------------- sending
 
+  #writePieces(frame: Uint8Array): void {
+    for (let start = 0; start <= frame.byteLength; start += pieceBytes) {
+      this.#write(frame.subarray(start, start + pieceBytes), true);
+    }
+  }
+
+  /** Sends one message in fragments (RFC 6455, section 5.4), so that pings can go between them. */
+  #writeFragments(frame: Uint8Array): void {
+    for (let start = 0; start < frame.byteLength; start += bytesPerPing) {
+      this.#write(frame.subarray(start, start + bytesPerPing), start + bytesPerPing >= frame.byteLength);
+    }
+  }
+
+  /**
+   * A ping that is sent later waits behind all bytes in the buffers of kernels and proxies. So pings travel among the bytes,
+   * and a client that reads slowly answers one now and then.
+   */
+  #write(bytes: Uint8Array, endsMessage: boolean): void {
+    this.#socket.send(bytes, endsMessage ? lastFragment : fragment);
+    this.#bytesSincePing += bytes.byteLength;
+    if (this.#bytesSincePing >= bytesPerPing) this.#ping();
+  }
+
+  #ping(data?: Buffer): void {
+    this.#bytesSincePing = 0;
+    this.#socket.ping(data);
+  }
+
   /** Lets everything that is written in this turn of the event loop leave in one write. */
   #cork(): void {
     if (this.#isCorked) return;
     this.#isCorked = true;
     this.#tcp.cork();
-    process.nextTick(this.#flush);
+    atEndOfTurn(this.#flush);
   }
 
   /** Ends the connection of a client that does not read, or stops reading from it. */
@@ -165,7 +227,11 @@ export class Peer {
 
   readonly #flush = (): void => {
     this.#isCorked = false;
+    const now = performance.now();
+    const request = this.#receipts.take(now);
+    if (request !== undefined) this.#ping(request);
     this.#tcp.uncork();
+    this.#heartbeat.said(now);
     if (this.#tcp.writableLength === 0) this.#drained();
   };
 
@@ -175,12 +241,18 @@ export class Peer {
     this.#socket.pause();
   }
 
+  /** While nothing is read from the client, its only visible sign of life is that it reads. */
+  #lookAtKernel(now: number): void {
+    const taken = takenBytes(this.#tcp);
+    if (taken !== this.#takenBytes) this.#heartbeat.heard(now);
+    this.#takenBytes = taken;
+  }
+
   #drained(): void {
     this.#waitingFrames = 0;
     if (!this.#isThrottled) return;
     this.#isThrottled = false;
-    // The client has read, which is its only visible sign of life while nothing is read from it.
-    this.#silentIntervals = 0;
+    this.#heartbeat.heard(performance.now());
     if (this.#phase === "open") this.#readOn();
   }
 
@@ -196,7 +268,10 @@ export class Peer {
 }
 
 /** Frames of hawser are small or already compact, and compression would cost more than it saves. */
-const frameOptions = { binary: true, compress: false } as const;
+const fragment = { binary: true, compress: false, fin: false } as const;
+const lastFragment = { ...fragment, fin: true } as const;
+/** A link of 20 kbit/s carries this many bytes before a client counts as silent. */
+const bytesPerPing = 128 * 1024;
 /** Number of bytes that Node reads from a socket at once. After a piece of this length there is probably more to read. */
 const readBytesMax = 64 * 1024;
 /** Number of frames between two readings of the clock. One reading costs as much as a small frame. */

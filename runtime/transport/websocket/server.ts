@@ -2,20 +2,21 @@
  * Entry point `hawser/transport/websocket/server`: the server's half of the transport over WebSocket, for browsers and
  * programs. It needs the package `ws`.
  */
-import { createServer, type Server } from "node:http";
+import { createServer, type IncomingMessage, type Server } from "node:http";
 import { createServer as createTlsServer, type ServerOptions as TlsOptions } from "node:https";
-import { createRequire } from "node:module";
+import type { Duplex } from "node:stream";
 import { Server as TlsServer } from "node:tls";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
-import { optionalPackage } from "../../shell/optional-package.ts";
 import type { Transport } from "../transport.ts";
 import { webSocket } from "./client.ts";
 import { corkedSocketOf } from "./corked-socket.ts";
-import { listenWebSocket } from "./listener.ts";
+import { listenOnHttp } from "./http-server.ts";
+import { loadWs } from "./package.ts";
+import { RoutedUpgrades } from "./routed-upgrades.ts";
 import type { FindUser, Visitor, WebSocketUser } from "./visitor.ts";
 
-export type { Visitor, WebSocketUser };
+export type { FindUser, Visitor, WebSocketUser };
 
 /** Options of `webSocketServer`. */
 export interface WebSocketServerOptions {
@@ -26,17 +27,22 @@ export interface WebSocketServerOptions {
    */
   readonly user?: FindUser | undefined;
   /**
-   * The origins whose pages may connect: `["https://example.com"]`. Default: only pages of this machine may connect, and only
-   * to an address of this machine. Programs have no origin, so this does not concern them.
+   * The only origins whose pages may connect: `["https://example.com"]`. Default: pages of this machine may connect to an
+   * address of this machine, unless there are `proxies`. Programs have no origin, so this does not concern them.
    */
   readonly origins?: readonly string[] | undefined;
   /** The certificate and key for a `wss://` address, as options of `https.createServer`. */
   readonly tls?: TlsOptions | undefined;
   /**
-   * Your own HTTP or HTTPS server, which may serve other paths too. It listens, or begins to listen at the server's address.
-   * You close it yourself. Default: the transport has a server of its own.
+   * Your own HTTP or HTTPS server, which may serve other paths too. If it does not listen yet, `startServer` lets it listen at
+   * the server's address. You close it yourself. Default: the transport has a server of its own.
    */
   readonly server?: Server | undefined;
+  /**
+   * Whether you pass the requests to `handleUpgrade` yourself, because your HTTP server has other WebSockets or listens later.
+   * The transport then listens nowhere, and the server's address says where clients reach your HTTP server. Default: false.
+   */
+  readonly noServer?: boolean | undefined;
   /**
    * Number of reverse proxies before this server. The clients' addresses are then read from the header X-Forwarded-For.
    * Default: 0.
@@ -44,44 +50,74 @@ export interface WebSocketServerOptions {
   readonly proxies?: number | undefined;
 }
 
+/** The transport of `webSocketServer`. */
+export interface WebSocketServerTransport extends Transport {
+  /**
+   * Takes the arguments of an HTTP server's event `upgrade`, whatever the request's path. While no server runs, the answer is
+   * the status 503. Throws `InvalidArgumentError` without the option `noServer`.
+   */
+  readonly handleUpgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
+}
+
 /**
  * Creates a transport that listens at `ws://HOST:PORT/PATH`, or `wss://…` with a certificate, and connects like
  * `webSocket()`. Throws `InvalidArgumentError`.
  */
-export function webSocketServer(options: WebSocketServerOptions = {}): Transport {
-  checkKeys(options, ["user", "origins", "tls", "server", "proxies"], "the options of webSocketServer");
-  const { user, origins = [], tls, server, proxies = 0 } = options;
-  if (user !== undefined && typeof user !== "function") {
-    throw new InvalidArgumentError(`user is ${describe(user)}, it must be a function`);
-  }
-  for (const origin of origins) checkOrigin(origin);
-  if (!Number.isSafeInteger(proxies) || proxies < 0) {
-    throw new InvalidArgumentError(`proxies is ${describe(proxies)}, it must be a whole number from 0`);
-  }
-  if (tls !== undefined && server !== undefined) {
-    throw new InvalidArgumentError("tls and server are both given: give the certificate to your own server");
-  }
-  const load = () => createRequire(import.meta.url)("ws");
-  const ws = optionalPackage<typeof import("ws")>("ws", "webSocketServer", load);
+export function webSocketServer(options: WebSocketServerOptions = {}): WebSocketServerTransport {
+  checkOptions(options);
+  const { user, origins = [], tls, server, noServer = false, proxies = 0 } = options;
+  const ws = loadWs("webSocketServer");
+  const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies };
+  const routed = noServer ? new RoutedUpgrades(settings) : undefined;
   const isEncrypted = tls !== undefined || server instanceof TlsServer;
   return {
     ...webSocket({ WebSocket: corkedSocketOf(ws) }),
     // Everybody on the way can read and use a token that is not encrypted.
-    authenticatesClients: user !== undefined && isEncrypted,
-    listen(address, handlers) {
-      const http = server ?? (tls === undefined ? createServer(refuse) : createTlsServer(tls, refuse));
-      const settings = { WebSocketServer: ws.WebSocketServer, http, isOwn: server === undefined, isEncrypted };
-      return listenWebSocket(address, { ...settings, user, origins, proxies }, handlers);
+    get authenticatesClients() {
+      return user !== undefined && (routed?.isEncrypted ?? isEncrypted);
+    },
+    async listen(address, handlers) {
+      if (routed !== undefined) return routed.listen(address, handlers);
+      const http = server ?? (tls === undefined ? createServer() : createTlsServer(tls));
+      return listenOnHttp(address, { http, isOwn: server === undefined, isEncrypted }, settings, handlers);
+    },
+    handleUpgrade(request, _socket, head) {
+      if (routed === undefined) throw new InvalidArgumentError("handleUpgrade needs the option noServer: true");
+      routed.upgrade(request, head);
     },
   };
 }
 
-function checkOrigin(origin: unknown): void {
-  if (typeof origin === "string" && URL.canParse(origin) && new URL(origin).origin === origin) return;
-  throw new InvalidArgumentError(`origins has ${describe(origin)}, an origin is written like https://example.com`);
+function checkOptions(options: WebSocketServerOptions): void {
+  checkKeys(options, ["user", "origins", "tls", "server", "noServer", "proxies"], "the options of webSocketServer");
+  const { user, origins = [], tls, server, noServer = false, proxies = 0 } = options;
+  if (user !== undefined && typeof user !== "function") {
+    throw new InvalidArgumentError(`user is ${describe(user)}, it must be a function`);
+  }
+  if (!Array.isArray(origins)) throw new InvalidArgumentError(`origins is ${describe(origins)}, it must be an array`);
+  for (const origin of origins) checkOrigin(origin);
+  if (!Number.isSafeInteger(proxies) || proxies < 0) {
+    throw new InvalidArgumentError(`proxies is ${describe(proxies)}, it must be a whole number from 0`);
+  }
+  if (typeof noServer !== "boolean") {
+    throw new InvalidArgumentError(`noServer is ${describe(noServer)}, it must be true or false`);
+  }
+  if (tls !== undefined && (server !== undefined || noServer)) {
+    const other = noServer ? "noServer" : "server";
+    throw new InvalidArgumentError(`tls and ${other} are both given: give the certificate to your own server`);
+  }
+  if (server === undefined) return;
+  if (noServer) throw new InvalidArgumentError("server and noServer are both given: leave one of them out");
+  // An application of Express has `listen` and `on` too, but never gets the event `upgrade`.
+  if (typeof server?.address !== "function") {
+    const solution = "give createServer(app) for Express, or app.server for Fastify";
+    throw new InvalidArgumentError(`server is ${describe(server)}, it must be an HTTP server: ${solution}`);
+  }
 }
 
-/** Answers requests that do not ask for a WebSocket. */
-const refuse: Parameters<typeof createServer>[1] = (_request, response) => {
-  response.writeHead(426, { connection: "close", upgrade: "websocket" }).end();
-};
+/** Pages of apps and browser extensions have schemes of their own, such as `capacitor://localhost`. */
+function checkOrigin(origin: unknown): void {
+  const url = typeof origin === "string" && URL.canParse(origin) ? new URL(origin) : undefined;
+  if (url !== undefined && url.host !== "" && `${url.protocol}//${url.host}` === origin) return;
+  throw new InvalidArgumentError(`origins has ${describe(origin)}, an origin is written like https://example.com`);
+}

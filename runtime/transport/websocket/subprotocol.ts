@@ -5,6 +5,14 @@
 
 /** One binary message carries one frame of hawser's protocol. */
 export const framesProtocol = "hawser.1";
+/**
+ * Like `framesProtocol`, with two additions for slow links, because a page sees only whole messages. The server divides a
+ * frame into messages: each has `pieceBytes` except the last, which is shorter and may be empty. And while a long frame
+ * of the client arrives, the server sends empty text messages.
+ */
+export const piecesProtocol = "hawser.1.pieces";
+/** A piece takes less than three seconds at 50 kbit/s. */
+export const pieceBytes: number = 16 * 1024;
 /** Stands before the token. The server never chooses this subprotocol. */
 export const tokenPrefix = "hawser.token.";
 
@@ -17,3 +25,6 @@ export const closeCodes = {
   tryLater: 1013,
   unauthorized: 4401,
 } as const;
+
+/** The reason of a close after which a new token will help. */
+export const tokenEnded = "the token has ended";

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
+import { isIP, SocketAddress } from "node:net";
 import { framesProtocol, tokenPrefix } from "./subprotocol.ts";
 
 /** A client that asks for a connection, as its HTTP request describes it. */
@@ -32,18 +33,27 @@ export type FindUser = (
 export function visitorOf({ headers, socket }: IncomingMessage, proxies: number): Visitor {
   const token = subprotocols(headers).find((name) => name.startsWith(tokenPrefix)) ?? tokenPrefix;
   // The client can write any address into the header, so only the entries of known proxies count.
-  const forwarded =
-    proxies === 0
-      ? undefined
-      : String(headers["x-forwarded-for"] ?? "")
-          .split(",")
-          .at(-proxies);
+  const forwarded = proxies === 0 ? undefined : `${headers["x-forwarded-for"] ?? ""}`.split(",").at(-proxies);
   return {
     token: token.slice(tokenPrefix.length),
     origin: headers.origin,
-    address: forwarded?.trim() || socket.remoteAddress,
+    address: parseForwardedAddress(forwarded ?? "") ?? socket.remoteAddress,
     headers,
   };
+}
+
+/**
+ * The IP address in one entry of X-Forwarded-For, in the form in which sockets give it; `undefined` if there is none. Some
+ * load balancers add the port: `192.0.2.7:50001`, `[2001:db8::7]:50001`.
+ */
+export function parseForwardedAddress(entry: string): string | undefined {
+  const text = entry.trim();
+  const [, bracketed, withPort] = /^(?:\[(.*)\](?::\d{1,5})?|([\d.]+):\d{1,5})$/.exec(text) ?? [];
+  const address = bracketed ?? withPort ?? text;
+  const family = isIP(address);
+  if (family !== 6) return family === 4 ? address : undefined;
+  // An IPv6 address has many spellings, and each would get rates of its own. A zone means nothing on this machine.
+  return new SocketAddress({ address: address.replace(/%.*/, ""), family: "ipv6" }).address;
 }
 
 /** Whether a client speaks the protocol of this transport. */
@@ -54,10 +64,11 @@ export function speaksFrames(headers: IncomingHttpHeaders): boolean {
 /**
  * Whether a visitor's page may connect. Programs send no origin, and may. Without named origins, a page of this machine may
  * connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can make a name
- * lead to 127.0.0.1, and controls both.
+ * lead to 127.0.0.1, and controls both. Behind a proxy, `Host` is often the proxy's word, and `localhost` the visitor's machine.
  */
-export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[]): boolean {
+export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[], proxies: number): boolean {
   if (origin === undefined || origins.includes(origin)) return true;
+  if (origins.length > 0 || proxies > 0) return false;
   return URL.canParse(origin) && isLocal(new URL(origin).host) && isLocal(headers.host ?? "");
 }
 

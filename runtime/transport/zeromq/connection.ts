@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import { inMicrotask } from "../../shell/next-turn.ts";
 import type { TcpAddress } from "../address.ts";
 import { formatTcpAddress } from "../address.ts";
 import { type DialAttempt, hostAddresses } from "../host-addresses.ts";
@@ -104,7 +105,7 @@ export class ZeromqConnection implements ClientConnection {
     this.#attempt.ended();
     this.#outbox.discard();
     void this.#socket?.close(0);
-    queueMicrotask(() => {
+    inMicrotask(() => {
       if (this.#closed === undefined) this.#handlers.lost(reason);
     });
   }

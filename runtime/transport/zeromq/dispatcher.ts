@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { inNextTurn } from "../../shell/next-turn.ts";
 import type { Linger } from "./linger.ts";
 import type { Outbox } from "./outbox.ts";
 import type { FrameSocket } from "./socket.ts";
@@ -86,7 +86,7 @@ export class Dispatcher {
         burst += 1;
         if (burst > sendBurstMax) {
           burst = 1;
-          await nextTurn();
+          await new Promise<void>((resolve) => inNextTurn(resolve));
         }
         await this.#sendFirst(outbox);
       }
@@ -133,7 +133,7 @@ export class Dispatcher {
       this.#patient.add(outbox);
       this.#retryLater();
     } else if (this.#eager.push(outbox) === 1) {
-      setImmediate(() => this.#retryEager());
+      inNextTurn(() => this.#retryEager());
     }
   }
 

@@ -8,6 +8,8 @@ import type { ZeromqSettings } from "./options.ts";
 import { loadZeromq } from "./package.ts";
 import type { Waiting } from "./socket.ts";
 
+export type { Waiting };
+
 /**
  * ZeroMQ's CLIENT and SERVER sockets over TCP, from the `zeromq` package, which you must install. Entry point
  * `hawser/transport/zeromq`. Addresses have the form `tcp://HOST:PORT`; a listener may write `*` for the host, the

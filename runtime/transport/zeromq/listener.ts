@@ -1,3 +1,4 @@
+import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import type { TcpAddress } from "../address.ts";
 import { resolveTcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
@@ -94,7 +95,7 @@ class ZeromqListener implements Listener {
     this.#dispatcher = new Dispatcher(socket, (error) => this.fail(error));
     // The socket starts in a later turn, so that the caller of `listen` has the listener before the first frame
     // arrives.
-    setImmediate(() => {
+    inNextTurn(() => {
       socket.start({
         received: (frame, routingId) => this.#received(frame, routingId),
         failed: (error) => this.fail(error),
@@ -112,7 +113,7 @@ class ZeromqListener implements Listener {
     peer.isDropped = true;
     peer.outbox.discard();
     // The owner is told later, because it is calling `send` at this moment.
-    queueMicrotask(() => {
+    inMicrotask(() => {
       if (this.#closed === undefined) this.#handlers.lost(routingId);
     });
   }
@@ -134,7 +135,7 @@ class ZeromqListener implements Listener {
    * request.
    */
   refuse(client: ClientIdentity, reason: string): void {
-    queueMicrotask(() => {
+    inMicrotask(() => {
       if (this.#closed === undefined) this.#handlers.refused?.(client, reason);
     });
   }

@@ -1,5 +1,4 @@
-import { createRequire } from "node:module";
-import { optionalPackage } from "../../shell/optional-package.ts";
+import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
 
 /** The part of a CLIENT or SERVER socket of the `zeromq` package that is used here. */
 export interface ZeromqSocket {
@@ -106,11 +105,10 @@ type DraftPackage = Readonly<
 >;
 
 function load(): ZeromqSockets {
-  const require = createRequire(import.meta.url);
   const { Context, Router } = optionalPackage<ZeromqPackage>("zeromq", 'the transport "zeromq"', () =>
-    require("zeromq"),
+    requireInstalled("zeromq"),
   );
-  const draft = withoutDraftWarning(() => require("zeromq/draft") as DraftPackage);
+  const draft = withoutDraftWarning(() => requireInstalled("zeromq/draft") as DraftPackage);
   const context = new Context({ maxSockets: socketsMax });
   const open: ZeromqSockets["open"] = (kind, options) => new draft[kind]({ ...options, context });
   // The first socket starts the context's threads, which open descriptors of their own. This socket makes that happen

@@ -30,6 +30,7 @@ export class ZmtpConnection implements ClientConnection {
         attempt.received();
         handlers.received(frame);
       },
+      progressed: () => handlers.progressed?.(),
       tooLong: handlers.tooLong?.bind(handlers),
       lost: (reason) => {
         attempt.ended();

@@ -92,6 +92,11 @@ export class FrameReader {
     this.bodyBytesMax = bodyBytesMax;
   }
 
+  /** Whether the beginning of a frame has arrived, but not its end. */
+  get isWithinFrame(): boolean {
+    return this.#partialBytes > 0 || this.#bytesToPass > 0;
+  }
+
   /** Adds a received piece. Its bytes must not change afterwards. */
   push(piece: Buffer): void {
     const unread = this.#piece.byteLength - this.#offset;

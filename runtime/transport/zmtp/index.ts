@@ -11,6 +11,8 @@ import { nullMechanism } from "./null-mechanism.ts";
 import type { SocketType } from "./peer.ts";
 import type { ZmtpSettings } from "./socket.ts";
 
+export type { Mechanism, MechanismMaker, MechanismStep, Properties, Seal } from "./mechanism.ts";
+
 /** Options of `createZmtpTransport`. */
 export interface ZmtpOptions {
   /**
@@ -22,7 +24,7 @@ export interface ZmtpOptions {
   readonly queueBytesMax?: number;
   /** Time limit for establishing a connection, including the handshake. Default: `limits.handshakeTimeoutMs`. */
   readonly handshakeTimeoutMs?: number;
-  /** How often each side sends something. Default: `limits.heartbeatIntervalMs`. */
+  /** Silence after which a side sends a ping. Default: `limits.heartbeatIntervalMs`. */
   readonly heartbeatIntervalMs?: number;
   /**
    * Keys of CURVE: both ends prove their keys, and all traffic is encrypted. Needs the package `sodium-native`.

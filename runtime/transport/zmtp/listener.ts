@@ -1,9 +1,9 @@
-import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import type { ClientKeys } from "../../security/client-keys.ts";
-import { formatTcpAddress, resolveHost, type TcpAddress } from "../address.ts";
+import { inMicrotask } from "../../shell/next-turn.ts";
+import { formatTcpAddress, type TcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
-import { listenError } from "../listen-error.ts";
+import { isPassingAcceptError, listenOn } from "../listen.ts";
 import { loadOf } from "../listener-load.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
 import { socketOptions } from "./connection.ts";
@@ -21,13 +21,7 @@ export async function listenZmtp(
   watchKeys: ClientKeys["watch"] | undefined,
 ): Promise<Listener> {
   const server = createServer(socketOptions);
-  try {
-    const host = await resolveHost(parsed.host);
-    server.listen({ host, port: parsed.port, backlog: limits.listenBacklog });
-    await once(server, "listening");
-  } catch (error) {
-    throw listenError(address, error);
-  }
+  await listenOn(server, parsed, address);
   return new ZmtpListener(server, settings, handlers, watchKeys);
 }
 
@@ -79,6 +73,10 @@ class ZmtpListener implements Listener {
     this.#lastClient?.send(frame);
   }
 
+  isSending(routingId: RoutingId): boolean {
+    return this.#clients.get(routingId)?.isSending === true;
+  }
+
   drop(routingId: RoutingId): void {
     const client = this.#clients.get(routingId);
     if (client === undefined) return;
@@ -115,6 +113,7 @@ class ZmtpListener implements Listener {
         this.#handlers.connected(routingId, { address, publicKey: socket.peerPublicKey });
       },
       received: (frame) => this.#handlers.received(routingId, frame),
+      progressed: () => this.#handlers.progressed?.(routingId),
       tooLong: this.#handlers.tooLong?.bind(this.#handlers, routingId),
       lost: (reason) => {
         const wasGuest = this.#guests.delete(socket);
@@ -140,7 +139,7 @@ class ZmtpListener implements Listener {
       if (client.peerPublicKey === undefined || !publicKeys.has(client.peerPublicKey)) continue;
       client.destroy();
       // The owner is told later, because it may be in the middle of another call.
-      queueMicrotask(() => {
+      inMicrotask(() => {
         if (this.#forget(routingId) && this.#closed === undefined) this.#handlers.lost(routingId);
       });
     }
@@ -161,8 +160,7 @@ class ZmtpListener implements Listener {
   }
 
   #acceptFailed(error: Error): void {
-    const isPassing = "code" in error && passingAcceptErrors.has(String(error.code));
-    if (isPassing || this.#closed !== undefined) return;
+    if (isPassingAcceptError(error) || this.#closed !== undefined) return;
     this.#handlers.failed(error);
     void this.close();
   }
@@ -178,9 +176,3 @@ class ZmtpListener implements Listener {
 
 /** The greatest integer that V8 always stores without a separate object. Maps find such keys faster. */
 const routingIdsMax = 2 ** 30 - 1;
-
-/**
- * Errors after which a listener continues: a connection that ended before it was accepted, or a temporary shortage of
- * resources.
- */
-const passingAcceptErrors: ReadonlySet<string> = new Set(["ECONNABORTED", "EMFILE", "ENFILE", "ENOBUFS", "ENOMEM"]);

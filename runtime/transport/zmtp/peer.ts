@@ -1,6 +1,7 @@
 import { encodeCommandMessage } from "../../../generated/zmtp-command/codec.ts";
 import type { CommandMessage } from "../../../generated/zmtp-command/messages.ts";
 import { limits } from "../limits.ts";
+import { FrameProgress, Heartbeat, heartbeatStepMs, Receipts } from "../signs-of-life.ts";
 import type { LongFrame } from "../transport.ts";
 import { decodeCommand, isFailure } from "./command.ts";
 import { FrameReader, flag, frameOf, sealedFrameOf, tooLong } from "./framing.ts";
@@ -27,6 +28,8 @@ export interface PeerEffects {
   write(bytes: Uint8Array): void;
   /** The handshake is complete, and messages may be sent. */
   ready(): void;
+  /** A long frame is under way, in either direction. */
+  progressed?: (() => void) | undefined;
   /** Like `ConnectionHandlers.tooLong`. */
   tooLong?: ((frame: LongFrame) => boolean) | undefined;
 }
@@ -47,14 +50,19 @@ export class Peer {
   #isReady = false;
   #seal: Seal | undefined;
   #peerPublicKey: string | undefined;
-  #heartbeats = false;
-  /** When the handshake must be complete, or when the next heartbeat is due. */
+  /** Whether the peer knows PING, which ZMTP 3.0 lacks. */
+  #knowsPing = false;
+  /** `undefined` before the handshake is complete, and if the peer knows no PING. */
+  #heartbeat: Heartbeat | undefined;
+  /** Only a SERVER asks for receipts, and only if the peer knows PING. */
+  #receipts: Receipts | undefined;
+  readonly #progress = new FrameProgress();
+  /** When the handshake must be complete, or when to look at the heartbeat next. */
   #dueAt: number;
   /** When the connection ends if the peer sends nothing before, as the peer has requested. */
   #lifetimeEndsAt: number | undefined;
-  #hasHeard = false;
-  #hasSaid = false;
-  #silentHeartbeats = 0;
+  /** Whether a frame was completed by the bytes that were received last. */
+  #hasCompleted = false;
 
   constructor(settings: PeerSettings, effects: PeerEffects, now: number) {
     this.#settings = settings;
@@ -76,14 +84,15 @@ export class Peer {
 
   /** Takes received bytes, which must not change afterwards. Then call `next` until it returns `undefined`. */
   receive(bytes: Buffer): void {
-    this.showLife();
+    this.#lifetimeEndsAt = undefined;
+    this.#hasCompleted = false;
     const rest = this.#greeting === undefined ? bytes : this.#receiveGreeting(this.#greeting, bytes);
     if (rest.byteLength > 0) this.#reader.push(rest);
   }
 
-  /** Notes a sign of life other than received bytes: the peer has read data while nothing is read from it. */
-  showLife(): void {
-    this.#hasHeard = true;
+  /** Notes a sign of life other than received bytes: the peer has read data that had to wait. */
+  showLife(now: number): void {
+    this.#heartbeat?.heard(now);
     this.#lifetimeEndsAt = undefined;
   }
 
@@ -93,7 +102,8 @@ export class Peer {
    */
   next(now: number): Uint8Array | null | undefined {
     let body = this.#reader.next();
-    if (body === undefined) return undefined;
+    if (body === undefined) return this.#pieceRead(now);
+    this.#hasCompleted = true;
     let flags = this.#reader.flags;
     if (this.#seal !== undefined) ({ flags, body } = this.#open(this.#seal, flags, body));
     if (flags === 0 && this.#isReady) return body;
@@ -107,8 +117,24 @@ export class Peer {
   }
 
   /** Notes that messages were sent, so that the peer has had a sign of life. */
-  noteSaid(): void {
-    this.#hasSaid = true;
+  noteSaid(now: number): void {
+    this.#heartbeat?.said(now);
+  }
+
+  /** Notes a message that waits to be sent. */
+  noteMessage(message: Uint8Array): void {
+    this.#receipts?.sent(message);
+  }
+
+  /** Notes that no message waits any more. Commands overtake waiting messages, so only now a PING can follow them. */
+  noteAllSent(now: number): void {
+    const context = this.#receipts?.take(now);
+    if (context !== undefined) this.#say([encodeCommandMessage({ type: "Ping", ttl: 0, context })]);
+  }
+
+  /** Whether a long message is not known to have arrived. */
+  awaitsReceipt(now: number): boolean {
+    return this.#receipts?.isPending(now) === true;
   }
 
   /** Erases all secrets. Do not use the peer after this. */
@@ -125,15 +151,29 @@ export class Peer {
     }
     if (now < this.#dueAt) return;
     if (!this.#isReady) throw new ZmtpError(`no handshake within ${handshakeTimeoutMs} ms`);
-    this.#dueAt = now + heartbeatIntervalMs;
-    this.#beat();
+    this.#beat(now);
+    // Whole steps usually give the same delay as last time, so that the shell can use its timer again.
+    const stepMs = heartbeatStepMs(heartbeatIntervalMs);
+    const leftMs = (this.#heartbeat?.nextDeadline ?? Number.POSITIVE_INFINITY) - now;
+    this.#dueAt = now + Math.min(heartbeatIntervalMs, Math.max(1, Math.ceil(leftMs / stepMs)) * stepMs);
+  }
+
+  /** All received bytes were read. A SERVER tells the sender of a long frame that it arrives, which only the receiver knows. */
+  #pieceRead(now: number): undefined {
+    this.#heartbeat?.heard(now);
+    if (this.#hasCompleted) this.#progress.completed();
+    if (!this.#isReady || !this.#reader.isWithinFrame || !this.#progress.continued(now)) return;
+    if (this.#knowsPing && this.#settings.socketType === "SERVER") {
+      this.#say([encodeCommandMessage({ type: "Ping", ttl: 0, context: progressContext })]);
+    }
+    this.#effects.progressed?.();
   }
 
   #receiveGreeting(greeting: GreetingReader, bytes: Buffer): Buffer {
     const rest = greeting.push(bytes);
     if (greeting.isComplete) {
       this.#greeting = undefined;
-      this.#heartbeats = greeting.check(this.#mechanism) >= 1;
+      this.#knowsPing = greeting.check(this.#mechanism) >= 1;
       this.#say(this.#mechanism.start());
     }
     return rest;
@@ -171,6 +211,8 @@ export class Peer {
     const canCut = step.seal === undefined && this.#effects.tooLong !== undefined;
     this.#reader.cutBodyBytesMax = canCut ? limits.cutFrameBytesMax : 0;
     this.#dueAt = now + this.#settings.heartbeatIntervalMs;
+    if (this.#knowsPing) this.#heartbeat = new Heartbeat(this.#settings.heartbeatIntervalMs, now);
+    if (this.#knowsPing && this.#settings.socketType === "SERVER") this.#receipts = new Receipts();
     this.#effects.ready();
   }
 
@@ -190,24 +232,20 @@ export class Peer {
 
   /** Handles a command after the handshake. Unknown commands belong to a later version and are ignored. */
   #obey(command: CommandMessage | undefined, now: number): void {
+    if (command?.type === "Pong") this.#receipts?.answered(command.context);
     if (command?.type !== "Ping") return;
     if (command.ttl > 0) this.#lifetimeEndsAt = now + command.ttl * millisecondsPerTick;
     this.#say([encodeCommandMessage({ type: "Pong", context: command.context })]);
+    const isProgress = this.#settings.socketType === "CLIENT" && progressContext.equals(command.context);
+    if (isProgress) this.#effects.progressed?.();
   }
 
-  /**
-   * Sends a PING if one side was silent for an interval. The PING itself counts as a sign of life. So an idle end sends
-   * one in every second interval, which is before the end of the lifetime that it requests.
-   */
-  #beat(): void {
+  #beat(now: number): void {
     const { heartbeatIntervalMs } = this.#settings;
-    this.#silentHeartbeats = this.#hasHeard ? 0 : this.#silentHeartbeats + 1;
-    const wasQuiet = !this.#hasHeard || !this.#hasSaid;
-    this.#hasHeard = false;
-    this.#hasSaid = false;
-    if (!this.#heartbeats || !wasQuiet) return;
-    if (this.#silentHeartbeats >= limits.silentHeartbeatsMax) {
-      throw new ZmtpError(`the peer was silent for ${this.#silentHeartbeats * heartbeatIntervalMs} ms`);
+    const due = this.#heartbeat?.take(now);
+    if (due === undefined) return;
+    if (due === "lost") {
+      throw new ZmtpError(`the peer was silent for ${limits.silentHeartbeatsMax * heartbeatIntervalMs} ms`);
     }
     const ttl = lifetimeTicks(heartbeatIntervalMs);
     this.#say([encodeCommandMessage({ type: "Ping", ttl, context: new Uint8Array(0) })]);
@@ -225,7 +263,6 @@ export class Peer {
 
   #say(commands: readonly Uint8Array[]): void {
     for (const command of commands) {
-      this.#hasSaid = true;
       const seal = this.#seal;
       this.#effects.write(
         seal === undefined ? frameOf(flag.command, command) : sealedFrameOf(seal, flag.command, command),
@@ -269,6 +306,11 @@ function lifetimeTicks(heartbeatIntervalMs: number): number {
   return Math.min(ticksMax, Math.ceil(silenceTicks + intervalTicks));
 }
 
+/**
+ * The context of a PING which says that a long frame is arriving. Other PINGs do not show that the server works, because
+ * libzmq sends them from a thread of its own.
+ */
+const progressContext = Buffer.from("receiving");
 /** PING gives a lifetime in tenths of a second. */
 const millisecondsPerTick = 100;
 /**

@@ -1,7 +1,9 @@
 import type { Socket } from "node:net";
 import { Alarm } from "../../shell/alarm.ts";
+import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import { ReadingTurns } from "../reading-turns.ts";
+import { takenBytes } from "../taken-bytes.ts";
 import type { LongFrame } from "../transport.ts";
 import { Outbox, SendSlab } from "./outbox.ts";
 import { Peer, type PeerEffects, type PeerSettings } from "./peer.ts";
@@ -18,6 +20,8 @@ export interface ZmtpSocketHandlers {
   /** The handshake is complete. */
   ready(): void;
   received(message: Uint8Array): void;
+  /** A long frame is under way, in either direction. */
+  progressed?(): void;
   /** Like `ConnectionHandlers.tooLong`. */
   readonly tooLong?: ((frame: LongFrame) => boolean) | undefined;
   /** The connection was lost. This is never called during `send`. */
@@ -47,6 +51,8 @@ export class ZmtpSocket {
   #isBurstDue = false;
   /** Whether the kernel has not accepted all of the last write yet. */
   #isWriting = false;
+  /** How many bytes the kernel had taken at the last look during that write. */
+  #takenBytes = 0;
   /** Whether reading is paused until the peer has read some of its waiting bytes. */
   #isThrottled = false;
   /** Whether some received data waits for the next turn. */
@@ -59,7 +65,7 @@ export class ZmtpSocket {
     this.#settings = settings;
     this.#handlers = handlers;
     this.#outbox = new Outbox(settings.queueBytesMax);
-    this.#alarm = new Alarm((asOf) => this.#attempt(() => this.#peer.deadline(asOf)));
+    this.#alarm = new Alarm((asOf) => this.#attempt(() => this.#deadline(asOf)));
     this.#closed = new Promise((resolve) => {
       socket.once("close", () => {
         this.#loseToOther();
@@ -73,6 +79,7 @@ export class ZmtpSocket {
     const effects: PeerEffects = {
       write: (bytes) => this.#sendCommand(bytes),
       ready: () => this.#becomeReady(),
+      progressed: () => this.#progressed(),
       tooLong: tooLong && ((frame) => this.#phase !== "open" || tooLong(frame)),
     };
     this.#peer = new Peer(settings, effects, performance.now());
@@ -89,6 +96,12 @@ export class ZmtpSocket {
     return this.#outbox.bytes;
   }
 
+  /** Like `Listener.isSending`. */
+  get isSending(): boolean {
+    const waitingBytes = this.#outbox.bytes + this.#socket.writableLength;
+    return this.#peer.awaitsReceipt(performance.now()) || waitingBytes >= limits.longFrameBytes;
+  }
+
   /** Whether reading is paused until the peer has read some of its waiting bytes. */
   get isThrottled(): boolean {
     return this.#isThrottled;
@@ -98,6 +111,7 @@ export class ZmtpSocket {
   send(message: Uint8Array): void {
     if (this.#phase !== "open") return;
     const { frameBytesMax, queueBytesMax } = this.#settings;
+    this.#peer.noteMessage(message);
     if (message.byteLength > frameBytesMax) {
       this.#lose(`a frame of ${message.byteLength} bytes was to be sent, at most ${frameBytesMax} are allowed`);
     } else if (!this.#outbox.add(message)) {
@@ -174,7 +188,7 @@ export class ZmtpSocket {
   #yield(): void {
     this.#isYielding = true;
     this.#socket.pause();
-    setImmediate(() => {
+    inNextTurn(() => {
       if (this.#isYielding) this.#attempt(() => this.#deliver(false));
     });
   }
@@ -231,18 +245,22 @@ export class ZmtpSocket {
     // all frames are sent.
     if (this.#phase === "over" || this.#isWriting || this.#socket.writableEnded) return;
     const pieces = this.#outbox.take(slab, this.#isReady, this.#peer.seal);
-    if (pieces.length > 0) this.#peer.noteSaid();
+    const now = performance.now();
+    if (pieces.length > 0) this.#peer.noteSaid(now);
     this.#write(pieces);
     if (this.#socket.writableLength > 0) {
       this.#isWriting = true;
+      this.#takenBytes = takenBytes(this.#socket);
       slab.keep();
     } else if (this.#isReady && !this.#outbox.isEmpty) {
       this.#isFlushDue = true;
       this.#isBurstDue = true;
-      setImmediate(this.#flush);
+      inNextTurn(this.#flush);
     }
     this.#unthrottle();
-    if (this.#phase === "finishing" && this.#outbox.isEmpty) this.#socket.end();
+    if (!this.#outbox.isEmpty) return;
+    if (this.#phase === "finishing") this.#socket.end();
+    else this.#peer.noteAllSent(now);
   };
 
   #write(pieces: readonly Uint8Array[]): void {
@@ -254,13 +272,25 @@ export class ZmtpSocket {
     if (pieces.length > 1) this.#socket.uncork();
   }
 
-  readonly #written = (): void => {
-    if (!this.#isWriting || this.#socket.writableLength > 0) return;
+  readonly #written = (error?: Error | null): void => {
+    if (error || !this.#isWriting || this.#socket.writableLength > 0) return;
     this.#isWriting = false;
-    // The peer has read data, which is its only visible sign of life while nothing is read from it.
-    if (this.#isThrottled) this.#peer.showLife();
+    // The peer has read data. Its answer to a PING may come much later, or not be read because of the throttle.
+    this.#peer.showLife(performance.now());
     this.#flush();
+    if (this.#settings.socketType === "CLIENT" && this.#isReady) this.#progressed();
   };
+
+  #progressed(): void {
+    if (this.#phase === "open") this.#handlers.progressed?.();
+  }
+
+  #deadline(asOf: number): void {
+    const taken = this.#isWriting ? takenBytes(this.#socket) : this.#takenBytes;
+    if (taken !== this.#takenBytes) this.#peer.showLife(asOf);
+    this.#takenBytes = taken;
+    this.#peer.deadline(asOf);
+  }
 
   // ---------------------------------------------------------------- beginning and end
 
@@ -303,7 +333,7 @@ export class ZmtpSocket {
   #lose(reason: string): void {
     const wasOpen = this.#phase === "open";
     this.destroy();
-    if (wasOpen) queueMicrotask(() => this.#handlers.lost(reason));
+    if (wasOpen) inMicrotask(() => this.#handlers.lost(reason));
   }
 }
 
@@ -322,7 +352,7 @@ let flushes: (() => void)[] = [];
 
 /** Runs `flush` after the present callback, before the event loop continues. */
 function flushAtEndOfTurn(flush: () => void): void {
-  if (flushes.push(flush) === 1) process.nextTick(flushAll);
+  if (flushes.push(flush) === 1) atEndOfTurn(flushAll);
 }
 
 function flushAll(): void {

@@ -1,5 +1,4 @@
-import { createRequire } from "node:module";
-import { optionalPackage } from "../../../shell/optional-package.ts";
+import { optionalPackage, requireInstalled } from "../../../shell/optional-package.ts";
 
 /** The functions of the package `sodium-native` that are used here. They throw for a buffer of the wrong length. */
 export interface Sodium {
@@ -33,6 +32,5 @@ export function loadSodium(): Sodium {
 }
 
 function load(): Sodium {
-  const require = createRequire(import.meta.url);
-  return optionalPackage("sodium-native", 'CURVE over the transport "zmtp"', () => require("sodium-native"));
+  return optionalPackage("sodium-native", 'CURVE over the transport "zmtp"', () => requireInstalled("sodium-native"));
 }

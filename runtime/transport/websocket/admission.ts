@@ -1,0 +1,47 @@
+import { inspect, types } from "node:util";
+import { closeCodes, tokenEnded } from "./subprotocol.ts";
+import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
+
+/** Who may connect. */
+export interface AdmissionRules {
+  readonly user: FindUser | undefined;
+  readonly origins: readonly string[];
+  readonly proxies: number;
+}
+
+/** The code and reason of the close with which a visitor is refused. Only the operator sees `detail`. */
+export interface Refusal {
+  readonly code: number;
+  readonly reason: string;
+  readonly detail?: string;
+}
+
+/** Finds out who the visitor is. Resolves with `undefined` if the server identifies nobody. Never rejects. */
+export async function identify(
+  visitor: Visitor,
+  { user, origins, proxies }: AdmissionRules,
+): Promise<WebSocketUser | Refusal | undefined> {
+  if (!isOriginAdmitted(visitor, origins, proxies)) {
+    return { code: closeCodes.unauthorized, reason: "the server does not admit pages of this origin" };
+  }
+  if (user === undefined) return undefined;
+  try {
+    const found = await user(visitor);
+    if (found === undefined) return { code: closeCodes.unauthorized, reason: "the token is not valid" };
+    const checked = checkedUser(found);
+    const hasEnded = checked.until !== undefined && checked.until.getTime() <= Date.now();
+    return hasEnded ? { code: closeCodes.unauthorized, reason: tokenEnded } : checked;
+  } catch (error) {
+    const detail = error instanceof Error ? String(error) : inspect(error);
+    return { code: closeCodes.tryLater, reason: "the token could not be checked", detail };
+  }
+}
+
+function checkedUser(found: string | WebSocketUser): WebSocketUser {
+  const { name, until } = typeof found === "string" ? { name: found, until: undefined } : found;
+  if (typeof name !== "string" || name === "" || Buffer.byteLength(name) > userNameBytesMax) {
+    throw new TypeError(`the option user must return a name of 1 to ${userNameBytesMax} bytes`);
+  }
+  if (until === undefined || (types.isDate(until) && !Number.isNaN(until.getTime()))) return { name, until };
+  throw new TypeError("the option user must return a Date as until");
+}
