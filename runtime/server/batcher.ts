@@ -1,5 +1,6 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
+import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { type ConsensusEngine, UnavailableError } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { ProposalQueue } from "./proposal-queue.ts";
@@ -53,7 +54,7 @@ export class Batcher {
     if (this.#isOverflowing && record.type === "Commands") return false;
     if (!this.#queue.add(record, now)) {
       this.#isOverflowing = true;
-      queueMicrotask(() => {
+      inMicrotask(() => {
         this.#isOverflowing = false;
       });
       return false;
@@ -66,7 +67,7 @@ export class Batcher {
       // The batch begins after this turn of the event loop, so that it includes everything that arrives in the
       // same turn.
       this.#scheduledAt = now;
-      setImmediate(() => this.#begin());
+      inNextTurn(() => this.#begin());
     }
     return true;
   }
@@ -124,8 +125,9 @@ export class Batcher {
     const sessionIds = new Set(records.filter(({ type }) => type === "Commands").map(({ sessionId }) => sessionId));
     const behind = this.#queue.takeCommandsOf(sessionIds);
     for (const record of records) this.#options.failed(record, error);
-    for (const record of behind)
-      this.#options.failed(record, new UnavailableError("an earlier command of the session has failed"));
+    if (behind.length === 0) return;
+    const consequence = new UnavailableError("an earlier command of the session has failed", { cause: error });
+    for (const record of behind) this.#options.failed(record, consequence);
   }
 
   /**

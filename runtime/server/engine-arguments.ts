@@ -1,9 +1,10 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { isBytes } from "../protocol/shared/own-bytes.ts";
 import { limits } from "./limits.ts";
 
 /** The problem with a payload that is proposed to an engine; `undefined` if there is none. */
 export function payloadProblem(payload: unknown): InvalidArgumentError | undefined {
-  if (!(payload instanceof Uint8Array)) {
+  if (!isBytes(payload)) {
     return new InvalidArgumentError(`payload is ${typeof payload}, not a Uint8Array`);
   }
   if (payload.length <= limits.entryBytesMax) return undefined;

@@ -1,4 +1,5 @@
 import { Fifo } from "../protocol/collections/fifo.ts";
+import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import type { Entry } from "./consensus.ts";
 import { limits } from "./limits.ts";
 
@@ -51,8 +52,7 @@ export class EntryDelivery {
     for (const entry of entries) this.#waiting.push(entry);
     if (this.#running || this.#waiting.size === 0) return;
     this.#running = true;
-    // Node's queueMicrotask costs several times as much, and every lone command comes this way.
-    void Promise.resolve().then(() => this.#run());
+    inMicrotask(() => void this.#run());
   }
 
   /**
@@ -107,5 +107,5 @@ export class EntryDelivery {
 
 /** Gives timers and sockets their turn. */
 export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  return new Promise((resolve) => inNextTurn(resolve));
 }

@@ -81,8 +81,8 @@ export {
 } from "./consensus.ts";
 export type { ListeningPlace } from "./listening.ts";
 export type { ServerOptions } from "./options.ts";
-export { type Server, startServer } from "./server.ts";
-export type { ServedSession, ServerStatus } from "./server-status.ts";
+export { createServer, type Server, startServer } from "./server.ts";
+export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";
 export {
   type ChunkOf,
   type SnapshotOf,

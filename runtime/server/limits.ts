@@ -63,6 +63,17 @@ export class ServerLimits {
   /** How long a stopping server waits until all proposed commands are applied and answered. */
   readonly drainTimeoutMs: number = 5_000;
   /**
+   * How long a stopping leader waits to learn its successor, if it has clients of version 1. A change of leaders takes a
+   * tenth of this, and zio-raft's clients depend on the name.
+   */
+  readonly handOverTimeoutMs: number = 2_000;
+  /** The same wait if all clients speak a later version. They find the leader by themselves, so the name only saves time. */
+  readonly handOverShortTimeoutMs: number = 500;
+  /** How long loading may make no progress before the server reports it, and `/healthz` fails. */
+  readonly loadSilenceMaxMs: number = 60_000;
+  /** How long the status of a server shows a failed commit, unless a later one succeeds. */
+  readonly commitFailureShownMs: number = 60_000;
+  /**
    * Number of a server's commands whose traces are followed at the same time. Beyond this limit the oldest are dropped.
    */
   readonly tracedRequestsMax: number = 4_096;

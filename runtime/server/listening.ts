@@ -58,6 +58,11 @@ class JointListener implements Listener {
     this.#listeners[routingId % count]?.drop(Math.floor(routingId / count));
   }
 
+  isSending(routingId: RoutingId): boolean {
+    const count = this.#listeners.length;
+    return this.#listeners[routingId % count]?.isSending?.(Math.floor(routingId / count)) ?? false;
+  }
+
   load(): ListenerLoad {
     const sum = { connections: 0, handshaking: 0, waitingBytes: 0, throttled: 0 };
     for (const load of this.#listeners.map((listener) => listener.load?.())) {
@@ -82,6 +87,7 @@ function numbered(handlers: ListenerHandlers, place: number, count: number): Lis
   return {
     connected: (routingId, client) => handlers.connected(idOf(routingId), client),
     received: (routingId, frame) => handlers.received(idOf(routingId), frame),
+    progressed: (routingId) => handlers.progressed?.(idOf(routingId)),
     lost: (routingId) => handlers.lost(idOf(routingId)),
     failed: (error) => handlers.failed(error),
     ...(tooLong && { tooLong: (routingId, frame) => tooLong.call(handlers, idOf(routingId), frame) }),

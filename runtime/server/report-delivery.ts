@@ -26,7 +26,8 @@ export function deliverReports(
     takers.push((report) => {
       const trouble = troubleOf(report);
       if (trouble === undefined) return;
-      warnOnce(report.type, `${trouble}; this is reported once, the options onReport and logger report every case`);
+      const kind = report.type === "engineProblem" ? trouble.replaceAll(/\d+/g, "") : report.type;
+      warnOnce(kind, `${trouble}; this is reported once, the options onReport and logger report every case`);
     });
   }
   return (report) => {
@@ -57,6 +58,24 @@ function troubleOf(report: ServerReport): string | undefined {
       return `${report.leader} leads and is not among the members of this server`;
     case "nameTaken":
       return "another process runs under the name of this member; stop one of them, or give it another name";
+    case "loadingStalls":
+      return `the server is still loading, and the step "${report.step}" has not advanced for ${report.idleMs} ms`;
+    case "storageFillsUp":
+      return `the store has ${report.storageBytes} bytes, and refuses all commands at ${report.storageQuotaBytes}`;
+    case "storageStalls":
+      return `a write to the store has not ended after ${report.waitedMs} ms, and commands wait for it`;
+    case "compactionDenied":
+      return `the history of the store cannot be deleted, so the store grows: ${report.message}`;
+    case "cleanupFailed":
+      return `data that a snapshot replaces could not be deleted: ${textOfThrown(report.error)}`;
+    case "copiesMissing":
+      return `fewer than two members store snapshots, so the log grows; the store has ${report.storageBytes} bytes`;
+    case "snapshotMissing":
+      return `this member cannot get the snapshot that it needs: ${report.problem}`;
+    case "snapshotDamaged":
+      return `the snapshot of entry ${report.index} on this member's disk was damaged, and is deleted`;
+    case "engineProblem":
+      return report.problem;
     default:
       return undefined;
   }

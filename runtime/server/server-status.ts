@@ -1,6 +1,6 @@
 import type { Member, MemberId } from "../protocol/index.ts";
 import type { SessionStatus } from "../protocol/server/session-status.ts";
-import type { Leadership } from "./consensus.ts";
+import type { Leadership, LoadProgress } from "./consensus.ts";
 
 /** One session of a server, for operators. */
 export interface ServedSession extends SessionStatus {
@@ -24,12 +24,29 @@ export interface ServerStatus {
   readonly isLedByStranger?: boolean;
   /** Whether another process already runs under this member's name. Left out if the server does not know. */
   readonly isNameTaken?: boolean;
+  /** How far the member has come with loading its state. Left out unless it loads. */
+  readonly loading?: Loading;
+  /** Whether the member needs the snapshot of another member and cannot get it. Left out otherwise. */
+  readonly lacksSnapshot?: boolean;
+  /**
+   * Why commands are not committed at present, although queries may work: the store lacks space, a write does not end, or
+   * the last commit failed for another reason, which the report `commitFailed` has. Left out if there is no such problem.
+   */
+  readonly commitProblem?: "storageFull" | "storageStalls" | "failed";
   /** Index of the last log entry that the member has applied. */
   readonly appliedIndex: number;
   /** Index of the newest entry that the member knows to be committed; `undefined` if the engine cannot tell. */
   readonly committedIndex: number | undefined;
   /** Number of the cluster's sessions, as far as this member has applied the log. */
   readonly sessionCount: number;
+}
+
+/** The progress of a member that loads its state. */
+export interface Loading extends LoadProgress {
+  /** Time since the last progress. */
+  readonly idleMs: number;
+  /** Whether that time has reached `limits.loadSilenceMaxMs`. */
+  readonly isStalled: boolean;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { EngineReport } from "../protocol/server/engine-report.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { ServerLoad } from "../protocol/server/server-load.ts";
 import type { ServerTally } from "../protocol/server/server-tally.ts";
@@ -7,6 +8,7 @@ import type { Observe, Recorder, Telemetry } from "../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../transport/transport.ts";
 import type { ConsensusEngine } from "./consensus.ts";
 import { RequestTracing } from "./request-tracing.ts";
+import type { ServerStatus } from "./server-status.ts";
 import { type EngineTimes, engineTimes, TimedEngine } from "./timed-engine.ts";
 
 /** The figures that telemetry reads from a server. */
@@ -14,6 +16,7 @@ export interface MeasuredServer {
   memberId(): string;
   sessionCount(): number;
   appliedIndex(): number;
+  status(): ServerStatus;
   tally(): Readonly<ServerTally>;
   traffic(): Readonly<Traffic>;
   load(): ServerLoad;
@@ -81,6 +84,7 @@ export class ServerTelemetry {
     const traffic = this.#server.traffic();
     this.#collectSessions(observe);
     this.#collectLog(observe);
+    this.#collectHealth(observe);
     this.#collectConnections(observe);
     this.#counts.collect(observe);
     for (const outcome of keysOf(tally.requests)) {
@@ -118,10 +122,32 @@ export class ServerTelemetry {
     observe("hawser.server.leader", leadership.role === "leader" ? 1 : 0);
     observe("hawser.server.log.applied", appliedIndex);
     // If only the leader stores snapshots, the last snapshot of a former leader is outdated.
-    if (leadership.role === "leader" || savesOnEveryMember === true) this.#collectSnapshot(observe);
+    const isResponsible = leadership.role === "leader" || savesOnEveryMember === true;
+    observe("hawser.server.snapshot.responsible", isResponsible ? 1 : 0);
+    if (isResponsible) this.#collectSnapshot(observe);
     if (committedIndex === undefined) return;
     observe("hawser.server.log.committed", committedIndex);
     observe("hawser.server.log.lag", Math.max(0, committedIndex - appliedIndex));
+  }
+
+  #collectHealth(observe: Observe): void {
+    const status = this.#server.status();
+    const { phase, leadership } = status;
+    const { storageBytes, storageQuotaBytes, lacksCopies } = this.#engine.figures();
+    if (storageBytes !== undefined) observe("hawser.server.storage.size", storageBytes);
+    if (storageQuotaBytes !== undefined) observe("hawser.server.storage.limit", storageQuotaBytes);
+    observe("hawser.server.loading", status.loading === undefined ? 0 : 1);
+    const problems: Record<AttributesOf<"hawser.server.problems">["problem"], boolean | undefined> = {
+      storage_full: status.commitProblem === "storageFull",
+      storage_stalls: status.commitProblem === "storageStalls",
+      copies_missing: lacksCopies,
+      snapshot_missing: status.lacksSnapshot,
+      loading_stalls: status.loading?.isStalled,
+      no_leader: phase === "serving" && leadership.role === "follower" && leadership.leader === undefined,
+      name_taken: status.isNameTaken,
+      led_by_stranger: status.isLedByStranger,
+    };
+    for (const problem of keysOf(problems)) observe("hawser.server.problems", problems[problem] ? 1 : 0, { problem });
   }
 
   #collectSnapshot(observe: Observe): void {
@@ -176,6 +202,17 @@ class ReportCounts {
     undecided: 0,
     not_owner: 0,
   };
+  readonly #ofEngine: Record<EngineReport["type"], number> = {
+    storeCreated: 0,
+    storageFillsUp: 0,
+    storageStalls: 0,
+    compactionDenied: 0,
+    cleanupFailed: 0,
+    copiesMissing: 0,
+    snapshotMissing: 0,
+    snapshotDamaged: 0,
+    engineProblem: 0,
+  };
   readonly #rateLimits = new Map<string, RateLimit>();
 
   add(report: ServerReport): void {
@@ -222,8 +259,8 @@ class ReportCounts {
       case "rateLimited":
         this.#rateLimited(report.rate, report.scope);
         return;
-      default: // Other reports occur once, or their subject can be read from the server.
-        return;
+      default: // Other reports of the server occur once, or their subject can be read from the server.
+        if (Object.hasOwn(this.#ofEngine, report.type)) this.#ofEngine[report.type as EngineReport["type"]] += 1;
     }
   }
 
@@ -240,6 +277,7 @@ class ReportCounts {
     for (const reason of keysOf(this.#unauthorized)) {
       observe("hawser.server.authorizations.refused", this.#unauthorized[reason], { reason });
     }
+    for (const type of keysOf(this.#ofEngine)) observe("hawser.server.engine.reports", this.#ofEngine[type], { type });
     for (const { count, ...attributes } of this.#rateLimits.values()) {
       observe("hawser.server.rate_limits", count, attributes);
     }
@@ -262,6 +300,6 @@ function limitOf(limit: string): AttributesOf<"hawser.server.overloads">["limit"
     : "other";
 }
 
-function keysOf<Key extends string>(counts: Readonly<Record<Key, number>>): readonly Key[] {
+function keysOf<Key extends string>(counts: Readonly<Record<Key, unknown>>): readonly Key[] {
   return Object.keys(counts) as Key[];
 }

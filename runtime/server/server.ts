@@ -1,13 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { decodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage } from "../../generated/protocol/messages.ts";
+import type { MemberId } from "../protocol/index.ts";
 import { SessionTable, type TableEffect } from "../protocol/replicated/session-table.ts";
 import { EntryClock } from "../protocol/server/entry-clock.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent, ServerReport } from "../protocol/server/server-events.ts";
+import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { requestHeadOf } from "../protocol/shared/message-head.ts";
+import { canAskToWait } from "../protocol/shared/versions.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { Backlog } from "../shell/backlog.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
 import { limits as telemetryLimits } from "../telemetry/limits.ts";
 import type { Listener, LongFrame, RoutingId } from "../transport/transport.ts";
@@ -16,6 +21,7 @@ import { askHook, checkExposure } from "./access.ts";
 import { Batcher } from "./batcher.ts";
 import {
   type Application,
+  type EngineFigures,
   type Entry,
   type Leadership,
   NotLeaderError,
@@ -25,6 +31,7 @@ import {
 import { lent } from "./lent-memory.ts";
 import { limits } from "./limits.ts";
 import { listenAt } from "./listening.ts";
+import { LoadWatch } from "./load-watch.ts";
 import { readLogEntry } from "./log-reading.ts";
 import { type CheckedServerOptions, checkMembers, checkServerOptions, type ServerOptions } from "./options.ts";
 import { isLedByStranger, type ServedSession, type ServerStatus } from "./server-status.ts";
@@ -39,9 +46,17 @@ import { SnapshotTaker } from "./snapshot-taker.ts";
  * `EngineError` if the store cannot be used. Nothing is left running in these cases.
  */
 export async function startServer(options: ServerOptions): Promise<Server> {
-  const server = new Server(checkServerOptions(options));
+  const server = createServer(options);
   await server.start();
   return server;
+}
+
+/**
+ * Creates a member without starting it; call `server.start()` next. Use this instead of `startServer` if something needs
+ * the server while it loads, such as the admin endpoint or a handler of signals. Throws `InvalidArgumentError`.
+ */
+export function createServer(options: ServerOptions): Server {
+  return new Server(checkServerOptions(options));
 }
 
 /** One running member of a cluster. It connects `ServerEndpoint` and `SessionTable` with a transport and an engine. */
@@ -51,6 +66,7 @@ export class Server implements AsyncDisposable {
   readonly #endpoint: ServerEndpoint;
   readonly #batcher: Batcher;
   readonly #snapshots: SnapshotTaker;
+  readonly #loading: LoadWatch;
   readonly #alarm: Alarm;
   /** Whether clients wait to be admitted, and have done so at every moment since the last deadline. */
   readonly #backlog = new Backlog(() => this.#listener?.arrivals ?? 0);
@@ -61,11 +77,20 @@ export class Server implements AsyncDisposable {
   #addresses: readonly string[] = [];
   #phase: ServerStatus["phase"] = "starting";
   #commitFailureDueAt = Number.NEGATIVE_INFINITY;
+  /** The last commit, if it failed. */
+  #commitFailure: { readonly isStorageFull: boolean; readonly at: number } | undefined;
   #members: CheckedServerOptions["members"];
+  /** Resolves when the start no longer waits for its listeners. */
+  #listening: Promise<unknown> | undefined;
+  /** The error that has stopped the server. */
+  #failure: Error | undefined;
   #stopping: Promise<void> | undefined;
   #isNameTaken = false;
+  #isRestoring = false;
+  /** Whether the engine has asked for a snapshot during the start. */
+  #isSnapshotWanted = false;
 
-  /** Use `startServer` instead of this constructor. */
+  /** Use `startServer` or `createServer` instead of this constructor. */
   constructor(options: CheckedServerOptions) {
     const { telemetry } = options;
     this.#telemetry = telemetry && new ServerTelemetry(telemetry, options.engine, this.#measured());
@@ -73,8 +98,16 @@ export class Server implements AsyncDisposable {
     this.#members = options.members;
     const table = new SessionTable(options.stateMachine);
     this.#state = { table, stateMachine: options.stateMachine };
-    const authorizes = options.authorize !== undefined;
-    this.#endpoint = new ServerEndpoint({ ...options, table, authorizes, unixMs: Date.now, newSessionId: randomUUID });
+    this.#endpoint = new ServerEndpoint({
+      ...options,
+      table,
+      authorizes: options.authorize !== undefined,
+      unixMs: Date.now,
+      newSessionId: randomUUID,
+      isSending: (connectionId) => this.#listener?.isSending?.(connectionId) ?? false,
+      isStorageFull: () => this.#figures.isStorageFull === true,
+    });
+    this.#loading = new LoadWatch(this.#options.onReport);
     const clock = new EntryClock();
     this.#batcher = new Batcher({
       engine: this.#options.engine,
@@ -88,7 +121,8 @@ export class Server implements AsyncDisposable {
     const addEntry = () => {
       if (this.#isLeader) this.#batcher.addEmptyEntry();
     };
-    this.#snapshots = new SnapshotTaker({ ...this.#options, state: this.#state, addEntry });
+    const maySave = () => this.#takesSnapshots && !this.#isRestoring;
+    this.#snapshots = new SnapshotTaker({ ...this.#options, state: this.#state, addEntry, maySave });
     const received = () => this.#traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.#step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
   }
@@ -135,6 +169,9 @@ export class Server implements AsyncDisposable {
   /** The present state of this member. */
   status(): ServerStatus {
     const { memberId, engine } = this.#options;
+    const figures = this.#figures;
+    const loading = this.#loading.status;
+    const commitProblem = this.#commitProblem(figures);
     return {
       memberId,
       address: this.address,
@@ -142,10 +179,21 @@ export class Server implements AsyncDisposable {
       leadership: this.leadership,
       isLedByStranger: isLedByStranger(engine.leadership, this.#members),
       isNameTaken: this.#isNameTaken,
+      ...(loading && { loading }),
+      ...(figures.lacksSnapshot === true && { lacksSnapshot: true }),
+      ...(commitProblem && { commitProblem }),
       appliedIndex: this.appliedIndex,
       committedIndex: engine.committedIndex,
       sessionCount: this.sessionCount,
     };
+  }
+
+  #commitProblem({ isStorageFull, writeWaitMs = 0 }: EngineFigures): ServerStatus["commitProblem"] {
+    if (isStorageFull === true) return "storageFull";
+    if (writeWaitMs >= STALL_MS) return "storageStalls";
+    const failure = this.#commitFailure;
+    if (failure === undefined || performance.now() - failure.at >= limits.commitFailureShownMs) return undefined;
+    return failure.isStorageFull ? "storageFull" : "failed";
   }
 
   /** Index of the last log entry that this member has applied. */
@@ -166,15 +214,48 @@ export class Server implements AsyncDisposable {
     this.#members = checkMembers(members, this.#options.transport);
     // The event is handled later, because `onReport` may have called this method during a step that still sends
     // the old list.
-    queueMicrotask(() => this.#step({ type: "members", members: this.#members }));
+    inMicrotask(() => this.#step({ type: "members", members: this.#members }));
   }
 
-  /** Only `startServer` may call this method. */
+  /** Starts a server that `createServer` has made. Call it once. It rejects as `startServer` does, or after a `stop`. */
   async start(): Promise<void> {
-    const { transport, address, alsoAt, engine } = this.#options;
+    if (this.#listening !== undefined || this.#stopping !== undefined) {
+      throw new InvalidArgumentError("this server was started or stopped before; create a new one to start again");
+    }
+    try {
+      this.#loading.advanced({ step: "opening" });
+      const listening = this.#listen();
+      this.#listening = listening.catch(() => {});
+      await listening;
+      this.#assertStarting();
+      this.#telemetry?.attach();
+      this.#checkExposure();
+      await this.#options.engine.start(this.#application());
+      this.#assertStarting();
+    } catch (error) {
+      if (this.#stopping === undefined) {
+        this.#stopped.reject(error);
+        this.#stopping = this.#close().finally(() => this.#telemetry?.detach());
+      }
+      await this.#stopping;
+      throw error;
+    }
+    this.#loading.ended();
+    this.#phase = "serving";
+    if (this.#isSnapshotWanted) this.#snapshots.request();
+  }
+
+  #assertStarting(): void {
+    if (this.#stopping === undefined) return;
+    throw this.#failure ?? new UnavailableError("the server was stopped before it had started");
+  }
+
+  async #listen(): Promise<void> {
+    const { transport, address, alsoAt } = this.#options;
     const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], {
       connected: (routingId, client) => this.#step({ type: "connected", connectionId: routingId, client }),
       received: (routingId, frame) => this.#received(routingId, frame),
+      progressed: (routingId) => this.#step({ type: "progressed", connectionId: routingId }),
       tooLong: (routingId, frame) => this.#tooLong(routingId, frame),
       lost: (routingId) => this.#step({ type: "connectionLost", connectionId: routingId }),
       refused: (client, reason) => this.#options.onReport({ type: "connectionRefused", client, reason }),
@@ -182,17 +263,6 @@ export class Server implements AsyncDisposable {
     });
     this.#listener = listener;
     this.#addresses = addresses;
-    this.#telemetry?.attach();
-    try {
-      this.#checkExposure();
-      await engine.start(this.#application());
-    } catch (error) {
-      this.#phase = "stopped";
-      this.#telemetry?.detach();
-      await listener.close();
-      throw error;
-    }
-    if (this.#phase === "starting") this.#phase = "serving";
   }
 
   #checkExposure(): void {
@@ -204,8 +274,8 @@ export class Server implements AsyncDisposable {
   }
 
   /**
-   * Stops the server in good order: it accepts no new commands, answers the proposed ones, directs clients to other
-   * members, and releases every resource. Sessions survive in the log. You may call it twice.
+   * Stops the server in good order: it accepts no new commands, answers the proposed ones, hands the leadership over,
+   * directs clients to its successor, and releases every resource. Sessions survive in the log. You may call it twice.
    */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
@@ -219,8 +289,9 @@ export class Server implements AsyncDisposable {
   async #stop(): Promise<void> {
     if (this.#phase === "serving") {
       this.#phase = "draining";
+      this.#step({ type: "leaving" });
       await withTimeout(this.#drain(), limits.drainTimeoutMs);
-      this.#step({ type: "shutdown" });
+      this.#step({ type: "shutdown", successor: await this.#handOver() });
     }
     await this.#release();
     this.#stopped.resolve();
@@ -232,14 +303,32 @@ export class Server implements AsyncDisposable {
     await this.#options.engine.readBarrier().catch(() => {});
   }
 
+  /** Lets another member lead, and returns its name. Without clients nobody needs the name, and `engine.stop` resigns. */
+  async #handOver(): Promise<MemberId | undefined> {
+    const { engine } = this.#options;
+    const versions = [...this.#endpoint.versionsInUse()];
+    if (!this.#isLeader || versions.length === 0 || engine.handOver === undefined) return undefined;
+    const timeoutMs = versions.every(canAskToWait) ? limits.handOverShortTimeoutMs : limits.handOverTimeoutMs;
+    // An engine that breaks its promises must not prevent the stop.
+    const successor = (async () => engine.handOver?.(timeoutMs))().catch(() => undefined);
+    return withTimeout(successor, 2 * timeoutMs);
+  }
+
   async #release(): Promise<void> {
+    await this.#close();
+    await this.#options.engine.stop();
+    this.#telemetry?.detach();
+  }
+
+  /** Ends the server's own work. An engine whose start has failed needs no stop, and may belong to another server. */
+  async #close(): Promise<void> {
     this.#phase = "stopped";
     this.#alarm.clear();
     this.#backlog.stop();
     this.#snapshots.stop();
+    this.#loading.ended();
+    if (this.#listener === undefined) await this.#listening;
     await this.#listener?.close();
-    await this.#options.engine.stop();
-    this.#telemetry?.detach();
   }
 
   /** The figures that telemetry reads from this server. */
@@ -248,6 +337,7 @@ export class Server implements AsyncDisposable {
       memberId: () => this.#options.memberId,
       sessionCount: () => this.sessionCount,
       appliedIndex: () => this.appliedIndex,
+      status: () => this.status(),
       tally: () => this.#endpoint.tally,
       traffic: () => this.#traffic,
       load: () => this.#endpoint.load(),
@@ -261,7 +351,9 @@ export class Server implements AsyncDisposable {
    */
   #reportCommitFailure(error: unknown): void {
     const now = performance.now();
-    if (error instanceof NotLeaderError || now < this.#commitFailureDueAt) return;
+    if (error instanceof NotLeaderError) return;
+    this.#commitFailure = { isStorageFull: error instanceof UnavailableError && error.isStorageFull, at: now };
+    if (now < this.#commitFailureDueAt) return;
     this.#commitFailureDueAt = now + telemetryLimits.logIntervalMs;
     this.#options.onReport({ type: "commitFailed", error });
   }
@@ -270,10 +362,19 @@ export class Server implements AsyncDisposable {
     return this.#options.engine.leadership.role === "leader";
   }
 
+  get #takesSnapshots(): boolean {
+    return this.#phase === "serving" && (this.#isLeader || this.#options.engine.savesOnEveryMember === true);
+  }
+
+  get #figures(): EngineFigures {
+    return this.#options.engine.figures?.() ?? {};
+  }
+
   /** Stops the server because of an error. */
   #fail(error: Error): void {
     if (this.#phase === "stopped") return;
     this.#options.onReport({ type: "failed", error });
+    this.#failure = error;
     this.#stopped.reject(error);
     this.#stopping ??= this.#release();
   }
@@ -282,10 +383,11 @@ export class Server implements AsyncDisposable {
 
   #received(routingId: RoutingId, frame: Uint8Array): void {
     this.#traffic.received(frame);
-    if (this.#phase === "draining") return;
     let event: ServerEvent;
     try {
       const { version, message } = decodeClientMessage(frame);
+      // A client that the former leader has just sent here must get its session, so that it can be sent on.
+      if (this.#phase === "draining" && !(message.type === "ContinueSession" && this.#isLeader)) return;
       // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
       if (holdsQuery(message)) lent(frame);
       event = { type: "received", connectionId: routingId, version, message, byteLength: frame.length };
@@ -310,9 +412,10 @@ export class Server implements AsyncDisposable {
 
   #application(): Application {
     return {
-      onEntry: (entry) => this.#onEntry(entry),
+      onEntry: (entry) => this.#snapshots.reading?.then(() => this.#onEntry(entry)) ?? this.#onEntry(entry),
       onLeadership: (leadership) => {
         this.#batcher.discard();
+        this.#commitFailure = undefined;
         this.#step({ type: "leadership", leadership });
         if (isLedByStranger(leadership, this.#members)) {
           this.#options.onReport({ type: "ledByStranger", leader: leadership.leader });
@@ -325,12 +428,26 @@ export class Server implements AsyncDisposable {
         if (isTaken) this.#options.onReport({ type: "nameTaken" });
       },
       members: () => this.#members,
+      onReport: this.#options.onReport,
+      onProgress: (progress) => {
+        // A member that serves loads only if it has fallen so far behind that it needs a snapshot.
+        const isLoading = this.#phase === "starting" || (this.#phase === "serving" && progress.step === "fetching");
+        if (isLoading) this.#loading.advanced(progress);
+      },
+      requestSnapshot: () => {
+        if (this.#phase === "starting") this.#isSnapshotWanted = true;
+        else this.#snapshots.request();
+      },
     };
   }
 
   async #onSnapshot(snapshot: SnapshotRef): Promise<void> {
-    await restoreSnapshot(this.#state, snapshot);
+    this.#isRestoring = true;
+    await this.#snapshots.reading;
+    await restoreSnapshot(this.#state, this.#phase === "stopped" ? snapshot : this.#loading.watching(snapshot));
+    this.#isRestoring = false;
     this.#snapshots.restored();
+    if (this.#phase !== "starting") this.#loading.ended();
   }
 
   #onEntry(entry: Entry): void | Promise<void> {
@@ -340,12 +457,14 @@ export class Server implements AsyncDisposable {
     const effects = this.#state.table.applyEntry({ index: entry.index, proposedAt, records });
     // Entries that a start applies again were already reported when they were first applied.
     const isPast = this.#phase === "starting";
+    if (isPast) this.#loading.advanced({ step: "replaying" });
+    else this.#loading.ended();
+    this.#commitFailure = undefined;
     this.#step({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
     tracing?.applied(records);
     if (this.#options.refuseEntries.includes(entry.index)) this.#options.onReport(entryRefused(entry.index, effects));
     if (records.length > 0) this.#snapshots.applied(entry.payload.length);
-    const takesSnapshots = this.#phase === "serving" && (this.#isLeader || this.#options.engine.savesOnEveryMember);
-    if (takesSnapshots && this.#snapshots.isDue) return this.#snapshots.take(entry.index);
+    if (this.#takesSnapshots && this.#snapshots.isDue) return this.#snapshots.take(entry.index);
   }
 
   // ---------------------------------------------------------------- effects out
@@ -370,7 +489,7 @@ export class Server implements AsyncDisposable {
       case "propose":
         if (this.#batcher.add(effect.record, now)) return;
         this.#options.onReport({ type: "overloaded", limit: "proposalQueueBytesMax" });
-        queueMicrotask(() =>
+        inMicrotask(() =>
           this.#step({ type: "proposalFailed", record: effect.record, failure: { type: "unavailable" } }),
         );
         return;
@@ -415,25 +534,21 @@ function failureOf(error: unknown): ProposalFailure {
   if (error instanceof NotLeaderError) return { type: "notLeader", leader: error.leader };
   if (!(error instanceof UnavailableError)) return { type: "ambiguous" };
   // The text of the error is not sent to clients, because it may name directories and endpoints.
-  return isForWantOfSpace(error) ? { type: "unavailable", detail: "the disk is full" } : { type: "unavailable" };
+  return error.isStorageFull ? { type: "unavailable", detail: STORAGE_FULL } : { type: "unavailable" };
 }
 
-function isForWantOfSpace(error: Error): boolean {
-  for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
-    if ("code" in cause && cause.code === "ENOSPC") return true;
-  }
-  return false;
-}
+/** A write that lasts this long is a hundred times slower than a slow disk. */
+const STALL_MS = 5_000;
 
 interface Deferred {
   readonly promise: Promise<void>;
   readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 function deferred(): Deferred {
   let resolve = () => {};
-  let reject: (error: Error) => void = () => {};
+  let reject: (error: unknown) => void = () => {};
   const promise = new Promise<void>((onResolve, onReject) => {
     resolve = onResolve;
     reject = onReject;
@@ -443,11 +558,12 @@ function deferred(): Deferred {
   return { promise, resolve, reject };
 }
 
-async function withTimeout(promise: Promise<void>, timeoutMs: number): Promise<void> {
+async function withTimeout<Result>(promise: Promise<Result>, timeoutMs: number): Promise<Result | undefined> {
   let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, timeoutMs);
+  const timeout = new Promise<undefined>((resolve) => {
+    timer = setTimeout(() => resolve(undefined), timeoutMs);
   });
-  await Promise.race([promise, timeout]);
+  const result = await Promise.race([promise, timeout]);
   clearTimeout(timer);
+  return result;
 }

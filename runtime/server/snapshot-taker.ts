@@ -1,5 +1,6 @@
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
+import { inNextTurn } from "../shell/next-turn.ts";
 import type { ConsensusEngine } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
@@ -14,6 +15,8 @@ export interface SnapshotTakerOptions {
   readonly onReport: (report: ServerReport) => void;
   /** Tries to add an entry to the log. */
   readonly addEntry: () => void;
+  /** Whether this member may save a snapshot of its present state. */
+  readonly maySave: () => boolean;
 }
 
 /**
@@ -29,6 +32,11 @@ export interface SnapshotTakerOptions {
 export class SnapshotTaker {
   readonly #options: SnapshotTakerOptions;
   readonly #alarm = new Alarm(() => this.#lookAtStateMachine());
+  readonly #requestAlarm = new Alarm(() => this.#takeRequested());
+  #isRequested = false;
+  /** The next requested snapshot is not taken before this instant. */
+  #requestDueAt = Number.NEGATIVE_INFINITY;
+  #reading: Promise<void> | undefined;
   #entries = 0;
   #bytes = 0;
   #isRunning = false;
@@ -61,19 +69,48 @@ export class SnapshotTaker {
     return performance.now() >= this.#restsUntil;
   }
 
+  /** While the state machine returns its state for a requested snapshot, the state must not change until this resolves. */
+  get reading(): Promise<void> | undefined {
+    return this.#reading;
+  }
+
+  /** Takes a snapshot soon, although none is due and no entry may follow. */
+  request(): void {
+    if (this.#isRequested) return;
+    this.#isRequested = true;
+    inNextTurn(() => this.#takeRequested());
+  }
+
+  #takeRequested(): void {
+    const { state, maySave } = this.#options;
+    const index = state.table.appliedIndex;
+    const now = performance.now();
+    if (this.#isStopped) return;
+    if (this.#isRunning || now < this.#requestDueAt) {
+      this.#requestAlarm.set(this.#isRunning ? now + SHORT_MS : this.#requestDueAt);
+      return;
+    }
+    this.#isRequested = false;
+    if (index === 0 || !maySave()) return;
+    this.#requestDueAt = now + SHORT_MS;
+    this.#reading = this.take(index)?.then(() => {
+      this.#reading = undefined;
+    });
+  }
+
   /** Stores the state after entry `index`. If this returns a promise, no entry may be applied until it has resolved. */
-  take(index: number): void | Promise<void> {
+  take(index: number): Promise<void> | undefined {
     this.restored();
     let view: StateView;
     try {
       view = viewOf(this.#options.state);
     } catch (error) {
       this.#options.onReport({ type: "snapshotFailed", index, error });
-      return;
+      return undefined;
     }
     this.#isRunning = true;
     const read = new Promise<void>((resolve) => void this.#save(index, view, resolve));
-    if (!view.isStable) return read;
+    return view.isStable ? undefined : read;
   }
 
   async #save(index: number, view: StateView, read: () => void): Promise<void> {
@@ -98,6 +135,7 @@ export class SnapshotTaker {
   stop(): void {
     this.#isStopped = true;
     this.#alarm.clear();
+    this.#requestAlarm.clear();
     this.#giveUp();
   }
 

@@ -5,7 +5,7 @@ import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { TableView } from "../protocol/replicated/table-view.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
-import { keptBytes } from "../protocol/shared/own-bytes.ts";
+import { isBytes, keptBytes } from "../protocol/shared/own-bytes.ts";
 import { EngineError, type SnapshotRef } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { readSnapshotChunk } from "./log-reading.ts";
@@ -92,8 +92,8 @@ class RecordPacker {
 }
 
 function stateRecord(chunk: Uint8Array): SnapshotRecord {
-  if (!(chunk instanceof Uint8Array) || chunk.length > sharedLimits.payloadBytesMax) {
-    const what = chunk instanceof Uint8Array ? `${chunk.length} bytes` : typeof chunk;
+  if (!isBytes(chunk) || chunk.length > sharedLimits.payloadBytesMax) {
+    const what = isBytes(chunk) ? `${chunk.length} bytes` : typeof chunk;
     throw new TypeError(`a chunk of the state is ${what}, it must be at most ${sharedLimits.payloadBytesMax} bytes`);
   }
   // The chunk is copied, because the state machine may reuse its buffer for the next one before both are encoded.

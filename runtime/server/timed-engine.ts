@@ -1,5 +1,6 @@
+import type { MemberId } from "../protocol/index.ts";
 import type { Recorder } from "../telemetry/telemetry.ts";
-import type { Application, ConsensusEngine, Entry, Leadership, LogPosition } from "./consensus.ts";
+import type { Application, ConsensusEngine, EngineFigures, Entry, Leadership, LogPosition } from "./consensus.ts";
 
 /** Records how long an engine's operations take, and whether they succeeded. */
 export interface EngineTimes {
@@ -53,19 +54,15 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.savesOnEveryMember;
   }
 
-  /** Length of the last snapshot, or of the part that the engine has read; `undefined` before the first. */
+  /** Length of the last snapshot, or of the part that the engine has read if that is longer; `undefined` before the first. */
   get snapshotBytes(): number | undefined {
     return this.#snapshotBytes;
   }
 
   start(application: Application): Promise<void> {
     return this.#engine.start({
+      ...application,
       onEntry: (entry) => this.#onEntry(application, entry),
-      onLeadership: (leadership) => application.onLeadership(leadership),
-      onSnapshot: (snapshot) => application.onSnapshot(snapshot),
-      onFatal: (error) => application.onFatal(error),
-      onNameTaken: (isTaken) => application.onNameTaken?.(isTaken),
-      members: () => application.members?.() ?? [],
     });
   }
 
@@ -82,6 +79,14 @@ export class TimedEngine implements ConsensusEngine {
     return timed(saved, (seconds, isDone) => this.#times().savedSnapshot(seconds, isDone));
   }
 
+  figures(): EngineFigures {
+    return this.#engine.figures?.() ?? {};
+  }
+
+  async handOver(timeoutMs: number): Promise<MemberId | undefined> {
+    return this.#engine.handOver?.(timeoutMs);
+  }
+
   stop(): Promise<void> {
     return this.#engine.stop();
   }
@@ -93,8 +98,10 @@ export class TimedEngine implements ConsensusEngine {
         byteLength += chunk.length;
         yield chunk;
       }
-    } finally {
       this.#snapshotBytes = byteLength;
+    } finally {
+      // The engine may have given up early, and the state is no shorter for that.
+      this.#snapshotBytes = Math.max(this.#snapshotBytes ?? 0, byteLength);
     }
   }
 

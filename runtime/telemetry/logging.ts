@@ -216,6 +216,52 @@ const serverLines: Lines<ServerReport> = {
     message: "a snapshot could not be stored",
     fields: ({ index, error }) => ({ index, error: { ...classOf(error), message: messageOf(error) } }),
   },
+  loadingStalls: {
+    level: "error",
+    message: "the server is still loading, and makes no progress",
+    fields: ({ step, idleMs }) => ({ step, idleMs }),
+  },
+  storeCreated: {
+    level: "info",
+    message: "there was no store, so the service begins empty",
+    fields: ({ place }) => ({ place }),
+  },
+  storageFillsUp: {
+    level: "warn",
+    message: "the store fills up, and refuses all commands at its quota",
+    fields: ({ storageBytes, storageQuotaBytes }) => ({ storageBytes, storageQuotaBytes }),
+  },
+  storageStalls: {
+    level: "error",
+    message: "a write to the store does not end, and commands wait for it",
+    fields: ({ waitedMs }) => ({ waitedMs }),
+  },
+  compactionDenied: {
+    level: "warn",
+    message: "the history of the store cannot be deleted, so the store grows",
+    fields: ({ message }) => ({ problem: message }),
+  },
+  cleanupFailed: {
+    level: "warn",
+    message: "data that a snapshot replaces could not be deleted",
+    fields: ({ error }) => ({ error: { ...classOf(error), message: messageOf(error) } }),
+  },
+  copiesMissing: {
+    level: "error",
+    message: "fewer than two members store snapshots, so the log grows",
+    fields: ({ storageBytes }) => ({ storageBytes }),
+  },
+  snapshotMissing: {
+    level: "error",
+    message: "this member cannot get the snapshot that it needs",
+    fields: ({ problem }) => ({ problem }),
+  },
+  snapshotDamaged: {
+    level: "error",
+    message: "a snapshot on this member's disk was damaged, and is deleted",
+    fields: ({ index }) => ({ index }),
+  },
+  engineProblem: { level: "warn", message: "the engine has a problem", fields: ({ problem }) => ({ problem }) },
   overloaded: {
     level: "warn",
     message: "a limit was met",

@@ -213,6 +213,66 @@ export const serverMetrics = {
       "Greatest length of a snapshot. Only engines with a limit have this figure, such as the one on etcd. It has 64 MiB there, or what fits on the server's disk.",
     attributes: {},
   },
+  "hawser.server.snapshot.responsible": {
+    kind: "updowncounter",
+    unit: "{member}",
+    description: "1 if this member takes snapshots: it leads, or keeps them on its own disk. Else 0.",
+    attributes: {},
+  },
+  "hawser.server.storage.size": {
+    kind: "gauge",
+    unit: "By",
+    description: "Size of the engine's store, as it counts against storage.limit.",
+    attributes: {},
+  },
+  "hawser.server.storage.limit": {
+    kind: "gauge",
+    unit: "By",
+    description: "The size at which the store refuses commands: the quota of etcd, or what fits on the disk.",
+    attributes: {},
+  },
+  "hawser.server.problems": {
+    kind: "gauge",
+    unit: "{problem}",
+    description:
+      "1 while this member has the problem, else 0. storage_full: the store refuses writes for lack of space; storage_stalls: a write has lasted for 5 s; copies_missing: too few members store snapshots, so the log grows; snapshot_missing: the member cannot get the snapshot that it needs; loading_stalls: loading makes no progress; no_leader: the member has started and knows no leader; name_taken: another process runs under its name; led_by_stranger: the leader is not among its members.",
+    attributes: {
+      problem: [
+        "storage_full",
+        "storage_stalls",
+        "copies_missing",
+        "snapshot_missing",
+        "loading_stalls",
+        "no_leader",
+        "name_taken",
+        "led_by_stranger",
+      ],
+    },
+  },
+  "hawser.server.engine.reports": {
+    kind: "counter",
+    unit: "{report}",
+    description: "Reports of the engine about its store, by their type. The log of the server has the details.",
+    attributes: {
+      type: [
+        "storeCreated",
+        "storageFillsUp",
+        "storageStalls",
+        "compactionDenied",
+        "cleanupFailed",
+        "copiesMissing",
+        "snapshotMissing",
+        "snapshotDamaged",
+        "engineProblem",
+      ],
+    },
+  },
+  "hawser.server.loading": {
+    kind: "updowncounter",
+    unit: "{member}",
+    description: "1 while this member loads its state, else 0.",
+    attributes: {},
+  },
   "hawser.server.connections": {
     kind: "updowncounter",
     unit: "{connection}",

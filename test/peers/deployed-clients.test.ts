@@ -33,7 +33,7 @@ test.each(cases)("a client in $kind over $transport outlives $signal", async (wo
   const server = new ChildServer(new URL("../service/journal.child.ts", import.meta.url), [address, directory, "50"]);
   await server.start();
   onTestFinished(() => void server.end("SIGKILL"));
-  const client = new ConnectedClient(kind, transports[transport](), { "node-1": address });
+  const client = new ConnectedClient(kind, transports[transport](), { "node-1": address }, 500);
   onTestFinished(() => client.close());
 
   const lines: string[] = [];
@@ -45,6 +45,8 @@ test.each(cases)("a client in $kind over $transport outlives $signal", async (wo
   const meanwhile = Array.from({ length: 10 }, (_, count) => submit(`meanwhile-${count}`));
   await server.end(signal);
   const away = submit("away");
+  // The client in TypeScript would give up 5 s after this message.
+  expect(client.farewells).toEqual([]);
   await server.start();
   await Promise.all([...meanwhile, away]);
   for (let count = 0; count < 5; count++) await submit(`after-${count}`);

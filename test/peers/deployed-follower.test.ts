@@ -46,7 +46,7 @@ test.each([
     const client = new ConnectedClient("typescript", createTransport(), { a: server.address });
     onTestFinished(() => client.close());
     await until(() => client.dials > dials);
-    // Each connection brings a keep-alive, a request, and the same again after the refusal.
-    expect(transport.frames).toBeLessThanOrEqual(3 * client.dials);
+    // Each connection brings a request, and the same again after the refusal.
+    expect(transport.frames).toBeLessThanOrEqual(2 * client.dials);
   },
 );

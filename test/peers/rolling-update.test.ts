@@ -1,5 +1,5 @@
 import { connect } from "hawser/client";
-import { type Server, startServer } from "hawser/server";
+import { limits, type Server, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { createZeromqTransport } from "hawser/transport/zeromq";
 import { createZmtpTransport } from "hawser/transport/zmtp";
@@ -10,17 +10,20 @@ import { describeWithEtcd, newPrefix, startEtcd } from "../support/real-etcd.ts"
 import { until } from "../support/until.ts";
 import { ConnectedClient } from "./connected-client.ts";
 
-/**
- * Restarts every server of a cluster, one after the other, the leader first. The deployed client in TypeScript is not
- * tested here, because it only asks one member and gives up when another leads.
- */
+/** Restarts the leader of a cluster three times, and then a follower. */
 describeWithEtcd("while a cluster is updated", () => {
   test.each([
-    ["zmtp", createZmtpTransport],
-    ["zeromq", createZeromqTransport],
-  ] as const)("a deployed client in Scala goes on over %s", async (_name, createTransport) => {
+    ["scala", "zmtp", createZmtpTransport],
+    ["scala", "zeromq", createZeromqTransport],
+    ["typescript", "zmtp", createZmtpTransport],
+    ["typescript", "zeromq", createZeromqTransport],
+  ] as const)("a deployed client in %s goes on over %s", async (kind, _name, createTransport) => {
     const { endpoints } = await startEtcd(1);
     const prefix = newPrefix();
+    // A busy machine must not make the hand-over late.
+    const { handOverTimeoutMs } = limits;
+    Object.assign(limits, { handOverTimeoutMs: 60_000 });
+    onTestFinished(() => void Object.assign(limits, { handOverTimeoutMs }));
     const addresses: Record<string, string> = {};
     for (const memberId of ["a", "b", "c"]) addresses[memberId] = `tcp://127.0.0.1:${await freePort()}`;
     const servers = new Map<string, Server>();
@@ -31,7 +34,7 @@ describeWithEtcd("while a cluster is updated", () => {
       const server = await startServer({
         memberId,
         address: addresses[memberId] ?? "",
-        engine: etcdEngine({ memberId, endpoints, prefix }),
+        engine: etcdEngine({ memberId, endpoints, prefix, electionTimeoutMs: 60_000 }),
         stateMachine: new Journal(),
         transport: createTransport(),
       });
@@ -41,7 +44,9 @@ describeWithEtcd("while a cluster is updated", () => {
     for (const memberId of Object.keys(addresses)) await start(memberId);
     await until(() => leader() !== undefined);
 
-    const client = new ConnectedClient("scala", createTransport(), addresses);
+    // The client in TypeScript connects only if its list begins with the leader.
+    const first = leader() ?? "";
+    const client = new ConnectedClient(kind, createTransport(), { [first]: addresses[first] ?? "", ...addresses });
     onTestFinished(() => client.close());
     const lines: string[] = [];
     let isOver = false;
@@ -51,11 +56,14 @@ describeWithEtcd("while a cluster is updated", () => {
         await client.submit(Buffer.from(lines.at(-1) ?? ""));
       }
     })();
-    const first = leader() ?? "";
-    for (const memberId of [first, ...Object.keys(addresses).filter((other) => other !== first)]) {
+    const successors: (string | undefined)[] = [];
+    for (const isLeader of [true, true, true, false]) {
       const before = lines.length;
-      await until(() => lines.length > before + 5);
+      await Promise.race([working, until(() => lines.length > before + 5)]);
+      const memberId = Object.keys(addresses).find((name) => (name === leader()) === isLeader) ?? "";
       await servers.get(memberId)?.stop();
+      await until(() => leader() !== undefined);
+      if (isLeader) successors.push(leader());
       await start(memberId);
     }
     const last = lines.length;
@@ -64,6 +72,7 @@ describeWithEtcd("while a cluster is updated", () => {
     await working;
 
     expect(client.ended).toBeUndefined();
+    expect(client.farewells).toEqual(successors);
     const reader = await connect({ members: addresses });
     const journal = await readJournal(async (text) => Buffer.from(await reader.query(Buffer.from(text))).toString());
     await reader.close();

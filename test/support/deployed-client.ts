@@ -19,37 +19,48 @@ export type PeerEffect =
   | { readonly type: "dial"; readonly memberId: string }
   | { readonly type: "send"; readonly message: ClientMessage }
   | { readonly type: "answered"; readonly requestId: number; readonly result: Uint8Array | undefined }
+  /** The client has not taken the command that was just submitted, and has given it no request id. */
+  | { readonly type: "refused" }
   /** The client has stopped for good. Pending calls never end. */
   | { readonly type: "ended"; readonly reason: string };
 
 /** Time after which deployed clients reconnect. */
 export const RECONNECT_MS = 100;
-/** After this time without an answer, the Scala client tries the next member, and the TypeScript client sends again. */
+/** After this time without an answer to its handshake, a client counts a member as failed. */
 const PATIENCE_MS = 5_000;
-/** Number of attempts after which the TypeScript client gives up its session. */
-const ATTEMPTS_MAX = 3;
+/** After this time without an answer, a client with default options sends its commands again. */
+const RESEND_MS = 10_000;
 
 export class DeployedClient {
   readonly #kind: ClientKind;
   readonly #members: readonly string[];
+  readonly #resendMs: number;
   readonly #pending = new Map<number, Uint8Array>();
+  /** The member that the client is connected to. */
   #memberAt = 0;
+  /** The member that the TypeScript client believes to ask. It moves on without connecting to another address. */
+  #believedAt = 0;
   #sessionId: string | undefined;
   #isAttached = false;
   #nonce = 0n;
   #lastRequestId = 0;
-  #attempts = 0;
   #dueAt: number | undefined;
   #effects: PeerEffect[] = [];
   hasEnded = false;
 
-  constructor(kind: ClientKind, members: readonly string[]) {
+  constructor(kind: ClientKind, members: readonly string[], resendMs: number = RESEND_MS) {
+    this.#resendMs = resendMs;
     this.#kind = kind;
     this.#members = members;
   }
 
   get nextDeadline(): number | undefined {
     return this.hasEnded ? undefined : this.#dueAt;
+  }
+
+  /** Whether a command that is submitted now is refused. */
+  get refusesCommands(): boolean {
+    return this.#kind === "typescript" && this.#sessionId !== undefined && !this.#isAttached;
   }
 
   step(event: PeerEvent, now: number): readonly PeerEffect[] {
@@ -64,6 +75,10 @@ export class DeployedClient {
         this.#dial(now);
         return;
       case "submit":
+        if (this.refusesCommands) {
+          this.#effects.push({ type: "refused" });
+          return;
+        }
         this.#lastRequestId += 1;
         this.#pending.set(this.#lastRequestId, event.payload);
         if (this.#isAttached) this.#request(this.#lastRequestId, event.payload, now);
@@ -91,9 +106,10 @@ export class DeployedClient {
       this.#dueAt = patienceEndsAt ?? this.#dueAt;
       return;
     }
-    // The library reconnects by itself, and the client continues as if nothing had happened.
+    // The library reconnects by itself. The client does not notice, and sends nothing before its next repetition.
     this.#effects.push({ type: "dial", memberId: this.#members[this.#memberAt] ?? "" });
-    this.#send({ type: "KeepAlive", timestamp: 0 });
+    // A handshake that was sent as the connection ended still waits in the library's queue.
+    if (!this.#isAttached) this.#handshake();
   }
 
   #received(message: ServerMessage, now: number): void {
@@ -123,27 +139,31 @@ export class DeployedClient {
   }
 
   #rejected(message: ServerMessage & { readonly type: "SessionRejected" }, now: number): void {
+    if (this.#isAttached || message.nonce !== this.#nonce) return;
+    const leaderAt = this.#members.indexOf(message.leaderId ?? "");
     if (message.reason !== "NotLeader") {
       this.#end(message.reason);
     } else if (this.#kind === "scala") {
-      const leaderAt = this.#members.indexOf(message.leaderId ?? "");
       this.#memberAt = leaderAt >= 0 ? leaderAt : (this.#memberAt + 1) % this.#members.length;
       this.#dial(now);
-    } else if (this.#sessionId !== undefined && ++this.#attempts >= ATTEMPTS_MAX) {
-      this.#end("no member of the cluster was reached");
+    } else if (leaderAt < 0) {
+      this.#askNext(now);
     } else {
       // The client never connects to the leader that it was told, but asks again at once over the same connection.
+      this.#believedAt = leaderAt;
       this.#greet(now);
     }
   }
 
   #closed({ reason, leaderId }: ServerMessage & { readonly type: "SessionClosed" }, now: number): void {
+    if (this.#kind === "typescript" && !this.#isAttached) return;
     this.#isAttached = false;
     if (reason === "NotLeaderAnymore") {
       const leaderAt = this.#members.indexOf(leaderId ?? "");
-      if (this.#kind === "scala" && leaderAt >= 0) this.#memberAt = leaderAt;
-      if (this.#kind === "scala") this.#dial(now);
-      else this.#greet(now);
+      // Only this message makes the TypeScript client change its address. Without a name it takes its first member.
+      if (leaderAt >= 0) this.#memberAt = leaderAt;
+      else if (this.#kind === "typescript") this.#memberAt = 0;
+      this.#dial(now);
     } else if (reason === "SessionError" && this.#kind === "scala") {
       this.#dial(now);
     } else {
@@ -153,20 +173,19 @@ export class DeployedClient {
 
   #attached(now: number): void {
     this.#isAttached = true;
-    this.#attempts = 0;
     this.#dueAt = undefined;
     for (const [requestId, payload] of this.#pending) this.#request(requestId, payload, now);
   }
 
   #answered(requestId: number, result: Uint8Array | undefined): void {
     if (this.#pending.delete(requestId)) this.#effects.push({ type: "answered", requestId, result });
-    if (this.#pending.size === 0) this.#dueAt = undefined;
+    if (this.#pending.size === 0 && this.#isAttached) this.#dueAt = undefined;
   }
 
   #request(requestId: number, payload: Uint8Array, now: number): void {
     const lowestPendingRequestId = Math.min(...this.#pending.keys());
     this.#send({ type: "ClientRequest", requestId, lowestPendingRequestId, payload, createdAt: 0 });
-    this.#dueAt = now + PATIENCE_MS;
+    this.#dueAt ??= now + this.#resendMs;
   }
 
   #sendAgain(now: number): void {
@@ -175,25 +194,36 @@ export class DeployedClient {
   }
 
   #askNext(now: number): void {
-    this.#memberAt = (this.#memberAt + 1) % this.#members.length;
-    this.#dial(now);
+    if (this.#kind === "scala") {
+      this.#memberAt = (this.#memberAt + 1) % this.#members.length;
+      this.#dial(now);
+    } else if (++this.#believedAt < this.#members.length) {
+      this.#greet(now);
+    } else {
+      this.#end("no member of the cluster was reached");
+    }
   }
 
   #dial(now: number): void {
+    this.#believedAt = this.#memberAt;
     this.#effects.push({ type: "dial", memberId: this.#members[this.#memberAt] ?? "" });
     this.#greet(now);
   }
 
   #greet(now: number): void {
-    const sessionId = this.#sessionId;
     this.#nonce += 1n;
+    this.#handshake();
+    this.#dueAt = now + PATIENCE_MS;
+  }
+
+  #handshake(): void {
+    const sessionId = this.#sessionId;
     const nonce = this.#nonce;
     this.#send(
       sessionId === undefined
         ? { type: "CreateSession", capabilities: { deployed: this.#kind }, nonce }
         : { type: "ContinueSession", sessionId, nonce },
     );
-    this.#dueAt = now + PATIENCE_MS;
   }
 
   #end(reason: string): void {

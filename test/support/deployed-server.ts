@@ -42,7 +42,7 @@ export class DeployedServerManner {
       // A deployed server does not answer a client that closes its session. hawser sends this message to redirect
       // clients.
       if (!wasAttached && message.reason === "Shutdown") return undefined;
-      if (this.isStopping) return { ...message, reason: "Shutdown" };
+      if (this.isStopping) return { type: "SessionClosed", reason: "Shutdown" };
     }
     return message;
   }

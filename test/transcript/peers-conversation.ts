@@ -23,13 +23,15 @@ import { arrow, formatClientMessage, formatServerMessage, formatValue, words } f
  *     submit PAYLOAD                the application submits a command
  *     close                         it closes its client, which is hawser's
  *     stop a, kill a, start a       a server is stopped in good order, dies, or is started again; the others lead on as before
+ *     hand over a b                 a is stopped in good order, and knows by then that b leads
  *     stall, go on                  what is proposed waits, until it goes on
  *     advance 10s                   time passes
+ *     quietly advance 10s           the same, without the attempts to connect
  */
 export function peersConversation(): (command: string) => readonly string[] {
   const stage = new Stage();
   return (command) => {
-    const [verb = "", argument = ""] = words(command);
+    const [verb = "", argument = "", former = "", successor = ""] = words(command);
     const { client } = stage;
     if (verb === "servers") stage.begin(argument === "deployed");
     else if (verb === "client") stage.client = clientOf(argument, stage);
@@ -37,12 +39,14 @@ export function peersConversation(): (command: string) => readonly string[] {
     else if (verb === "submit") client?.submit(Buffer.from(argument));
     else if (verb === "close") client?.close?.();
     else if (verb === "stop" || verb === "kill") stage.member(argument).end(verb === "stop");
+    else if (verb === "hand") stage.handOver(former, successor);
     else if (verb === "start") stage.member(argument).start();
     else if (verb === "stall") stage.isStalled = true;
     else if (command === "go on") stage.goOn();
     else if (verb === "advance") stage.advance(parseDuration(argument));
+    else if (verb === "quietly") stage.advance(parseDuration(former));
     else throw new Error(`"${command}" is no command of a conversation between peers`);
-    return stage.take();
+    return stage.take().filter((line) => verb !== "quietly" || !/ (dials \w+|loses the connection)$/.test(line));
   };
 }
 
@@ -90,6 +94,11 @@ class Stage {
   lead(leader: string): void {
     this.leader = leader;
     for (const member of this.#members) member.follow();
+  }
+
+  handOver(former: string, successor: string): void {
+    this.member(former).end(true, successor);
+    this.lead(successor);
   }
 
   say(text: string): void {
@@ -232,9 +241,10 @@ class StagedMember {
     this.follow();
   }
 
-  end(isInGoodOrder: boolean): void {
+  end(isInGoodOrder: boolean, successor?: string): void {
     if (this.#manner !== undefined) this.#manner.isStopping = true;
-    if (isInGoodOrder) this.#step({ type: "shutdown" });
+    // A deployed server that stops tells its clients in any case, which hawser's server does only with a successor.
+    if (isInGoodOrder) this.#step({ type: "shutdown", successor: this.#isDeployed ? this.memberId : successor });
     this.isUp = false;
     this.#stage.gone(this);
   }
@@ -319,6 +329,7 @@ function deployedClient(kind: ClientKind, stage: Stage): StagedClient {
       if (effect.type === "dial") stage.dial(effect.memberId);
       else if (effect.type === "send") stage.send(1, effect.message);
       else if (effect.type === "ended") stage.say(`ends for good: ${effect.reason}`);
+      else if (effect.type === "refused") stage.say("refuses the command, because it is reconnecting");
       else stage.say(`command ${effect.requestId} has ${effect.result ? formatValue(effect.result) : "no result"}`);
     }
   };

@@ -22,7 +22,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  * The commands of a server's conversation. Connections are numbers, session ids are s1, s2, …, and what is proposed
  * waits until it is committed. The application is the notebook, this member is node-1, and the cluster has node-2 too.
  *
- *     with OPTION=NUMBER      comes first: an option that is not the usual one, such as protocolVersionMax=1
+ *     with OPTION=NUMBER      comes first: an option or limit that is not the usual one, such as protocolVersionMax=1
  *     lead TERM               the engine makes this member the leader
  *     follow [MEMBER]         the engine makes it a follower, of MEMBER if that is known
  *     1 -> MESSAGE            a client's message arrives on connection 1, in version 1
@@ -44,7 +44,10 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     member node-2           what follows happens to another member, which has applied the same log; the former one is gone
  *     sessions                lists them
  *     members a@ADDRESS,…     clients reach the members of the cluster elsewhere
- *     shutdown                the server goes down
+ *     sending 1, arrived 1    long frames are on their way to the client of connection 1, and no longer
+ *     progressed 1            more of a long frame has come from that client
+ *     leaving                 the server begins to stop
+ *     shutdown [MEMBER]       the server goes down, and knows that MEMBER leads now
  */
 export function serverConversation(): (command: string) => readonly string[] {
   let now = 0;
@@ -52,6 +55,7 @@ export function serverConversation(): (command: string) => readonly string[] {
   let lastSession = 0;
   let lastReadId = 0;
   const proposals: LogRecord[] = [];
+  const sending = new Set<number>();
   let notebook = new Notebook();
   let table = new SessionTable(notebook);
   let options: ServerEndpointOptions = {
@@ -64,6 +68,7 @@ export function serverConversation(): (command: string) => readonly string[] {
     sessionTimeoutMs: limits.sessionTimeoutMs,
     resendAfterMs: limits.resendAfterMs,
     unixMs: () => now,
+    isSending: (connectionId) => sending.has(connectionId),
     newSessionId: () => {
       lastSession += 1;
       return `s${lastSession}`;
@@ -137,7 +142,7 @@ export function serverConversation(): (command: string) => readonly string[] {
       case "with": {
         const settings = words(command).map((word) => word.split("="));
         const changes = Object.fromEntries(settings.slice(1).map(([name, value]) => [name, Number(value)]));
-        options = { ...options, ...changes };
+        options = { ...options, ...changes, limits: { ...limits, ...changes } };
         endpoint = new ServerEndpoint(options);
         return [];
       }
@@ -188,8 +193,16 @@ export function serverConversation(): (command: string) => readonly string[] {
         return step({ type: argument === "fails" ? "readFailed" : "readReady", readId: lastReadId });
       case "advance":
         return advance(parseDuration(argument ?? ""));
+      case "sending":
+      case "arrived":
+        sending[verb === "sending" ? "add" : "delete"](Number(argument));
+        return [];
+      case "progressed":
+        return step({ type: "progressed", connectionId: Number(argument) });
+      case "leaving":
+        return step({ type: "leaving" });
       case "shutdown":
-        return step({ type: "shutdown" });
+        return step({ type: "shutdown", successor: argument });
       default:
         throw new Error(`"${command}" is no command of a server's conversation`);
     }

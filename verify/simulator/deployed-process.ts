@@ -96,7 +96,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
 
   #act(): void {
     if (this.#isDone || this.#core.hasEnded) return;
-    if (this.#open.size === 0) this.#submit();
+    if (this.#open.size === 0 && !this.#core.refusesCommands) this.#submit();
     this.after(this.world.chance.around(this.world.profile.thinkMs), () => this.#act());
   }
 
@@ -126,7 +126,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
       if (effect.type === "dial") this.#dial(effect.memberId);
       else if (effect.type === "send") this.link?.sendUp(encodeClientMessage(effect.message, 1));
       else if (effect.type === "answered") this.#answered(effect.requestId, effect.result);
-      else this.#ended(effect.reason);
+      else if (effect.type === "ended") this.#ended(effect.reason);
     }
     this.arm();
   }

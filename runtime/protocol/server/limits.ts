@@ -32,6 +32,11 @@ export class ServerEndpointLimits {
   /** Bytes of the payloads in such a record, for the same reason. A longer command gets its own record. */
   readonly runBytesMax: number = 64 * KiB;
 
+  /** An answer of this length is not sent again while it is on its way. A shorter one takes no time even on a slow link. */
+  readonly longAnswerBytesMin: number = 4 * KiB;
+  /** Number of a connection's long answers that are remembered for that purpose. This many fill its queue. */
+  readonly longAnswersMax: number = 2_048;
+
   /** How long a client should wait after a server could not take a request. */
   readonly retryAfterMs: number = 500;
   /**

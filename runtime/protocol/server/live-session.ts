@@ -40,6 +40,8 @@ export class LiveSession {
   ackedRequestId: RequestId = 0;
   /** The acknowledgement on its way into the log. Later ones wait for it and are then proposed together. */
   proposedAckId: RequestId | undefined = undefined;
+  /** The commands and queries whose long answers were sent over the present connection, oldest first. */
+  longAnswers: Set<RequestId | string> | undefined = undefined;
   /**
    * Commands that the server did not take but that may come again. Commands with higher ids must wait for them, so that
    * all are applied in order.
@@ -90,6 +92,7 @@ export class LiveSession {
   /** Notes that the session has no connection, and frees the memory that an idle session does not need. */
   detached(): void {
     this.connection = undefined;
+    this.longAnswers = undefined;
     if (this.proposalCount === 0) this.#proposals = undefined;
   }
 }

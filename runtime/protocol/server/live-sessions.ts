@@ -135,6 +135,7 @@ export class LiveSessions {
     if (this.of(connectionId) !== session) this.detach(connectionId);
     this.connections.attached(recipient, session, nonce);
     session.connection = recipient;
+    session.longAnswers = undefined;
     this.renew(session, now);
   }
 

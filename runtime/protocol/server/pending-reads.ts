@@ -10,6 +10,7 @@ export type PendingRead =
       readonly sessionId: SessionId;
       readonly correlationId: CorrelationId;
       readonly payload: Uint8Array;
+      readonly createdAt: number;
     }
   | {
       readonly type: "continue";

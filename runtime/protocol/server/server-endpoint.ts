@@ -1,12 +1,14 @@
 import type { EndReason, LogRecord } from "../../../generated/log/messages.ts";
-import type { ClientMessage, MemberId, SessionCloseReason } from "../../../generated/protocol/messages.ts";
+import type { ClientMessage, MemberId } from "../../../generated/protocol/messages.ts";
 import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
 import { canAskToWait } from "../shared/versions.ts";
 import { ClientAccounts, type Excess } from "./client-accounts.ts";
+import { Farewells } from "./farewells.ts";
 import { HeldMessages } from "./held-messages.ts";
 import { limits, type ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import { LiveSessions } from "./live-sessions.ts";
+import { LongAnswers } from "./long-answers.ts";
 import { PendingReads } from "./pending-reads.ts";
 import type {
   ConnectionId,
@@ -50,6 +52,7 @@ import { type SessionStatus, sessionStatuses } from "./session-status.ts";
  * which is that of the answer to its handshake. Only the next handshake may use another.
  */
 export class ServerEndpoint {
+  readonly #memberId: MemberId;
   readonly #table: SessionTable;
   readonly #accounts: ClientAccounts;
   readonly #limits: ServerEndpointLimits;
@@ -60,17 +63,21 @@ export class ServerEndpoint {
   readonly #handshakes: ServerHandshakes;
   readonly #requests: SessionRequests;
   readonly #held: HeldMessages;
+  readonly #farewells: Farewells;
   /** This member's role; `undefined` until the engine has started. */
   #role: Role | undefined;
+  #isLeaving = false;
   #now = 0;
 
   constructor(options: ServerEndpointOptions) {
-    this.#table = options.table;
+    const { memberId, table, isSending = () => false } = options;
+    this.#memberId = memberId;
+    this.#table = table;
     this.#limits = options.limits ?? limits;
     this.#output = new ServerOutput(this.#limits);
     this.#reads = new PendingReads(this.#output);
     this.#held = new HeldMessages(this.#limits);
-    this.#delivery = new ServerRequestDelivery({ ...options, limits: this.#limits }, this.#output);
+    this.#delivery = new ServerRequestDelivery({ ...options, isSending, limits: this.#limits }, this.#output);
     this.#accounts = new ClientAccounts(options.admission, this.#limits);
     this.#live = new LiveSessions(this.#accounts, this.#delivery, this.#output, this.#limits);
     const parts = {
@@ -82,13 +89,23 @@ export class ServerEndpoint {
       held: this.#held,
     };
     this.#handshakes = new ServerHandshakes({ options, accounts: this.#accounts, ...parts });
-    this.#requests = new SessionRequests({ table: options.table, ...parts });
+    const longAnswers = new LongAnswers(isSending, this.#limits);
+    this.#requests = new SessionRequests({ memberId, table, longAnswers, ...parts });
+    this.#farewells = new Farewells(this.#output, this.#handshakes);
   }
 
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
     const ofSessions = earlier(this.#live.nextDeadline, this.#delivery.nextDeadline);
-    return earlier(ofSessions, earlier(this.#handshakes.nextDeadline, this.#held.nextDeadline));
+    const ofWaiting = earlier(this.#held.nextDeadline, this.#farewells.nextDeadline);
+    return earlier(ofSessions, earlier(this.#handshakes.nextDeadline, ofWaiting));
+  }
+
+  /** The protocol versions of the connections that have a session or wait for one. This looks at every connection. */
+  versionsInUse(): ReadonlySet<number> {
+    const versions = new Set<number>();
+    for (const [, { state, version }] of this.#live.connections.entries()) if (state !== "ended") versions.add(version);
+    return versions;
   }
 
   /** Yields every session, oldest first, in the state that it has when it is taken. `now`: monotonic milliseconds. */
@@ -124,11 +141,11 @@ export class ServerEndpoint {
       case "connected":
         this.#connected(event);
         return;
+      case "progressed":
+        this.#progressed(event.connectionId);
+        return;
       case "malformed":
-        this.#output.report({ type: "malformedFrame", error: event.error });
-        this.#live.disconnect({ connectionId: event.connectionId, version: 1 }, "SessionError");
-        this.#lost(event.connectionId);
-        this.#output.drop(event.connectionId);
+        this.#malformed(event);
         return;
       case "applied":
         for (const effect of event.effects) this.#applied(effect);
@@ -162,11 +179,26 @@ export class ServerEndpoint {
         this.#live.looked(event.isBehind ?? false, this.#now);
         this.#deadline();
         return;
+      case "leaving":
+        this.#isLeaving = true;
+        this.#farewells.wait();
+        return;
       case "shutdown":
-        this.#stepDown("Shutdown", undefined);
-        this.#role = { role: "follower" };
+        this.#shutDown(event.successor);
         return;
     }
+  }
+
+  #progressed(connectionId: ConnectionId): void {
+    const session = this.#live.of(connectionId);
+    if (session !== undefined) this.#live.renew(session, this.#now);
+  }
+
+  #malformed({ connectionId, error }: ServerEvent & { type: "malformed" }): void {
+    this.#output.report({ type: "malformedFrame", error });
+    this.#live.disconnect({ connectionId, version: 1 }, "SessionError");
+    this.#lost(connectionId);
+    this.#output.drop(connectionId);
   }
 
   #received(event: ServerEvent & { type: "received" }): void {
@@ -174,6 +206,7 @@ export class ServerEndpoint {
     if (message.type === "ConnectionClosed") {
       this.#live.detach(event.connectionId);
     } else if (this.#role?.role !== "leader") {
+      if ("nonce" in message) this.#farewells.forget(event.connectionId);
       if (!this.#waitsForLeader(event)) this.#redirect(event);
     } else if ("nonce" in message) {
       this.#handshakes.received(event, message, this.#now);
@@ -199,13 +232,14 @@ export class ServerEndpoint {
 
   /**
    * Whether to hold the message until a leader is known. Only version 1 needs this: version 2 can tell the client to
-   * wait.
+   * wait. A handshake waits for a moment, because its client may find the leader elsewhere. Any other message waits until
+   * the answer can name the leader, for the reason that `Farewells` gives.
    */
   #waitsForLeader(event: ServerEvent & { type: "received" }): boolean {
-    const isStarting = this.#role === undefined;
     if (this.#role?.role === "follower" && this.#role.leader !== undefined) return false;
     if (canAskToWait(this.#handshakes.answeredVersion(event, event.message))) return false;
-    return this.#held.hold(event, isStarting ? undefined : this.#now + this.#limits.messageHeldMs);
+    const hasDeadline = this.#role !== undefined && !this.#isLeaving && "nonce" in event.message;
+    return this.#held.hold(event, hasDeadline ? this.#now + this.#limits.messageHeldMs : undefined);
   }
 
   /** Answers a message while this member does not lead. */
@@ -220,6 +254,7 @@ export class ServerEndpoint {
   #lost(connectionId: ConnectionId): void {
     this.#accounts.lost(connectionId, this.#now);
     this.#held.lost(connectionId);
+    this.#farewells.forget(connectionId);
   }
 
   #connected({ connectionId, client }: ServerEvent & { type: "connected" }): void {
@@ -324,19 +359,33 @@ export class ServerEndpoint {
   }
 
   #leadership(leadership: Role): void {
-    this.#stepDown("NotLeaderAnymore", leadership.role === "follower" ? leadership.leader : undefined);
+    const undecided = this.#stepDown();
     this.#role = leadership;
+    const leaderId = leadership.role === "leader" ? this.#memberId : leadership.leader;
+    if (leaderId !== undefined) this.#farewells.tell(leaderId);
+    else if (!this.#isLeaving) this.#farewells.tellWithoutLeader(this.#now + this.#limits.messageHeldMs);
     if (leadership.role === "follower") {
       this.#output.report({ type: "following", leader: leadership.leader });
     } else {
       for (const sessionId of this.#table.sessions.keys()) this.#handshakes.serve(sessionId, this.#now);
       this.#output.report({ type: "leading", term: leadership.term });
     }
-    for (const message of this.#held.release()) this.#received(message);
+    for (const message of [...this.#held.release(), ...undecided]) this.#received(message);
+  }
+
+  #shutDown(successor: MemberId | undefined): void {
+    const leader = successor ?? (this.#role?.role === "follower" ? this.#role.leader : undefined);
+    const undecided = this.#stepDown();
+    this.#isLeaving = true;
+    this.#role = { role: "follower", leader };
+    if (leader === undefined) this.#farewells.close();
+    else this.#farewells.tell(leader);
+    for (const message of [...this.#held.release(), ...undecided]) this.#received(message);
   }
 
   #deadline(): void {
     this.#handshakes.deadline(this.#now);
+    if (this.#now >= (this.#farewells.nextDeadline ?? Number.POSITIVE_INFINITY)) this.#farewells.tell(undefined);
     for (let message = this.#held.takeDue(this.#now); message; message = this.#held.takeDue(this.#now)) {
       if (this.#role?.role === "leader") this.#received(message);
       else this.#redirect(message);
@@ -356,15 +405,16 @@ export class ServerEndpoint {
     this.#delivery.deadline(this.#live.all, this.#now);
   }
 
-  #stepDown(reason: SessionCloseReason, leaderId: MemberId | undefined): void {
+  /** Stops serving sessions. Returns the handshakes that waited for a decision, which must be handled anew. */
+  #stepDown(): readonly (ServerEvent & { type: "received" })[] {
     for (const [connectionId, { state, nonce, version }] of this.#live.connections.entries()) {
-      const recipient = { connectionId, version };
-      if (state === "attached") this.#output.detached(recipient, reason, leaderId);
-      else if (state === "creating") this.#handshakes.reject(recipient, nonce, "NotLeader", { leaderId });
+      if (state !== "ended") this.#farewells.add({ connectionId, version }, state === "creating" ? nonce : undefined);
     }
-    this.#handshakes.stepDown(leaderId, this.#now);
     this.#live.clear();
     this.#reads.clear();
+    return this.#handshakes.stepDown().map(({ recipient: { connectionId, version }, message }) => {
+      return { type: "received", connectionId, version, message, byteLength: 0 };
+    });
   }
 }
 

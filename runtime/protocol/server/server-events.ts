@@ -15,6 +15,7 @@ import type { FrameLengths, RequestHead } from "../shared/message-head.ts";
 import type { TraceContext } from "../shared/trace-context.ts";
 import type { AuthorizationRequest } from "./authorization.ts";
 import type { ClientIdentity } from "./client-identity.ts";
+import type { EngineReport } from "./engine-report.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { Admission, RateName } from "./rates.ts";
 
@@ -52,6 +53,10 @@ export interface ServerEndpointOptions {
   readonly unixMs: () => number;
   /** Creates a random session id that was never used before. */
   readonly newSessionId: () => SessionId;
+  /** Whether long frames that were sent to this connection may not have reached its client yet. Default: never. */
+  readonly isSending?: ((connectionId: ConnectionId) => boolean) | undefined;
+  /** Whether the store refuses writes for lack of space, so that no member can take the lead. Default: never. */
+  readonly isStorageFull?: (() => boolean) | undefined;
   /** The limits of this server; by default those of the exported `limits`. */
   readonly limits?: ServerEndpointLimits | undefined;
 }
@@ -90,6 +95,8 @@ export type ServerEvent =
       readonly request: RequestHead;
       readonly frame: FrameLengths;
     }
+  /** More of a long frame has arrived, behind which the client's keep-alives wait. */
+  | { readonly type: "progressed"; readonly connectionId: ConnectionId }
   /** A frame has arrived that is not a message of the protocol. */
   | { readonly type: "malformed"; readonly connectionId: ConnectionId; readonly error: Error }
   /** A log entry was applied to the session table. */
@@ -115,13 +122,15 @@ export type ServerEvent =
    * without waiting messages since the last deadline.
    */
   | { readonly type: "deadline"; readonly isBehind?: boolean }
-  /** The server is stopping. */
-  | { readonly type: "shutdown" };
+  /** The server begins to stop. From now on its clients learn of a change of leaders only with the new leader's name. */
+  | { readonly type: "leaving" }
+  /** The server stops. `successor`: the member that leads now, if it is known. */
+  | { readonly type: "shutdown"; readonly successor?: MemberId | undefined };
 
 /** Why a proposed record was not applied. After `ambiguous` it may still be applied. */
 export type ProposalFailure =
   | { readonly type: "notLeader"; readonly leader: MemberId | undefined }
-  /** `detail`: the part of the reason that clients may see. */
+  /** `detail`: the part of the reason that clients may see, if the reason will last. */
   | { readonly type: "unavailable"; readonly detail?: string }
   | { readonly type: "ambiguous" };
 
@@ -225,6 +234,9 @@ export type ServerReport =
    * for as long as this lasts.
    */
   | { readonly type: "commitFailed"; readonly error: unknown }
+  | EngineReport
+  /** The member loads its state, and this step has not advanced for `idleMs`. */
+  | { readonly type: "loadingStalls"; readonly step: string; readonly idleMs: number }
   /** The server has stopped because of an error. */
   | { readonly type: "failed"; readonly error: Error }
   /** A limit was reached. The server did not take a message, and the client will send it again. */

@@ -134,9 +134,9 @@ export class ServerHandshakes {
     }
   }
 
-  /** Directs clients whose handshakes wait for a decision to the new leader. */
-  stepDown(leaderId: MemberId | undefined, now: number): void {
-    for (const { recipient, message } of this.#authorizations.clear()) this.redirect(recipient, message, leaderId, now);
+  /** Takes the handshakes that wait for a decision, because this member no longer leads. */
+  stepDown(): readonly PendingAuthorization[] {
+    return this.#authorizations.clear();
   }
 
   /**
@@ -151,7 +151,11 @@ export class ServerHandshakes {
   ): void {
     if (this.#isTooNew(recipient, message.nonce)) return;
     const answered = this.#answered(recipient, this.#capabilitiesIn(message));
-    this.reject(answered, message.nonce, "NotLeader", { leaderId });
+    if (leaderId === undefined && this.#options.isStorageFull?.() === true) {
+      this.reject(answered, message.nonce, "ClusterUnavailable", { detail: STORAGE_FULL });
+    } else {
+      this.reject(answered, message.nonce, "NotLeader", { leaderId });
+    }
     if (canAskToWait(answered.version)) return;
     this.#accounts.lost(answered.connectionId, now);
     this.#output.drop(answered.connectionId);
@@ -204,6 +208,8 @@ export class ServerHandshakes {
   continueAfterRead(recipient: Recipient, sessionId: SessionId, nonce: Nonce, now: number): void {
     if (this.#live.all.has(sessionId)) this.#resume(recipient, { type: "ContinueSession", sessionId, nonce }, now);
     else this.reject(recipient, nonce, "SessionExpired");
+    // Clients ask for the nil UUID to learn whether this member leads. They were not refused a session.
+    if (sessionId === NIL_UUID) this.#output.tally.rejected.SessionExpired -= 1;
   }
 
   /** Handles a failed read barrier. In version 1 the client asks again without an answer. */
@@ -240,10 +246,12 @@ export class ServerHandshakes {
     this.#live.connections.delete(recipient.connectionId);
     if (failure.type === "notLeader") {
       this.reject(recipient, nonce, "NotLeader", { leaderId: failure.leader });
-    } else {
-      const detail = (failure.type === "unavailable" ? failure.detail : undefined) ?? "the log accepts no entries";
-      this.reject(recipient, nonce, "ClusterUnavailable", { detail });
+      return;
     }
+    const lasting = failure.type === "unavailable" ? failure.detail : undefined;
+    // Version 1 could only say that there is no leader, which is untrue and makes its clients ask again at once.
+    if (lasting !== undefined && !canAskToWait(recipient.version)) return;
+    this.reject(recipient, nonce, "ClusterUnavailable", { detail: lasting ?? "the log accepts no entries" });
   }
 
   /** Takes new addresses of the cluster's members and sends them to the connected clients. */
@@ -456,6 +464,11 @@ export class ServerHandshakes {
     return { sessionTimeout: Math.ceil(timeoutMs), members: this.#members, leaderId, serverTime };
   }
 }
+
+/** What clients and probes learn about a store without space. The engine's own text may name directories and endpoints. */
+export const STORAGE_FULL = "the disk is full, or the store has reached its quota";
+
+const NIL_UUID = "00000000-0000-0000-0000-000000000000";
 
 type CreationRecord = LogRecord & { readonly type: "CreateSession" };
 

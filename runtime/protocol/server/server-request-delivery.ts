@@ -4,6 +4,7 @@ import type { PendingServerRequest } from "../replicated/session.ts";
 import type { SessionTable } from "../replicated/session-table.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
+import type { ConnectionId } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 
 /** Options of `ServerRequestDelivery`. */
@@ -11,6 +12,8 @@ export interface ServerRequestDeliveryOptions {
   readonly table: SessionTable;
   /** Time in milliseconds after which a server request without an acknowledgement is sent again. */
   readonly resendAfterMs: number;
+  /** Whether long frames that were sent to this connection may not have reached its client yet. */
+  readonly isSending: (connectionId: ConnectionId) => boolean;
   readonly limits: ServerEndpointLimits;
 }
 
@@ -121,7 +124,11 @@ export class ServerRequestDelivery {
     }
     for (let id = this.#redeliveries.takeDue(now); id !== undefined; id = this.#redeliveries.takeDue(now)) {
       const session = live.get(id);
-      if (session !== undefined) this.redeliver(session, now);
+      if (session === undefined) continue;
+      // On a slow link the requests are still on their way, and a second copy would delay everything behind it.
+      const isUnderWay = session.connection !== undefined && this.#options.isSending(session.connection.connectionId);
+      if (isUnderWay) this.#redeliveries.set(id, now + this.#options.resendAfterMs);
+      else this.redeliver(session, now);
     }
   }
 

@@ -20,6 +20,7 @@ import type { Excess } from "./client-accounts.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import type { LiveSessions } from "./live-sessions.ts";
+import type { LongAnswers } from "./long-answers.ts";
 import type { PendingRead, PendingReads } from "./pending-reads.ts";
 import type { ProposalFailure, Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
@@ -29,7 +30,9 @@ import type { QueryOutcome, RequestOutcome } from "./server-tally.ts";
 /** The parts of the endpoint that requests use. */
 export interface RequestParts {
   readonly limits: ServerEndpointLimits;
+  readonly memberId: MemberId;
   readonly table: SessionTable;
+  readonly longAnswers: LongAnswers;
   readonly live: LiveSessions;
   readonly delivery: ServerRequestDelivery;
   readonly reads: PendingReads;
@@ -45,16 +48,20 @@ export interface RequestParts {
  * these behaviours; the replicated state is the same.
  */
 export class SessionRequests {
+  readonly #memberId: MemberId;
   readonly #table: SessionTable;
+  readonly #longAnswers: LongAnswers;
   readonly #live: LiveSessions;
   readonly #delivery: ServerRequestDelivery;
   readonly #reads: PendingReads;
   readonly #output: ServerOutput;
   readonly #limits: ServerEndpointLimits;
 
-  constructor({ limits, table, live, delivery, reads, output }: RequestParts) {
+  constructor({ limits, memberId, table, longAnswers, live, delivery, reads, output }: RequestParts) {
     this.#limits = limits;
+    this.#memberId = memberId;
     this.#table = table;
+    this.#longAnswers = longAnswers;
     this.#live = live;
     this.#delivery = delivery;
     this.#reads = reads;
@@ -92,7 +99,7 @@ export class SessionRequests {
     }
     this.#output.report({ type: "protocolViolation", problem });
     if (session === undefined) {
-      this.#output.detached(recipient, "SessionError");
+      this.#askToContinue(recipient);
       return;
     }
     this.#live.claimed(session);
@@ -151,10 +158,12 @@ export class SessionRequests {
   }
 
   /** Answers a query after its read barrier. */
-  answerQuery({ recipient, sessionId, correlationId, payload }: PendingRead & { type: "query" }): void {
+  answerQuery(query: PendingRead & { type: "query" }): void {
+    const { recipient, sessionId, correlationId, payload } = query;
     const session = this.#live.all.get(sessionId);
     const connection = session?.connection;
     if (session === undefined || connection?.connectionId !== recipient.connectionId) return;
+    if (this.#longAnswers.isUnderWay(session, query)) return;
     let result: Uint8Array;
     try {
       result = this.#table.query(payload);
@@ -171,6 +180,7 @@ export class SessionRequests {
       return;
     }
     this.#output.tally.queries.answered += 1;
+    this.#longAnswers.sent(session, query, result.length);
     this.#output.send(connection, { type: "QueryResponse", correlationId, result });
   }
 
@@ -258,9 +268,12 @@ export class SessionRequests {
       return;
     }
     const known = state?.lookup(requestId);
-    if (known?.state === "answered") {
+    if (known?.state === "answered" && this.#longAnswers.isUnderWay(session, requestId)) {
+      counts.under_way += 1;
+    } else if (known?.state === "answered") {
       const { result, index } = known;
       counts.repeated += 1;
+      this.#longAnswers.sent(session, requestId, result.length);
       this.#output.send(recipient, { type: "ClientResponse", requestId, result, commitIndex: index });
     } else if (known?.state === "refused") {
       counts.repeated += 1;
@@ -299,19 +312,23 @@ export class SessionRequests {
     this.#output.send(recipient, { type: "RequestError", requestId, reason: EVICTED });
   }
 
-  #query(recipient: Recipient, { sessionId }: LiveSession, message: Query): void {
-    const { correlationId, payload } = message;
+  #query(recipient: Recipient, session: LiveSession, message: Query): void {
+    const { sessionId } = session;
+    const { correlationId, payload, createdAt } = message;
+    if (this.#longAnswers.isUnderWay(session, message)) return;
     if (this.#reads.size >= this.#limits.queriesPendingMax) this.#overloaded(recipient, message, "queriesPendingMax");
-    else this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload });
+    else this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt });
   }
 
-  #respond({ connection, proposals }: LiveSession, effect: TableEffect & { type: "respond" }): void {
+  #respond(session: LiveSession, effect: TableEffect & { type: "respond" }): void {
+    const { connection, proposals } = session;
     const { results, index } = effect;
     this.#output.tally.requests.applied += results.length;
     let requestId = effect.firstRequestId;
     proposals.deleteRun(requestId, results.length);
     if (connection === undefined) return;
     for (const result of results) {
+      this.#longAnswers.sent(session, requestId, result.length);
       this.#output.send(connection, { type: "ClientResponse", requestId, result, commitIndex: index });
       requestId += 1;
     }
@@ -343,7 +360,15 @@ export class SessionRequests {
     }
     const problem = `${message.type} on a connection without a session`;
     this.#output.report({ type: "protocolViolation", problem });
-    this.#output.detached(recipient, "SessionError");
+    this.#askToContinue(recipient);
+  }
+
+  /**
+   * Tells a client that its connection has no session. Version 1 says "not the leader any more" instead, so it must name
+   * this member, or the client would leave for another one.
+   */
+  #askToContinue(recipient: Recipient): void {
+    this.#output.detached(recipient, "SessionError", canRefuseRequests(recipient.version) ? undefined : this.#memberId);
   }
 
   /** Answers a request with an error. Returns false if the message is not a request. */

@@ -30,8 +30,8 @@ export const serverMutations: readonly Mutation[] = [
     seed: 10,
     doc: "a query is answered at once, from the entries that this member has applied",
     file: "server/session-requests.ts",
-    original: 'this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload });',
-    mutated: 'this.answerQuery({ type: "query", recipient, sessionId, correlationId, payload });',
+    original: 'this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt });',
+    mutated: 'this.answerQuery({ type: "query", recipient, sessionId, correlationId, payload, createdAt });',
   },
   {
     name: "barrier-shared-in-flight",
