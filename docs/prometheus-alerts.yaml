@@ -7,6 +7,21 @@ groups:
         for: 30s
         annotations:
           description: Nothing is committed. An election takes seconds; longer means that the members cannot reach the log's store.
+      - alert: MemberIsCutOff
+        expr: max by (job, member) (hawser_server_problems{problem="no_leader"}) == 1 and on (job) sum by (job) (hawser_server_leader) > 0
+        for: 1m
+        annotations:
+          description: "The service has a leader, but this member does not know it: the member cannot reach the log's store."
+      - alert: MemberIsMisconfigured
+        expr: max by (job, member, problem) (hawser_server_problems{problem=~"name_taken|led_by_stranger"}) == 1
+        for: 1m
+        annotations:
+          description: "name_taken: another process runs under this member's name. led_by_stranger: the leader is not in this member's option members, or belongs to another service."
+      - alert: LoadingStalls
+        expr: max by (job, member) (hawser_server_problems{problem="loading_stalls"}) == 1
+        for: 0s
+        annotations:
+          description: The member loads its state and has made no progress for a minute. /readyz names the step.
       - alert: ServerIsGone
         expr: up == 0 and on (job, instance) max_over_time(hawser_server_leader[7d])
         for: 1m
@@ -18,22 +33,22 @@ groups:
         annotations:
           description: Slow disks below the log, a bad network, or a leader whose event loop stands still.
       - alert: StateMachineFails
-        expr: sum by (job) (increase(hawser_server_faults_total{source="state_machine"}[15m])) > 0
+        expr: max by (job, member) (increase(hawser_server_faults_total{source="state_machine"}[15m]) > 0 or (hawser_server_faults_total{source="state_machine"} > 0 unless hawser_server_faults_total{source="state_machine"} offset 15m))
         for: 0s
         annotations:
           description: "Your state machine has a mistake, which is more than to refuse: the report stateMachineError, and the log of the server, say where."
       - alert: ApplyLagsBehind
-        expr: max by (job, member) (hawser_server_log_lag) > 1000
+        expr: max by (job, member) (hawser_server_log_lag) > 1000 unless on (job, member) hawser_server_loading == 1
         for: 1m
         annotations:
           description: "A member applies more slowly than the cluster commits: look at apply.duration, and at the state machine."
       - alert: CommitsAreSlow
-        expr: histogram_quantile(0.99, sum by (job, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, member, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1
         for: 5m
         annotations:
           description: "The disk, or etcd: its fsync and its network. The client's latency is never better than this."
       - alert: CommitsFail
-        expr: sum by (job) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0
+        expr: sum by (job, member) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0
         for: 5m
         annotations:
           description: "The store refuses: no majority, no space, or another leader."
@@ -53,20 +68,50 @@ groups:
         annotations:
           description: Clients vanish without closing their sessions, or the network between is gone.
       - alert: Overloaded
-        expr: sum by (job, limit) (rate(hawser_server_overloads_total[3m])) > 0
+        expr: sum by (job, member, limit) (rate(hawser_server_overloads_total[3m])) > 0
         for: 5m
         annotations:
           description: "More comes in than can be committed, or applied. Clients obey and come again: they see latency."
       - alert: SnapshotsFail
-        expr: max by (job) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless max by (job) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="stored"}[2m]) > 0)[6h:1m])) >= max by (job) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m]))
+        expr: max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="stored"}[2m]) > 0)[6h:1m])) >= max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless on (job, member) hawser_server_snapshot_responsible == 0
         for: 5m
         annotations:
-          description: "The last snapshot could not be stored, and none has been since: the log grows. The report snapshotFailed, and the log of the server, say why."
+          description: "This member could not store its last snapshot: the log grows, or the member has no recent copy of the state. The report snapshotFailed, and the log of the server, say why."
       - alert: StateNearsItsLimit
-        expr: max by (job) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8
+        expr: max by (job, member) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8
         for: 0s
         annotations:
           description: "Above the limit no snapshot is stored, and the log grows until its store is full: make the state smaller, give the disk more room, or let the servers of a cluster keep the snapshots instead of etcd."
+      - alert: SnapshotIsMissing
+        expr: max by (job, member) (hawser_server_problems{problem="snapshot_missing"}) == 1
+        for: 1m
+        annotations:
+          description: This member needs the snapshot of another one and cannot get it, so it cannot lead. The report snapshotMissing says why.
+      - alert: CopiesAreMissing
+        expr: max by (job, member) (hawser_server_problems{problem="copies_missing"}) == 1
+        for: 15m
+        annotations:
+          description: Fewer than two members store snapshots on their disks, so no entry of the log is deleted.
+      - alert: StorageFillsUp
+        expr: max by (job, member) (hawser_server_storage_size_bytes / hawser_server_storage_limit_bytes) > 0.8
+        for: 1m
+        annotations:
+          description: "At its limit the store refuses all commands: free some space, or compact etcd or raise its quota."
+      - alert: StorageIsFull
+        expr: max by (job, member) (hawser_server_problems{problem="storage_full"}) == 1
+        for: 30s
+        annotations:
+          description: "Commands and new sessions are refused for lack of space. Make space first, and do not restart a server before: it may not start again."
+      - alert: StorageStalls
+        expr: max by (job, member) (hawser_server_problems{problem="storage_stalls"}) == 1
+        for: 0s
+        annotations:
+          description: "A write has lasted for more than 5 s, and all commands wait for it: look at the disk."
+      - alert: EngineReportsTrouble
+        expr: max by (job, member, type) (increase(hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"}[10m]) > 0 or (hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"} > 0 unless hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"} offset 10m))
+        for: 0s
+        annotations:
+          description: The engine has reported a problem that does not stop it yet. The log of the server has the details.
       - alert: StrangersKnock
         expr: sum by (job, reason) (increase(hawser_server_authorizations_refused_total[5m])) > 10
         for: 0s
@@ -78,7 +123,7 @@ groups:
         annotations:
           description: "Clients do not acknowledge what they are sent: they are away, or too slow. At 10,000 for one session, send returns false, and that client misses what follows: the admin page marks the session."
       - alert: ClientsDoNotRead
-        expr: sum by (job) (hawser_server_send_queue_throttled) > 0
+        expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m
         annotations:
           description: Clients that do not take their answers; the server reads nothing more from them.

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
 import type { Server } from "../server/server.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
-import type { AdminStatus, MemberStatus, Readiness, SessionsAnswer } from "./answers.ts";
+import type { AdminStatus, Health, MemberStatus, Readiness, SessionsAnswer } from "./answers.ts";
 import { limits } from "./limits.ts";
 import { readinessOf } from "./readiness.ts";
 import { Sampler } from "./sampler.ts";
@@ -32,8 +32,9 @@ export class AdminAnswers {
     this.#sampler.take(this.#telemetry.figures(), Date.now(), performance.now());
   }
 
-  get phase(): MemberStatus["phase"] {
-    return this.#server.status().phase;
+  health(): Health {
+    const { phase, loading, appliedIndex } = this.#server.status();
+    return loading === undefined ? { phase } : { phase, loading: { ...loading, appliedIndex } };
   }
 
   readiness(): Readiness {

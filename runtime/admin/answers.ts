@@ -43,6 +43,23 @@ export interface Readiness {
   readonly ready: boolean;
   /** Why the member is not ready; `null` if it is. */
   readonly reason: string | null;
+  /** Why commands are not committed at present. The member stays ready, because it answers queries. */
+  readonly problem?: string;
+}
+
+/** The answer of `/healthz`. It contains no names either. */
+export interface Health {
+  readonly phase: MemberStatus["phase"];
+  /** How far the member has come, while it loads its state. */
+  readonly loading?: {
+    readonly step: string;
+    readonly doneBytes?: number | undefined;
+    readonly totalBytes?: number | undefined;
+    readonly appliedIndex: number;
+    /** Time since the last progress. */
+    readonly idleMs: number;
+    readonly isStalled: boolean;
+  };
 }
 
 /** The data of the charts. */
@@ -95,7 +112,7 @@ export interface SessionRow {
   readonly isFull: boolean;
   readonly workHeld: number;
   readonly protocolVersion: number | null;
-  /** The public key of the session's owner. */
+  /** The session's owner: a public key, or `user NAME`. */
   readonly owner: string | null;
   readonly address: string | null;
   /** The capabilities as `name=value`, cut off if they are long. Capabilities that match the filter come first. */

@@ -1,6 +1,7 @@
-import { createServer, type Server as HttpServer } from "node:http";
+import { createServer, type Server as HttpServer, type ServerOptions } from "node:http";
 import type { AddressInfo } from "node:net";
 import { limits as transportLimits } from "../transport/limits.ts";
+import { listenOn } from "../transport/listen.ts";
 import { listenError } from "../transport/listen-error.ts";
 import { formatHttpAddress, isLoopback, resolveHttpAddress } from "./address.ts";
 import { AdminAnswers } from "./admin-answers.ts";
@@ -13,8 +14,9 @@ import { RequestHandler } from "./request-handler.ts";
  * and stop the server, `/metrics` for Prometheus, and a page at `/` for people.
  *
  *     const telemetry = prometheus();
- *     const server = await startServer({ …, telemetry });
+ *     const server = createServer({ …, telemetry });
  *     const admin = await startAdminEndpoint({ server, telemetry, address: "http://127.0.0.1:7001" });
+ *     await server.start();
  *
  * The endpoint is not an option of `startServer`, so that servers without one load neither an HTTP server nor the page.
  *
@@ -48,8 +50,10 @@ export class AdminEndpoint implements AsyncDisposable {
     this.#address = options.address;
     this.#answers = new AdminAnswers(server, telemetry);
     const handler = new RequestHandler({ answers: this.#answers, token, isLocal });
-    this.#http = createServer(HTTP_OPTIONS, (request, response) => void handler.handle(request, response));
+    this.#http = createServer(httpOptions(), (request, response) => void handler.handle(request, response));
     this.#http.maxConnections = limits.adminConnectionsMax;
+    // A failed accept, as for lack of file descriptors, costs one request. It must not end the server that clients use.
+    this.#http.on("error", () => {});
   }
 
   /** The address at which the endpoint listens, with the actual port. You can open it in a browser. */
@@ -59,7 +63,8 @@ export class AdminEndpoint implements AsyncDisposable {
 
   /** Only `startAdminEndpoint` may call this method. */
   async start(host: string, port: number): Promise<void> {
-    const bound = await listen(this.#http, host, port, this.#options.address);
+    await listenOn(this.#http, { host, port }, this.#options.address);
+    const bound = this.#http.address() as AddressInfo;
     this.#address = formatHttpAddress({ host: bound.address, port: bound.port });
     this.#answers.takeSample();
     this.#sampling = setInterval(() => this.#answers.takeSample(), limits.adminSampleIntervalMs).unref();
@@ -87,21 +92,13 @@ export class AdminEndpoint implements AsyncDisposable {
   }
 }
 
-function listen(http: HttpServer, host: string, port: number, address: string): Promise<AddressInfo> {
-  return new Promise((resolve, reject) => {
-    http.once("error", (error) => reject(listenError(address, error)));
-    http.listen({ host, port }, () => {
-      http.removeAllListeners("error");
-      resolve(http.address() as AddressInfo);
-    });
-  });
-}
-
 /** These limits keep slow clients from occupying connections for long. */
-const HTTP_OPTIONS = {
-  maxHeaderSize: limits.adminHeaderBytesMax,
-  headersTimeout: limits.adminRequestTimeoutMs,
-  requestTimeout: limits.adminRequestTimeoutMs,
-  keepAliveTimeout: limits.adminKeepAliveMs,
-  connectionsCheckingInterval: 1_000,
-} as const;
+function httpOptions(): ServerOptions {
+  return {
+    maxHeaderSize: limits.adminHeaderBytesMax,
+    headersTimeout: limits.adminRequestTimeoutMs,
+    requestTimeout: limits.adminRequestTimeoutMs,
+    keepAliveTimeout: limits.adminKeepAliveMs,
+    connectionsCheckingInterval: 1_000,
+  };
+}

@@ -8,7 +8,10 @@ import { Token } from "./token.ts";
 
 /** Options of `startAdminEndpoint`. */
 export interface AdminOptions {
-  /** The server to examine. The endpoint stops when the server does. */
+  /**
+   * The server to examine. It may come from `createServer` and start later, so that the endpoint answers while it loads.
+   * The endpoint stops when the server stops, or fails to start.
+   */
   readonly server: Server;
   /**
    * The address at which to listen: `http://127.0.0.1:7001`. Port 0 selects a free port. An address that other machines

@@ -1,4 +1,5 @@
-import type { ServerStatus } from "../server/server-status.ts";
+import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
+import type { Loading, ServerStatus } from "../server/server-status.ts";
 import type { Readiness } from "./answers.ts";
 import { limits } from "./limits.ts";
 
@@ -8,13 +9,30 @@ import { limits } from "./limits.ts";
  * token.
  */
 export function readinessOf(status: ServerStatus): Readiness {
-  const reason = phaseProblem(status) ?? nameProblem(status) ?? leaderProblem(status) ?? lagProblem(status);
-  return { ready: reason === undefined, reason: reason ?? null };
+  const reason =
+    phaseProblem(status) ?? loadProblem(status) ?? nameProblem(status) ?? leaderProblem(status) ?? lagProblem(status);
+  const { commitProblem } = status;
+  const problem = commitProblem && { problem: COMMIT_PROBLEMS[commitProblem] };
+  return { ready: reason === undefined, reason: reason ?? null, ...problem };
 }
 
-function phaseProblem({ phase }: ServerStatus): string | undefined {
+function phaseProblem(status: ServerStatus): string | undefined {
+  const { phase } = status;
   if (phase === "serving") return undefined;
-  return `the server is ${PHASES[phase]}`;
+  const load = phase === "starting" ? loadProblem(status) : undefined;
+  return `the server is ${PHASES[phase]}${load === undefined ? "" : `: ${load}`}`;
+}
+
+function loadProblem({ loading, lacksSnapshot = false, appliedIndex }: ServerStatus): string | undefined {
+  if (lacksSnapshot) return "the member needs the snapshot of another member and cannot get it; its log says why";
+  if (loading === undefined) return undefined;
+  const { step, doneBytes, totalBytes, idleMs } = loading;
+  const parts = [`the member ${STEPS[step]}`];
+  if (step === "replaying") parts.push(`at entry ${appliedIndex}`);
+  if (doneBytes !== undefined)
+    parts.push(`${doneBytes}${totalBytes === undefined ? "" : ` of ${totalBytes}`} bytes so far`);
+  if (idleMs >= 1_000) parts.push(`without progress for ${Math.floor(idleMs / 1_000)} s`);
+  return parts.join(", ");
 }
 
 function nameProblem({ isNameTaken = false }: ServerStatus): string | undefined {
@@ -37,6 +55,20 @@ function lagProblem({ appliedIndex, committedIndex = appliedIndex }: ServerStatu
   if (lagEntries <= most) return undefined;
   return `${lagEntries} entries of the log are committed and not applied yet; ready with ${most} or fewer`;
 }
+
+const STEPS: Readonly<Record<Loading["step"], string>> = {
+  opening: "opens its store",
+  fetching: "fetches a snapshot",
+  checking: "checks a snapshot",
+  restoring: "restores a snapshot",
+  replaying: "applies the log",
+};
+
+const COMMIT_PROBLEMS: Readonly<Record<NonNullable<ServerStatus["commitProblem"]>, string>> = {
+  storageFull: `commands are refused: ${STORAGE_FULL}`,
+  storageStalls: "commands wait: a write to the store does not end",
+  failed: "commands are refused: the last commit failed, and the server's log says why",
+};
 
 const PHASES: Readonly<Record<Exclude<ServerStatus["phase"], "serving">, string>> = {
   starting: "starting and loading its stored state",

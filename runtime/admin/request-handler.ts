@@ -24,7 +24,7 @@ export class RequestHandler {
   /** The routes by path. */
   readonly #routes: Readonly<Record<string, Route>> = {
     "/": { isOpen: true, answer: () => page() },
-    "/healthz": { isOpen: true, answer: () => json(200, { phase: this.#answers.phase }) },
+    "/healthz": { isOpen: true, answer: () => this.#healthz() },
     "/readyz": { isOpen: true, answer: () => this.#readyz() },
     "/metrics": { isOpen: false, answer: () => this.#metrics() },
     "/api/status": { isOpen: false, answer: (parameters) => this.#status(parameters) },
@@ -82,6 +82,15 @@ export class RequestHandler {
       return refusal(421, "the header Host, or the URL, does not name this machine: ask localhost or 127.0.0.1");
     }
     return undefined;
+  }
+
+  /**
+   * A start that hangs is unhealthy, because a restart may help. A member that has started is not: without a snapshot from
+   * the others it could not start again.
+   */
+  #healthz(): Answer {
+    const health = this.#answers.health();
+    return json(health.phase === "starting" && health.loading?.isStalled === true ? 503 : 200, health);
   }
 
   #readyz(): Answer {

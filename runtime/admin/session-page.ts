@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { limits as sessionTableLimits } from "../protocol/replicated/limits.ts";
+import { reservedPrefix } from "../protocol/shared/negotiation.ts";
 import type { ServedSession } from "../server/server-status.ts";
 import type { SessionRow, SessionState, SessionsAnswer, SortKey } from "./answers.ts";
 import { limits } from "./limits.ts";
@@ -147,8 +148,11 @@ function shownCapabilities(capabilities: Capabilities, filter: string): string {
   return text.length <= max ? text : `${text.slice(0, max - 1)}…`;
 }
 
+/** The application's own capabilities come before those that every client of hawser has. */
 function capabilityTexts(capabilities: Capabilities): readonly string[] {
-  return Object.entries(capabilities).map(([name, value]) => `${name}=${value}`);
+  const texts = Object.entries(capabilities).map(([name, value]) => `${name}=${value}`);
+  const isCommon = (text: string): boolean => text === "client=hawser" || text.startsWith(reservedPrefix);
+  return [...texts.filter((text) => !isCommon(text)), ...texts.filter(isCommon)];
 }
 
 function matches(session: ServedSession, { filter, state }: SessionsQuestion): boolean {

@@ -1,4 +1,3 @@
-import { createRequire } from "node:module";
 import type * as Api from "@opentelemetry/api";
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
 import { optionalPackage } from "../shell/optional-package.ts";
@@ -164,8 +163,14 @@ function hex(bytes: Uint8Array): string {
  * two builds, which share their registrations.
  */
 function loadApi(): typeof Api {
-  const require = createRequire(import.meta.url);
-  return optionalPackage("@opentelemetry/api", "openTelemetry", () => require("@opentelemetry/api"));
+  return optionalPackage("@opentelemetry/api", "openTelemetry", () => {
+    try {
+      return require("@opentelemetry/api");
+    } catch (error) {
+      // biome-ignore lint/complexity/noUselessCatch: a bundler accepts a missing package only within `try`
+      throw error;
+    }
+  });
 }
 
 const SCOPE = "hawser";

@@ -2,33 +2,67 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { type Application, limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
 import { ask, changed, cleanup, serve } from "../support/admin-stage.ts";
-import { slackMs } from "../support/busy-machine.ts";
 import { sourceFlags } from "../support/node-flags.ts";
+import { until } from "../support/until.ts";
 import { answerOn, connected, talk } from "./raw-connection.ts";
 
+/** Makes one deadline short and puts the others a day away, so that only this one can end a connection. */
+function onlyDeadline(name: keyof typeof FAR): void {
+  const before = Object.fromEntries(Object.keys(FAR).map((key) => [key, limits[key as typeof name]]));
+  Object.assign(limits, FAR, { [name]: 100 });
+  cleanup(() => Object.assign(limits, before));
+}
+
+const DAY_MS = 86_400_000;
+const FAR = {
+  adminRequestTimeoutMs: DAY_MS,
+  adminAnswerTimeoutMs: DAY_MS,
+  adminKeepAliveMs: DAY_MS,
+  closeLingerMs: DAY_MS,
+};
+
+/** Asks for more than the kernel's buffers hold, and reads nothing. */
+async function clogged(address: string): Promise<Socket> {
+  const socket = await connected(address);
+  socket.pause();
+  socket.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(400));
+  return socket;
+}
+
 describe("slow and many", () => {
-  test("a request that does not come in time is dropped", async () => {
+  test.each(["", "GET / HTTP/1.1\r\nHost: loc"])(
+    "a request that does not come in time is dropped: %j",
+    async (begun) => {
+      onlyDeadline("adminRequestTimeoutMs");
+      const { admin } = await serve();
+      // Node has time limits of its own, which would end the request a minute later.
+      expect(await Promise.race([talk(admin.address, begun), delay(30_000, "", { ref: false })])).toMatch(
+        /^HTTP\/1\.1 408 /,
+      );
+    },
+  );
+
+  test("a connection without another request is closed", async () => {
+    onlyDeadline("adminKeepAliveMs");
     const { admin } = await serve();
-    const begunAt = performance.now();
-    expect(await talk(admin.address, "GET / HTTP/1.1\r\nHost: loc")).toMatch(/^HTTP\/1\.1 408 /);
-    expect(performance.now() - begunAt).toBeLessThan(limits.adminRequestTimeoutMs + slackMs);
+    // The header shows that the limit is not Node's own of 5 s.
+    expect(await talk(admin.address, "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n")).toContain(
+      "Keep-Alive: timeout=0",
+    );
   });
 
   test("an answer that is not read in time is dropped", async () => {
+    onlyDeadline("adminAnswerTimeoutMs");
     const { admin } = await serve();
-    const socket = await connected(admin.address);
-    socket.pause();
-    const closed = new Promise((resolve) => socket.once("close", resolve));
-    // The answers exceed the kernel's buffers, because the client does not read.
-    socket.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(400));
-    await new Promise((resolve) => setTimeout(resolve, limits.adminAnswerTimeoutMs + 1_000));
-    socket.resume();
-    await closed;
-    expect(await ask(admin, "/healthz")).toMatchObject({ status: 200 });
+    const socket = await clogged(admin.address);
+    // A socket that does not read learns of the end by writing.
+    await until(() => !socket.write("\r\n") && socket.destroyed);
+    await expect.poll(() => ask(admin, "/healthz").catch(() => undefined)).toMatchObject({ status: 200 });
   });
 
   test("connections over the limit are closed, and those within it are served", async () => {
@@ -95,14 +129,12 @@ describe("the end", () => {
   });
 
   test("does not wait for one who does not read", async () => {
+    onlyDeadline("closeLingerMs");
     const { admin } = await serve();
-    const socket = await connected(admin.address);
-    socket.pause();
-    socket.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(400));
-    await answerOn(await connected(admin.address), "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    const begunAt = performance.now();
+    await clogged(admin.address);
+    // A request that has begun keeps its connection from counting as idle.
+    (await connected(admin.address)).write("GET / HTTP/1.1\r\nHost: loc");
+    await ask(admin, "/healthz");
     await admin.stop();
-    expect(performance.now() - begunAt).toBeLessThan(limits.closeLingerMs + slackMs);
-    socket.destroy();
   });
 });

@@ -74,14 +74,24 @@ export const alertScenarios: readonly AlertScenario[] = [
       'hawser_server_faults_total{job="kv",member="a",source="state_machine"}': growth([10, 0], [1, 1], [40, 0]),
       'hawser_server_requests_total{job="kv",member="a",outcome="refused"}': growth([51, 100]),
     },
-    labels: { job: "kv" },
+    labels: { job: "kv", member: "a" },
     heardAt: [12, 20],
     silentAt: [9, 27, 45],
   },
   {
+    alert: "StateMachineFails",
+    title: "one mistake before the first scrape of a member",
+    series: { 'hawser_server_faults_total{job="kv",member="a",source="state_machine"}': level([20, null], [25, 1]) },
+    labels: { job: "kv", member: "a" },
+    heardAt: [21, 34],
+    silentAt: [19, 37],
+  },
+  {
     alert: "ApplyLagsBehind",
-    title: "one member falls behind",
+    title: "one member falls behind, and another one loads the log",
     series: {
+      'hawser_server_log_lag{job="kv",member="c"}': level([20, 9_000]),
+      'hawser_server_loading{job="kv",member="c"}': level([20, 1]),
       'hawser_server_log_lag{job="kv",member="a"}': level([20, 3]),
       'hawser_server_log_lag{job="kv",member="b"}': level([5, 3], [10, 5_000], [5, 3]),
     },
@@ -96,8 +106,12 @@ export const alertScenarios: readonly AlertScenario[] = [
       ...commits('outcome="committed"', "0.1", growth([10, 60], [1, 0], [19, 60], [20, 0], [20, 60])),
       ...commits('outcome="committed"', "0.25", growth([70, 60])),
       ...commits('outcome="committed"', "+Inf", growth([70, 60])),
+      // A busy member with a fast disk does not hide it.
+      ...commits('outcome="committed"', "0.1", growth([70, 60_000]), "b"),
+      ...commits('outcome="committed"', "0.25", growth([70, 60_000]), "b"),
+      ...commits('outcome="committed"', "+Inf", growth([70, 60_000]), "b"),
     },
-    labels: { job: "kv" },
+    labels: { job: "kv", member: "a" },
     heardAt: [37, 49],
     silentAt: [9, 11, 13, 16, 20, 32, 55, 65],
   },
@@ -113,7 +127,7 @@ export const alertScenarios: readonly AlertScenario[] = [
         [20, 0],
       ),
     },
-    labels: { job: "kv" },
+    labels: { job: "kv", member: "a" },
     heardAt: [37, 50],
     silentAt: [9, 11, 14, 16, 20, 33, 54, 60],
   },
@@ -169,7 +183,7 @@ export const alertScenarios: readonly AlertScenario[] = [
         [30, 0],
       ),
     },
-    labels: { job: "kv", limit: "sessionProposalsMax" },
+    labels: { job: "kv", member: "a", limit: "sessionProposalsMax" },
     heardAt: [17, 30],
     silentAt: [9, 12, 34, 50],
   },
@@ -192,10 +206,92 @@ export const alertScenarios: readonly AlertScenario[] = [
       ...snapshots("a", "failed", growth([10, 0], [1, 1], [39, 0], [1, 1], [69, 0])),
       ...snapshots("b", "stored", growth([80, 0], [1, 1], [39, 0])),
       ...snapshots("b", "failed", growth([120, 0])),
+      'hawser_server_snapshot_responsible{job="kv",member="a"}': level([80, 1], [40, 0]),
+      'hawser_server_snapshot_responsible{job="kv",member="b"}': level([80, 0], [40, 1]),
     },
-    labels: { job: "kv" },
+    labels: { job: "kv", member: "a" },
     heardAt: [20, 45, 52, 79],
     silentAt: [9, 13, 83, 100, 119],
+  },
+  {
+    alert: "SnapshotsFail",
+    title: "one of three members with snapshots of their own fails for an hour",
+    series: {
+      ...snapshots("a", "stored", growth([90, 1])),
+      ...snapshots("a", "failed", growth([90, 0])),
+      ...snapshots("b", "stored", growth([90, 1])),
+      ...snapshots("b", "failed", growth([90, 0])),
+      ...snapshots("c", "stored", growth([10, 1], [60, 0], [20, 1])),
+      ...snapshots("c", "failed", growth([10, 0], [60, 1], [20, 0])),
+      'hawser_server_snapshot_responsible{job="kv",member="c"}': level([90, 1]),
+    },
+    labels: { job: "kv", member: "c" },
+    heardAt: [20, 45, 69],
+    silentAt: [9, 13, 75, 89],
+  },
+  {
+    alert: "StateNearsItsLimit",
+    title: "the disk of one member has no byte left",
+    series: {
+      'hawser_server_snapshot_size_bytes{job="kv",member="a"}': level([30, 1_000]),
+      'hawser_server_snapshot_limit_bytes{job="kv",member="a"}': level([30, 1e9]),
+      'hawser_server_snapshot_size_bytes{job="kv",member="b"}': level([30, 1_000]),
+      'hawser_server_snapshot_limit_bytes{job="kv",member="b"}': level([10, 1e9], [10, 0], [10, 1e9]),
+    },
+    labels: { job: "kv", member: "b" },
+    heardAt: [11, 19],
+    silentAt: [9, 21],
+  },
+  {
+    alert: "StorageFillsUp",
+    title: "one member's store reaches 88 % of its limit",
+    series: {
+      'hawser_server_storage_size_bytes{job="kv",member="a"}': level([30, 100]),
+      'hawser_server_storage_limit_bytes{job="kv",member="a"}': level([30, 1_000]),
+      'hawser_server_storage_size_bytes{job="kv",member="b"}': level([10, 790], [10, 880], [10, 100]),
+      'hawser_server_storage_limit_bytes{job="kv",member="b"}': level([30, 1_000]),
+    },
+    labels: { job: "kv", member: "b" },
+    heardAt: [12, 19],
+    silentAt: [9, 21],
+  },
+  lasting("StorageIsFull", "storage_full"),
+  lasting("StorageStalls", "storage_stalls"),
+  lasting("SnapshotIsMissing", "snapshot_missing"),
+  lasting("CopiesAreMissing", "copies_missing"),
+  lasting("LoadingStalls", "loading_stalls"),
+  lasting("MemberIsMisconfigured", "name_taken", { problem: "name_taken" }),
+  lasting("MemberIsMisconfigured", "led_by_stranger", { problem: "led_by_stranger" }),
+  lasting("MemberIsCutOff", "no_leader"),
+  {
+    alert: "MemberIsCutOff",
+    title: "no member leads, which is the matter of NoLeader",
+    series: {
+      'hawser_server_problems{job="kv",member="a",problem="no_leader"}': level([10, 1]),
+      'hawser_server_leader{job="kv",member="a"}': level([10, 0]),
+    },
+    labels: {},
+    heardAt: [],
+    silentAt: [5, 9],
+  },
+  {
+    alert: "EngineReportsTrouble",
+    title: "a running member reports once; a new store is no trouble",
+    series: {
+      ...reports("a", "storeCreated", level([45, 1])),
+      ...reports("b", "cleanupFailed", level([20, 0], [25, 1])),
+    },
+    labels: { job: "kv", member: "b", type: "cleanupFailed" },
+    heardAt: [21, 29],
+    silentAt: [1, 19, 32, 44],
+  },
+  {
+    alert: "EngineReportsTrouble",
+    title: "a member finds damage before its first scrape",
+    series: reports("b", "snapshotDamaged", level([20, null], [25, 1])),
+    labels: { job: "kv", member: "b", type: "snapshotDamaged" },
+    heardAt: [21, 29],
+    silentAt: [19, 32, 44],
   },
   {
     alert: "StateNearsItsLimit",
@@ -205,7 +301,7 @@ export const alertScenarios: readonly AlertScenario[] = [
       'hawser_server_snapshot_limit_bytes{job="kv",member="a"}': level([30, 67_108_864]),
       'hawser_server_snapshot_size_bytes{job="other",member="a"}': level([30, 900_000_000]),
     },
-    labels: { job: "kv" },
+    labels: { job: "kv", member: "a" },
     heardAt: [11, 19],
     silentAt: [9, 21],
   },
@@ -255,7 +351,7 @@ export const alertScenarios: readonly AlertScenario[] = [
     alert: "ClientsDoNotRead",
     title: "one client is suspended for ten minutes",
     series: { 'hawser_server_send_queue_throttled{job="kv",member="a"}': level([10, 0], [10, 1], [10, 0]) },
-    labels: { job: "kv" },
+    labels: { job: "kv", member: "a" },
     heardAt: [16, 19],
     silentAt: [9, 14, 21],
   },
@@ -299,6 +395,26 @@ export const alertScenarios: readonly AlertScenario[] = [
   },
 ];
 
+/** One of two members has a problem for half an hour, while the other one leads. */
+function lasting(alert: string, problem: string, labels: AlertScenario["labels"] = {}): AlertScenario {
+  return {
+    alert,
+    title: `one of two members has the problem ${problem}`,
+    series: {
+      'hawser_server_leader{job="kv",member="a"}': level([45, 1]),
+      [`hawser_server_problems{job="kv",member="a",problem="${problem}"}`]: level([45, 0]),
+      [`hawser_server_problems{job="kv",member="b",problem="${problem}"}`]: level([5, 0], [30, 1], [10, 0]),
+    },
+    labels: { job: "kv", member: "b", ...labels },
+    heardAt: [21, 34],
+    silentAt: [4, 36],
+  };
+}
+
+function reports(member: string, type: string, values: SeriesOverTime): Readonly<Record<string, SeriesOverTime>> {
+  return { [`hawser_server_engine_reports_total{job="kv",member="${member}",type="${type}"}`]: values };
+}
+
 /** A value that stays for some minutes, followed by others. */
 function level(...parts: readonly (readonly [minutes: number, value: number | null])[]): SeriesOverTime {
   return parts.flatMap(([minutes, value]) => new Array<number | null>(minutes * SCRAPES_A_MINUTE).fill(value));
@@ -319,8 +435,15 @@ function alternating(minutes: number, one: number, other: number): SeriesOverTim
   return Array.from({ length: minutes * SCRAPES_A_MINUTE }, (_, index) => (index % 3 === 2 ? other : one));
 }
 
-function commits(outcome: string, le: string, values: SeriesOverTime): Readonly<Record<string, SeriesOverTime>> {
-  return { [`hawser_server_commit_duration_seconds_bucket{job="kv",member="a",${outcome},le="${le}"}`]: values };
+function commits(
+  outcome: string,
+  le: string,
+  values: SeriesOverTime,
+  member = "a",
+): Readonly<Record<string, SeriesOverTime>> {
+  return {
+    [`hawser_server_commit_duration_seconds_bucket{job="kv",member="${member}",${outcome},le="${le}"}`]: values,
+  };
 }
 
 function snapshots(member: string, outcome: string, values: SeriesOverTime): Readonly<Record<string, SeriesOverTime>> {

@@ -1,4 +1,4 @@
-import type { MetricName } from "../../runtime/telemetry/metrics.ts";
+import type { AttributesOf, MetricName } from "../../runtime/telemetry/metrics.ts";
 
 /** A condition that a person should know about. */
 export interface Alert {
@@ -26,6 +26,28 @@ export const alerts: readonly Alert[] = [
       "Nothing is committed. An election takes seconds; longer means that the members cannot reach the log's store.",
   },
   {
+    name: "MemberIsCutOff",
+    metric: "hawser.server.problems",
+    expression: `${hasProblem("no_leader")} and on (job) sum by (job) (hawser_server_leader) > 0`,
+    for: "1m",
+    meaning: "The service has a leader, but this member does not know it: the member cannot reach the log's store.",
+  },
+  {
+    name: "MemberIsMisconfigured",
+    metric: "hawser.server.problems",
+    expression: 'max by (job, member, problem) (hawser_server_problems{problem=~"name_taken|led_by_stranger"}) == 1',
+    for: "1m",
+    meaning:
+      "name_taken: another process runs under this member's name. led_by_stranger: the leader is not in this member's option members, or belongs to another service.",
+  },
+  {
+    name: "LoadingStalls",
+    metric: "hawser.server.problems",
+    expression: hasProblem("loading_stalls"),
+    for: "0s",
+    meaning: "The member loads its state and has made no progress for a minute. /readyz names the step.",
+  },
+  {
     name: "ServerIsGone",
     metric: "hawser.server.leader",
     expression: "up == 0 and on (job, instance) max_over_time(hawser_server_leader[7d])",
@@ -43,7 +65,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "StateMachineFails",
     metric: "hawser.server.faults",
-    expression: 'sum by (job) (increase(hawser_server_faults_total{source="state_machine"}[15m])) > 0',
+    expression: `max by (job, member) (${counted('hawser_server_faults_total{source="state_machine"}', "15m")})`,
     for: "0s",
     meaning:
       "Your state machine has a mistake, which is more than to refuse: the report stateMachineError, and the log of the server, say where.",
@@ -51,7 +73,8 @@ export const alerts: readonly Alert[] = [
   {
     name: "ApplyLagsBehind",
     metric: "hawser.server.log.lag",
-    expression: "max by (job, member) (hawser_server_log_lag) > 1000",
+    expression:
+      "max by (job, member) (hawser_server_log_lag) > 1000 unless on (job, member) hawser_server_loading == 1",
     for: "1m",
     meaning: "A member applies more slowly than the cluster commits: look at apply.duration, and at the state machine.",
   },
@@ -59,14 +82,14 @@ export const alerts: readonly Alert[] = [
     name: "CommitsAreSlow",
     metric: "hawser.server.commit.duration",
     expression:
-      'histogram_quantile(0.99, sum by (job, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1',
+      'histogram_quantile(0.99, sum by (job, member, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1',
     for: "5m",
     meaning: "The disk, or etcd: its fsync and its network. The client's latency is never better than this.",
   },
   {
     name: "CommitsFail",
     metric: "hawser.server.commit.duration",
-    expression: 'sum by (job) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0',
+    expression: 'sum by (job, member) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0',
     for: "5m",
     meaning: "The store refuses: no majority, no space, or another leader.",
   },
@@ -96,25 +119,69 @@ export const alerts: readonly Alert[] = [
   {
     name: "Overloaded",
     metric: "hawser.server.overloads",
-    expression: "sum by (job, limit) (rate(hawser_server_overloads_total[3m])) > 0",
+    expression: "sum by (job, member, limit) (rate(hawser_server_overloads_total[3m])) > 0",
     for: "5m",
     meaning: "More comes in than can be committed, or applied. Clients obey and come again: they see latency.",
   },
   {
     name: "SnapshotsFail",
     metric: "hawser.server.snapshot.duration",
-    expression: `${lastSnapshot("failed")} unless ${lastSnapshot("stored")} >= ${lastSnapshot("failed")}`,
+    expression: `${lastSnapshot("failed")} unless ${lastSnapshot("stored")} >= ${lastSnapshot("failed")} unless on (job, member) hawser_server_snapshot_responsible == 0`,
     for: "5m",
     meaning:
-      "The last snapshot could not be stored, and none has been since: the log grows. The report snapshotFailed, and the log of the server, say why.",
+      "This member could not store its last snapshot: the log grows, or the member has no recent copy of the state. The report snapshotFailed, and the log of the server, say why.",
   },
   {
     name: "StateNearsItsLimit",
     metric: "hawser.server.snapshot.size",
-    expression: "max by (job) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8",
+    expression: "max by (job, member) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8",
     for: "0s",
     meaning:
       "Above the limit no snapshot is stored, and the log grows until its store is full: make the state smaller, give the disk more room, or let the servers of a cluster keep the snapshots instead of etcd.",
+  },
+  {
+    name: "SnapshotIsMissing",
+    metric: "hawser.server.problems",
+    expression: hasProblem("snapshot_missing"),
+    for: "1m",
+    meaning:
+      "This member needs the snapshot of another one and cannot get it, so it cannot lead. The report snapshotMissing says why.",
+  },
+  {
+    name: "CopiesAreMissing",
+    metric: "hawser.server.problems",
+    expression: hasProblem("copies_missing"),
+    for: "15m",
+    meaning: "Fewer than two members store snapshots on their disks, so no entry of the log is deleted.",
+  },
+  {
+    name: "StorageFillsUp",
+    metric: "hawser.server.storage.size",
+    expression: "max by (job, member) (hawser_server_storage_size_bytes / hawser_server_storage_limit_bytes) > 0.8",
+    for: "1m",
+    meaning: "At its limit the store refuses all commands: free some space, or compact etcd or raise its quota.",
+  },
+  {
+    name: "StorageIsFull",
+    metric: "hawser.server.problems",
+    expression: hasProblem("storage_full"),
+    for: "30s",
+    meaning:
+      "Commands and new sessions are refused for lack of space. Make space first, and do not restart a server before: it may not start again.",
+  },
+  {
+    name: "StorageStalls",
+    metric: "hawser.server.problems",
+    expression: hasProblem("storage_stalls"),
+    for: "0s",
+    meaning: "A write has lasted for more than 5 s, and all commands wait for it: look at the disk.",
+  },
+  {
+    name: "EngineReportsTrouble",
+    metric: "hawser.server.engine.reports",
+    expression: `max by (job, member, type) (${counted('hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"}', "10m")})`,
+    for: "0s",
+    meaning: "The engine has reported a problem that does not stop it yet. The log of the server has the details.",
   },
   {
     name: "StrangersKnock",
@@ -134,7 +201,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "ClientsDoNotRead",
     metric: "hawser.server.send_queue.throttled",
-    expression: "sum by (job) (hawser_server_send_queue_throttled) > 0",
+    expression: "sum by (job, member) (hawser_server_send_queue_throttled) > 0",
     for: "5m",
     meaning: "Clients that do not take their answers; the server reads nothing more from them.",
   },
@@ -155,8 +222,17 @@ export const alerts: readonly Alert[] = [
   },
 ];
 
-/** The time of the last snapshot with this outcome, within six hours. */
+function hasProblem(problem: AttributesOf<"hawser.server.problems">["problem"]): string {
+  return `max by (job, member) (hawser_server_problems{problem="${problem}"}) == 1`;
+}
+
+/** Whether a counter has grown within a period. `increase` alone misses what was counted before the first scrape. */
+function counted(counter: string, period: string): string {
+  return `increase(${counter}[${period}]) > 0 or (${counter} > 0 unless ${counter} offset ${period})`;
+}
+
+/** The time of each member's last snapshot with this outcome, within six hours. */
 function lastSnapshot(outcome: "stored" | "failed"): string {
   const count = `hawser_server_snapshot_duration_seconds_count{outcome="${outcome}"}`;
-  return `max by (job) (max_over_time(timestamp(increase(${count}[2m]) > 0)[6h:1m]))`;
+  return `max by (job, member) (max_over_time(timestamp(increase(${count}[2m]) > 0)[6h:1m]))`;
 }

@@ -37,6 +37,7 @@ export function dashboard(): Readonly<Record<string, unknown>> & { readonly pane
 /** Lists every metric once. */
 const groups: readonly { readonly title: string; readonly names: () => readonly MetricName[] }[] = [
   { title: "Log and leadership", names: () => ofServer(/^(leader|log|proposal|commit|apply|read_barrier|snapshot)/) },
+  { title: "Storage and problems", names: () => ofServer(/^(storage|problems|engine|loading)/) },
   { title: "Sessions", names: () => ofServer(/^(sessions|table|handshakes|authorizations)/) },
   {
     title: "Requests and queries",

@@ -30,7 +30,7 @@ export const COLUMNS: readonly Column[] = [
   },
   {
     title: "Capabilities",
-    meaning: "The capabilities that the client stated.",
+    meaning: "The capabilities that the client stated, those of the application first.",
     sort: undefined,
     text: ({ capabilities }) => capabilities || "–",
   },
@@ -73,9 +73,9 @@ export const COLUMNS: readonly Column[] = [
   },
   {
     title: "Owner",
-    meaning: "The public key of the session's owner, if clients have keys.",
+    meaning: "The session's owner: a public key, or the user of a web page.",
     sort: "owner",
-    text: ({ owner }) => (owner === null ? "–" : beginning(owner)),
+    text: ownerText,
   },
   {
     title: "Address",
@@ -87,6 +87,13 @@ export const COLUMNS: readonly Column[] = [
 
 function beginning(whole: string): string {
   return `${whole.slice(0, 8)}…`;
+}
+
+/** A key is cut as an id is. The name of a user would not be recognised after three letters. */
+function ownerText({ owner }: SessionRow): string {
+  if (owner === null) return "–";
+  if (!owner.startsWith("user ")) return beginning(owner);
+  return owner.length <= 20 ? owner : `${owner.slice(0, 19)}…`;
 }
 
 function ageText({ ageMs }: SessionRow): string {

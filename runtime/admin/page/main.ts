@@ -1,4 +1,4 @@
-import type { AdminStatus } from "../answers.ts";
+import type { AdminStatus, Readiness } from "../answers.ts";
 import { Charts } from "./charts.ts";
 import { Connection, TokenNeeded } from "./connection.ts";
 import { element, found } from "./element.ts";
@@ -24,7 +24,7 @@ class Page {
   readonly #sessions = new SessionsTable(found("sessions", HTMLElement), this.#connection);
   readonly #trouble = new TroubleList(found("trouble", HTMLElement), this.#charts, () => this.#sessions.showFull());
   #instanceId: string | undefined;
-  #notReady: string | null = null;
+  #readiness: Readiness = { ready: true, reason: null };
   #timer: number | undefined;
   #isAsking = false;
   /** When the server last answered, by this machine's clock; `undefined` while it answers. */
@@ -76,7 +76,7 @@ class Page {
     this.#instanceId = status.instanceId;
     this.#answered();
     this.#head.show(status);
-    this.#notReady = status.readiness.reason;
+    this.#readiness = status.readiness;
     if (status.samples === null) this.#withoutTelemetry();
     else this.#charts.add(status.samples);
     this.#loading.hidden = true;
@@ -84,7 +84,7 @@ class Page {
     this.#content.hidden = false;
     this.#parts.hidden = false;
     await this.#sessions.refresh();
-    this.#trouble.show(this.#notReady, this.#sessions.full);
+    this.#trouble.show(this.#readiness, this.#sessions.full);
   }
 
   #withoutTelemetry(): void {
@@ -130,7 +130,7 @@ class Page {
     if (elapsed === null || this.#goneSince === undefined) return;
     elapsed.textContent = `, for ${formatDuration(Date.now() - this.#goneSince)}`;
     this.#charts.age();
-    this.#trouble.show(this.#notReady, this.#sessions.full);
+    this.#trouble.show(this.#readiness, this.#sessions.full);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Readiness } from "../answers.ts";
 import type { SeriesId } from "../series.ts";
 import type { Charts } from "./charts.ts";
 import { element } from "./element.ts";
@@ -17,10 +18,10 @@ export class TroubleList {
     section.append(element("h2", { id: "trouble-heading" }, "Trouble"), this.#list);
   }
 
-  /** `notReady`: why the member is not ready; `null` if it is. `full`: number of full sessions. */
-  show(notReady: string | null, full: number): void {
+  /** `full`: number of full sessions. */
+  show({ reason, problem }: Readiness, full: number): void {
     const signs = this.#signs();
-    const shown = JSON.stringify([notReady, full, signs]);
+    const shown = JSON.stringify([reason, problem, full, signs]);
     // If the list has not changed, its elements are kept, with the user's focus and selection.
     if (shown === this.#shown) return;
     this.#shown = shown;
@@ -28,7 +29,8 @@ export class TroubleList {
       element("li", {}, `${text} `, element("span", { class: "when" }, when)),
     );
     if (full > 0) items.unshift(this.#fullSessions(full));
-    if (notReady !== null) items.unshift(element("li", {}, `Not ready: ${notReady}.`));
+    if (problem !== undefined) items.unshift(element("li", {}, `Now ${problem}.`));
+    if (reason !== null) items.unshift(element("li", {}, `Not ready: ${reason}.`));
     this.#list.replaceChildren(...(items.length > 0 ? items : [element("li", { class: "none" }, this.#calm())]));
   }
 
