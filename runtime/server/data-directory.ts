@@ -1,5 +1,6 @@
-import { constants } from "node:fs";
+import { constants, type StatsFs, statfsSync } from "node:fs";
 import { access, mkdir, open, stat } from "node:fs/promises";
+import { constants as systemConstants } from "node:os";
 import { dirname, resolve } from "node:path";
 import { EngineError } from "./consensus.ts";
 
@@ -29,15 +30,41 @@ export async function syncDirectory(directory: string): Promise<void> {
   }
 }
 
-/** The error for a directory that cannot be used because of `cause`. */
+/** Number of bytes that this user can still write to the disk of `directory`. */
+export function freeBytes(directory: string): number {
+  return freeBytesOf(statfsSync(directory));
+}
+
+/**
+ * Blocks are counted in units of `frsize`, which only recent versions of Node return. `bsize` is the same on most file
+ * systems, but those that a virtual machine shares with its host give their length of a transfer there, such as 1 MiB.
+ */
+export function freeBytesOf(stats: Pick<StatsFs, "type" | "bavail" | "bsize"> & { readonly frsize?: number }): number {
+  const { type, bavail, bsize, frsize } = stats;
+  return bavail * (frsize || (sharedFileSystems.has(type) ? Math.min(bsize, 4096) : bsize));
+}
+
+/** Whether an error is a lack of descriptors, space, memory or permission. It says nothing about the data, and can pass. */
+export function isShortage(error: unknown): boolean {
+  return shortages.has(errorCodeOf(error));
+}
+
+/** The error for a directory that cannot be used because of `cause`. It names the file if `cause` does. */
 export function unusableDirectory(directory: string, cause: unknown): EngineError {
-  const code = errorCodeOf(cause) ?? "unknown error";
-  const detail = cause instanceof Error ? cause.message : String(cause);
-  const fix = fixes[code] ?? "give a local directory that this user may read and write";
-  const message = `cannot use data directory ${directory}: ${code}; ${fix}`;
-  return new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", code === "unknown error" ? `${message} (${detail})` : message, {
-    cause,
-  });
+  const message = `cannot use data directory ${directory}: ${problemOf(directory, cause)}`;
+  return new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", message, { cause });
+}
+
+/** Describes a system's error in `directory`, and what to do about it. */
+export function problemOf(directory: string, error: unknown): string {
+  const code = errorCodeOf(error);
+  const path = error instanceof Error && "path" in error ? String(error.path) : directory;
+  if (dirname(path) === directory && (code === "EACCES" || code === "EPERM")) {
+    return `${code} for ${path}; let this user read and write the directory and all its files, as by chown -R`;
+  }
+  const fix = fixes[code ?? ""];
+  if (fix !== undefined) return `${code}; ${fix}`;
+  return `${error instanceof Error ? error.message : String(error)}; check the disk`;
 }
 
 /** `mkdir` with `recursive` never returns below a directory such as /proc, where nothing can be created. */
@@ -60,11 +87,18 @@ async function makeDirectory(directory: string): Promise<void> {
 }
 
 /** The system's name for an error, such as `EACCES`, if there is one. */
-function errorCodeOf(error: unknown): string | undefined {
+export function errorCodeOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const code = "code" in error ? error.code : undefined;
+  // Node 20 has no name for this error, and calls it an unknown one.
+  if (code === `Unknown system error -${systemConstants.errno.EDQUOT}`) return "EDQUOT";
   return typeof code === "string" ? code : /^(E[A-Z]+)\b/.exec(error.message)?.[1];
 }
+
+/** The types of FUSE, which virtiofs has too, and of the shared folders of Docker Desktop. */
+const sharedFileSystems: ReadonlySet<number> = new Set([0x65735546, 0x6a656a63]);
+
+const shortages: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOSPC", "EDQUOT", "ENOMEM", "EACCES", "EPERM"]);
 
 const fixes: Readonly<Record<string, string>> = {
   EACCES: "let this user read, write and search it",
@@ -74,6 +108,10 @@ const fixes: Readonly<Record<string, string>> = {
   ENOENT: "a part of the path cannot be made: give a directory on a normal file system",
   EROFS: "the file system is read-only: give a directory on a writable one",
   ENOSPC: "the disk is full: free some space",
+  EDQUOT: "this user's disk quota is used up: free some space or raise the quota",
+  EMFILE: "the process has no file descriptor left: raise its limit (ulimit -n, or LimitNOFILE under systemd)",
+  ENFILE: "the system has no file descriptor left: raise its limit (fs.file-max) or end other programs",
+  ENOMEM: "the process lacks memory: free some or raise its limit",
   ENAMETOOLONG: "give a shorter path",
   ELOOP: "the path contains a circle of symbolic links: give another",
 };

@@ -1,11 +1,12 @@
 import { createHash, randomBytes } from "node:crypto";
-import { closeSync, existsSync, openSync } from "node:fs";
-import { readdir, rm, stat } from "node:fs/promises";
+import { closeSync, existsSync, mkdtempSync, openSync, rmSync, type Stats, statSync, symlinkSync } from "node:fs";
+import { chmod, readdir, rm, stat } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
-import { join } from "node:path";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "./consensus.ts";
-import { unusableDirectory } from "./data-directory.ts";
+import { errorCodeOf, isShortage, unusableDirectory } from "./data-directory.ts";
 import { lmdbLimits } from "./lmdb/limits.ts";
 
 /**
@@ -25,7 +26,7 @@ import { lmdbLimits } from "./lmdb/limits.ts";
 export interface DirectoryLock {
   /**
    * Whether it is certain that no other process has taken the lock. Another process gets past a flag only when its file is
-   * gone, and the file never comes back. A pipe gives no such proof.
+   * gone or was replaced, as by a copy of the directory. A pipe gives no such proof.
    */
   isUncontested(): boolean;
   release(): Promise<void>;
@@ -43,28 +44,38 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
 
 async function lockByFlags(directory: string): Promise<DirectoryLock> {
   const address = new SocketAddress(directory);
+  let flag: Flag | undefined;
   try {
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      const flag = await raiseFlag(address);
+      flag = await raiseFlag(address);
       if (flag === undefined) continue;
       const holder = await lookAround(address, flag.name);
-      if (holder !== undefined) {
-        await flag.lower();
-        throw inUse(directory, holder);
-      }
+      if (holder !== undefined) throw inUse(directory, holder);
       // Another starting process may have found this flag after its file was created but before it listened. It
       // would then have taken the flag for dead and removed it.
       const path = join(directory, flag.name);
-      if (existsSync(path)) {
+      const raised = statSync(path, { throwIfNoEntry: false });
+      if (raised !== undefined) {
         flag.state.holds = true;
-        return { isUncontested: () => existsSync(path), release: () => flag.lower().finally(() => address.close()) };
+        return { isUncontested: () => isStillThere(path, raised), release: flag.lower };
       }
       await flag.lower();
     }
     throw inUse(directory, { pid: undefined });
   } catch (error) {
-    address.close();
+    await flag?.lower();
     throw error instanceof EngineError ? error : unusableDirectory(directory, error);
+  } finally {
+    address.close();
+  }
+}
+
+function isStillThere(path: string, { ino, dev }: Stats): boolean {
+  try {
+    const now = statSync(path);
+    return now.ino === ino && now.dev === dev;
+  } catch {
+    return false;
   }
 }
 
@@ -86,14 +97,21 @@ async function raiseFlag(address: SocketAddress): Promise<Flag | undefined> {
   const name = `${flagPrefix}${randomBytes(4).toString("hex")}${flagSuffix}`;
   const state = { holds: false };
   const server = answeringServer(() => (state.holds ? holdsWord : startsWord));
+  const shortPath = address.of(name);
   try {
-    await listen(server, address.of(name));
+    await listen(server, shortPath);
   } catch (error) {
     if (isCode(error, "EADDRINUSE")) return undefined;
-    throw error;
+    // The user may write to the directory, so EPERM is the answer of a file system that has no sockets.
+    if (isShortage(error) && !isCode(error, "EPERM")) throw error;
+    const problem = `${errorCodeOf(error)}; its lock is a Unix socket, so give a directory on a file system that has them`;
+    throw unusable(address.directory, problem, error);
   }
-  // Closing the server removes the socket's file.
-  return { name, state, lower: () => close(server) };
+  const path = join(address.directory, name);
+  // Every user who can reach the directory may ask, because otherwise a dead flag of root would block its owner.
+  await chmod(path, 0o666).catch(ignore);
+  // Closing the server removes the socket's file only by the path at which it began to listen, which may be gone.
+  return { name, state, lower: () => close(server).then(() => rm(path, { force: true }).catch(ignore)) };
 }
 
 /** Finds a live flag of another process that goes first. Removes dead flags. */
@@ -102,9 +120,15 @@ async function lookAround(address: SocketAddress, ownName: string): Promise<Hold
     if (name === ownName || !name.startsWith(flagPrefix) || !name.endsWith(flagSuffix)) continue;
     const deadline = performance.now() + lmdbLimits.directoryLockAnswerMs;
     for (;;) {
-      const answer = await ask(address.of(name));
+      const path = join(address.directory, name);
+      const answer = await ask(address.of(name)).catch((error: unknown) => {
+        if (!isCode(error, "EACCES") && !isCode(error, "EPERM")) throw error;
+        const problem = `${errorCodeOf(error)} for ${path}, the lock of another user; remove that file if no server runs there`;
+        throw unusable(address.directory, problem, error);
+      });
       if (answer === "dead") {
-        await rm(join(address.directory, name), { force: true });
+        // A dead flag that cannot be removed does no harm.
+        await rm(path, { force: true }).catch(ignore);
         break;
       }
       const [word, pid] = answer.split(" ");
@@ -145,12 +169,13 @@ function ask(path: string): Promise<string> {
 }
 
 /**
- * Creates paths of sockets in a directory. The system allows only about a hundred bytes and would cut a longer path. On
- * Linux a long path is replaced by one through a descriptor of the directory.
+ * Creates paths of sockets in a directory. The system allows only about a hundred bytes and would cut a longer path. So a
+ * long path is replaced by one through a descriptor of the directory on Linux, and through a temporary link elsewhere.
+ * The paths are valid until `close`.
  */
 class SocketAddress {
   readonly directory: string;
-  #descriptor: number | undefined;
+  #shortcut: Shortcut | undefined;
 
   constructor(directory: string) {
     this.directory = directory;
@@ -159,16 +184,38 @@ class SocketAddress {
   of(name: string): string {
     const path = join(this.directory, name);
     if (Buffer.byteLength(path) <= socketPathBytesMax) return path;
-    if (process.platform !== "linux") {
-      throw new Error(`ENAMETOOLONG: a path of ${socketPathBytesMax} bytes is the longest that a socket can have`);
-    }
-    this.#descriptor ??= openSync(this.directory, "r");
-    return `/proc/self/fd/${this.#descriptor}/${name}`;
+    const hasProc = process.platform === "linux" && existsSync("/proc/self/fd");
+    this.#shortcut ??= hasProc ? descriptorOf(this.directory) : linkTo(this.directory);
+    return join(this.#shortcut.path, name);
   }
 
   close(): void {
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
-    this.#descriptor = undefined;
+    this.#shortcut?.close();
+    this.#shortcut = undefined;
+  }
+}
+
+/** A short path of a directory. */
+interface Shortcut {
+  readonly path: string;
+  close(): void;
+}
+
+function descriptorOf(directory: string): Shortcut {
+  const descriptor = openSync(directory, "r");
+  return { path: `/proc/self/fd/${descriptor}`, close: () => closeSync(descriptor) };
+}
+
+function linkTo(directory: string): Shortcut {
+  const parent = Buffer.byteLength(tmpdir()) <= temporaryPathBytesMax ? tmpdir() : "/tmp";
+  try {
+    const folder = mkdtempSync(join(parent, flagPrefix));
+    const path = join(folder, "d");
+    symlinkSync(resolve(directory), path);
+    return { path, close: () => rmSync(folder, { recursive: true, force: true }) };
+  } catch (error) {
+    const problem = `its path is too long for a socket, and no link to it can be made in ${parent} (${errorCodeOf(error)})`;
+    throw unusable(directory, `${problem}; set TMPDIR to a writable directory, or give a shorter path`, error);
   }
 }
 
@@ -184,6 +231,12 @@ async function lockByPipe(directory: string): Promise<DirectoryLock> {
     throw inUse(directory, { pid });
   }
   return { isUncontested: () => false, release: () => close(server) };
+}
+
+function unusable(directory: string, problem: string, cause: unknown): EngineError {
+  return new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `cannot use data directory ${directory}: ${problem}`, {
+    cause,
+  });
 }
 
 function inUse(directory: string, { pid }: Holder): EngineError {
@@ -207,11 +260,10 @@ function answeringServer(word: () => string): Server {
 
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(path, () => {
-      server.off("error", reject);
-      resolve();
-    });
+    // The listener stays, because a connection that cannot be accepted, as for lack of descriptors, is an error too.
+    server.on("error", reject);
+    // Without `exclusive` the primary process of node:cluster would listen for its workers, and share the socket.
+    server.listen({ path, exclusive: true }, resolve);
   });
 }
 
@@ -223,6 +275,9 @@ function isCode(error: unknown, code: string): boolean {
   return error instanceof Error && "code" in error && error.code === code;
 }
 
+/** Ignores an error without consequences. */
+function ignore(): void {}
+
 const flagPrefix = "hawser-";
 const flagSuffix = ".sock";
 const holdsWord = "holds";
@@ -232,6 +287,8 @@ const loweredWord = "lowered";
 
 /** `sun_path` has 104 bytes on macOS and BSD and 108 on Linux, including a zero at the end. */
 const socketPathBytesMax = 103;
+/** Leaves room in the path of a socket for the folder of a link, the link, and the name of a flag. */
+const temporaryPathBytesMax = 64;
 /**
  * Number of attempts. An attempt fails only by chance, or in a race with a process that gives up, so a few are always
  * enough.
