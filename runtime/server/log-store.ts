@@ -1,4 +1,5 @@
-import type { Entry } from "./consensus.ts";
+import type { Application, EngineFigures, Entry } from "./consensus.ts";
+import { errorCodeOf } from "./data-directory.ts";
 
 /**
  * The storage for the log of an engine with one member. The engine makes the decisions. A store only reads and writes,
@@ -11,7 +12,7 @@ import type { Entry } from "./consensus.ts";
  */
 export interface LogStore {
   /** Opens and checks the store. If this rejects, everything is released again. */
-  open(): Promise<StoredLog>;
+  open(listener: StoreListener): Promise<StoredLog>;
   /** Reads and checks one stored entry after the snapshot. */
   entry(index: number): Entry;
   /**
@@ -20,14 +21,22 @@ export interface LogStore {
    * one from `open` if another process wrote in between.
    */
   claim(term: number): Promise<number>;
-  /** Throws if the store holds a later claim than this process's own, or if its files were removed. */
+  /** Throws if the store holds a later claim than this process's own, or if its files were removed. Each query calls it. */
   confirmClaim(): void;
   /** Makes an entry durable. If this rejects, either it was not written or the outcome is unknown, as the error says. */
   append(entry: Entry): Promise<void>;
   /** Replaces the stored snapshot by one of the state after entry `index`, and deletes the entries up to it. */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  /** The present figures, for metrics. You may call it at any time. */
+  figures?(): EngineFigures;
   /** Waits for writes in flight, then releases everything. You may call it twice. */
   close(): Promise<void>;
+}
+
+/** What a store tells its engine unasked. */
+export interface StoreListener extends Required<Pick<Application, "onReport">> {
+  /** Called when a snapshot should replace the log now, because a later one might find no room. */
+  onShortOfSpace(): void;
 }
 
 /** The contents of a store when it is opened. */
@@ -53,4 +62,14 @@ export class StoreWriteError extends Error {
     this.outcome = outcome;
     this.isFinal = isFinal;
   }
+
+  /** Whether the write failed for lack of space. */
+  get lacksSpace(): boolean {
+    return errorCodeOf(this.cause) === "ENOSPC" || errorCodeOf(this.cause) === "EDQUOT";
+  }
+}
+
+/** Turns an error during or after a write into one that ends the store, because nobody knows what the disk has. */
+export function unknownOutcome(error: unknown): StoreWriteError {
+  return new StoreWriteError("unknown", true, error instanceof Error ? error.message : String(error), { cause: error });
 }

@@ -4,6 +4,7 @@ import {
   type Application,
   type ConsensusEngine,
   EngineError,
+  type EngineFigures,
   type Entry,
   type Leadership,
   type LogPosition,
@@ -45,6 +46,8 @@ export class SingleMemberEngine implements ConsensusEngine {
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #isSavingSnapshot = false;
+  /** After a failed snapshot the engine asks for none before this instant. */
+  #snapshotRetryAt = Number.NEGATIVE_INFINITY;
 
   constructor(store: LogStore) {
     this.#store = store;
@@ -56,6 +59,10 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   get committedIndex(): number {
     return this.#lastIndex;
+  }
+
+  figures(): EngineFigures {
+    return this.#store.figures?.() ?? {};
   }
 
   start(application: Application): Promise<void> {
@@ -82,7 +89,7 @@ export class SingleMemberEngine implements ConsensusEngine {
     try {
       this.#store.confirmClaim();
     } catch (error) {
-      this.#fail(error);
+      if (!(error instanceof StoreWriteError) || error.isFinal) this.#fail(error);
       throw unavailable(error);
     }
     await this.#delivery.reached(this.#lastIndex);
@@ -101,6 +108,7 @@ export class SingleMemberEngine implements ConsensusEngine {
       await this.#store.saveSnapshot(index, this.#whileLeading(chunks));
       this.#snapshotIndex = index;
     } catch (error) {
+      this.#snapshotRetryAt = performance.now() + SNAPSHOT_RETRY_MS;
       if (error instanceof StoreWriteError && error.isFinal) this.#fail(error);
       throw error instanceof StoreWriteError ? unavailable(error) : error;
     } finally {
@@ -115,7 +123,10 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   async #load(application: Application): Promise<void> {
     try {
-      const stored = await this.#store.open();
+      const stored = await this.#store.open({
+        onReport: (report) => application.onReport?.(report),
+        onShortOfSpace: () => this.#requestSnapshot(),
+      });
       if (stored.snapshot !== undefined) {
         this.#assertStarting();
         await application.onSnapshot(stored.snapshot);
@@ -134,7 +145,7 @@ export class SingleMemberEngine implements ConsensusEngine {
       this.#leadership = { role: "follower" };
       this.#delivery.end(error);
       await this.#store.close();
-      throw error;
+      throw error instanceof StoreWriteError ? fatalErrorOf(error) : error;
     }
   }
 
@@ -170,11 +181,18 @@ export class SingleMemberEngine implements ConsensusEngine {
       this.#release(payload);
       reject(isAmbiguous ? new AmbiguousCommitError(entry.index, { cause: error }) : unavailable(error));
       if (isAmbiguous || error.isFinal) this.#fail(error);
+      else if (error.lacksSpace) this.#requestSnapshot();
       return;
     }
     this.#lastIndex = entry.index;
     resolve(position);
     this.#delivery.push([entry]);
+  }
+
+  /** Asks for a snapshot if it would let the store delete entries. Snapshots that are due need new entries, and so space. */
+  #requestSnapshot(): void {
+    if (this.#state !== "leading" || this.#isSavingSnapshot || performance.now() < this.#snapshotRetryAt) return;
+    if (this.#delivery.appliedIndex > this.#snapshotIndex) this.#application?.requestSnapshot?.();
   }
 
   #apply(entry: Entry): void | Promise<void> {
@@ -276,6 +294,8 @@ interface Proposal {
   reject(error: Error): void;
 }
 
+/** A snapshot that found no room has cost much work, and the next one is likely to fail too. */
+const SNAPSHOT_RETRY_MS = 5_000;
 const HAS_FAILED = "the engine has failed; onFatal or start said why";
 
 /** The memory that a waiting payload counts for. Empty payloads count too, so that their number is limited. */
@@ -284,7 +304,8 @@ function heldBytesOf(payload: Uint8Array): number {
 }
 
 function unavailable(cause: unknown): UnavailableError {
-  return new UnavailableError(cause instanceof Error ? cause.message : String(cause), { cause });
+  const isStorageFull = cause instanceof StoreWriteError && cause.lacksSpace;
+  return new UnavailableError(cause instanceof Error ? cause.message : String(cause), { cause, isStorageFull });
 }
 
 /** Passes on an error of the application unchanged, and gives an error of the store its code. */

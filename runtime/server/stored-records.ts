@@ -105,19 +105,24 @@ export function decodeMember(bytes: Uint8Array): MemberRecord {
 }
 
 /** Writes the record at `offset`, and returns where it ends. `mark`: begins every record of the file. */
-export function encodeAheadEntry(mark: Uint8Array, entry: SummedEntry, target: Uint8Array, offset: number): number {
+export function encodeWriteAheadEntry(
+  mark: Uint8Array,
+  entry: SummedEntry,
+  target: Uint8Array,
+  offset: number,
+): number {
   const { index, term, checksum, payload } = entry;
   return encodeEntryMessageInto({ type: "AheadEntry", mark, index, term, checksum, payload }, target, offset);
 }
 
-export function decodeAheadEntry(bytes: Uint8Array): SummedEntry {
-  const entry = readAheadEntry(bytes);
+export function decodeWriteAheadEntry(bytes: Uint8Array): SummedEntry {
+  const entry = readWriteAheadEntry(bytes);
   verify(entry.checksum, summed(entry).checksum);
   return entry;
 }
 
 /** Decodes a record that never left this process, so its checksum is not computed again. */
-export function readAheadEntry(bytes: Uint8Array): SummedEntry {
+export function readWriteAheadEntry(bytes: Uint8Array): SummedEntry {
   const { index, term, checksum, payload } = explained(() => decodeEntryMessage(bytes));
   return { index, term, payload, checksum };
 }

@@ -1,9 +1,15 @@
+import { cpSync, readdirSync, rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
+import { limits } from "../../runtime/limits.ts";
 import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
 import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
+import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
+import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
+import { WriteAheadStore } from "../../runtime/server/lmdb/write-ahead-store.ts";
+import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
 /** A new directory that is removed after the test. */
@@ -17,11 +23,62 @@ export async function makeDirectory(): Promise<string> {
 export async function startEngine(
   directory: string,
   application: Recorder = new Recorder(),
+  disk?: DirectoryDisk,
 ): Promise<{ engine: ConsensusEngine; application: Recorder }> {
-  const engine = lmdbEngine({ directory });
+  const engine = disk
+    ? new SingleMemberEngine(new WriteAheadStore(new LmdbStore(directory), disk))
+    : lmdbEngine({ directory });
   onTestFinished(() => engine.stop());
   await engine.start(application);
   return { engine, application };
+}
+
+/** A disk whose records are written by `around`, which can do other things before and after `write`. */
+export function interruptedDisk(
+  directory: string,
+  around: (write: () => Promise<void>, position: number) => Promise<void>,
+): DirectoryDisk {
+  const disk = new DirectoryDisk(directory);
+  const create = disk.create.bind(disk);
+  disk.create = async (id, content) => {
+    const file = await create(id, content);
+    const write = file.write.bind(file);
+    file.write = (record, position) => around(async () => write(record, position), position);
+    return file;
+  };
+  return disk;
+}
+
+/** A new directory with what a kill would leave in `directory` now. No write may be under way. */
+export async function copyOf(directory: string): Promise<string> {
+  const copy = await makeDirectory();
+  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  return copy;
+}
+
+/** The payloads that a start would find if the engine on `directory` were killed now. */
+export async function payloadsAfterKill(directory: string): Promise<readonly string[]> {
+  const { engine, application } = await startEngine(await copyOf(directory));
+  await engine.stop();
+  return application.payloads;
+}
+
+export function writeAheadFilesOf(directory: string): readonly string[] {
+  return readdirSync(directory).flatMap((name) => (name.endsWith(".ahead") ? join(directory, name) : []));
+}
+
+/** Removes the sockets that show which process uses the directory. Nobody should do this. */
+export function removeFlags(directory: string): void {
+  const flags = readdirSync(directory).filter((name) => name.endsWith(".sock"));
+  if (flags.length === 0) throw new Error(`${directory} has no socket`);
+  for (const flag of flags) rmSync(join(directory, flag));
+}
+
+/** Changes limits until the end of the test. */
+export function useLimits(changes: Partial<typeof limits>): void {
+  const former = Object.fromEntries(Object.keys(changes).map((name) => [name, Reflect.get(limits, name)]));
+  Object.assign(limits, changes);
+  onTestFinished(() => void Object.assign(limits, former));
 }
 
 /** Proposes `payloads` together and waits until they are applied. */

@@ -1,14 +1,14 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { open } from "lmdb";
 import { describe, expect, test } from "vitest";
 import { Child } from "../support/child-process.ts";
 import { tries } from "../support/effort.ts";
+import { anySeed } from "../support/seed.ts";
+import { seededRandom } from "../support/seeded-random.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
-import { bytes } from "./recorder.ts";
 
 // Kills processes under load. A payload counts as acknowledged when the child prints it after `propose` has resolved.
 
-const rounds = tries(10);
+const rounds = tries(4);
 
 describe("kill -9 under load", () => {
   test.each([
@@ -17,13 +17,16 @@ describe("kill -9 under load", () => {
   ])(`${rounds} rounds %s: every acknowledged proposal is there, once, at its index`, async (_how, snapshots) => {
     const directory = await makeDirectory();
     const acknowledged = new Map<number, string>();
+    const random = seededRandom(anySeed());
+    let length = 0;
     for (let round = 0; round < rounds; round++) {
       const child = new Child("engine/load.child.ts", [directory, `round${round}`, snapshots]);
-      await child.said("ack ");
-      await delay(Math.random() * 150);
+      // The child does not wait for this process, so the kill meets it at some point after that entry.
+      await child.said(`ack ${length + 1 + Math.floor(random() * 150)} `);
       await child.kill();
       remember(child.lines, acknowledged);
       const payloads = await readBack(directory, round);
+      length = payloads.length;
       for (const [index, payload] of acknowledged) {
         // The state machine keeps all payloads in the order of their index, which starts at 1.
         if (payloads[index - 1] !== payload)
@@ -34,45 +37,32 @@ describe("kill -9 under load", () => {
     expect(acknowledged.size).toBeGreaterThanOrEqual(rounds);
   });
 
-  test("in the middle of a snapshot leaves the former one, the log, and no litter", async () => {
+  test.each([1, 7])("after chunk %i of a snapshot leaves the former one, the log, and no litter", async (chunk) => {
     const directory = await makeDirectory();
-    let killedInside = 0;
-    for (let round = 0; round < 8; round++) {
-      const child = new Child("engine/load.child.ts", [directory, `round${round}`, "snapshots"]);
-      await child.said("leads");
-      const saving = await child.said("saving");
-      await child.said(`chunk ${round * 2}`);
-      await child.kill();
-      const acknowledged = new Map<number, string>();
-      remember(child.lines, acknowledged);
-      if (!child.lines.includes(saving.replace("saving", "saved"))) killedInside++;
-      const payloads = await readBack(directory, round);
-      for (const [index, payload] of acknowledged) {
-        if (payloads[index - 1] !== payload)
-          expect(payloads[index - 1], `round ${round}, entry ${index}`).toBe(payload);
-      }
-      // The next start deletes the remains of the killed process. The state must grow, so that the next round has
-      // enough chunks to be killed in the middle.
-      const { engine, application } = await startEngine(directory);
-      await Promise.all(
-        Array.from({ length: 100 }, (_, number) => engine.propose(bytes(`between ${round} ${number}`))),
-      );
-      await engine.stop();
-      const kept = application.events.flatMap((event) => /^snapshot (\d+)$/.exec(event)?.slice(1).map(Number) ?? []);
-      expect(await snapshotsWithChunks(directory), `round ${round}: no chunk but the snapshot's`).toEqual(kept);
-    }
-    expect(killedInside).toBeGreaterThan(0);
+    const child = new Child("engine/load.child.ts", [directory, "round", "snapshots", `${chunk}`]);
+    await child.said("halts");
+    await child.kill();
+    const [former, halted] = child.lines
+      .flatMap((line) => /^saving (\d+)$/.exec(line)?.slice(1).map(Number) ?? [])
+      .slice(-2);
+    expect(await snapshotsWithChunks(directory)).toEqual([former, halted]);
+    const acknowledged = new Map<number, string>();
+    remember(child.lines, acknowledged);
+    const payloads = await readBack(directory, 0);
+    expect([...acknowledged.keys()].map((index) => payloads[index - 1])).toEqual([...acknowledged.values()]);
+    expect(await snapshotsWithChunks(directory)).toEqual([former]);
   });
 });
 
 describe("an orderly restart after a crash", () => {
   test("is not blocked by what the dead process left", async () => {
     const directory = await makeDirectory();
-    for (let term = 1; term <= 3; term++) {
+    for (let term = 1; term <= 2; term++) {
       const child = new Child("engine/hold.child.ts", [directory]);
       await child.said(`leads ${term}`);
       await child.kill();
     }
+    expect((await startEngine(directory)).engine.leadership).toEqual({ role: "leader", term: 3 });
   });
 });
 

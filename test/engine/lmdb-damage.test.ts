@@ -157,6 +157,16 @@ interface Tables {
 
 /** A store with 80 entries. The first 20 are in a snapshot of 4 chunks. Marks in the data help to find them. */
 async function makeStore(): Promise<string> {
+  dataFile ??= readFileSync(join(await writeStore(), "data.mdb"));
+  const directory = await makeDirectory();
+  writeFileSync(join(directory, "data.mdb"), dataFile);
+  return directory;
+}
+
+/** All tests get a copy of the same store. */
+let dataFile: Buffer | undefined;
+
+async function writeStore(): Promise<string> {
   const directory = await makeDirectory();
   const { engine } = await startEngine(directory);
   for (let index = 1; index <= 80; index++) {

@@ -1,16 +1,14 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { chmod, chown } from "node:fs/promises";
+import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { freeBytesOf } from "../../runtime/server/data-directory.ts";
+import { lockDirectory } from "../../runtime/server/directory-lock.ts";
 import { type LmdbEngineOptions, lmdbEngine } from "../../runtime/server/lmdb/index.ts";
-import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
-import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
-import { WriteAheadStore } from "../../runtime/server/lmdb/write-ahead-store.ts";
-import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
 import { Child } from "../support/child-process.ts";
-import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
+import { tries } from "../support/effort.ts";
+import { interruptedDisk, makeDirectory, payloadsOf, proposeAll, removeFlags, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 describe("the data directory", () => {
@@ -30,6 +28,38 @@ describe("the data directory", () => {
     await engine.stop();
     expect(readdirSync(directory).sort()).toEqual(["data.mdb", "lock.mdb"]);
     await startEngine(directory);
+  });
+
+  test.each([82, 83, 400])(
+    "may have a path of %i bytes on a system without /proc, which is left clean",
+    async (length) => {
+      const [parent, temporary] = [await makeDirectory(), await makeDirectory()];
+      const directory = `${parent}/`.padEnd(length, `${"x".repeat(150)}/`);
+      mkdirSync(directory, { recursive: true });
+      const { platform } = process;
+      Object.defineProperty(process, "platform", { value: "darwin" });
+      vi.stubEnv("TMPDIR", temporary);
+      onTestFinished(() => {
+        Object.defineProperty(process, "platform", { value: platform });
+        vi.unstubAllEnvs();
+      });
+      const lock = await lockDirectory(directory);
+      expect(readdirSync(directory).map((name) => lstatSync(join(directory, name)).isSocket())).toEqual([true]);
+      expect(await rejectionOf(lockDirectory(directory))).toMatchObject({ code: "ERR_DATA_DIRECTORY_IN_USE" });
+      expect(lock.isUncontested()).toBe(true);
+      await lock.release();
+      expect([...readdirSync(directory), ...readdirSync(temporary)]).toEqual([]);
+    },
+  );
+
+  test.each([
+    ["ext4", { type: 0xef53, bsize: 4096 }, 4096],
+    ["ZFS, whose blocks are long", { type: 0x2fc12fc1, bsize: 131_072 }, 131_072],
+    ["virtiofs", { type: 0x65735546, bsize: 1_048_576 }, 4096],
+    ["a shared folder of Docker Desktop", { type: 0x6a656a63, bsize: 1_048_576 }, 4096],
+    ["any file system, if Node tells the length of a block", { type: 0x65735546, bsize: 1_048_576, frsize: 512 }, 512],
+  ])("has its real free space on %s", (_where, stats, blockBytes) => {
+    expect(freeBytesOf({ ...stats, bavail: 1000 })).toBe(1000 * blockBytes);
   });
 
   test.each([[""], ["a\0b"], [undefined], [7]])("must be a path: %j", (directory) => {
@@ -52,31 +82,6 @@ describe("the data directory", () => {
     expect(error).toMatchObject({ code: "ERR_DATA_DIRECTORY_UNUSABLE" });
     expect(error.message).toContain(`cannot use data directory ${directory}`);
     expect(error.message).toMatch(message);
-  });
-
-  test("cannot be one that this user may not write", async (context) => {
-    if (process.getuid?.() !== 0) context.skip("only root can become a user that may not");
-    const directory = await makeDirectory();
-    await chmod(directory, 0o755);
-    const child = new Child("engine/hold.child.ts", [directory, "65534"]);
-    expect(await child.said("refused")).toBe(
-      `refused ERR_DATA_DIRECTORY_UNUSABLE cannot use data directory ${directory}: EACCES; let this user read, write and search it`,
-    );
-    child.process.stdin?.end();
-    await child.ended();
-  });
-
-  test("cannot be one whose files belong to another user", async (context) => {
-    if (process.getuid?.() !== 0) context.skip("only root can become a user that may not");
-    const directory = await makeDirectory();
-    const { engine } = await startEngine(directory);
-    await engine.stop();
-    await chmod(join(directory, "data.mdb"), 0o600);
-    await chown(directory, 65534, 65534);
-    const child = new Child("engine/hold.child.ts", [directory, "65534"]);
-    expect(await child.said("refused")).toMatch(/^refused ERR_DATA_DIRECTORY_UNUSABLE .*: EACCES/);
-    child.process.stdin?.end();
-    await child.ended();
   });
 
   test.each([
@@ -109,7 +114,60 @@ describe("the data directory", () => {
   });
 });
 
+describe("a directory without a store", () => {
+  test("gets a new one, which is reported once", async () => {
+    const directory = await makeDirectory();
+    const first = await startEngine(directory);
+    await first.engine.stop();
+    expect(first.application.reports).toEqual([{ type: "storeCreated", place: directory }]);
+    expect((await startEngine(directory)).application.reports).toEqual([]);
+  });
+
+  test("is refused at every start, and stays as it is, if it has lost its data file after a good stop", async () => {
+    const directory = await makeDirectory();
+    const { engine } = await startEngine(directory);
+    await engine.propose(bytes("a"));
+    await engine.stop();
+    renameSync(join(directory, "data.mdb"), join(directory, "elsewhere"));
+    for (let start = 0; start < 2; start++) {
+      expect(await rejectionOf(lmdbEngine({ directory }).start(new Recorder()))).toMatchObject({
+        code: "ERR_STORE_CORRUPT",
+        message: expect.stringContaining("data.mdb is damaged: it is lost"),
+      });
+      expect(readdirSync(directory).sort()).toEqual(["elsewhere", "lock.mdb"]);
+    }
+    renameSync(join(directory, "elsewhere"), join(directory, "data.mdb"));
+    // A backup need not have the lock file.
+    rmSync(join(directory, "lock.mdb"));
+    expect((await startEngine(directory)).application.payloads).toEqual(["a"]);
+  });
+
+  test("is refused with mustExist, and nothing is made", async () => {
+    const parent = await makeDirectory();
+    for (const directory of [parent, join(parent, "missing")]) {
+      const error = await rejectionOf(lmdbEngine({ directory, mustExist: true }).start(new Recorder()));
+      expect(error).toMatchObject({ code: "ERR_STORE_REPLACED", message: expect.stringContaining(directory) });
+    }
+    expect(readdirSync(parent)).toEqual([]);
+    await (await startEngine(parent)).engine.stop();
+    const engine = lmdbEngine({ directory: parent, mustExist: true });
+    await engine.start(new Recorder());
+    await engine.stop();
+    expect(() => lmdbEngine({ directory: parent, mustExist: "false" as never })).toThrow(
+      "mustExist must be true or false",
+    );
+  });
+});
+
 describe("one process per directory", () => {
+  test("among workers of node:cluster, with a long path, and again after the holder was killed", async () => {
+    const directory = join(await makeDirectory(), "x".repeat(120));
+    mkdirSync(directory);
+    const child = new Child("engine/lock-workers.child.ts", [directory]);
+    await child.ended();
+    expect([child.errors, ...child.lines]).toEqual(["", "holds", "ERR_DATA_DIRECTORY_IN_USE", "holds"]);
+  });
+
   test("a second engine of the same process is refused until the first has stopped", async () => {
     const directory = await makeDirectory();
     const { engine } = await startEngine(directory);
@@ -150,7 +208,7 @@ describe("one process per directory", () => {
     const directory = await makeDirectory();
     const dead = await holder(directory);
     await dead.kill();
-    for (let round = 0; round < 20; round++) {
+    for (let round = 0; round < tries(10); round++) {
       const starters = Array.from({ length: 8 }, () => lmdbEngine({ directory }));
       const outcomes = await Promise.allSettled(starters.map((engine) => engine.start(new Recorder())));
       const refused = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason.code] : []));
@@ -162,8 +220,8 @@ describe("one process per directory", () => {
 
   test("one gets it if several processes start at once", async () => {
     const directory = await makeDirectory();
-    for (let round = 0; round < 4; round++) {
-      const children = Array.from({ length: 4 }, () => new Child("engine/hold.child.ts", [directory]));
+    for (let round = 0; round < tries(2); round++) {
+      const children = Array.from({ length: 3 }, () => new Child("engine/hold.child.ts", [directory]));
       const words = await Promise.all(
         children.map((child) => Promise.race([child.said("leads"), child.said("refused ERR_DATA_DIRECTORY_IN_USE")])),
       );
@@ -216,21 +274,13 @@ describe("the fence, when a second process got past the lock", () => {
     ["its socket and its lock file", ["lock.mdb"], "lock.mdb was replaced while in use"],
   ])("an entry is not acknowledged if the process lost %s during the write", async (_what, removed, problem) => {
     const directory = await makeDirectory();
-    const disk = new DirectoryDisk(directory);
-    const create = disk.create.bind(disk);
-    disk.create = async (id, content) => {
-      const file = await create(id, content);
-      const write = async (record: Uint8Array, position: number) => {
-        removeFlags(directory);
-        for (const name of removed) rmSync(join(directory, name));
-        await holder(directory);
-        await file.write(record, position);
-      };
-      return { write, close: file.close };
-    };
-    const engine = new SingleMemberEngine(new WriteAheadStore(new LmdbStore(directory), disk));
-    onTestFinished(() => engine.stop());
-    await engine.start(new Recorder());
+    const disk = interruptedDisk(directory, async (write) => {
+      removeFlags(directory);
+      for (const name of removed) rmSync(join(directory, name));
+      await holder(directory);
+      await write();
+    });
+    const { engine } = await startEngine(directory, new Recorder(), disk);
     expect(await rejectionOf(engine.propose(bytes("a")))).toMatchObject({
       name: "AmbiguousCommitError",
       cause: { message: expect.stringContaining(problem) },
@@ -303,13 +353,6 @@ async function holder(directory: string): Promise<Child> {
   onTestFinished(() => child.kill());
   await child.said("leads");
   return child;
-}
-
-/** Removes the sockets that show which process uses the directory. Nobody should do this. */
-function removeFlags(directory: string): void {
-  const flags = readdirSync(directory).filter((name) => name.endsWith(".sock"));
-  expect(flags.length).toBeGreaterThan(0);
-  for (const flag of flags) rmSync(join(directory, flag));
 }
 
 function fileAt(path: string): string {

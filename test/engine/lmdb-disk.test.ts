@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, rmSync, statfsSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
 import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
-import { makeDirectory, startEngine } from "./data-directory.ts";
+import { copyOf, makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 // Tests full disks.
@@ -65,6 +65,40 @@ describe("a disk that is full", () => {
     expect(again.application.payloads).toEqual(["former", "b", "c"]);
   });
 
+  test("lets a killed server start: its write-ahead files are written again where they are", async (context) => {
+    const killed = await makeDirectory();
+    await (await startEngine(killed)).engine.propose(payloadOf("a"));
+    const directory = await makeSmallDisk(context);
+    cpSync(await copyOf(killed), directory, { recursive: true });
+    const [path = ""] = writeAheadFilesOf(directory);
+    utimesSync(path, 1, 1);
+    const { bavail, bsize } = statfsSync(directory);
+    const filler = fill(directory, bavail * bsize - 3_000_000);
+    const { engine, application } = await startEngine(directory);
+    expect(application.payloads.map(nameOf)).toEqual(["a"]);
+    expect(statSync(path).mtimeMs).toBeGreaterThan(1_000);
+    expect(await rejectionOf(engine.propose(bytes("b")))).toMatchObject({
+      code: "ERR_UNAVAILABLE",
+      isStorageFull: true,
+    });
+    expect(engine.figures?.()).toMatchObject({ isStorageFull: true });
+    expect(application.reports).toMatchObject([{ type: "storageFillsUp" }]);
+    rmSync(filler);
+    await expect.poll(() => engine.figures?.()).toMatchObject({ isStorageFull: false });
+    await engine.propose(bytes("c"));
+    await engine.stop();
+    expect((await startEngine(directory)).application.payloads.map(nameOf)).toEqual(["a", "c"]);
+  });
+
+  test("of names, which leaves no inode for a write-ahead file, takes commands all the same", async (context) => {
+    const directory = await makeSmallDisk(context, "nr_inodes=4");
+    const { engine, application } = await startEngine(directory);
+    await engine.propose(bytes("a"));
+    expect(readdirSync(directory).length).toBe(3);
+    expect(application.reports.at(-1)).toMatchObject({ problem: expect.stringContaining("ENOSPC") });
+    expect((await startEngine(await copyOf(directory))).application.payloads).toEqual(["a"]);
+  });
+
   test("cannot hold a new store", async (context) => {
     const directory = await makeSmallDisk(context);
     fill(directory, 2 * limits.diskReserveBytes);
@@ -100,12 +134,15 @@ test("a disk that fails otherwise ends the engine; what it refused is not in the
   expect(application.entries.length).toBe(accepted);
 });
 
-/** A file system with 8 MB more than the reserve and two write-ahead files. Skips the test if none can be mounted. */
-async function makeSmallDisk(context: TestContext): Promise<string> {
+/**
+ * A file system with 8 MB more than the reserve and two write-ahead files, unless `option` gives another size. Skips the
+ * test if none can be mounted.
+ */
+async function makeSmallDisk(context: TestContext, option = "rw"): Promise<string> {
   const directory = await makeDirectory();
   const size = limits.diskReserveBytes + 2 * limits.aheadFileBytes + 8_000_000;
   try {
-    execFileSync("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", directory], { stdio: "pipe" });
+    execFileSync("mount", ["-t", "tmpfs", "-o", `size=${size},${option}`, "tmpfs", directory], { stdio: "pipe" });
   } catch (error) {
     context.skip(`no small disk can be mounted: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -6,22 +6,15 @@ import { sourceFlags } from "../support/node-flags.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
+import { compiledLibrary } from "./holder.ts";
 import { MadeUpDisk } from "./made-up-disk.ts";
 
 // A process notes each write and flush. From these notes the test makes disks as power cuts may leave them.
 
 test("after a power cut every accepted proposal is there, once and in order", async (context) => {
-  if (process.platform !== "linux") context.skip("only Linux lets a program note the writes of another one");
+  const library = await compiledLibrary(context, "note-writes.c");
   const place = await makeDirectory();
-  const [library, notes, noted] = ["note-writes.so", "notes", "noted"].map((name) => join(place, name)) as [
-    string,
-    string,
-    string,
-  ];
-  const source = join(import.meta.dirname, "note-writes.c");
-  const compiler = spawnSync("gcc", ["-O2", "-shared", "-fPIC", "-o", library, source, "-ldl"], { encoding: "utf8" });
-  if (compiler.error !== undefined && process.env["CI"] === undefined) context.skip("gcc is not installed");
-  expect(compiler.stderr).toBe("");
+  const [notes, noted] = [join(place, "notes"), join(place, "noted")];
   const program = join(import.meta.dirname, "mark.child.ts");
   const writer = spawnSync(process.execPath, [...sourceFlags, program, noted, "600"], {
     env: { ...process.env, NOTED: noted, NOTES: notes, LD_PRELOAD: library, UV_USE_IO_URING: "0" },

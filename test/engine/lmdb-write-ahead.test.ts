@@ -1,14 +1,20 @@
 import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, test } from "vitest";
 import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
-import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
 import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
-import { type WriteAheadDisk, WriteAheadStore } from "../../runtime/server/lmdb/write-ahead-store.ts";
-import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
-import { Child } from "../support/child-process.ts";
-import { makeDirectory, startEngine } from "./data-directory.ts";
+import {
+  copyOf,
+  interruptedDisk,
+  makeDirectory,
+  payloadsAfterKill,
+  proposeAll,
+  removeFlags,
+  startEngine,
+  useLimits,
+  writeAheadFilesOf,
+} from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 describe("the write-ahead files of a killed process", () => {
@@ -50,8 +56,30 @@ describe("the write-ahead files of a killed process", () => {
     expect((await startEngine(directory)).application.payloads).toEqual(["a", "b", "c"]);
   });
 
+  test("reach the store before anything is answered from them, because they may be only in the system's cache", async () => {
+    const directory = await killedStore();
+    const path = writeAheadFileOf(directory);
+    const file = readFileSync(path);
+    await startEngine(directory);
+    // The disk never got the sector with the records.
+    writeFileSync(path, Buffer.concat([file.subarray(512, 1024), file.subarray(512)]));
+    expect(await payloadsAfterKill(directory)).toEqual(["a", "b", "c"]);
+  });
+
+  test("count as they were replayed, even if the system's cache drops them during the start", async () => {
+    const directory = await killedStore();
+    const path = writeAheadFileOf(directory);
+    const file = readFileSync(path);
+    const application = new Recorder();
+    application.beforeApply = () => writeFileSync(path, Buffer.concat([file.subarray(512, 1024), file.subarray(512)]));
+    const { engine } = await startEngine(directory, application);
+    expect(await engine.propose(bytes("d"))).toEqual({ index: 4, term: 2 });
+    expect(await payloadsAfterKill(directory)).toEqual(["a", "b", "c", "d"]);
+  });
+
   test("show that the store itself is lost", async () => {
     const directory = await killedStore();
+    rmSync(join(directory, "lock.mdb"));
     const path = join(directory, "data.mdb");
     renameSync(path, `${path}-elsewhere`);
     for (let start = 0; start < 2; start++) {
@@ -73,7 +101,7 @@ describe("the write-ahead files of a killed process", () => {
     renameSync(`${directory}-copy`, path);
     const { engine, application } = await startEngine(directory);
     expect(application.payloads).toEqual(["a", "b", "c"]);
-    expect(readdirSync(directory)).not.toContain(path.slice(directory.length + 1));
+    expect(readdirSync(directory)).not.toContain(basename(path));
     await engine.stop();
   });
 });
@@ -92,7 +120,8 @@ test("an application that overwrites its entries changes nothing that the store 
 test("entries reach the store unchanged when later files use the memory of earlier ones", async () => {
   const directory = await makeDirectory();
   const { engine } = await startEngine(directory);
-  const proposed = Array.from({ length: 40 }, (_, number) => `${number} `.repeat(150_000));
+  useLimits({ aheadFileBytes: 262_144 });
+  const proposed = Array.from({ length: 40 }, (_, number) => `${number} `.repeat(10_000));
   for (const payload of proposed) await engine.propose(bytes(payload));
   await engine.stop();
   const { payloads } = (await startEngine(directory)).application;
@@ -101,28 +130,14 @@ test("entries reach the store unchanged when later files use the memory of earli
 
 test("an entry that is written while another process takes over is in the log, and nobody was told that it is not", async () => {
   const directory = await makeDirectory();
-  const disk = new DirectoryDisk(directory);
   let second: Awaited<ReturnType<typeof startEngine>> | undefined;
-  const interrupted: WriteAheadDisk = {
-    directory,
-    pathOf: (id) => disk.pathOf(id),
-    read: (id) => disk.read(id),
-    hasFiles: () => disk.hasFiles(),
-    removeAllBut: (ids) => disk.removeAllBut(ids),
-    async create(id, content) {
-      const file = await disk.create(id, content);
-      const write = async (record: Uint8Array, position: number) => {
-        await file.write(record, position);
-        if (position === 0) return;
-        for (const name of readdirSync(directory)) if (name.endsWith(".sock")) rmSync(join(directory, name));
-        second = await startEngine(directory);
-      };
-      return { write, close: () => file.close() };
-    },
-  };
-  const first = new SingleMemberEngine(new WriteAheadStore(new LmdbStore(directory), interrupted));
-  const application = new Recorder();
-  await first.start(application);
+  const disk = interruptedDisk(directory, async (write, position) => {
+    await write();
+    if (position === 0) return;
+    removeFlags(directory);
+    second = await startEngine(directory);
+  });
+  const { engine: first, application } = await startEngine(directory, new Recorder(), disk);
   await first.propose(bytes("a"));
   expect(await rejectionOf(first.propose(bytes("b")))).toMatchObject({ code: "ERR_AMBIGUOUS_COMMIT", index: 2 });
   expect(application.fatalErrors).toMatchObject([{ code: "ERR_STORE_FAILED" }]);
@@ -133,23 +148,57 @@ test("an entry that is written while another process takes over is in the log, a
   expect((await startEngine(directory)).application.payloads).toEqual(["a", "b", "c"]);
 });
 
+test.each([
+  ["makes its next file", "create"],
+  ["removes a file", "remove"],
+] as const)("a process that is replaced while it %s leaves the files of its successor alone", async (_when, step) => {
+  useLimits({ aheadFileBytes: 65_536 });
+  const directory = await makeDirectory();
+  const disk = new DirectoryDisk(directory);
+  const first = await startEngine(directory, new Recorder(), disk);
+  const accepted = ["a"];
+  await first.engine.propose(bytes("a"));
+  let takeover: ReturnType<typeof startEngine> | undefined;
+  const takeOver = async () => {
+    removeFlags(directory);
+    const second = await startEngine(directory);
+    await second.engine.propose(bytes("second"));
+    return second;
+  };
+  const real = new DirectoryDisk(directory);
+  disk[step] = (async (id: string, content: Buffer) => {
+    takeover ??= takeOver();
+    await takeover;
+    return real[step](id, content);
+  }) as never;
+  while (takeover === undefined) {
+    const payload = `${accepted.length}`.repeat(5_000);
+    await first.engine.propose(bytes(payload)).then(
+      () => accepted.push(payload),
+      () => {},
+    );
+  }
+  const second = await takeover;
+  await first.engine.stop();
+  await second.engine.propose(bytes("last"));
+  expect(second.application.reports).toEqual([]);
+  const found = await payloadsAfterKill(directory);
+  expect(found.slice(0, accepted.length)).toEqual(accepted);
+  expect(found.slice(-2)).toEqual(["second", "last"]);
+});
+
 /** The directory of a process that was killed after it had accepted "a", "b" and "c". */
 async function killedStore(): Promise<string> {
+  useLimits({ aheadFileBytes: 524_288 });
   const directory = await makeDirectory();
-  const child = new Child("engine/hold.child.ts", [directory]);
-  await child.said("leads");
-  for (const [position, payload] of ["a", "b", "c"].entries()) {
-    child.tell(`propose ${payload}`);
-    await child.said(`proposed ${position + 1}`);
-  }
-  await child.kill();
-  return directory;
+  await proposeAll((await startEngine(directory)).engine, ["a", "b", "c"]);
+  return copyOf(directory);
 }
 
 function writeAheadFileOf(directory: string): string {
-  const names = readdirSync(directory).filter((name) => name.endsWith(".ahead"));
-  expect(names.length).toBe(1);
-  return join(directory, names[0] ?? "");
+  const paths = writeAheadFilesOf(directory);
+  expect(paths.length).toBe(1);
+  return paths[0] ?? "";
 }
 
 /** The format of the member's record, which released versions read first. */

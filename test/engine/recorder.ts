@@ -1,3 +1,4 @@
+import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
 import type { Application, Entry, Leadership, SnapshotRef } from "../../runtime/server/consensus.ts";
 
 /** An application that records all events. Its state is the list of all payloads. */
@@ -6,6 +7,7 @@ export class Recorder implements Application {
   readonly events: string[] = [];
   readonly entries: Entry[] = [];
   readonly fatalErrors: Error[] = [];
+  readonly reports: EngineReport[] = [];
   /** All payloads up to the current state, including those of a restored snapshot. */
   payloads: string[] = [];
   /** Runs within `onEntry`, which waits for it. */
@@ -34,6 +36,10 @@ export class Recorder implements Application {
   onFatal(error: Error): void {
     this.fatalErrors.push(error);
     this.#record("fatal");
+  }
+
+  onReport(report: EngineReport): void {
+    this.reports.push(report);
   }
 
   /** The state as chunks of at most `perChunk` payloads. */

@@ -16,6 +16,11 @@ export interface LmdbEngineOptions {
    * a time.
    */
   readonly directory: string;
+  /**
+   * Whether the directory must have a store already. If it has none, as when its disk is not mounted, the start fails
+   * with `ERR_STORE_REPLACED` instead of beginning an empty service. Set it after the first start. Default: false.
+   */
+  readonly mustExist?: boolean | undefined;
 }
 
 /**
@@ -28,18 +33,21 @@ export interface LmdbEngineOptions {
  * hawser can use the directory.
  *
  * If the disk is full except for `limits.diskReserveBytes`, proposals fail with `UnavailableError` until there is space
- * again. The engine ends with `onFatal` after any other failure of the disk, and if a second process takes over the
- * directory. End the process then.
+ * again, and the engine asks for a snapshot that replaces the log. The engine ends with `onFatal` if a write fails, if the
+ * store's files are removed or replaced, and if a second process takes over the directory. End the process then.
  *
  * Errors: `InvalidArgumentError` for invalid options, at once, and from `start` if the package is not installed.
  * `EngineError` from `start`: `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`, `ERR_STORE_CORRUPT`,
- * `ERR_STORE_VERSION`, `ERR_STORE_FAILED`.
+ * `ERR_STORE_VERSION`, `ERR_STORE_FAILED`, `ERR_STORE_REPLACED`.
  */
 export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
-  const { directory } = options;
+  const { directory, mustExist = false } = options;
   if (typeof directory !== "string" || directory === "" || directory.includes("\0")) {
     throw new InvalidArgumentError(`directory must be a path, not ${JSON.stringify(directory)}`);
   }
+  if (typeof mustExist !== "boolean") {
+    throw new InvalidArgumentError(`mustExist must be true or false, not ${JSON.stringify(mustExist)}`);
+  }
   const path = resolve(directory);
-  return new SingleMemberEngine(new WriteAheadStore(new LmdbStore(path), new DirectoryDisk(path)));
+  return new SingleMemberEngine(new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path)));
 }

@@ -28,11 +28,17 @@ export class LmdbLimits {
   readonly transferEntriesMax: number = 256;
   readonly transferBytesMax: number = MiB / 4;
   /**
-   * A record of at most this length is written on the event loop, which saves two changes of thread, if recent flushes
-   * took at most `flushOnLoopMaxMs`. Everything else waits meanwhile.
+   * A record of at most this length may be flushed on the event loop, which saves two changes of thread, if recent flushes
+   * took at most `flushOnLoopMaxMs`. Everything else waits meanwhile, so this happens only in an unbroken run of commands
+   * without queries. With 0 a thread does every flush.
    */
   readonly flushOnLoopBytesMax: number = 4_096;
   readonly flushOnLoopMaxMs: number = 0.5;
+  /**
+   * How often the embedded store looks at its files while nothing is written, and tries again to make a write-ahead file.
+   * A write that takes longer is reported.
+   */
+  readonly diskCheckIntervalMs: number = 1_000;
   /**
    * How long a second process waits for an answer from the process that holds the data directory. The answer only adds
    * that process's id to the error message.

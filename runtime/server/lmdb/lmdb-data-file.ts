@@ -1,3 +1,4 @@
+import { closeSync, openSync, readSync } from "node:fs";
 import { open, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { EngineError } from "../consensus.ts";
@@ -23,7 +24,7 @@ export interface DataFileFacts {
 /**
  * Reads the facts from the file in `directory`. Returns `undefined` if there is no file yet.
  *
- * Errors: `ERR_DATA_DIRECTORY_UNUSABLE` for a file of another kind or one that cannot be read, `ERR_STORE_CORRUPT` for
+ * Errors: `ERR_DATA_DIRECTORY_UNUSABLE` for a file of another kind or one that cannot be read and written, `ERR_STORE_CORRUPT` for
  * a store whose beginning is damaged.
  */
 export async function inspectDataFile(directory: string): Promise<DataFileFacts | undefined> {
@@ -31,7 +32,7 @@ export async function inspectDataFile(directory: string): Promise<DataFileFacts 
   let start: Buffer;
   let size: number;
   try {
-    const file = await open(path, "r");
+    const file = await open(path, "r+");
     try {
       size = (await file.stat()).size;
       const { buffer, bytesRead } = await file.read(Buffer.alloc(startBytes), 0, startBytes, 0);
@@ -57,12 +58,67 @@ export async function inspectDataFile(directory: string): Promise<DataFileFacts 
  * read, and a record in a missing page fails its checksum. `restoreDataFile` undoes this if the store is refused.
  */
 export async function extendDataFile(directory: string, { size, fullSize }: DataFileFacts): Promise<void> {
-  if (size < fullSize) await truncate(join(directory, dataFile), fullSize);
+  try {
+    if (size < fullSize) await truncate(join(directory, dataFile), fullSize);
+  } catch (error) {
+    throw unusableDirectory(directory, error);
+  }
 }
 
 /** Gives the file its original length again. */
 export async function restoreDataFile(directory: string, { size, fullSize }: DataFileFacts): Promise<void> {
   if (size < fullSize) await truncate(join(directory, dataFile), size);
+}
+
+/**
+ * Notices that an open store was overwritten in place, as `cp` does with a backup. The file then keeps its identity, but
+ * the numbers of its transactions go back, which they never do otherwise.
+ */
+export class TransactionWatch {
+  readonly #descriptor: number;
+  /** The beginning of the file, up to the end of the second number. */
+  readonly #start: DataView;
+  readonly #numbers: readonly { readonly at: number; greatest: bigint }[];
+
+  constructor(path: string) {
+    this.#descriptor = openSync(path, "r");
+    const start = Buffer.alloc(startBytes);
+    readSync(this.#descriptor, start, 0, startBytes, 0);
+    const magicAt = start.indexOf(magic);
+    const pageSize = new DataView(start.buffer).getUint32(magicAt + pageSizeOffset, isLittleEndian);
+    this.#start = new DataView(start.buffer, 0, magicAt + pageSize + metaBytes);
+    this.#numbers = [magicAt, magicAt + pageSize].map((at) => ({ at: at + transactionOffset, greatest: 0n }));
+  }
+
+  /** Whether the file is older than at an earlier call. */
+  hasGoneBack(): boolean {
+    // A number can be read while a transaction writes it, so only a second look is certain.
+    return this.#isOlder() && this.#isOlder();
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+
+  #isOlder(): boolean {
+    const start = this.#start;
+    if (readSync(this.#descriptor, start, 0, start.byteLength, 0) < start.byteLength) return true;
+    return this.#numbers.some(({ at, greatest }) => start.getBigUint64(at, isLittleEndian) < greatest);
+  }
+
+  /** Remembers the numbers that the last call has read. No transaction may have been under way then. */
+  remember(): void {
+    for (const number of this.#numbers) number.greatest = this.#start.getBigUint64(number.at, isLittleEndian);
+  }
+}
+
+/** Creates the error for a directory that shows by `sign` that it had a data file. */
+export function lost(directory: string, sign: string): EngineError {
+  const advice = "restore the directory from a backup, or empty it to begin a new service";
+  return new EngineError(
+    "ERR_STORE_CORRUPT",
+    `${join(directory, dataFile)} is damaged: it is lost, but ${sign}; ${advice}`,
+  );
 }
 
 /** Creates the error for damage in the file at `path`. */

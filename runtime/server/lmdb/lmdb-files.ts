@@ -1,10 +1,12 @@
-import { type Stats, statfsSync, statSync } from "node:fs";
+import { closeSync, constants, openSync, type Stats, statSync } from "node:fs";
+import { access, rm } from "node:fs/promises";
+import { devNull } from "node:os";
 import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
 import type { Database, RootDatabase } from "lmdb";
 import { packageError } from "../../shell/optional-package.ts";
 import { EngineError } from "../consensus.ts";
-import { syncDirectory, unusableDirectory } from "../data-directory.ts";
+import { errorCodeOf, freeBytes, isShortage, problemOf, syncDirectory, unusableDirectory } from "../data-directory.ts";
 import { StoreWriteError } from "../log-store.ts";
 import { lmdbLimits } from "./limits.ts";
 import {
@@ -13,16 +15,20 @@ import {
   dataFile,
   extendDataFile,
   inspectDataFile,
+  lost,
   restoreDataFile,
+  TransactionWatch,
 } from "./lmdb-data-file.ts";
 
 export type LmdbPackage = typeof import("lmdb");
 
 /** Loads the package `lmdb`. Throws `InvalidArgumentError` if it is not installed. */
-export async function loadLmdb(): Promise<LmdbPackage> {
+export async function loadLmdb(directory: string): Promise<LmdbPackage> {
   try {
     return await import("lmdb");
   } catch (cause) {
+    // Loaders hide a lack of descriptors behind errors such as "no native build was found".
+    assertDescriptors(directory, descriptorsOfLoading);
     throw packageError("lmdb", "hawser/server/lmdb", cause);
   }
 }
@@ -41,6 +47,9 @@ export class LmdbFiles {
   readonly #root: RootDatabase<Buffer, string>;
   readonly #facts: DataFileFacts | undefined;
   readonly #opened: readonly OpenedFile[];
+  readonly #transactions: TransactionWatch;
+  /** The use of the data file after the last transaction. */
+  #usage: Usage = { logBytes: 0, snapshotBytes: 0, unusedBytes: 0 };
 
   private constructor(directory: string, root: RootDatabase<Buffer, string>, facts: DataFileFacts | undefined) {
     this.directory = directory;
@@ -53,15 +62,20 @@ export class LmdbFiles {
       const path = join(directory, name);
       return { path, stats: statSync(path) };
     });
+    this.#transactions = new TransactionWatch(join(directory, dataFile));
   }
 
   static async open(directory: string, lmdb: LmdbPackage): Promise<LmdbFiles> {
     const facts = await inspectDataFile(directory);
+    // LMDB makes its two files together, and never removes one.
+    if ((await hasLockFile(directory)) && facts === undefined) throw lost(directory, `${lockFile} is there`);
     // Opening the store and claiming it write a few pages, even if the last process has used up part of the reserve.
     if (freeBytes(directory) < lmdbLimits.diskReserveBytes / 8) throw unusableDirectory(directory, diskFull);
     if (facts !== undefined) await extendDataFile(directory, facts);
     let root: RootDatabase<Buffer, string> | undefined;
+    let files: LmdbFiles | undefined;
     try {
+      assertDescriptors(directory, descriptorsOfOpening);
       root = openRoot(directory, lmdb);
       const tables = [...root.getKeys()];
       assertOurs(directory, tables);
@@ -69,12 +83,14 @@ export class LmdbFiles {
       if (facts?.hasTables && tables.length < tableNames.size) {
         throw corrupt(join(directory, dataFile), "some of its tables are missing");
       }
-      const files = new LmdbFiles(directory, root, facts);
+      files = new LmdbFiles(directory, root, facts);
       if (facts === undefined) await syncDirectory(directory);
       return files;
     } catch (error) {
-      await root?.close();
+      await (files === undefined ? root?.close() : files.close(false));
       if (facts !== undefined) await restoreDataFile(directory, facts);
+      // Half of a new store would look like a damaged one to the next start.
+      else for (const name of [lockFile, dataFile]) await rm(join(directory, name), { force: true });
       throw error instanceof EngineError ? error : explainOpenError(directory, error);
     }
   }
@@ -93,61 +109,75 @@ export class LmdbFiles {
   }
 
   /**
-   * Throws a final `StoreWriteError` if the files were removed or replaced. Later writes would be lost, and a new lock
-   * file would let a second process write at the same time.
+   * Throws a final `StoreWriteError` if the files were removed, replaced or cut. Later writes would be lost, and a new lock
+   * file would let a second process write at the same time. The error is not final if this user may not look.
    */
   assertInPlace(): void {
-    for (const { path, stats } of this.#opened) {
-      const now = statSync(path, { throwIfNoEntry: false });
-      if (now !== undefined && now.ino === stats.ino && now.dev === stats.dev) continue;
-      const change = now === undefined ? "removed" : "replaced";
-      throw new StoreWriteError(
-        "not-written",
-        true,
-        `${path} was ${change} while in use; restore it and restart the server`,
-      );
+    for (const opened of this.#opened) {
+      const { path, stats } = opened;
+      const now = this.#asking(() => statSync(path, { throwIfNoEntry: false }));
+      if (now === undefined) throw changedInUse(path, "removed");
+      if (now.ino !== stats.ino || now.dev !== stats.dev) throw changedInUse(path, "replaced");
+      if (now.size < stats.size) throw changedInUse(path, "overwritten");
+      opened.stats = now;
     }
   }
 
+  /** Throws a final `StoreWriteError` if an older content was written into the data file. */
+  assertNotOverwritten(): void {
+    if (this.#asking(() => this.#transactions.hasGoneBack())) {
+      throw changedInUse(join(this.directory, dataFile), "overwritten");
+    }
+  }
+
+  /** Checks that a transaction has reached the files of the directory, and measures them. Throws `StoreWriteError`. */
+  committed(): void {
+    this.assertInPlace();
+    this.assertNotOverwritten();
+    this.#transactions.remember();
+    this.refresh();
+    this.#renewReading();
+    const { env, db } = internalsOf(this.log);
+    const fileBytes = (env.info().lastPageNumber + 1) * db.stat().pageSize;
+    const [logBytes, snapshotBytes] = [bytesOf(this.log), bytesOf(this.chunks) + bytesOf(this.member)];
+    this.#usage = { logBytes, snapshotBytes, unusedBytes: fileBytes - logBytes - snapshotBytes };
+  }
+
+  /** How the space is used. Throws `StoreWriteError` if the disk cannot be asked. */
+  space(): Space {
+    const { logBytes, snapshotBytes, unusedBytes } = this.#usage;
+    const roomBytes = this.#asking(() => freeBytes(this.directory)) + unusedBytes - lmdbLimits.diskReserveBytes;
+    return { logBytes, snapshotBytes, roomBytes };
+  }
+
   /**
-   * Returns the reason if the disk has no room for `bytes`, and `undefined` if it has. No write may meet a disk that is
-   * really full, so each purpose stops at a certain part of the reserve:
+   * Throws a `StoreWriteError` if the disk has no room for `bytes`. No write may meet a disk that is really full, so each
+   * purpose stops at a certain part of the reserve:
    *
    * - entries at the whole reserve, because they only make the file longer;
    * - upkeep at a quarter, because it makes room inside the file, which never gets shorter;
+   * - deletions at an eighth, because they need only a few pages, and nothing else could make room then;
    * - if the file is half empty, entries at a quarter and upkeep at an eighth, because the writes then use free pages.
    */
-  refusalOf(purpose: "entries" | "upkeep", bytes: number): StoreWriteError | undefined {
-    let free: number;
-    try {
-      free = freeBytes(this.directory) - bytes;
-    } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
-      const text = `${this.directory} cannot be used any more: ${problem}; restore it and restart the server`;
-      return new StoreWriteError("not-written", true, text, { cause: error });
-    }
+  assertRoom(purpose: WritePurpose, bytes: number): void {
+    const free = this.#asking(() => freeBytes(this.directory));
     const reserve = lmdbLimits.diskReserveBytes;
-    if (free >= (purpose === "entries" ? reserve : reserve / 4)) return undefined;
-    if (free >= (purpose === "entries" ? reserve / 4 : reserve / 8) && this.#isHalfEmpty(bytes)) return undefined;
-    const message = `the disk of ${this.directory} is full: ${free + bytes} bytes are free, the reserve is ${reserve}; free some space`;
-    return new StoreWriteError("not-written", false, message, { cause: diskFull });
+    const { logBytes, snapshotBytes, unusedBytes } = this.#usage;
+    // A few scattered free pages always exist and do not count.
+    const isHalfEmpty = logBytes + snapshotBytes + 2 * bytes <= unusedBytes;
+    if (free - bytes >= reserve * partsKept[purpose][isHalfEmpty ? "halfEmpty" : "filled"]) return;
+    const message = `the disk of ${this.directory} is full: ${free} bytes are free, the reserve is ${reserve}; free some space`;
+    throw new StoreWriteError("not-written", false, message, { cause: diskFull });
   }
 
-  /**
-   * Whether the tables and `bytes` more use at most half of the file. A few scattered free pages always exist and do
-   * not count.
-   */
-  #isHalfEmpty(bytes: number): boolean {
-    this.refresh();
-    this.#renewReading();
-    let used = 0;
-    for (const table of [this.log, this.chunks, this.member]) {
-      const { treeBranchPageCount, treeLeafPageCount, overflowPages } = internalsOf(table).db.stat();
-      used += treeBranchPageCount + treeLeafPageCount + overflowPages;
+  /** Asks the file system. A failure ends the store unless it can pass. */
+  #asking<T>(ask: () => T): T {
+    try {
+      return ask();
+    } catch (error) {
+      const text = `cannot use data directory ${this.directory} any more: ${problemOf(this.directory, error)}`;
+      throw new StoreWriteError("not-written", !isShortage(error), text, { cause: error });
     }
-    const { env, db } = internalsOf(this.log);
-    const pages = env.info().lastPageNumber + 1;
-    return 2 * (used + bytes / db.stat().pageSize) <= pages;
   }
 
   /** Begins a new read transaction, because statistics come from the present one and only a read begins one. */
@@ -157,14 +187,43 @@ export class LmdbFiles {
 
   /** Closes the files. `isRefused`: the store was refused, so the data file gets its original length again. */
   async close(isRefused: boolean): Promise<void> {
+    this.#transactions.close();
     await this.#root.close();
     if (isRefused && this.#facts !== undefined) await restoreDataFile(this.directory, this.#facts);
   }
 }
 
+/** `entries`: entries of the log. `upkeep`: snapshots and what they need. `deletion`: of data that they replace. */
+export type WritePurpose = "entries" | "upkeep" | "deletion";
+
+/** The bytes of a store. */
+export interface Space {
+  readonly logBytes: number;
+  readonly snapshotBytes: number;
+  /** The unused pages of the file and the free space of the disk, less the reserve. It can be negative. */
+  readonly roomBytes: number;
+}
+
+interface Usage extends Omit<Space, "roomBytes"> {
+  readonly unusedBytes: number;
+}
+
 interface OpenedFile {
   readonly path: string;
-  readonly stats: Stats;
+  stats: Stats;
+}
+
+function changedInUse(path: string, change: string): StoreWriteError {
+  return new StoreWriteError(
+    "not-written",
+    true,
+    `${path} was ${change} while in use; restore it and restart the server`,
+  );
+}
+
+function bytesOf(table: object): number {
+  const { pageSize, treeBranchPageCount, treeLeafPageCount, overflowPages } = internalsOf(table).db.stat();
+  return pageSize * (treeBranchPageCount + treeLeafPageCount + overflowPages);
 }
 
 /**
@@ -188,10 +247,28 @@ interface TableInternals {
   readonly env: { info(): { readonly lastPageNumber: number } };
 }
 
-/** Number of bytes that this user can still write to the disk of `directory`. */
-function freeBytes(directory: string): number {
-  const { bavail, bsize } = statfsSync(directory);
-  return bavail * bsize;
+/** Whether there is a lock file. Throws if this user may not use it, because LMDB would end the process then. */
+async function hasLockFile(directory: string): Promise<boolean> {
+  try {
+    // The file is not opened, because closing it would release the locks that this process has on it.
+    await access(join(directory, lockFile), constants.R_OK | constants.W_OK);
+    return true;
+  } catch (error) {
+    if (errorCodeOf(error) === "ENOENT") return false;
+    throw unusableDirectory(directory, error);
+  }
+}
+
+/** Throws unless `count` descriptors are free. LMDB ends the process if it cannot open one of its files. */
+function assertDescriptors(directory: string, count: number): void {
+  const descriptors: number[] = [];
+  try {
+    while (descriptors.length < count) descriptors.push(openSync(devNull, "r"));
+  } catch (error) {
+    if (errorCodeOf(error) === "EMFILE" || errorCodeOf(error) === "ENFILE") throw unusableDirectory(directory, error);
+  } finally {
+    for (const descriptor of descriptors) closeSync(descriptor);
+  }
 }
 
 function openRoot(directory: string, { open }: LmdbPackage): RootDatabase<Buffer, string> {
@@ -226,13 +303,29 @@ function explainOpenError(directory: string, error: unknown): EngineError {
     const message = `${path} was written by another version of the lmdb package; open it with that version`;
     return new EngineError("ERR_STORE_VERSION", message, { cause: error });
   }
-  if (code > 0) {
-    const systemError = new Error("opening failed", { cause: error });
-    return unusableDirectory(directory, Object.assign(systemError, { code: getSystemErrorName(-code) }));
-  }
+  const named = withSystemName(error);
+  if (errorCodeOf(named) !== undefined) return unusableDirectory(directory, named);
   return corrupt(path, error instanceof Error ? error.message : String(error), error);
 }
 
+/** LMDB gives a system's error as a positive number. Returns the error with its usual name, such as `ENOSPC`, as code. */
+export function withSystemName(error: unknown): unknown {
+  if (!(error instanceof Error && "code" in error && typeof error.code === "number" && error.code > 0)) return error;
+  // On Windows the numbers are not those that Node knows, so only the text tells the cause.
+  const code = process.platform === "win32" ? `error ${error.code}` : getSystemErrorName(-error.code);
+  return Object.assign(new Error(error.message, { cause: error }), { code });
+}
+
+/** The part of the disk's reserve that a write must leave, by the state of the data file. */
+const partsKept: Readonly<Record<WritePurpose, Readonly<Record<"filled" | "halfEmpty", number>>>> = {
+  entries: { filled: 1, halfEmpty: 1 / 4 },
+  upkeep: { filled: 1 / 4, halfEmpty: 1 / 8 },
+  deletion: { filled: 1 / 8, halfEmpty: 1 / 8 },
+};
+/** The data file has three, the lock file one, and the directory one while it is flushed. */
+const descriptorsOfOpening = 5;
+/** Node reads the modules of a package at the same time. */
+const descriptorsOfLoading = 32;
 const diskFull = Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
 const lockFile = "lock.mdb";
 const tableNames: ReadonlySet<string> = new Set(["log", "chunks", "member"]);

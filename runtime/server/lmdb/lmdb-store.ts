@@ -1,14 +1,15 @@
+import { access } from "node:fs/promises";
 import { join } from "node:path";
 import { EngineError, type Entry } from "../consensus.ts";
-import { prepareDataDirectory } from "../data-directory.ts";
+import { errorCodeOf, isShortage, prepareDataDirectory, unusableDirectory } from "../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../directory-lock.ts";
 import { nextTurn } from "../entry-delivery.ts";
 import { type StoredLog, StoreWriteError } from "../log-store.ts";
 import * as records from "../stored-records.ts";
 import { lmdbLimits } from "./limits.ts";
 import { corrupt, dataFile } from "./lmdb-data-file.ts";
-import { LmdbFiles, loadLmdb } from "./lmdb-files.ts";
-import { commitErrorOf, LmdbWriter, supersededError, type WritePurpose } from "./lmdb-writer.ts";
+import { LmdbFiles, loadLmdb, type Space, type WritePurpose, withSystemName } from "./lmdb-files.ts";
+import { cannotWrite, commitErrorOf, LmdbWriter, supersededError } from "./lmdb-writer.ts";
 
 /**
  * A log in LMDB, except for its newest entries, which are in write-ahead files (`write-ahead-store.ts`). The methods are those of
@@ -28,6 +29,7 @@ import { commitErrorOf, LmdbWriter, supersededError, type WritePurpose } from ".
  */
 export class LmdbStore {
   readonly #directory: string;
+  readonly #mustExist: boolean;
   #lock: DirectoryLock | undefined;
   #files: LmdbFiles | undefined;
   #writer: LmdbWriter | undefined;
@@ -48,7 +50,8 @@ export class LmdbStore {
    */
   #damage: EngineError | undefined;
 
-  constructor(directory: string) {
+  constructor(directory: string, mustExist = false) {
+    this.#mustExist = mustExist;
     this.#directory = directory;
   }
 
@@ -58,12 +61,14 @@ export class LmdbStore {
   }
 
   async open(): Promise<StoredLog> {
-    const lmdb = await loadLmdb();
+    const lmdb = await loadLmdb(this.#directory);
+    if (this.#mustExist && (await isMissing(this.#dataPath()))) throw this.#absent();
     await prepareDataDirectory(this.#directory);
     this.#lock = await lockDirectory(this.#directory);
     try {
       this.#files = await LmdbFiles.open(this.#directory, lmdb);
       this.#inspect(this.#files);
+      if (this.#mustExist && this.#term === 0) throw this.#absent();
     } catch (error) {
       await this.close();
       throw error;
@@ -96,7 +101,7 @@ export class LmdbStore {
     const { member, directory } = this.#opened();
     let isOurs: boolean;
     try {
-      isOurs = member.transactionSync(() => {
+      isOurs = await member.transaction(() => {
         const former = member.getEntry(claimKey);
         if ((former?.version ?? 0) !== this.#term) return false;
         // The former process may have named other files since the store was opened.
@@ -107,34 +112,39 @@ export class LmdbStore {
     } catch (error) {
       const cause = await commitErrorOf(error);
       if (damageCodes.has(cause.code)) throw this.#corrupt(cause.message, cause);
-      throw new EngineError("ERR_STORE_FAILED", `cannot write to ${directory}: ${cause.message}; check the disk`, {
-        cause,
-      });
+      throw new EngineError("ERR_STORE_FAILED", cannotWrite(directory, cause), { cause });
     }
     if (!isOurs) throw new EngineError("ERR_STORE_FAILED", supersededError(directory).message);
     this.#term = term;
     const isUnchanged = () => this.#newestIndex() === this.#lastIndex;
     this.#writer = new LmdbWriter({ claims: member, claimKey, term, files: this.#opened(), isUnchanged });
     this.#lastIndex = this.#read("the log", () => this.#newestIndex());
+    this.#opened().committed();
     this.#assertSameSnapshot();
     await this.#dropLeftovers(this.#writer);
     return this.#lastIndex;
   }
 
-  confirmClaim(): void {
-    this.#opened().assertInPlace();
-    this.assertNotSuperseded();
-  }
-
-  /** Throws if another process has claimed the store, or may have done so unseen. */
-  assertNotSuperseded(): void {
+  /**
+   * Throws if the files are not in place, or if another process has claimed the store. Returns whether the lock still
+   * keeps other processes out, so that the answer holds until the directory changes.
+   */
+  confirmClaim(): boolean {
     const files = this.#opened();
-    // A claim needs the lock, so the store is read only if another process may have taken it.
-    if (this.#lock?.isUncontested()) return;
-    files.refresh();
-    if (!files.member.doesExist(claimKey, this.#term)) throw supersededError(this.#directory);
     // A claim in another data file, or by way of another lock file, cannot be seen from here.
     files.assertInPlace();
+    // A claim needs the lock, so the store is read only if another process may have taken it.
+    if (this.#lock?.isUncontested()) return true;
+    files.assertNotOverwritten();
+    files.refresh();
+    if (!files.member.doesExist(claimKey, this.#term)) throw supersededError(this.#directory);
+    files.assertInPlace();
+    return false;
+  }
+
+  /** Throws if an older content was written into the data file, which does not change the directory. */
+  assertNotOverwritten(): void {
+    this.#opened().assertNotOverwritten();
   }
 
   /** Takes entries from the write-ahead files, all or none of them. Calls must not overlap. */
@@ -154,6 +164,16 @@ export class LmdbStore {
     this.#lastIndex = entries.at(-1)?.index ?? this.#lastIndex;
   }
 
+  /** Whether the store names a write-ahead file at this moment. Before the claim another process can change that. */
+  stillNames(id: string): boolean {
+    const files = this.#opened();
+    files.refresh();
+    return this.#read("the record of the member", () => {
+      const record = files.member.getBinary(claimKey);
+      return record === undefined || records.decodeMember(record).files.includes(id);
+    });
+  }
+
   /** Records durably which write-ahead files can have entries that the store lacks, oldest first. */
   async nameFiles(ids: readonly string[]): Promise<void> {
     const { member } = this.#opened();
@@ -162,10 +182,14 @@ export class LmdbStore {
     this.#writeAheadFiles = ids;
   }
 
-  /** Throws a `StoreWriteError` if the disk has no room for another file of this length. */
+  /** Throws a `StoreWriteError` if the disk has no room for entries of this length. */
   assertRoom(bytes: number): void {
-    const refusal = this.#opened().refusalOf("entries", bytes);
-    if (refusal !== undefined) throw refusal;
+    this.#opened().assertRoom("entries", bytes);
+  }
+
+  /** How the space is used. Throws `StoreWriteError` if the disk cannot be asked. */
+  space(): Space {
+    return this.#opened().space();
   }
 
   /** The store must have entry `index` when `chunks` ends. */
@@ -307,7 +331,7 @@ export class LmdbStore {
           Math.min(index, this.#lastIndex) + 1,
         );
         const first = this.#firstIndex;
-        await writer.write("upkeep", 0, () => {
+        await writer.write("deletion", 0, () => {
           for (let entry = first; entry < end; entry++) void log.remove(entry);
         });
         this.#firstIndex = end;
@@ -332,7 +356,7 @@ export class LmdbStore {
         ...chunks.getKeys({ start: above, reverse: true, limit: 1 }),
       ]);
       const end = Math.min(number + lmdbLimits.transactionDeletionsMax, last[1] + 1);
-      await writer.write("upkeep", 0, () => {
+      await writer.write("deletion", 0, () => {
         for (let dropped = number; dropped < end; dropped++) void chunks.remove([index, dropped]);
       });
     }
@@ -359,11 +383,12 @@ export class LmdbStore {
     return newest;
   }
 
-  /** Every error while reading `what` counts as damage: the disk answered, but not with the data that was written. */
+  /** An error while reading `what` counts as damage, unless the process lacks something such as memory. */
   #read<T>(what: string, read: () => T): T {
     try {
       return read();
     } catch (error) {
+      if (isShortage(withSystemName(error))) throw unusableDirectory(this.#directory, withSystemName(error));
       throw this.#corrupt(`${what}: ${error instanceof Error ? error.message : String(error)}`, error);
     }
   }
@@ -371,6 +396,12 @@ export class LmdbStore {
   #corrupt(damage: string, cause?: unknown): EngineError {
     this.#damage ??= corrupt(this.#dataPath(), damage, cause);
     return this.#damage;
+  }
+
+  #absent(): EngineError {
+    const advice =
+      "check that its disk is mounted, restore it from a backup, or start once without mustExist to begin a new service";
+    return new EngineError("ERR_STORE_REPLACED", `data directory ${this.#directory} has no store; ${advice}`);
   }
 
   #dataPath(): string {
@@ -386,6 +417,13 @@ export class LmdbStore {
     if (this.#writer === undefined) throw new StoreWriteError("not-written", true, "the store is not claimed");
     return this.#writer;
   }
+}
+
+function isMissing(path: string): Promise<boolean> {
+  return access(path).then(
+    () => false,
+    (error: unknown) => errorCodeOf(error) === "ENOENT",
+  );
 }
 
 /** Wraps the same bytes in a `Buffer`, which the store needs. */

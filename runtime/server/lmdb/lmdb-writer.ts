@@ -1,6 +1,7 @@
 import type { Database } from "lmdb";
-import { StoreWriteError } from "../log-store.ts";
-import type { LmdbFiles } from "./lmdb-files.ts";
+import { problemOf } from "../data-directory.ts";
+import { StoreWriteError, unknownOutcome } from "../log-store.ts";
+import { type LmdbFiles, type WritePurpose, withSystemName } from "./lmdb-files.ts";
 
 /**
  * Writes to the store outside of the event loop, one transaction after the other. While a snapshot is saved, its upkeep
@@ -51,9 +52,9 @@ export class LmdbWriter {
     const { claims, claimKey, term, files } = this.#target;
     const cause = this.#finalError;
     if (cause !== undefined) throw new StoreWriteError("not-written", true, cause.message, { cause });
-    const refusal = files.refusalOf(purpose, bytes);
-    if (refusal !== undefined) throw refusal;
     files.assertInPlace();
+    files.assertNotOverwritten();
+    files.assertRoom(purpose, bytes);
     let isOurs: boolean;
     try {
       isOurs = await claims.ifVersion(claimKey, term, change);
@@ -61,6 +62,11 @@ export class LmdbWriter {
       throw await this.#explain(error);
     }
     if (!isOurs) throw supersededError(files.directory);
+    try {
+      files.committed();
+    } catch (error) {
+      throw unknownOutcome(error);
+    }
   }
 
   /**
@@ -69,7 +75,7 @@ export class LmdbWriter {
    */
   async #explain(error: unknown): Promise<StoreWriteError> {
     const cause = await commitErrorOf(error);
-    const message = `cannot write to ${this.#target.files.directory}: ${cause.message}; check the disk, then restart the server`;
+    const message = `${cannotWrite(this.#target.files.directory, cause)}, then restart the server`;
     return new StoreWriteError(this.#isUnchanged() ? "not-written" : "unknown", true, message, { cause });
   }
 
@@ -84,9 +90,6 @@ export class LmdbWriter {
   }
 }
 
-/** `entries`: entries of the log. `upkeep`: snapshots, and the deletion of data that they replace. */
-export type WritePurpose = "entries" | "upkeep";
-
 /** The parts of the store that a writer uses. */
 export interface WriteTarget {
   /** The table that holds the record of the last claim. That record's version is the term. */
@@ -94,7 +97,7 @@ export interface WriteTarget {
   readonly claimKey: string;
   /** The term of this process's claim. Nothing is written without it. */
   readonly term: number;
-  readonly files: Pick<LmdbFiles, "directory" | "assertInPlace" | "refusalOf">;
+  readonly files: Pick<LmdbFiles, "directory" | "assertInPlace" | "assertNotOverwritten" | "assertRoom" | "committed">;
   /** Whether a fresh read shows the store as the last successful write left it. Throws if the store cannot be read. */
   isUnchanged(): boolean;
 }
@@ -103,6 +106,11 @@ export interface WriteTarget {
 export function supersededError(directory: string): StoreWriteError {
   const message = `another process has taken over data directory ${directory}; only one may use it at a time`;
   return new StoreWriteError("not-written", true, message);
+}
+
+/** Describes a failed write, and what to do about it. */
+export function cannotWrite(directory: string, error: unknown): string {
+  return `cannot write to ${directory}: ${problemOf(directory, withSystemName(error))}`;
 }
 
 /** The error of a failed commit has no useful message, but carries a promise that rejects with the real error. */

@@ -2,7 +2,13 @@ import { randomBytes } from "node:crypto";
 import { frameLengthOfEntryMessage } from "../../../generated/write-ahead/codec.ts";
 import { WireError } from "../../wire/index.ts";
 import type { Entry } from "../consensus.ts";
-import { DamagedRecordError, decodeAheadEntry, encodeAheadEntry, type SummedEntry, summed } from "../stored-records.ts";
+import {
+  DamagedRecordError,
+  decodeWriteAheadEntry,
+  encodeWriteAheadEntry,
+  type SummedEntry,
+  summed,
+} from "../stored-records.ts";
 
 /**
  * The bytes of one write-ahead file, without any I/O. Its records follow one another from its beginning. The rest of the
@@ -39,7 +45,7 @@ export class WriteAheadContent {
 
   /** Writes an entry into `file` from `at` on, and returns these bytes. */
   record(entry: Entry, file: Buffer, at: number): Uint8Array {
-    return file.subarray(at, encodeAheadEntry(this.#mark, summed(entry), file, at));
+    return file.subarray(at, encodeWriteAheadEntry(this.#mark, summed(entry), file, at));
   }
 
   /** Returns the entries of a file. Throws `DamagedRecordError` unless a crash explains everything that is wrong. */
@@ -49,7 +55,7 @@ export class WriteAheadContent {
     while (at < file.length) {
       const end = at + (frameLengthOfEntryMessage(file.subarray(at)) ?? 0);
       try {
-        entries.push(decodeAheadEntry(file.subarray(at, end)));
+        entries.push(decodeWriteAheadEntry(file.subarray(at, end)));
       } catch (error) {
         this.#assertIncomplete(file, at, hasWholeHead(error) ? end : sectorEnd(at + headBytes - 1), error);
         break;

@@ -1,26 +1,14 @@
-import {
-  closeSync,
-  constants,
-  fdatasync,
-  fdatasyncSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  write,
-  writeSync,
-} from "node:fs";
-import { open, readdir, rm } from "node:fs/promises";
+import { constants, fdatasyncSync, readSync, statSync, writeSync } from "node:fs";
+import { type FileHandle, open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { syncDirectory } from "../data-directory.ts";
-import { lmdbLimits } from "./limits.ts";
+import { errorCodeOf, syncDirectory } from "../data-directory.ts";
+import { FlushPolicy } from "./flush-policy.ts";
 import type { WriteAheadDisk, WriteAheadFile } from "./write-ahead-store.ts";
 
 /** The write-ahead files in a data directory. */
 export class DirectoryDisk implements WriteAheadDisk {
   readonly directory: string;
-  /** About half of the recent flushes took longer, in milliseconds. A single slow one hardly matters. */
-  #flushMs = 0.1;
+  readonly #flushes = new FlushPolicy();
 
   constructor(directory: string) {
     this.directory = directory;
@@ -30,78 +18,133 @@ export class DirectoryDisk implements WriteAheadDisk {
     return join(this.directory, `${id}${suffix}`);
   }
 
-  read(id: string): Buffer {
-    return readFileSync(this.pathOf(id));
+  async list(): Promise<readonly string[]> {
+    return (await readdir(this.directory)).flatMap((name) =>
+      name.endsWith(suffix) ? name.slice(0, -suffix.length) : [],
+    );
+  }
+
+  read(id: string): Promise<Buffer> {
+    return readFile(this.pathOf(id));
   }
 
   async create(id: string, content: Buffer): Promise<WriteAheadFile> {
     const path = this.pathOf(id);
+    const handle = await open(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL | flushingFlag);
     try {
       // The space is written, not only reserved. Otherwise the first write to each part would also flush the journal of the
       // file system.
-      const file = await open(path, "wx");
-      try {
-        // Each flush is short, because the flushes of new entries wait for it.
-        for (let at = 0; at < content.length; at += fillBytes) {
-          const piece = content.subarray(at, at + fillBytes);
-          assertWhole(piece, (await file.write(piece, 0, piece.length, at)).bytesWritten);
-          await file.datasync();
-        }
-        await file.sync();
-      } finally {
-        await file.close();
-      }
+      await fill(handle, content);
+      await handle.sync();
       await syncDirectory(this.directory);
-      const descriptor = openSync(path, constants.O_WRONLY | flushingFlag);
-      return {
-        write: (record, position) => this.#write(descriptor, record, position),
-        close: () => closeSync(descriptor),
-      };
+      return new OpenFile(path, handle, (await handle.stat()).ino, this.#flushes);
     } catch (error) {
-      rmSync(path, { force: true });
+      await handle.close().catch(ignore);
+      await this.remove(id).catch(ignore);
       throw error;
     }
   }
 
-  async hasFiles(): Promise<boolean> {
-    return (await readdir(this.directory)).some((name) => name.endsWith(suffix));
-  }
-
-  async removeAllBut(ids: readonly string[]): Promise<void> {
-    const kept = new Set(ids.map((id) => `${id}${suffix}`));
-    for (const name of await readdir(this.directory)) {
-      if (name.endsWith(suffix) && !kept.has(name)) await rm(join(this.directory, name), { force: true });
+  async rewrite(id: string): Promise<void> {
+    const handle = await open(this.pathOf(id), constants.O_RDWR | flushingFlag);
+    try {
+      await fill(handle, await handle.readFile());
+    } finally {
+      await handle.close();
     }
   }
 
-  #write(file: number, record: Uint8Array, position: number): void | Promise<void> {
+  remove(id: string): Promise<void> {
+    return rm(this.pathOf(id), { force: true });
+  }
+
+  queried(): void {
+    this.#flushes.queried(performance.now());
+  }
+}
+
+class OpenFile implements WriteAheadFile {
+  readonly #path: string;
+  readonly #handle: FileHandle;
+  readonly #inode: number;
+  readonly #flushes: FlushPolicy;
+  /** The beginning of the last record, and its place. A copy of the file that lacks any record lacks this one. */
+  readonly #last = { bytes: Buffer.alloc(headBytes), position: -1 };
+  readonly #found = Buffer.alloc(headBytes);
+  #wasOverwritten = false;
+
+  constructor(path: string, handle: FileHandle, inode: number, flushes: FlushPolicy) {
+    this.#path = path;
+    this.#handle = handle;
+    this.#inode = inode;
+    this.#flushes = flushes;
+  }
+
+  write(record: Uint8Array, position: number): void | Promise<void> {
     const began = performance.now();
-    const { flushOnLoopBytesMax, flushOnLoopMaxMs } = lmdbLimits;
-    if (record.length > flushOnLoopBytesMax || this.#flushMs > flushOnLoopMaxMs) {
-      return writeByThread(file, record, position).then(() => this.#note(performance.now() - began));
+    if (!this.#flushes.isOnLoop(record.length, began)) {
+      return writeByThread(this.#handle, record, position).then(() => this.#written(record, position, began));
     }
-    assertWhole(record, writeSync(file, record, 0, record.length, position));
-    if (flushingFlag === 0) fdatasyncSync(file);
-    this.#note(performance.now() - began);
+    const { fd } = this.#handle;
+    for (let done = 0; done < record.length; )
+      done += writeSync(fd, record, done, record.length - done, position + done);
+    if (flushingFlag === 0) fdatasyncSync(fd);
+    this.#written(record, position, began);
   }
 
-  #note(ms: number): void {
-    this.#flushMs *= ms > this.#flushMs ? 1.25 : 0.8;
+  isInPlace(): boolean {
+    try {
+      return statSync(this.#path).ino === this.#inode && this.#hasLastRecord();
+    } catch (error) {
+      if (errorCodeOf(error) === "ENOENT") return false;
+      throw error;
+    }
+  }
+
+  get wasOverwritten(): boolean {
+    return this.#wasOverwritten;
+  }
+
+  close(): Promise<void> {
+    return this.#handle.close().catch(ignore);
+  }
+
+  #written(record: Uint8Array, position: number, began: number): void {
+    this.#flushes.flushed(began, performance.now());
+    this.#hasLastRecord();
+    this.#last.bytes.set(record.subarray(0, headBytes));
+    this.#last.position = position;
+  }
+
+  #hasLastRecord(): boolean {
+    const { bytes, position } = this.#last;
+    if (position < 0) return true;
+    const count = readSync(this.#handle.fd, this.#found, 0, headBytes, position);
+    this.#wasOverwritten ||= count < headBytes || !this.#found.equals(bytes);
+    return !this.#wasOverwritten;
   }
 }
 
-async function writeByThread(file: number, record: Uint8Array, position: number): Promise<void> {
-  const { bytesWritten } = await writeAsync(file, record, 0, record.length, position);
-  assertWhole(record, bytesWritten);
-  if (flushingFlag === 0) await fdatasyncAsync(file);
+/** Writes a whole file in pieces. Each flush is short, because the flushes of new entries wait for it. */
+async function fill(handle: FileHandle, content: Buffer): Promise<void> {
+  for (let at = 0; at < content.length; at += fillBytes) {
+    await writeByThread(handle, content.subarray(at, at + fillBytes), at);
+  }
 }
 
-function assertWhole(record: Uint8Array, written: number): void {
-  if (written !== record.length) throw new Error(`only ${written} of ${record.length} bytes were written`);
+async function writeByThread(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
+  // A write that meets a limit is short, and only the next one tells the reason.
+  for (let done = 0; done < bytes.length; ) {
+    done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
+  }
+  if (flushingFlag === 0) await handle.datasync();
 }
 
-const writeAsync = promisify(write);
-const fdatasyncAsync = promisify(fdatasync);
+/** Ignores an error after everything that matters was flushed, or has failed for a reason of its own. */
+function ignore(): void {}
+
+/** Every record is longer. These bytes include the file's mark and the entry's index. */
+const headBytes = 32;
 const fillBytes = 256 * 1024;
 const suffix = ".ahead";
 /** On Linux a write through such a descriptor is flushed when it returns. Elsewhere it takes a second call. */

@@ -1,12 +1,22 @@
-import { join } from "node:path";
+import { clearInterval, setInterval } from "node:timers";
 import { keptBytes } from "../../protocol/shared/own-bytes.ts";
-import type { EngineError, Entry } from "../consensus.ts";
-import { type LogStore, type StoredLog, StoreWriteError } from "../log-store.ts";
-import { envelopeBytesMax, readAheadEntry, type SummedEntry } from "../stored-records.ts";
+import type { EngineFigures, Entry } from "../consensus.ts";
+import { errorCodeOf, isShortage, problemOf, unusableDirectory } from "../data-directory.ts";
+import { type LogStore, type StoredLog, type StoreListener, StoreWriteError, unknownOutcome } from "../log-store.ts";
+import {
+  DamagedRecordError,
+  envelopeBytesMax,
+  readWriteAheadEntry,
+  type SummedEntry,
+  summed,
+} from "../stored-records.ts";
+import { DirectoryWatch } from "./directory-watch.ts";
 import { lmdbLimits } from "./limits.ts";
-import { corrupt, dataFile } from "./lmdb-data-file.ts";
+import { corrupt, lost } from "./lmdb-data-file.ts";
+import type { WritePurpose } from "./lmdb-files.ts";
 import type { LmdbStore } from "./lmdb-store.ts";
-import type { WritePurpose } from "./lmdb-writer.ts";
+import { cannotWrite } from "./lmdb-writer.ts";
+import { SpaceWatch } from "./space-watch.ts";
 import { WriteAheadContent } from "./write-ahead-content.ts";
 
 /**
@@ -23,39 +33,61 @@ import { WriteAheadContent } from "./write-ahead-content.ts";
  * process that takes over claims first, and then reads the files. Either it finds the entry, or the writer finds the claim
  * and answers nobody.
  *
- * A good stop moves everything into the store and removes the files.
+ * The store can always do without the files: it then gets all their entries, names none, and the files are removed. This
+ * happens at a start, at a good stop, when somebody has removed or replaced a file, and when no new file can be made. In
+ * the last case new entries go straight into the store, which needs no further descriptor and no new name.
+ *
+ * A process removes only files that it knew before its last transaction, which is fenced. Others may be a successor's.
  */
 export class WriteAheadStore implements LogStore {
   readonly #store: SettledStore;
   readonly #disk: WriteAheadDisk;
+  readonly #directory: DirectoryWatch;
+  #listener: StoreListener | undefined;
+  #space: SpaceWatch | undefined;
   /** Entries that the store lacks, oldest first. The application never sees their memory, because it may change what it gets. */
   #unsettled: SummedEntry[] = [];
   #lastIndex = 0;
+  /** The files of this process that the store names, by their ids. */
+  readonly #files = new Map<string, WriteAheadFile>();
+  /** Ids of files that the store does not name, until they are removed. */
+  readonly #obsolete = new Set<string>();
   /** The file that takes new entries. */
   #current: CurrentFile | undefined;
   /** The file after the current one, while it is made and until it is needed. */
   #next: Promise<NamedFile> | undefined;
+  /** Why the last attempt to make a file failed, and when the next attempt is due. */
+  #noFile: { readonly error: StoreWriteError; readonly retryAt: number } | undefined;
   /** The image of the file before the current one. The next file takes it, when the store has the entries in it. */
   #spareImage: Buffer | undefined;
   /** Resolves when the last requested transfer into the store is settled. */
   #transferring: Promise<void> = Promise.resolve();
-  #isClaimed = false;
+  /** The last append, and its beginning while it is under way. */
+  #appended: Promise<void> | undefined;
+  #writing: { readonly since: number; isReported: boolean } | undefined;
+  /** Runs the regular check, from the claim on. Appends wait while it saves the entries of a displaced file. */
+  #timer: NodeJS.Timeout | undefined;
+  #rescuing: Promise<void> | undefined;
+  #isFull = false;
   #failure: StoreWriteError | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(store: SettledStore, disk: WriteAheadDisk) {
     this.#store = store;
     this.#disk = disk;
+    this.#directory = new DirectoryWatch(disk.directory);
   }
 
-  async open(): Promise<StoredLog> {
+  async open(listener: StoreListener): Promise<StoredLog> {
+    this.#listener = listener;
+    this.#space = new SpaceWatch(listener);
     const stored = await this.#store.open();
     try {
       // A store is claimed before its first write-ahead file is made.
-      if (stored.term === 0 && (await this.#disk.hasFiles())) {
-        throw corrupt(join(this.#disk.directory, dataFile), "it is lost, but its write-ahead files are there");
+      if (stored.term === 0 && (await this.#list()).length > 0) {
+        throw lost(this.#disk.directory, "its write-ahead files are there");
       }
-      this.#recover(stored.lastIndex);
+      await this.#recover(stored.lastIndex);
     } catch (error) {
       await this.#store.close();
       throw error;
@@ -71,40 +103,36 @@ export class WriteAheadStore implements LogStore {
   }
 
   async claim(term: number): Promise<number> {
+    const found = await this.#list();
     // The former process may have written until now.
-    this.#recover(await this.#store.claim(term));
-    await this.#disk.removeAllBut(this.#store.writeAheadFiles);
-    this.#isClaimed = true;
+    await this.#recover(await this.#store.claim(term));
+    for (const id of found) if (!this.#store.writeAheadFiles.includes(id)) this.#obsolete.add(id);
+    await this.#secureRecovered();
+    this.#timer = setInterval(() => this.#check(), lmdbLimits.diskCheckIntervalMs).unref();
+    if (term === 1) this.#listener?.onReport({ type: "storeCreated", place: this.#disk.directory });
+    this.#measure();
     return this.#lastIndex;
   }
 
   confirmClaim(): void {
-    if (this.#failure !== undefined) throw this.#failure;
-    this.#store.confirmClaim();
+    this.#disk.queried();
+    // A query needs no write-ahead file, so it does not wait for the rescue of one.
+    this.#displacedFile();
   }
 
-  async append(entry: Entry): Promise<void> {
-    const room = entry.payload.length + envelopeBytesMax;
-    let current = this.#current;
-    if (current === undefined || current.used + room > current.image.length) current = await this.#turnOver();
-    // The fence is the look after the write. This one spares the entry an unknown outcome.
-    this.confirmClaim();
-    const record = current.content.record(entry, current.image, current.used);
-    try {
-      const flushed = current.file.write(record, current.used);
-      if (flushed !== undefined) await flushed;
-      this.#store.assertNotSuperseded();
-    } catch (error) {
-      throw unknownOutcome(error);
-    }
-    current.used += record.length;
-    this.#unsettled.push(readAheadEntry(record));
-    this.#lastIndex = entry.index;
-    if (current.used > current.image.length / 4) void this.#prepareNext();
+  append(entry: Entry): Promise<void> {
+    this.#appended = this.#append(entry);
+    return this.#appended;
   }
 
-  saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    return this.#store.saveSnapshot(index, this.#withEntries(index, chunks));
+  async saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.#store.saveSnapshot(index, this.#withEntries(index, chunks));
+    this.#measure();
+  }
+
+  figures(): EngineFigures {
+    const writeWaitMs = this.#writing === undefined ? 0 : performance.now() - this.#writing.since;
+    return { ...this.#space?.figures, isStorageFull: this.#isFull, writeWaitMs };
   }
 
   close(): Promise<void> {
@@ -113,52 +141,197 @@ export class WriteAheadStore implements LogStore {
   }
 
   async #closeAll(): Promise<void> {
-    const next = await this.#next?.catch(ignore);
-    try {
-      if (this.#isClaimed) {
-        await this.#transfer(this.#lastIndex, "upkeep");
-        await this.#store.nameFiles([]);
-        await this.#disk.removeAllBut([]);
-      }
-    } catch {
-      // The files stay, and the next start reads them.
-    } finally {
-      this.#current?.file.close();
-      next?.file.close();
-      await this.#store.close();
-    }
+    clearInterval(this.#timer);
+    await this.#rescuing;
+    await this.#appended?.catch(ignore);
+    // After a failure the files stay, and the next start reads them.
+    if (this.#timer !== undefined) await this.#giveUpFiles().catch(ignore);
+    for (const file of this.#files.values()) await file.close();
+    await this.#store.close();
   }
 
+  // ---------------------------------------------------------------- the start
+
   /** Reads what the store lacks. `storedIndex`: the newest entry that it has. */
-  #recover(storedIndex: number): void {
-    this.#lastIndex = storedIndex;
-    this.#unsettled = [];
+  async #recover(storedIndex: number): Promise<void> {
+    // What an earlier call has read may be applied already. So it stays, even if the system has dropped it meanwhile.
+    this.#unsettled = this.#unsettled.filter(({ index }) => index > storedIndex);
+    this.#lastIndex = Math.max(this.#lastIndex, storedIndex);
     for (const id of this.#store.writeAheadFiles) {
-      for (const entry of this.#read(id)) {
+      for (const entry of await this.#read(id)) {
         if (entry.index <= this.#lastIndex) continue;
-        if (entry.index !== this.#lastIndex + 1) throw this.#damaged(id, `entry ${this.#lastIndex + 1} is missing`);
+        if (entry.index !== this.#lastIndex + 1) {
+          throw corrupt(this.#disk.pathOf(id), `entry ${this.#lastIndex + 1} is missing`);
+        }
         this.#unsettled.push(entry);
         this.#lastIndex = entry.index;
       }
     }
   }
 
-  #read(id: string): readonly SummedEntry[] {
+  async #read(id: string): Promise<readonly SummedEntry[]> {
     try {
-      return new WriteAheadContent(id).entriesOf(this.#disk.read(id));
+      return new WriteAheadContent(id).entriesOf(await this.#disk.read(id));
     } catch (error) {
-      throw this.#damaged(id, error instanceof Error ? error.message : String(error), error);
+      if (error instanceof DamagedRecordError) throw corrupt(this.#disk.pathOf(id), error.message, error);
+      if (errorCodeOf(error) !== "ENOENT") throw unusableDirectory(this.#disk.directory, error);
+      // A former process that still runs may have removed the file just now. The claim tells the present ones.
+      if (!this.#store.stillNames(id)) return [];
+      throw corrupt(this.#disk.pathOf(id), "it is missing", error);
     }
   }
 
-  #damaged(id: string, damage: string, cause?: unknown): EngineError {
-    return corrupt(this.#disk.pathOf(id), damage, cause);
+  #list(): Promise<readonly string[]> {
+    return this.#disk.list().catch((error: unknown) => Promise.reject(unusableDirectory(this.#disk.directory, error)));
   }
 
-  /** Makes the next file the current one, because the present one is full or missing. */
-  async #turnOver(): Promise<CurrentFile> {
-    const next = await this.#prepareNext();
-    this.#current?.file.close();
+  /**
+   * Writes the recovered entries again before anything is answered from them. The last one may be only in the system's
+   * cache: its writer was killed before the flush, or the flush failed. A mere flush would not do, because Linux takes a
+   * page for written after a failed one.
+   */
+  async #secureRecovered(): Promise<void> {
+    try {
+      await this.#giveUpFiles();
+    } catch (error) {
+      if (!(error instanceof StoreWriteError) || error.isFinal) throw error;
+      // The disk is too full for the store, but a file can be written where it is.
+      for (const id of this.#store.writeAheadFiles) {
+        await this.#disk
+          .rewrite(id)
+          .catch((cause: unknown) => Promise.reject(unusableDirectory(this.#disk.directory, cause)));
+      }
+    }
+  }
+
+  // ---------------------------------------------------------------- new entries
+
+  async #append(entry: Entry): Promise<void> {
+    this.#writing = { since: performance.now(), isReported: false };
+    try {
+      if (this.#rescuing !== undefined) await this.#rescuing;
+      // The fence is the look after the write. This one spares the entry an unknown outcome.
+      const displaced = this.#displacedFile();
+      if (displaced !== undefined) await this.#rescue(displaced).catch(notWritten);
+      let current = this.#current;
+      if (current === undefined || current.used + entry.payload.length + envelopeBytesMax > current.image.length) {
+        current = await this.#turnOver();
+      }
+      await (current === undefined ? this.#appendToStore(entry) : this.#appendToFile(entry, current));
+      this.#isFull = false;
+    } catch (error) {
+      this.#isFull = error instanceof StoreWriteError && error.lacksSpace;
+      throw error;
+    } finally {
+      this.#writing = undefined;
+    }
+  }
+
+  async #appendToFile(entry: Entry, current: CurrentFile): Promise<void> {
+    const record = current.content.record(entry, current.image, current.used);
+    try {
+      const flushed = current.file.write(record, current.used);
+      if (flushed !== undefined) await flushed;
+    } catch (error) {
+      const text = `${cannotWrite(this.#disk.directory, error)}, then restart the server`;
+      throw new StoreWriteError("unknown", true, text, { cause: error });
+    }
+    try {
+      const displaced = current.file.wasOverwritten ? current.content.id : this.#displacedFile();
+      this.#store.assertNotOverwritten();
+      current.used += record.length;
+      this.#unsettled.push(readWriteAheadEntry(record));
+      this.#lastIndex = entry.index;
+      if (displaced !== undefined) return await this.#rescue(displaced);
+    } catch (error) {
+      throw unknownOutcome(error);
+    }
+    if (current.used > current.image.length / 4 && !this.#waitsToRetry()) void this.#prepareNext();
+  }
+
+  async #appendToStore(entry: Entry): Promise<void> {
+    await this.#giveUpFiles().catch(notWritten);
+    await this.#store.append([summed(entry)], "entries");
+    this.#lastIndex = entry.index;
+    this.#measure();
+  }
+
+  // ---------------------------------------------------------------- files that others change
+
+  /** Throws unless the store is in place and belongs to this process. Returns the id of a file that is not in place. */
+  #displacedFile(): string | undefined {
+    if (this.#failure !== undefined) throw this.#failure;
+    let displaced: string | undefined;
+    this.#directory.passes(() => {
+      const isLocked = this.#store.confirmClaim();
+      try {
+        for (const [id, file] of this.#files) if (!file.isInPlace()) displaced = id;
+      } catch (error) {
+        throw this.#explained(error);
+      }
+      return isLocked && displaced === undefined;
+    });
+    return displaced;
+  }
+
+  /** Saves the entries of a file that is not in place, which are still in memory. */
+  async #rescue(id: string): Promise<void> {
+    await this.#giveUpFiles();
+    const problem = `${this.#disk.pathOf(id)} was removed or replaced while in use; nothing is lost, but leave the directory to the server`;
+    this.#listener?.onReport({ type: "engineProblem", problem });
+  }
+
+  /** Finds what no append would, because none comes or the present one does not end. */
+  #check(): void {
+    const writing = this.#writing;
+    if (writing !== undefined) {
+      const waitedMs = Math.round(performance.now() - writing.since);
+      if (writing.isReported || waitedMs < lmdbLimits.diskCheckIntervalMs) return;
+      writing.isReported = true;
+      this.#listener?.onReport({ type: "storageStalls", waitedMs });
+      return;
+    }
+    this.#rescuing ??= this.#checkFiles()
+      .catch((error: unknown) => {
+        if (error instanceof StoreWriteError && error.isFinal) this.#failure ??= asNotWritten(error);
+      })
+      .finally(() => {
+        this.#rescuing = undefined;
+      });
+  }
+
+  async #checkFiles(): Promise<void> {
+    // A file that is overwritten in place does not change the directory.
+    this.#directory.forget();
+    const displaced = this.#displacedFile();
+    this.#store.assertNotOverwritten();
+    if (displaced !== undefined) await this.#rescue(displaced);
+    this.#measure();
+    if (!this.#isFull) return;
+    this.#store.assertRoom(0);
+    this.#isFull = false;
+  }
+
+  #measure(): void {
+    try {
+      this.#space?.measured(this.#store.space());
+    } catch {
+      // The next write meets the same problem, and reports it.
+    }
+  }
+
+  // ---------------------------------------------------------------- making and removing files
+
+  /** Makes the next file the current one, because the present one is full or missing. Returns none if the store must do. */
+  async #turnOver(): Promise<CurrentFile | undefined> {
+    if (this.#waitsToRetry() && storeCanDoWithout(this.#noFile?.error)) return undefined;
+    let next: NamedFile;
+    try {
+      next = await this.#prepareNext();
+    } catch (error) {
+      if (storeCanDoWithout(error)) return undefined;
+      throw error;
+    }
     this.#spareImage = this.#current?.image;
     this.#next = undefined;
     this.#current = {
@@ -171,13 +344,22 @@ export class WriteAheadStore implements LogStore {
     return this.#current;
   }
 
+  #waitsToRetry(): boolean {
+    return this.#noFile !== undefined && performance.now() < this.#noFile.retryAt;
+  }
+
   #prepareNext(): Promise<NamedFile> {
     if (this.#next !== undefined) return this.#next;
-    this.#next = this.#makeNext(this.#current).catch((error: unknown) => {
+    this.#next = this.#makeNext(this.#current).catch((cause: unknown) => {
       this.#next = undefined;
-      const failure = this.#explained(error);
-      if (failure.isFinal) this.#failure = failure;
-      throw failure;
+      const error = this.#explained(cause);
+      if (error.isFinal) this.#failure = error;
+      else if (this.#noFile === undefined && !(cause instanceof StoreWriteError)) {
+        const problem = `cannot make a write-ahead file in ${this.#disk.directory}: ${problemOf(this.#disk.directory, cause)}`;
+        this.#listener?.onReport({ type: "engineProblem", problem });
+      }
+      this.#noFile = { error, retryAt: performance.now() + lmdbLimits.diskCheckIntervalMs };
+      throw error;
     });
     // An entry that needs the file gets the error. Until then the present file has room.
     this.#next.catch(ignore);
@@ -186,30 +368,59 @@ export class WriteAheadStore implements LogStore {
 
   async #makeNext(current: CurrentFile | undefined): Promise<NamedFile> {
     await this.#transfer(current?.lastIndexBefore ?? this.#lastIndex, "entries");
+    this.#measure();
     const content = new WriteAheadContent(WriteAheadContent.newId());
     this.#store.assertRoom(lmdbLimits.aheadFileBytes);
-    const image = content.unwritten(this.#spareImage ?? Buffer.allocUnsafeSlow(lmdbLimits.aheadFileBytes));
+    this.#spareImage ??= Buffer.allocUnsafeSlow(lmdbLimits.aheadFileBytes);
+    const image = content.unwritten(this.#spareImage);
     const file = await this.#disk.create(content.id, image);
-    const names = current === undefined ? [content.id] : [current.content.id, content.id];
     try {
-      await this.#store.nameFiles(names);
+      await this.#nameOnly(current === undefined ? [content.id] : [current.content.id, content.id]);
     } catch (error) {
-      file.close();
+      await file.close();
+      if (error instanceof StoreWriteError && error.outcome === "not-written")
+        await this.#disk.remove(content.id).catch(ignore);
       throw error;
     }
-    await this.#disk.removeAllBut(names);
+    this.#files.set(content.id, file);
+    this.#directory.forget();
+    this.#spareImage = undefined;
+    this.#noFile = undefined;
     return { content, file, image };
+  }
+
+  /** Moves every entry into the store, and removes the files. No record may be written meanwhile. */
+  async #giveUpFiles(): Promise<void> {
+    await this.#next?.catch(ignore);
+    await this.#transfer(this.#lastIndex, "upkeep");
+    await this.#nameOnly([]);
+    this.#current = undefined;
+    this.#next = undefined;
+  }
+
+  /** Lets the store name these files, and removes the others. The store must have the entries of those. */
+  async #nameOnly(ids: readonly string[]): Promise<void> {
+    const former = this.#store.writeAheadFiles;
+    if (ids.length > 0 || former.length > 0) await this.#store.nameFiles(ids);
+    for (const id of former) if (!ids.includes(id)) this.#obsolete.add(id);
+    for (const id of this.#obsolete) {
+      const file = this.#files.get(id);
+      this.#files.delete(id);
+      await file?.close();
+      // A file that cannot be removed now only takes space.
+      await this.#disk.remove(id).then(() => this.#obsolete.delete(id), ignore);
+    }
   }
 
   /** The error of an entry that got no file, so that it is certainly not written. */
   #explained(error: unknown): StoreWriteError {
-    if (error instanceof StoreWriteError) {
-      return new StoreWriteError("not-written", error.isFinal, error.message, { cause: error });
-    }
-    const problem = error instanceof Error ? error.message : String(error);
-    const text = `cannot write to ${this.#disk.directory}: ${problem}; check the disk, then restart the server`;
-    return new StoreWriteError("not-written", true, text, { cause: error });
+    if (error instanceof StoreWriteError) return asNotWritten(error);
+    const isFinal = !isShortage(error);
+    const text = `${cannotWrite(this.#disk.directory, error)}${isFinal ? ", then restart the server" : ""}`;
+    return new StoreWriteError("not-written", isFinal, text, { cause: error });
   }
+
+  // ---------------------------------------------------------------- transfers into the store
 
   /** Moves the entries up to `index` into the store. */
   #transfer(index: number, purpose: WritePurpose): Promise<void> {
@@ -248,7 +459,7 @@ export type SettledStore = Pick<
   LmdbStore,
   | "writeAheadFiles"
   | "append"
-  | "assertNotSuperseded"
+  | "assertNotOverwritten"
   | "assertRoom"
   | "claim"
   | "close"
@@ -257,6 +468,8 @@ export type SettledStore = Pick<
   | "nameFiles"
   | "open"
   | "saveSnapshot"
+  | "space"
+  | "stillNames"
 >;
 
 /** Where the write-ahead files are. */
@@ -264,18 +477,27 @@ export interface WriteAheadDisk {
   readonly directory: string;
   /** The place of a file, for messages. */
   pathOf(id: string): string;
-  read(id: string): Buffer;
+  /** Ids of all files. */
+  list(): Promise<readonly string[]>;
+  read(id: string): Promise<Buffer>;
   /** Creates a file. Its content and its name are durable when the promise resolves. */
   create(id: string, content: Buffer): Promise<WriteAheadFile>;
-  hasFiles(): Promise<boolean>;
-  removeAllBut(ids: readonly string[]): Promise<void>;
+  /** Writes and flushes the present content of a file once more. */
+  rewrite(id: string): Promise<void>;
+  remove(id: string): Promise<void>;
+  /** Notes that the server answers queries, which a flush must not hold up. */
+  queried(): void;
 }
 
 /** A file that takes records. */
 export interface WriteAheadFile {
   /** Writes and flushes a record. Returns a promise unless it was done at once. */
   write(record: Uint8Array, position: number): void | Promise<void>;
-  close(): void;
+  /** Whether a write has found that an earlier record is gone, because another program has written into the file. */
+  readonly wasOverwritten: boolean;
+  /** Whether the file's name still leads to this file, with all its records. */
+  isInPlace(): boolean;
+  close(): Promise<void>;
 }
 
 interface NamedFile {
@@ -295,9 +517,25 @@ interface CurrentFile extends NamedFile {
   readonly lastIndexBefore: number;
 }
 
-/** After a failed write nobody knows what the disk has. */
-function unknownOutcome(error: unknown): StoreWriteError {
-  return new StoreWriteError("unknown", true, error instanceof Error ? error.message : String(error), { cause: error });
+/** The error of other writes, for an entry that has waited for them and so was not written itself. */
+function asNotWritten(error: StoreWriteError): StoreWriteError {
+  if (error.outcome === "not-written") return error;
+  return new StoreWriteError("not-written", error.isFinal, error.message, { cause: error });
+}
+
+function notWritten(error: unknown): never {
+  throw error instanceof StoreWriteError ? asNotWritten(error) : error;
+}
+
+/**
+ * Whether the store may take an entry that got no file because of `error`. The store looks at the free space itself, but
+ * a quota does not show there, and a write of LMDB must not fail. A file that cannot even be opened lacks only an inode.
+ */
+function storeCanDoWithout(error: unknown): boolean {
+  if (!(error instanceof StoreWriteError) || error.isFinal) return false;
+  const { cause } = error;
+  const hasMetFullDisk = error.lacksSpace && cause instanceof Error && "syscall" in cause && cause.syscall !== "open";
+  return !hasMetFullDisk && errorCodeOf(cause) !== "EDQUOT";
 }
 
 /** Ignores an error that is handled elsewhere. */

@@ -1,0 +1,52 @@
+import { type Stats, statSync } from "node:fs";
+
+/**
+ * Spares repeated checks of the files in a directory. Making, removing or replacing a file changes the directory's time, so
+ * one system call tells that none of this has happened.
+ */
+export class DirectoryWatch {
+  readonly #directory: string;
+  #seen: Stats | undefined;
+  /** A file system's clock has steps. A change after this instant certainly gets another time than the one that was seen. */
+  #certainAt = 0;
+  #hasPassed = false;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Returns the result of `check`, but calls it only if the directory may have changed since it last returned true. */
+  passes(check: () => boolean): boolean {
+    const now = performance.now();
+    if (this.#hasChanged()) this.#hasPassed = false;
+    if (this.#hasPassed) return true;
+    const passes = check();
+    this.#hasPassed = passes && now >= this.#certainAt;
+    return passes;
+  }
+
+  /** Makes the next call check, whatever the directory shows. */
+  forget(): void {
+    this.#hasPassed = false;
+  }
+
+  #hasChanged(): boolean {
+    const former = this.#seen;
+    try {
+      this.#seen = statSync(this.#directory);
+    } catch {
+      // The check says what is wrong.
+      this.#seen = undefined;
+      return true;
+    }
+    const { ctimeMs, mtimeMs, ino, dev } = this.#seen;
+    if (former?.ctimeMs === ctimeMs && former.mtimeMs === mtimeMs && former.ino === ino && former.dev === dev)
+      return false;
+    this.#certainAt = performance.now() + (ctimeMs % 1000 === 0 ? coarseStepMs : fineStepMs);
+    return true;
+  }
+}
+
+/** More than a step of the clock, on file systems whose times have only whole seconds, and on all others. */
+const coarseStepMs = 2_100;
+const fineStepMs = 30;

@@ -1,0 +1,35 @@
+import type { EngineFigures } from "../consensus.ts";
+import type { StoreListener } from "../log-store.ts";
+import { lmdbLimits } from "./limits.ts";
+import type { Space } from "./lmdb-files.ts";
+
+/** Draws the conclusions from the space that a store has: its figures, a warning, and the wish for an early snapshot. */
+export class SpaceWatch {
+  readonly #listener: StoreListener;
+  #figures: EngineFigures = {};
+  #wasFillingUp = false;
+
+  constructor(listener: StoreListener) {
+    this.#listener = listener;
+  }
+
+  get figures(): EngineFigures {
+    return this.#figures;
+  }
+
+  measured({ logBytes, snapshotBytes, roomBytes }: Space): void {
+    const storageBytes = logBytes + snapshotBytes;
+    const storageQuotaBytes = storageBytes + Math.max(0, roomBytes);
+    this.#figures = { storageBytes, storageQuotaBytes };
+    const fillsUp = storageBytes >= 0.8 * storageQuotaBytes;
+    if (fillsUp && !this.#wasFillingUp)
+      this.#listener.onReport({ type: "storageFillsUp", storageBytes, storageQuotaBytes });
+    this.#wasFillingUp = fillsUp;
+    // A snapshot is written before the log is deleted, and the state may have grown by all that the log has. So the last
+    // safe moment comes long before the disk is full.
+    const isLastChance = roomBytes < snapshotBytes + logBytes;
+    const canFit = roomBytes + lmdbLimits.diskReserveBytes / 2 > snapshotBytes;
+    const isWorthwhile = logBytes >= Math.max(lmdbLimits.aheadFileBytes / 2, snapshotBytes / 8);
+    if (isLastChance && canFit && isWorthwhile) this.#listener.onShortOfSpace();
+  }
+}
