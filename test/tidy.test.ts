@@ -83,7 +83,11 @@ const layers: readonly Layer[] = [
     ],
     why: "a server never needs the code of a client",
   },
-  { folder: "runtime/shell", mayImport: ["runtime/protocol"], why: "what both shells share knows neither of them" },
+  {
+    folder: "runtime/shell",
+    mayImport: ["runtime/protocol", "node:"],
+    why: "what both shells share knows neither of them",
+  },
   {
     folder: "runtime/security",
     mayImport: ["runtime/protocol", "runtime/shell", "node:"],
