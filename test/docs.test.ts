@@ -22,7 +22,8 @@ test("programs in documents compile under this project's own rules", () => {
   const folder = mkdtempSync(join(import.meta.dirname, "tmp-programs-"));
   try {
     let count = 0;
-    for (const document of documents) {
+    // The programs of the README need generated code: readme.test.ts compiles and runs them.
+    for (const document of documents.filter((file) => file !== "README.md")) {
       for (const [index, [, program = ""]] of [...read(document).matchAll(/```ts\n([\s\S]*?)```/g)].entries()) {
         writeFileSync(join(folder, `${document.replaceAll("/", "-")}-${index + 1}.ts`), program);
         count += 1;
