@@ -4,7 +4,6 @@ import { limits } from "../../runtime/limits.ts";
 import type { Compare, RequestFailure, Transaction, WatchEvent } from "../../runtime/server/etcd/client/etcd-api.ts";
 import { EtcdClient, type EtcdClientOptions } from "../../runtime/server/etcd/client/etcd-client.ts";
 import { EtcdRequestError } from "../../runtime/server/etcd/client/etcd-failure.ts";
-import { slackMs } from "../support/busy-machine.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
@@ -186,9 +185,9 @@ describeWithEtcd("requests to etcd", () => {
     source = "later";
     proxy.set("blackhole", "former");
     expect(await failureOf(client.transact(read(key), 300))).toMatchObject({ outcome: "unknown" });
-    const blackholedAt = performance.now();
-    await eventually(() => client.transact(read(key), 300));
-    expect(performance.now() - blackholedAt).toBeLessThan(limits.etcdSilenceMaxMs + slackMs);
+    // One call that waits for longer than the limit ends the connection. gRPC's own keep-alive would come much later.
+    await failureOf(client.transact(read(key), limits.etcdSilenceMaxMs));
+    expect(await client.transact(read(key), 5_000)).toMatchObject({ succeeded: true });
   });
 });
 

@@ -1,13 +1,29 @@
+import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { fetchSnapshot, SnapshotExchange } from "../../runtime/server/etcd/snapshots/snapshot-exchange.ts";
-import { SnapshotFiles } from "../../runtime/server/etcd/snapshots/snapshot-files.ts";
+import { promisify } from "node:util";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../examples/cluster/etcd-process.ts";
+import { limits } from "../../runtime/limits.ts";
+import {
+  fetchSnapshot,
+  probeSnapshot,
+  SnapshotExchange,
+} from "../../runtime/server/etcd/snapshots/snapshot-exchange.ts";
+import {
+  type FileObserver,
+  isHoldersFault,
+  SnapshotFiles,
+} from "../../runtime/server/etcd/snapshots/snapshot-files.ts";
 import type { SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
 import { Certificates } from "../support/certificates.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { TcpProxy } from "../support/proxy.ts";
+import { type DiskCall, disturbDisk } from "./etcd-disk-faults.ts";
 import { rejectionOf } from "./recorder.ts";
 
 // Tests a member's files of snapshots, and how they get to another member.
@@ -24,14 +40,14 @@ test("chunks come back with their boundaries, also after the directory was opene
   await files.close();
   const again = await openFiles(directory);
   expect(again.all).toEqual([file]);
-  expect(await again.isWhole(file)).toBe(true);
+  expect(await again.check(file.digest, true)).toBe(true);
   expect(await digestsOf(again.chunks(file))).toEqual(await digestsOf(each(chunks)));
 });
 
 test("an empty state is a snapshot, too", async () => {
   const files = await openFiles();
   const file = await files.write(storeId, 7, each([]));
-  expect(await files.isWhole(file)).toBe(true);
+  expect(await files.check(file.digest, true)).toBe(true);
   expect(await digestsOf(files.chunks(file))).toEqual([]);
   const { copy } = await holding(files, file);
   const other = await openFiles();
@@ -46,14 +62,14 @@ test("a snapshot whose source fails leaves nothing behind", async () => {
     throw new Error("the state is on fire");
   }
   expect((await rejectionOf(files.write(storeId, 7, broken()))).message).toBe("the state is on fire");
-  expect(readdirSync(directory).filter((name) => !name.endsWith(".sock"))).toEqual([]);
+  expect(namesIn(directory)).toEqual([]);
 });
 
 test("what a killed process has left is deleted", async () => {
   const directory = newDirectory();
   for (const name of ["x.unfinished", "y.parts"]) writeFileSync(join(directory, name), "x");
   await openFiles(directory);
-  expect(readdirSync(directory).filter((name) => !name.endsWith(".sock"))).toEqual([]);
+  expect(namesIn(directory)).toEqual([]);
 });
 
 test("the files of another store stay, and those before the promised one make room", async () => {
@@ -70,11 +86,7 @@ test("the files of another store stay, and those before the promised one make ro
 });
 
 test("over TLS, a member gets the whole snapshot from the member whose certificate etcd names", async () => {
-  const certificates = new Certificates();
-  const [right, wrong] = ["right", "wrong"].map((name) => {
-    const { certFile, keyFile } = certificates.sign(name, "DNS:elsewhere");
-    return { cert: readFileSync(certFile), key: readFileSync(keyFile) };
-  });
+  const [right, wrong] = [newIdentity(), newIdentity()];
   const files = await openFiles();
   const file = await files.write(storeId, 7, each(someChunks(9)));
   const { copy } = await holding(files, file, right);
@@ -116,7 +128,175 @@ test("a broken transfer continues where it stopped, from another holder as well"
   await broken;
   expect(other.all).toEqual([]);
   expect(await fetchSnapshot(copy, other, never)).toEqual(file);
-  expect(await other.isWhole(file)).toBe(true);
+  expect(await other.check(file.digest, true)).toBe(true);
+});
+
+describe("a disk that fails", () => {
+  /** The parts and the manifest are opened, written and flushed; then the directory is opened and flushed. */
+  const faults = [1, 2, 3].flatMap((nth): [DiskCall, number, string][] => [
+    ["open", nth, "EMFILE"],
+    ["write", nth, "ENOSPC"],
+    ["flush", nth, "EIO"],
+  ]);
+
+  test.each(faults)("nothing stays of a snapshot if %s number %i fails with %s", async (failing, nth, code) => {
+    const source = await openFiles();
+    const chunks = someChunks(6);
+    const file = await source.write(storeId, 7, each(chunks));
+    const { copy } = await holding(source, file);
+    const directory = newDirectory();
+    const files = await openFiles(directory);
+    let count = 0;
+    disturbDisk(directory, (call) => (call === failing && ++count === nth ? code : undefined));
+    for (const attempt of [() => files.write(storeId, 7, each(chunks)), () => fetchSnapshot(copy, files, never)]) {
+      count = 0;
+      const error = await rejectionOf(attempt());
+      expect([error.code, isHoldersFault(error)]).toEqual([code, false]);
+      expect([files.all, namesIn(directory)]).toEqual([[], []]);
+    }
+    expect(await fetchSnapshot(copy, files, never)).toEqual(file);
+  });
+
+  test("a snapshot stays if the same one is written again and that fails", async () => {
+    const directory = newDirectory();
+    const files = await openFiles(directory);
+    const file = await files.write(storeId, 7, each(someChunks(2)));
+    let isFailing = true;
+    disturbDisk(directory, (call, path) => (isFailing && call === "flush" && path === directory ? "EIO" : undefined));
+    await rejectionOf(files.write(storeId, 7, each(someChunks(2))));
+    isFailing = false;
+    expect(await files.check(file.digest, true)).toBe(true);
+  });
+
+  test.each(["EMFILE", "EACCES", "EIO"])("%s is named, and is no damage", async (code) => {
+    const directory = newDirectory();
+    const found: unknown[] = [];
+    const files = await openFiles(directory, { lost: () => found.push("lost"), unreadable: () => found.push(code) });
+    const file = await files.write(storeId, 7, each(someChunks(2)));
+    const { copy } = await holding(files, file);
+    let isFailing = true;
+    disturbDisk(directory, () => (isFailing ? code : undefined));
+    expect((await rejectionOf(probeSnapshot(copy, true, never))).message).toContain(`status 503, ${code}`);
+    isFailing = false;
+    await probeSnapshot(copy, true, never);
+    expect(found).toEqual([code]);
+  });
+
+  test("files that were copied into the directory are flushed before they count", async () => {
+    const directory = newDirectory();
+    const first = await openFiles(directory);
+    const file = await first.write(storeId, 7, each(someChunks(2)));
+    await first.close();
+    const flushed: string[] = [];
+    disturbDisk(directory, (call, path) => void (call === "flush" && flushed.push(path)));
+    const files = await openFiles(directory);
+    expect(await files.check(file.digest, false)).toBe(true);
+    expect(flushed).toEqual([files.partsPath(file.digest), files.manifestPath(file.digest), directory]);
+  });
+
+  test.each<[string, (path: string) => void]>([
+    ["deleted", (path) => rmSync(path)],
+    ["cut short", (path) => truncateSync(path, 5)],
+    ["replaced", (path) => replace(path, readFileSync(path).reverse())],
+  ])("a holder finds a file that was %s at the first question, and deletes the rest", async (_name, harm) => {
+    for (const pathOf of ["partsPath", "manifestPath"] as const) {
+      const directory = newDirectory();
+      const lost: unknown[] = [];
+      const files = await openFiles(directory, { lost: (_digest, damaged) => lost.push(damaged), unreadable() {} });
+      const file = await files.write(storeId, 7, each(someChunks(2)));
+      const { copy } = await holding(files, file);
+      // An equal copy, such as a tool for synchronizing makes, is as good as the file.
+      replace(files[pathOf](file.digest), readFileSync(files[pathOf](file.digest)));
+      await probeSnapshot(copy, false, never);
+      harm(files[pathOf](file.digest));
+      expect((await rejectionOf(probeSnapshot(copy, false, never))).message).toContain("status 404");
+      expect([lost, namesIn(directory)]).toEqual([[file], []]);
+    }
+  });
+
+  test("an abandoned transfer, and a snapshot with a damaged manifest, go with the next promise", async () => {
+    const directory = newDirectory();
+    const digest = "ab".repeat(32);
+    for (const ending of ["fetched", "manifest", "parts"]) writeFileSync(join(directory, `${digest}.${ending}`), "x");
+    const files = await openFiles(directory);
+    const file = await files.write(storeId, 7, each(someChunks(1)));
+    await files.keep(storeId, [file.digest]);
+    expect(namesIn(directory)).toEqual([`${file.digest}.manifest`, `${file.digest}.parts`]);
+  });
+});
+
+describe.each(["http", "https"])("the listener for snapshots, by %s", (scheme) => {
+  const identity = () => (scheme === "https" ? newIdentity() : undefined);
+
+  test("a reset at any stage ends one transfer on both sides, and nothing else", async () => {
+    const files = await openFiles();
+    const file = await files.write(storeId, 7, each(someChunks(1)));
+    const { copy } = await holding(files, file, identity());
+    const link = await TcpProxy.start(Number(new URL(copy.place.address).port));
+    onTestFinished(() => link.close());
+    const overLink = { ...copy, place: { ...copy.place, address: `${scheme}://127.0.0.1:${link.port}` } };
+    const other = await openFiles();
+    // The stages are the pieces in which both sides send: those of TLS, then request, head and body, twice.
+    for (const share of [0, 0.5, 1]) {
+      let stage = 0;
+      for (let isReset = true; isReset; stage++) {
+        let pieces = 0;
+        isReset = false;
+        link.passes = (bytes, from, { client, target }) => {
+          if (pieces++ !== stage) return bytes;
+          isReset = true;
+          (from === "client" ? target : client).write(bytes.subarray(0, Math.floor(share * bytes.length)));
+          for (const socket of [client, target]) socket.resetAndDestroy();
+          return Buffer.alloc(0);
+        };
+        const outcome = await fetchSnapshot(overLink, other, never).catch((error: unknown) => error);
+        if (outcome instanceof Error) expect([isReset, isHoldersFault(outcome)]).toEqual([true, true]);
+        else expect(outcome).toEqual(file);
+      }
+      expect(stage).toBeGreaterThan(scheme === "https" ? 8 : 4);
+    }
+  });
+
+  test("requests that it does not expect, each followed by a reset, do not end it", async () => {
+    const files = await openFiles();
+    const file = await files.write(storeId, 7, each(someChunks(1)));
+    const { copy } = await holding(files, file, identity());
+    for (const text of [
+      "",
+      "nonsense\r\n\r\n",
+      "GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n",
+      "CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n",
+      "POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\nx",
+      `GET /${"x".repeat(20_000)} HTTP/1.1\r\n\r\n`,
+    ]) {
+      const socket = connect(Number(new URL(copy.place.address).port), "127.0.0.1").on("error", () => {});
+      await once(socket, "connect");
+      await new Promise((resolve) => socket.write(text, resolve));
+      socket.resetAndDestroy();
+    }
+    await probeSnapshot(copy, true, never);
+  });
+
+  test("a connection that says nothing does not delay its end", async () => {
+    const { etcdFetchSilenceMaxMs } = limits;
+    onTestFinished(() => void Object.assign(limits, { etcdFetchSilenceMaxMs }));
+    Object.assign(limits, { etcdFetchSilenceMaxMs: 3_600_000 });
+    const files = await openFiles();
+    const { copy, exchange } = await holding(files, await files.write(storeId, 7, each([])), identity());
+    const socket = connect(Number(new URL(copy.place.address).port), "127.0.0.1").on("error", () => {});
+    await once(socket, "connect");
+    // Connections are accepted in order, so the listener has the silent one after this.
+    await probeSnapshot(copy, false, never);
+    await exchange.close();
+  });
+});
+
+test("an address belongs to one worker of node:cluster", async () => {
+  const [port] = await freePorts(1);
+  const program = join(import.meta.dirname, "etcd-workers.child.ts");
+  const args = [...sourceFlags, program, newDirectory(), `http://127.0.0.1:${port}`];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  expect(stdout).toMatch(/^listens\nsnapshots.address is .*EADDRINUSE/);
 });
 
 /** Lets other members fetch a file. */
@@ -124,11 +304,25 @@ async function holding(
   files: SnapshotFiles,
   file: SnapshotFiles["all"][number],
   identity?: { readonly cert: Buffer; readonly key: Buffer },
-): Promise<{ readonly copy: SnapshotCopy }> {
+): Promise<{ readonly copy: SnapshotCopy; readonly exchange: SnapshotExchange }> {
   const address = `${identity === undefined ? "http" : "https"}://127.0.0.1:0`;
   const exchange = await SnapshotExchange.listen({ directory: "", address, inEtcd: false, identity }, files);
   onTestFinished(() => exchange.close());
-  return { copy: { type: "copy", ...file, formerIndex: 0, isLost: false, place: exchange.place } };
+  return { copy: { type: "copy", ...file, formerIndex: 0, isLost: false, place: exchange.place }, exchange };
+}
+
+function newIdentity(): { readonly cert: Buffer; readonly key: Buffer } {
+  const { certFile, keyFile } = new Certificates().sign("member", "DNS:elsewhere");
+  return { cert: readFileSync(certFile), key: readFileSync(keyFile) };
+}
+
+function replace(path: string, content: Uint8Array): void {
+  writeFileSync(`${path}~`, content);
+  renameSync(`${path}~`, path);
+}
+
+function namesIn(directory: string): readonly string[] {
+  return readdirSync(directory).filter((name) => !name.endsWith(".sock"));
 }
 
 function newDirectory(): string {
@@ -137,8 +331,8 @@ function newDirectory(): string {
   return directory;
 }
 
-async function openFiles(directory: string = newDirectory()): Promise<SnapshotFiles> {
-  const files = await SnapshotFiles.open(directory);
+async function openFiles(directory: string = newDirectory(), observer?: FileObserver): Promise<SnapshotFiles> {
+  const files = await SnapshotFiles.open(directory, observer);
   onTestFinished(() => files.close());
   return files;
 }

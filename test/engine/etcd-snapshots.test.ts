@@ -1,14 +1,16 @@
-import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { readFile, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { limits } from "../../runtime/limits.ts";
+import { decodeCopyRecord } from "../../runtime/server/etcd/store/copy-records.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { payloadsOf } from "./data-directory.ts";
-import { leaderOf, leading, type StartedMember, startMember } from "./etcd-members.ts";
-import { bytes, Recorder, rejectionOf } from "./recorder.ts";
+import { type DiskCall, disturbDisk } from "./etcd-disk-faults.ts";
+import { Listener, leaderOf, leading, type StartedMember, startMember } from "./etcd-members.ts";
+import { bytes, type Recorder, rejectionOf } from "./recorder.ts";
 
 // Tests snapshots on the members' own disks: the promises, the log that is cut, and members that get a snapshot.
 
@@ -16,7 +18,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
   const normal = { ...limits };
   let etcd: EtcdCluster;
   beforeAll(async () => {
-    Object.assign(limits, { etcdCutIntervalMs: 50, etcdStartTimeoutMs: 3_000 });
+    Object.assign(limits, { etcdCutIntervalMs: 50, etcdCopyRetryMs: 50 });
     etcd = await startEtcdCluster(1);
   });
   afterAll(async () => {
@@ -59,6 +61,8 @@ describeWithEtcd("snapshots on the members' disks", () => {
     const members = await Promise.all(["a", "b"].map((memberId) => service.start(memberId, false)));
     const leader = await leaderOf(members);
     const chunk = Buffer.alloc(1024 * 1024, "x");
+    Object.assign(limits, { etcdSnapshotBytesMax: 3 * chunk.length });
+    onTestFinished(() => void Object.assign(limits, { etcdSnapshotBytesMax: normal.etcdSnapshotBytesMax }));
     const count = limits.etcdSnapshotBytesMax / chunk.length + 1;
     async function* chunks(): AsyncGenerator<Uint8Array> {
       for (let number = 0; number < count; number++) yield chunk;
@@ -80,12 +84,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
     const [victim] = members.filter((member) => member !== leader);
     if (victim === undefined) throw new Error("there is no follower");
     await victim.engine.stop();
-    const directory = service.directoryOf(victim.memberId);
-    for (const name of readdirSync(directory).filter((each) => each.endsWith(".parts"))) {
-      const content = await readFile(join(directory, name));
-      content[content.length - 1] = (content.at(-1) ?? 0) ^ 1;
-      await writeFile(join(directory, name), content);
-    }
+    await damage(service.directoryOf(victim.memberId));
     const again = await service.start(victim.memberId, false);
     expect(again.application.payloads).toEqual(leader.application.payloads);
     expect(service.reports).toContainEqual({ type: "snapshotDamaged", index: 32 });
@@ -98,10 +97,10 @@ describeWithEtcd("snapshots on the members' disks", () => {
     for (const name of ["first", "second", "third"]) await round(leader, members, name, 10);
     await service.until("log/", (keys) => keys[0] !== "log/0000000000000001");
     for (const { engine } of members) await engine.stop();
-    const application = new Recorder();
-    const error = await rejectionOf(service.start("c", false, application));
+    const application = new Listener();
+    const error = await rejectionOf(service.start("c", false, impatient(application)));
     expect(error).toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
-    expect(error.message).toMatch(/the members that have one do not answer: a at http:.*, b at http:/);
+    expect(error.message).toMatch(/cannot give it: a \(http:.*ECONNREFUSED.*\), b \(http:/);
     expect(application.payloads).toEqual([]);
     // A truncated file does not count either.
     const directory = service.directoryOf("a");
@@ -123,7 +122,8 @@ describeWithEtcd("snapshots on the members' disks", () => {
       await engine.stop();
       rmSync(service.directoryOf(memberId), { recursive: true });
     }
-    const errors = await Promise.all(["a", "b"].map((memberId) => rejectionOf(service.start(memberId, false))));
+    const starts = ["a", "b"].map((memberId) => service.start(memberId, false, impatient(new Listener())));
+    const errors = await Promise.all(starts.map(rejectionOf));
     expect(errors.map(({ code }) => code)).toEqual(["ERR_SNAPSHOT_MISSING", "ERR_SNAPSHOT_MISSING"]);
     cpSync(backup, service.directoryOf("b"), { recursive: true });
     const back = await service.start("b", false);
@@ -163,6 +163,123 @@ describeWithEtcd("snapshots on the members' disks", () => {
     expect(last.application.payloads).toEqual(back.application.payloads);
   });
 
+  /** Three members whose newest snapshots are of entries 12, 14 and 16. They have stopped, and the log begins after 10. */
+  async function stoppedWithDifferentSnapshots() {
+    const service = newService();
+    const members = await Promise.all(["a", "b", "c"].map((memberId) => service.start(memberId, false)));
+    const leader = await leaderOf(members);
+    await round(leader, members, "first", 10);
+    await service.until("snapshots/", (keys) => keys.length === 3);
+    for (const member of members) await round(leader, [member], member.memberId, 1);
+    await service.until("log/", (keys) => keys[0] === "log/0000000000000011");
+    await expect.poll(() => service.promised()).toEqual({ a: 12, b: 14, c: 16 });
+    for (const { engine } of members) await engine.stop();
+    /** Runs `act` while a member has an empty directory, as when its volume is not mounted. */
+    const unmounted = async (memberId: string, act: () => Promise<unknown>) => {
+      renameSync(service.directoryOf(memberId), service.directoryOf("volume"));
+      await act();
+      rmSync(service.directoryOf(memberId), { recursive: true });
+      renameSync(service.directoryOf("volume"), service.directoryOf(memberId));
+    };
+    return { service, unmounted, payloads: leader.application.payloads };
+  }
+
+  test("a snapshot is still accepted after a start with an empty directory", async () => {
+    const { service, unmounted, payloads } = await stoppedWithDifferentSnapshots();
+    await unmounted("a", async () => {
+      const error = await rejectionOf(service.start("a", false, impatient(new Listener())));
+      expect(error).toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
+    });
+    expect((await service.start("a", false)).application.payloads).toEqual(payloads);
+  });
+
+  test("a snapshot is still accepted after its member has fetched and promised an older one", async () => {
+    const { service, unmounted, payloads } = await stoppedWithDifferentSnapshots();
+    await unmounted("c", async () => {
+      const members = [await service.start("a", false), await service.start("c", false)];
+      await expect.poll(() => service.promised()).toMatchObject({ c: 12 });
+      for (const { engine } of members) await engine.stop();
+    });
+    const back = await service.start("c", false);
+    expect([loadedBy(back)[0], back.application.payloads]).toEqual(["snapshot 16", payloads]);
+    await service.until("snapshots/", (keys) => keys.length === 3);
+  });
+
+  test("the log is not cut on the word of members that have stopped, and the leader says so", async () => {
+    const { service } = await stoppedWithDifferentSnapshots();
+    const application = new Listener();
+    const alone = await service.start("a", false, application);
+    await leading(alone);
+    await round(alone, [alone], "alone", 3);
+    await expect.poll(() => service.promised()).toMatchObject({ a: 20 });
+    await expect
+      .poll(() => application.reports.at(-1))
+      .toMatchObject({ problem: expect.stringMatching(/confirm.*c \(.*ECONNREFUSED/) });
+    expect(alone.engine.figures?.()).toMatchObject({ lacksCopies: true });
+    expect((await service.keys("log/"))[0]).toBe("log/0000000000000011");
+    await service.start("b", false);
+    await service.until("log/", (keys) => keys[0] === "log/0000000000000013");
+    expect(alone.engine.figures?.()).toMatchObject({ lacksCopies: false });
+  });
+
+  test("running members find their files damaged, withdraw them, and write new ones for a new member", async () => {
+    const service = newService();
+    const applications = [new Listener(), new Listener()];
+    const members = await Promise.all(applications.map((each, at) => service.start(`m${at}`, false, each)));
+    const leader = await leaderOf(members);
+    for (const name of ["first", "second"]) await round(leader, members, name, 10);
+    await service.until("log/", (keys) => keys[0] === "log/0000000000000011");
+    const asked = applications.map((each) => new Promise<void>((resolve) => (each.requestSnapshot = resolve)));
+    for (const { memberId } of members) await damage(service.directoryOf(memberId));
+    await Promise.all(asked);
+    for (const { reports } of applications) expect(reports).toContainEqual({ type: "snapshotDamaged", index: 21 });
+    await expect.poll(() => service.promised()).toEqual({});
+    const application = new Listener();
+    const late = service.start("late", false, application);
+    await expect
+      .poll(() => application.reports)
+      .toMatchObject([{ type: "snapshotMissing", problem: expect.stringMatching(/lost.*m0, m1/) }]);
+    await round(leader, members, "again", 1);
+    await late;
+    await application.until(() => application.payloads.includes("after again"));
+    expect(application.payloads).toEqual(leader.application.payloads);
+    expect(application.progress.map(({ step }) => step)).toEqual(["fetching", "checking"]);
+  });
+
+  test.each<[DiskCall, string, string]>([
+    ["write", "ENOSPC", "new"],
+    ["flush", "EIO", "new"],
+    ["open", "EMFILE", "b"],
+  ])("a start whose disk fails each %s with %s says so at once, and ends", async (failing, code, memberId) => {
+    const { service, payloads } = await stoppedWithDifferentSnapshots();
+    await service.start("a", false);
+    const directory = service.directoryOf(memberId);
+    let isFailing = true;
+    disturbDisk(directory, (call) => (isFailing && call === failing ? code : undefined));
+    const application = impatient(new Listener());
+    const error = await rejectionOf(service.start(memberId, false, application));
+    expect(error).toMatchObject({ code: "ERR_DATA_DIRECTORY_UNUSABLE" });
+    for (const words of [code, directory]) expect(error.message).toContain(words);
+    expect(application.reports.filter(({ type }) => type !== "engineProblem")).toMatchObject([
+      { type: "snapshotMissing", problem: expect.stringContaining(code) },
+    ]);
+    isFailing = false;
+    expect((await service.start(memberId, false)).application.payloads).toEqual(payloads);
+  });
+
+  test("the limit of snapshots is measured after a failure too", async () => {
+    Object.assign(limits, { etcdCutIntervalMs: 3_600_000 });
+    onTestFinished(() => void Object.assign(limits, { etcdCutIntervalMs: 50 }));
+    const service = newService();
+    const member = await service.start("a", false);
+    await leading(member);
+    await propose(member, ["x"]);
+    expect(member.engine.snapshotBytesMax).toBeGreaterThan(0);
+    rmSync(service.directoryOf("a"), { recursive: true });
+    expect(await rejectionOf(save(member))).toMatchObject({ code: "ENOENT" });
+    expect(member.engine.snapshotBytesMax).toBe(0);
+  });
+
   /** A service with a directory for each member. */
   function newService() {
     const prefix = newPrefix();
@@ -181,11 +298,27 @@ describeWithEtcd("snapshots on the members' disks", () => {
       reports,
       keys,
       directoryOf,
+      /** The index of the snapshot that each member promises. */
+      async promised(): Promise<Readonly<Record<string, number>>> {
+        const below = `${prefix}snapshots/`;
+        const range = { key: base64(below), range_end: base64(`${below}~`) };
+        const { kvs = [] } = (await administer(etcd.endpoints[0] ?? "", "kv/range", range)) as {
+          readonly kvs?: readonly { readonly key: string; readonly value: string }[];
+        };
+        const promises = kvs.flatMap(({ key, value }) => {
+          const record = decodeCopyRecord(Buffer.from(value, "base64"));
+          const memberId = Buffer.from(key, "base64").toString().slice(below.length);
+          return record.type === "copy" && !record.isLost ? [[memberId, record.index]] : [];
+        });
+        return Object.fromEntries(promises);
+      },
       start(
         memberId: string,
         inEtcd: boolean | undefined | "no directory",
         application?: Recorder,
       ): Promise<StartedMember> {
+        // An earlier start may have been `impatient`.
+        Object.assign(limits, { etcdStartTimeoutMs: normal.etcdStartTimeoutMs });
         const onReport = (report: unknown) => void reports.push(report);
         const options = { endpoints: etcd.endpoints, prefix, memberId, onReport };
         if (inEtcd === "no directory") return startMember(options, application);
@@ -198,6 +331,24 @@ describeWithEtcd("snapshots on the members' disks", () => {
     };
   }
 });
+
+/** Lets a start end soon after it has reported that it lacks a snapshot. Until then it has its whole time. */
+function impatient(application: Listener): Listener {
+  application.onReport = (report) => {
+    application.reports.push(report);
+    if (report.type === "snapshotMissing") Object.assign(limits, { etcdStartTimeoutMs: 300 });
+  };
+  return application;
+}
+
+/** Changes one bit in each snapshot of a directory. */
+async function damage(directory: string): Promise<void> {
+  for (const name of readdirSync(directory).filter((each) => each.endsWith(".parts"))) {
+    const content = await readFile(join(directory, name));
+    content[content.length - 1] = (content.at(-1) ?? 0) ^ 1;
+    await writeFile(join(directory, name), content);
+  }
+}
 
 /** The snapshot and the entries that a member's application has got. */
 function loadedBy({ application }: StartedMember): readonly string[] {

@@ -1,12 +1,14 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { limits } from "../../runtime/limits.ts";
+import { portOf } from "../../runtime/server/etcd/client/addresses.ts";
 import { EtcdClient } from "../../runtime/server/etcd/client/etcd-client.ts";
 import { type EtcdEngineOptions, etcdEngine } from "../../runtime/server/etcd/index.ts";
+import { checkEtcdEngineOptions } from "../../runtime/server/etcd/options.ts";
 import { type CheckedStore, checkStore } from "../../runtime/server/etcd/store-check.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, base64, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
-import { committing, startMember } from "./etcd-members.ts";
+import { committing, Listener, startMember } from "./etcd-members.ts";
 import { startFakeEtcd } from "./fake-etcd.ts";
 import { Recorder, rejectionOf } from "./recorder.ts";
 
@@ -38,12 +40,27 @@ describe("options", () => {
       { snapshots: { directory: "d", address: "http://10.0.0.1:1" } },
       "without encryption",
     ],
+    ["snapshots at every address", { snapshots: { directory: "d", address: "https://0.0.0.0:1" } }, "cannot connect"],
+    ["the same in IPv6", { snapshots: { directory: "d", address: "https://[0::0]:1" } }, "cannot connect"],
+    ["a flag as text", { mustExist: "yes" }, "mustExist is"],
     ["no certificate", { snapshots: { directory: "d", address: "https://a:1" } }, "needs tls.cert and tls.key"],
     ["an unknown option", { hosts: [] }, 'no option "hosts"'],
   ])("%s", (_name, wrong, words) => {
     const options = { ...right, ...wrong };
     expect(() => etcdEngine(options)).toThrow(expect.objectContaining({ code: "ERR_INVALID_ARGUMENT" }));
     expect(() => etcdEngine(options)).toThrow(words);
+  });
+
+  test.each([
+    ["https://etcd.example:443", 443],
+    ["http://etcd.example:80", 80],
+    ["https://[::1]:443", 443],
+    ["https://etcd.example:80", 80],
+  ])("%s keeps its port", (endpoint, port) => {
+    const snapshots = { directory: "d", address: "http://127.0.0.1:80/" };
+    const checked = checkEtcdEngineOptions({ ...right, endpoints: [endpoint], snapshots });
+    expect([checked.client.endpoints, checked.snapshots?.address]).toEqual([[endpoint], "http://127.0.0.1:80"]);
+    expect(portOf(new URL(endpoint))).toBe(port);
   });
 });
 
@@ -77,9 +94,14 @@ describe("the start checks the etcd servers at its endpoints", () => {
     expect(error.message).toBe(`etcd at ${endpoint} has version ${words}, at least 3.4 is needed: upgrade etcd`);
   });
 
-  test("members of two clusters are no cluster", async () => {
-    const a = await startFakeEtcd({ version: "3.5.0" });
-    const b = await startFakeEtcd({ version: "3.5.0", clusterId: 2 });
+  test("a version that tells its status only to root is asked by a barrier that can write", async () => {
+    const endpoint = await startFakeEtcd({ version: undefined, succeeded: TRUE_ETCD });
+    expect(await check([endpoint])).toEqual({ barrier: "write" });
+  });
+
+  test.each(["3.5.0", undefined])("members of two clusters are no cluster (version %s)", async (version) => {
+    const a = await startFakeEtcd({ version });
+    const b = await startFakeEtcd({ version, clusterId: 2 });
     const error = await rejectionOf(check([a, b]));
     expect(error).toMatchObject({ code: "ERR_STORE_UNSUITABLE" });
     expect(error.message).toContain(`${a} and ${b} belong to different etcd clusters`);
@@ -120,6 +142,18 @@ describeWithEtcd("the start, with etcd", () => {
     await check(etcd.endpoints, { prefix });
     const range = { key: base64(prefix), range_end: base64(`${prefix}~`) };
     expect(await administer(etcd.endpoints[0] ?? "", "kv/range", range)).not.toHaveProperty("kvs");
+  });
+
+  test("a new store is reported, and is not made at all with mustExist", async () => {
+    const options = { endpoints: etcd.endpoints, prefix: newPrefix() };
+    const error = await starting({ ...options, mustExist: true }).start;
+    expect(error).toMatchObject({ code: "ERR_STORE_REPLACED" });
+    expect(error.message).toContain(`${options.prefix}store is missing`);
+    const [first, second] = [new Listener(), new Listener()];
+    await committing(await startMember(options, first), "a");
+    await startMember({ ...options, memberId: "b", mustExist: true }, second);
+    expect(first.reports).toEqual([{ type: "storeCreated", place: `the prefix ${options.prefix} in etcd` }]);
+    expect([second.reports, second.payloads]).toEqual([[], ["a"]]);
   });
 
   test("waits for an etcd that is not there yet", async () => {

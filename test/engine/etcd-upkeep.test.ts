@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
+import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
 import type { RequestFailure } from "../../runtime/server/etcd/client/etcd-api.ts";
 import type { EtcdStatus } from "../../runtime/server/etcd/client/etcd-client.ts";
 import { EtcdRequestError } from "../../runtime/server/etcd/client/etcd-failure.ts";
-import type { EtcdEngineReport } from "../../runtime/server/etcd/index.ts";
 import { HistoryCompaction } from "../../runtime/server/etcd/snapshots/history-compaction.ts";
 import { StorageUpkeep } from "../../runtime/server/etcd/storage-upkeep.ts";
 
@@ -35,6 +35,26 @@ test("a log that grows for want of copies is reported from a quarter of the quot
   ]);
 });
 
+test("a lack of copies that begins late is reported although the store does not grow", async () => {
+  const store = startUpkeep();
+  store.status = { ...store.status, storageBytes: 850 };
+  await vi.advanceTimersByTimeAsync(limits.etcdStorageCheckIntervalMs);
+  store.lacksCopies = true;
+  await vi.advanceTimersByTimeAsync(3 * limits.etcdStorageCheckIntervalMs);
+  expect(store.reports.map(({ type }) => type)).toEqual(["storageFillsUp", "copiesMissing"]);
+});
+
+test("if etcd does not tell its size, that is said once, and the entries count for a lack of copies", async () => {
+  const store = startUpkeep();
+  store.status = { ...store.status, storageBytes: undefined };
+  for (const lacksCopies of [false, true, true]) {
+    store.lacksCopies = lacksCopies;
+    store.logged(150);
+    await vi.advanceTimersByTimeAsync(limits.etcdStorageCheckIntervalMs);
+  }
+  expect(store.reports).toMatchObject([{ type: "engineProblem" }, { type: "copiesMissing", storageBytes: 300 }]);
+});
+
 test("a leader lets etcd forget what is older than the history that is kept; a follower does not", async () => {
   const store = startUpkeep();
   for (let revision = 100; revision <= 500; revision += 100) {
@@ -64,8 +84,9 @@ interface Store {
   isLeading: boolean;
   lacksCopies: boolean;
   failure: RequestFailure | undefined;
+  logged(byteLength: number): void;
   readonly compactions: number[];
-  readonly reports: EtcdEngineReport[];
+  readonly reports: EngineReport[];
 }
 
 function startUpkeep(): Store {
@@ -74,10 +95,11 @@ function startUpkeep(): Store {
     isLeading: true,
     lacksCopies: false,
     failure: undefined,
+    logged: (byteLength) => upkeep.logged(byteLength),
     compactions: [],
     reports: [],
   };
-  const onReport = (report: EtcdEngineReport) => store.reports.push(report);
+  const onReport = (report: EngineReport) => store.reports.push(report);
   const compact = async (revision: number) => {
     if (store.failure !== undefined) throw new EtcdRequestError(store.failure);
     store.compactions.push(revision);

@@ -1,10 +1,17 @@
-import { Server, ServerCredentials, type ServiceDefinition, type UntypedServiceImplementation } from "@grpc/grpc-js";
+import {
+  Server,
+  ServerCredentials,
+  type ServiceDefinition,
+  status,
+  type UntypedServiceImplementation,
+} from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import { onTestFinished } from "vitest";
 
 /** The version that the server reports, and its answers to transactions. */
 export interface FakeEtcd {
-  readonly version: string;
+  /** `undefined`: only root may ask for the status. */
+  readonly version: string | undefined;
   readonly clusterId?: number;
   /** Whether each transaction succeeds. The last value applies to all later ones. */
   readonly succeeded?: readonly boolean[];
@@ -18,12 +25,15 @@ export async function startFakeEtcd({ version, clusterId = 1, succeeded = [true]
   const serve = (service: string, methods: UntypedServiceImplementation) =>
     server.addService(definition[`etcdserverpb.${service}`] as ServiceDefinition, methods);
   serve("Maintenance", {
-    status: (_call: unknown, answer: Answer) => answer(null, { header, version, dbSize: 0 }),
+    status: (_call: unknown, answer: Answer) =>
+      version === undefined
+        ? answer({ code: status.PERMISSION_DENIED, details: "etcdserver: permission denied" })
+        : answer(null, { header, version, dbSize: 0 }),
   });
   serve("KV", {
-    txn: (_call: unknown, answer: Answer) => {
+    txn: ({ request }: { readonly request: { readonly success: readonly unknown[] } }, answer: Answer) => {
       const outcome = succeeded[Math.min(transactions, succeeded.length - 1)];
-      transactions += 1;
+      if (request.success.length > 0) transactions += 1;
       answer(null, { header, succeeded: outcome, responses: [] });
     },
   });
@@ -37,6 +47,6 @@ export async function startFakeEtcd({ version, clusterId = 1, succeeded = [true]
   return `http://127.0.0.1:${port}`;
 }
 
-type Answer = (error: null, message: object) => void;
+type Answer = (error: object | null, message?: object) => void;
 
 const definition = loadSync("runtime/server/etcd/client/etcd.proto", { longs: Number, defaults: true });

@@ -1,5 +1,5 @@
-import type { KeyValue } from "../../runtime/server/etcd/client/etcd-api.ts";
-import { usableCopies } from "../../runtime/server/etcd/member/snapshot-search.ts";
+import type { KeyValue, Transaction } from "../../runtime/server/etcd/client/etcd-api.ts";
+import { ownRecord, usableCopies } from "../../runtime/server/etcd/member/snapshot-search.ts";
 import { decodeCopyRecord } from "../../runtime/server/etcd/store/copy-records.ts";
 import type { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
 import {
@@ -18,10 +18,17 @@ export interface DiskUser {
   readonly memberId: string;
   readonly state: string;
   readonly hasStarted: boolean;
+  /** When the process ended; `undefined` while it is alive. */
+  readonly endedAtMs: number | undefined;
   crash(): void;
+  /** Whether the member has this file, as far as it knows or finds out. `isThorough`: it reads the whole file. */
+  holds(digest: string, isThorough: boolean): boolean;
 }
 
-/** The disks of all members, and the rules for them: each promise has its file, and two members have what the log lacks. */
+/**
+ * The disks of all members, and the rules for them: each promise has its file, two members have what the log lacks, the log
+ * is not cut on the word of a dead member or a bad file, and etcd never forgets a member's newest snapshot.
+ */
 export class MemberDisks {
   readonly #keys: StoreKeys;
   readonly #transactions: StoreTransactions;
@@ -30,6 +37,8 @@ export class MemberDisks {
   readonly #disks = new Map<string, ModelDisk>();
   /** Members that have lost a promised file and have promised none since, with the process to which this happened. */
   readonly #robbed = new Map<string, DiskUser | undefined>();
+  /** The index of the newest snapshot that each member's records have named, for each store. */
+  readonly #newest = new WeakMap<ModelStore, Map<string, number>>();
 
   constructor(keys: StoreKeys, store: () => ModelStore, userOf: (memberId: string) => DiskUser | undefined) {
     this.#keys = keys;
@@ -44,9 +53,10 @@ export class MemberDisks {
     return disk;
   }
 
-  /** The disk of a member that can answer others; `undefined` if it does not run. */
-  reached(memberId: string): ModelDisk | undefined {
-    return this.#userOf(memberId)?.state === "running" ? this.of(memberId) : undefined;
+  /** The process of a member that can answer others; `undefined` if it does not run. */
+  reached(memberId: string): DiskUser | undefined {
+    const user = this.#userOf(memberId);
+    return user?.state === "running" ? user : undefined;
   }
 
   /** Whether the members have so many copies that one may be lost. */
@@ -69,6 +79,39 @@ export class MemberDisks {
     this.damaged(memberId);
   }
 
+  /** Damages the file that a member promises without its knowledge, if there are enough copies. */
+  rot(memberId: string, nowMs: number): void {
+    const record = ownRecord(this.#present.copies, memberId)?.record;
+    const disk = this.of(memberId);
+    if (!this.mayLoseOne || record?.type !== "copy" || !disk.files.has(record.digest)) return;
+    if (!disk.rottenAtMs.has(record.digest)) disk.rottenAtMs.set(record.digest, nowMs);
+    this.damaged(memberId);
+  }
+
+  /**
+   * Checks the copies on which a transaction relies, if it cuts the log, and returns whether it does. No leader can know
+   * of a loss in the last moment. But it must know of those before `sinceMs`, when it began to prepare this cut.
+   */
+  checkCut({ compare, success: [first] }: Transaction, sinceMs: number): boolean {
+    if (first?.type !== "put" || first.key !== this.#keys.snapshot) return false;
+    for (const { memberId, revision, record } of usableCopies(this.#present.copies, 0)) {
+      const key = this.#keys.copy(memberId);
+      if (!compare.some((each) => each.key === key && "modRevision" in each && each.modRevision === revision)) continue;
+      const endedAtMs = this.#userOf(memberId)?.endedAtMs ?? sinceMs;
+      check(endedAtMs >= sinceMs, "copies", () => `the log is cut on the word of ${memberId}, which is dead`);
+      const rottenAtMs = this.of(memberId).rottenAtMs.get(record.digest) ?? sinceMs;
+      check(rottenAtMs >= sinceMs, "copies", () => `the log is cut although the file of ${memberId} is damaged`);
+    }
+    return true;
+  }
+
+  /** Checks, long after the last fault, that a member does not promise one of the files of whose loss it knows. */
+  checkWithdrawn(memberId: string, lost: ReadonlySet<string>): void {
+    const record = ownRecord(this.#present.copies, memberId)?.record;
+    if (record?.type !== "copy" || record.isLost || this.of(memberId).files.has(record.digest)) return;
+    check(!lost.has(record.digest), "copies", () => `${memberId} knows that its file is lost, and still promises it`);
+  }
+
   /** Checks a put that has taken effect. */
   put({ key, value }: KeyValue): void {
     const isCopy = key.startsWith(this.#keys.copies.key);
@@ -77,6 +120,7 @@ export class MemberDisks {
     if (record?.type === "copy" && !record.isLost) this.#promised(this.#keys.holderOf(key), record.digest);
     this.check();
     const { copies, goneIndex, isCut } = this.#present;
+    if (isCopy) this.#checkNewest(this.#keys.holderOf(key), copies);
     if (isCopy || !isCut || goneIndex === 0) return;
     const holders = usableCopies(copies, goneIndex).length;
     check(holders >= 2, "copies", () => `the log was cut at entry ${goneIndex}, which ${holders} members promise`);
@@ -101,9 +145,20 @@ export class MemberDisks {
    * next process. The others cannot tell this from a loss at that moment, so it counts as one.
    */
   #promised(memberId: string, digest: string): void {
-    const { files, lost } = this.of(memberId);
-    if (this.#robbed.has(memberId) && lost.has(digest) && !files.has(digest)) this.damaged(memberId);
+    const { files, lost, rottenAtMs } = this.of(memberId);
+    const isGone = this.#robbed.has(memberId) && lost.has(digest) && !files.has(digest);
+    if (isGone || rottenAtMs.has(digest)) this.damaged(memberId);
     else this.#robbed.delete(memberId);
+  }
+
+  #checkNewest(memberId: string, copies: readonly SeenCopy[]): void {
+    const newest = this.#newest.get(this.#store()) ?? new Map<string, number>();
+    this.#newest.set(this.#store(), newest);
+    const named = copies.filter((copy) => copy.memberId === memberId && copy.record.type === "copy");
+    const index = Math.max(0, ...named.map(({ record }) => record.index));
+    const before = newest.get(memberId) ?? 0;
+    check(index >= before, "copies", () => `etcd has lost the digest of ${memberId}'s snapshot of entry ${before}`);
+    newest.set(memberId, index);
   }
 
   /** Whether a member's record may still promise a lost file. A new process must correct it before it has started. */

@@ -3,7 +3,7 @@ import { limits } from "../../runtime/limits.ts";
 import type { Transaction } from "../../runtime/server/etcd/client/etcd-api.ts";
 import { Member } from "../../runtime/server/etcd/member/member.ts";
 import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/server/etcd/member/member-events.ts";
-import { encodeLogCut, type SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
+import { encodeCopyRecord, encodeLogCut, type SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
 import { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
 import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store/store-transactions.ts";
 import { encodeEntry, encodeHead } from "../../runtime/server/stored-records.ts";
@@ -23,6 +23,8 @@ class Scene {
   hosts: readonly { readonly memberId: string; readonly address: string }[] = [];
   /** Runs before a transaction takes effect. */
   beforeAnswer: (transaction: Transaction) => void = () => {};
+  /** Returns why a holder does not confirm its snapshot. */
+  probe: (effect: MemberEffect & { readonly type: "probe" }) => string | undefined = () => undefined;
 
   constructor(memberId = "alice", chance = 0.5, snapshots?: MemberSnapshots) {
     this.member = new Member({
@@ -41,6 +43,7 @@ class Scene {
     for (const effect of this.member.step(event, this.nowMs)) {
       this.effects.push(effect);
       if (effect.type === "call") this.calls.push(effect);
+      if (effect.type === "probe") this.step({ type: "probed", probeId: effect.probeId, failure: this.probe(effect) });
       if (effect.type === "deliver") {
         for (const { index } of effect.entries) this.step({ type: "applied", index });
       }
@@ -158,6 +161,83 @@ test("the log is not cut if a promise on which this relies is withdrawn meanwhil
   expect([1, 2].map((index) => scene.store.get(keys.entry(index)) !== undefined)).toEqual([false, true]);
 });
 
+describe("with promises of bob and carol", () => {
+  const place = { address: "http://127.0.0.1:1", certificate: undefined, secret: new Uint8Array(32) };
+  const promise = (memberId: string, index: number, formerIndex: number) => {
+    const file = { index, digest: `0${index}`.repeat(32), byteLength: 1 };
+    const copy: SnapshotCopy = {
+      type: "copy",
+      ...file,
+      formerIndex,
+      isLost: false,
+      place: { ...place, address: memberId },
+    };
+    scene.put(keys.copy(memberId), encodeCopyRecord(copy));
+  };
+  const cutIndex = () => snapshotOf(scene.store.get(keys.snapshot)).cut?.index;
+  const starting = () => {
+    scene.pass(limits.etcdCutIntervalMs);
+    const late = new Scene("dave", 0.5, { place, files: [], inEtcd: false });
+    late.store = scene.store;
+    late.step({ type: "start" });
+    return late;
+  };
+  beforeEach(() => {
+    scene = new Scene("alice", 0.5, { place, files: [], inEtcd: false });
+    scene.lead();
+    for (let id = 1; id <= 6; id++) scene.step({ type: "propose", proposalId: id, payload: Buffer.from("a") });
+    for (const memberId of ["bob", "carol"]) promise(memberId, 2, 1);
+  });
+
+  test("the log is not cut while one of them finds its file damaged, unless a third member has one", () => {
+    scene.probe = ({ copy, isThorough }) => (isThorough && copy.place.address === "bob" ? "damaged" : undefined);
+    scene.pass(limits.etcdCutIntervalMs);
+    expect([cutIndex(), scene.member.lackOfCopies]).toEqual([0, "some"]);
+    promise("dave", 1, 0);
+    scene.pass(limits.etcdCutIntervalMs);
+    expect([cutIndex(), scene.member.lackOfCopies]).toEqual([1, undefined]);
+  });
+
+  test("the log is cut although they promise newer snapshots during each check", () => {
+    scene.probe = ({ copy }) => void promise(copy.place.address, copy.index + 1, copy.index);
+    scene.pass(limits.etcdCutIntervalMs);
+    expect(cutIndex()).toBe(1);
+  });
+
+  test("copies lack if one of them answers, but stores no snapshots any more", () => {
+    promise("carol", 5, 4);
+    scene.pass(limits.etcdCutIntervalMs);
+    expect([cutIndex(), scene.member.lackOfCopies]).toEqual([2, "some"]);
+  });
+
+  test.each([
+    [true, "ERR_DATA_DIRECTORY_UNUSABLE"],
+    [false, "ERR_SNAPSHOT_MISSING"],
+  ])("a start whose fetches fail (own disk: %s) ends with %s, however often they begin", (isOwnDisk, code) => {
+    const late = starting();
+    while (late.of("fatal").length === 0 && late.nowMs < 2 * limits.etcdStartTimeoutMs) {
+      late.step({ type: "fetchFailed", failure: "the reason", isOwnDisk });
+      expect(late.effects).toContainEqual(expect.objectContaining({ problem: expect.stringContaining("the reason") }));
+      late.pass(100);
+    }
+    expect(late.of("fatal")).toMatchObject([{ error: { code, message: expect.stringContaining("the reason") } }]);
+    expect(late.nowMs - limits.etcdStartTimeoutMs).toBeGreaterThanOrEqual(0);
+    expect(late.nowMs - limits.etcdStartTimeoutMs).toBeLessThan(2 * limits.etcdCopyRetryMs);
+    expect(late.of("snapshotMissing")).toHaveLength(1);
+  });
+
+  test("a start goes on as long as its transfer advances, however slowly and however often it breaks", () => {
+    const late = starting();
+    for (let attempt = 0; attempt < 10; attempt++) {
+      late.pass(2 * limits.etcdStartTimeoutMs);
+      late.step({ type: "fetching" });
+      late.step({ type: "fetchFailed", failure: "reset", isOwnDisk: false });
+    }
+    expect(late.of("fetch")).toHaveLength(10);
+    expect(late.of("fatal")).toEqual([]);
+  });
+});
+
 test("a member without snapshots of its own ends if the others take them over while it reads the log", () => {
   scene.lead();
   for (const proposalId of [1, 2, 3]) scene.step({ type: "propose", proposalId, payload: Buffer.from("a") });
@@ -242,6 +322,22 @@ test("a full store refuses at once, and answers those who read", () => {
   expect(scene.of("settle").map(({ outcome }) => outcome.type)).toEqual(["rejected", "rejected"]);
   expect(scene.of("settleBarrier").map(({ outcome }) => outcome.type)).toEqual(["reached", "reached"]);
   expect(scene.nowMs).toBeLessThan(1_000);
+});
+
+test("at etcd's quota every member knows of it, and a follower still names its leader", () => {
+  scene.lead();
+  const other = new Scene("bob");
+  other.store = scene.store;
+  other.step({ type: "start" });
+  const areFull = () => [scene, other].map(({ member }) => member.isStorageFull);
+  scene.store.space = "full";
+  for (const each of [scene, other]) each.pass(20_000);
+  expect(areFull()).toEqual([true, true]);
+  expect(other.of("leadership")).toEqual([{ type: "leadership", leadership: { role: "follower", leader: "alice" } }]);
+  scene.store.space = "free";
+  scene.pass(200);
+  other.watch();
+  expect(areFull()).toEqual([false, false]);
 });
 
 test("a follower names its leader as long as it hears from it", () => {

@@ -14,6 +14,10 @@ export class ModelDisk {
   readonly files: Map<string, ModelFile> = new Map();
   /** The digests of the files that a fault has destroyed. */
   readonly lost: Set<string> = new Set();
+  /** When each file went bad, by digest. The member does not know this until it reads the whole file. */
+  readonly rottenAtMs: Map<string, number> = new Map();
+  /** Whether the disk takes no further file. */
+  isFull = false;
 
   /** Writes the state after the last of these payloads. */
   write(storeId: string, payloads: readonly string[]): SnapshotFile {
@@ -21,12 +25,18 @@ export class ModelDisk {
       .update(JSON.stringify([storeId, payloads]))
       .digest("hex");
     const file = { storeId, index: payloads.length, digest, payloads };
-    this.files.set(digest, file);
+    return this.put(file);
+  }
+
+  put(file: ModelFile): SnapshotFile {
+    this.files.set(file.digest, file);
+    this.rottenAtMs.delete(file.digest);
     return fileOf(file);
   }
 
   lose(digest: string): void {
     this.files.delete(digest);
+    this.rottenAtMs.delete(digest);
     this.lost.add(digest);
   }
 

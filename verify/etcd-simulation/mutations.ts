@@ -308,6 +308,7 @@ export const mutations: readonly Mutation[] = [
         original: "Math.min(last.record.index, formerIndex,",
         mutated: "Math.min(relied[0]?.record.index ?? 0, Number.POSITIVE_INFINITY,",
       },
+      { file: "member/log-cutter.ts", original: "usableCopies(copies, index)", mutated: "usableCopies(copies, 0)" },
     ],
   },
   {
@@ -317,8 +318,8 @@ export const mutations: readonly Mutation[] = [
     edits: [
       {
         file: "member/log-cutter.ts",
-        original: "goneIndex === 0 ? { index: 0, copies: [] } : undefined",
-        mutated: "{ index: goneIndex, copies: [] }",
+        original: "else if (goneIndex === 0) this.#cut(leading, view, [], 0);",
+        mutated: "else this.#cut(leading, view, [], goneIndex);",
       },
     ],
   },
@@ -375,9 +376,69 @@ export const mutations: readonly Mutation[] = [
     edits: [
       {
         file: "member/snapshot-keeper.ts",
-        original: "    this.#isWriting = true;\n",
+        original: "  #promise(next: Promised): void {\n",
         mutated:
-          "    this.#isWriting = true;\n    this.#promised = next;\n    next.formerIndex = 0;\n    this.#keep();\n",
+          "  #promise(next: Promised): void {\n    this.#promised = next;\n    next.formerIndex = 0;\n    this.#keep();\n",
+      },
+    ],
+  },
+  {
+    name: "unconfirmed-copy-counts",
+    doc: "the log is cut on a record alone, whether its member answers or not",
+    edits: [
+      {
+        file: "member/log-cutter.ts",
+        original: "if (failure !== undefined) round.failures.set(memberId, failure);",
+        mutated: "",
+      },
+    ],
+  },
+  {
+    name: "file-not-read-before-a-cut",
+    doc: "the log is cut although no holder has read its file",
+    edits: [
+      {
+        file: "member/log-cutter.ts",
+        original: "this.#probe(round, relied, true,",
+        mutated: "this.#probe(round, relied, false,",
+      },
+    ],
+  },
+  {
+    name: "known-loss-still-promised",
+    doc: "a running member that has found its file damaged leaves its promise",
+    edits: [{ file: "member/snapshot-keeper.ts", original: "    this.#isDoubted = true;\n", mutated: "" }],
+  },
+  {
+    name: "fetch-replaces-digest",
+    doc: "a member that begins to fetch gives up the digest of its own snapshot",
+    edits: [
+      {
+        file: "store/store-transactions.ts",
+        original: 'const key = this.keys.besideCopy(memberId, "fetch");',
+        mutated: "const key = this.keys.copy(memberId);",
+      },
+    ],
+  },
+  {
+    name: "older-promise-replaces-digest",
+    doc: "a fetched snapshot replaces the digest of a newer one that is lost",
+    edits: [
+      {
+        file: "member/snapshot-keeper.ts",
+        original: "const displaced = newer && { ...newer, isLost: true };",
+        mutated: "const displaced = undefined;",
+      },
+    ],
+  },
+  {
+    name: "every-fetch-is-progress",
+    doc: "each attempt to fetch a snapshot gives the start its whole time again",
+    edits: [
+      {
+        file: "member/start-patience.ts",
+        original: "this.#advancedAtMs ??= nowMs;",
+        mutated: "this.#advancedAtMs = nowMs;",
       },
     ],
   },

@@ -1,5 +1,6 @@
 import type { Entry, Leadership } from "../../runtime/server/consensus.ts";
 import type { Transaction, TransactionResult } from "../../runtime/server/etcd/client/etcd-api.ts";
+import { limits } from "../../runtime/server/etcd/limits.ts";
 import { Member } from "../../runtime/server/etcd/member/member.ts";
 import type { MemberEffect, MemberEvent } from "../../runtime/server/etcd/member/member-events.ts";
 import type { SnapshotCopy, SnapshotFile } from "../../runtime/server/etcd/store/copy-records.ts";
@@ -40,6 +41,13 @@ export class SimulatedServer {
   #timerMs: number | undefined;
   /** The time of etcd's last answer, by the clock of the world. */
   answeredAtMs = 0;
+  endedAtMs: number | undefined;
+  /** The files of whose loss the member was told. */
+  readonly lostFiles: Set<string> = new Set();
+  /** When this member began to lead, or last tried to cut the log. */
+  #cutAtMs = 0;
+  /** Since when every fetch has failed for want of space. */
+  #fullSinceMs: number | undefined;
 
   constructor(
     world: ServerWorld,
@@ -148,6 +156,7 @@ export class SimulatedServer {
     if (!this.isAlive) return;
     this.#trace("crashes");
     this.#state = "crashed";
+    this.endedAtMs = this.#world.nowMs();
     for (const stream of this.#streams.values()) stream.cancel();
   }
 
@@ -185,10 +194,25 @@ export class SimulatedServer {
       const { disk } = this.#snapshots;
       const payloads = [...this.#payloads];
       this.#after(chance.around(chance.oneOf(1, 50, 3_000)), () => {
-        this.#step({ type: "snapshotWritten", file: disk.write(this.storeId ?? "", payloads) });
+        if (!disk.isFull) this.#step({ type: "snapshotWritten", file: disk.write(this.storeId ?? "", payloads) });
       });
     }
     if (this.#snapshots?.inEtcd !== false) this.#saveInEtcd();
+  }
+
+  holds(digest: string, isThorough: boolean): boolean {
+    const disk = this.#snapshots?.disk;
+    if (isThorough && disk?.rottenAtMs.has(digest) === true) this.#lose(digest);
+    else if (disk?.files.has(digest) !== true) this.#step({ type: "fileLost", digest });
+    return disk?.files.has(digest) === true;
+  }
+
+  #lose(digest: string): void {
+    this.#trace("finds a damaged file");
+    this.#snapshots?.disk.lose(digest);
+    this.#world.disks.damaged(this.memberId);
+    this.lostFiles.add(digest);
+    this.#step({ type: "fileLost", digest });
   }
 
   /** Saves a snapshot of the applied state and truncates the log, like a leader. Sends one request after the other. */
@@ -268,6 +292,7 @@ export class SimulatedServer {
   #perform(effect: MemberEffect): void {
     switch (effect.type) {
       case "call":
+        if (this.#world.disks.checkCut(effect.transaction, this.#cutAtMs)) this.#cutAtMs = this.#world.nowMs();
         this.#call(effect.transaction, effect.timeoutMs, (reply) => this.#step({ ...reply, callId: effect.callId }));
         return;
       case "watch":
@@ -292,11 +317,10 @@ export class SimulatedServer {
         else this.#restore(effect.snapshot);
         return;
       case "fetch":
-        this.#fetch(effect.copy);
-        return;
+      case "probe":
       case "keepFiles":
-        this.#snapshots?.disk.keep(this.storeId ?? "", effect.digests);
-        this.#world.disks.check();
+      case "snapshotWanted":
+        this.#manage(effect);
         return;
       case "compact":
         this.#world.cluster.store.compact(effect.revision);
@@ -305,6 +329,8 @@ export class SimulatedServer {
         this.#announced(effect.leadership);
         return;
       case "snapshotMissing":
+      case "engineProblem":
+      case "storeCreated":
       case "nameTaken": // Requests of an earlier process can take effect long after its end.
         return;
       case "started":
@@ -330,6 +356,31 @@ export class SimulatedServer {
     }
   }
 
+  #manage(effect: MemberEffect & { readonly type: "fetch" | "probe" | "keepFiles" | "snapshotWanted" }): void {
+    const { chance, disks } = this.#world;
+    switch (effect.type) {
+      case "fetch":
+        this.#fetch(effect.copy);
+        return;
+      case "probe": {
+        const { probeId, copy, isThorough } = effect;
+        this.#after(chance.around(isThorough ? chance.oneOf(2, 200) : 2), () => {
+          const isHeld = disks.reached(copy.place.address)?.holds(copy.digest, isThorough) === true;
+          this.#step({ type: "probed", probeId, failure: isHeld ? undefined : "it does not confirm its snapshot" });
+        });
+        return;
+      }
+      case "keepFiles":
+        this.#snapshots?.disk.keep(this.storeId ?? "", effect.digests);
+        disks.check();
+        return;
+      case "snapshotWanted":
+        this.#after(chance.around(100), () => {
+          if (this.#hasStarted) this.saveSnapshot();
+        });
+    }
+  }
+
   get #truth(): Truth {
     return this.#world.truthOf(this.storeId ?? "");
   }
@@ -337,6 +388,7 @@ export class SimulatedServer {
   #over(state: "failed" | "stopped"): void {
     this.#trace(state);
     this.#state = state;
+    this.endedAtMs = this.#world.nowMs();
     const open = [...this.#truth.openProposals, ...this.#truth.openBarriers];
     const own = open.find((id) => id.startsWith(`${this.processId}#`));
     check(own === undefined, "2 honest", () => `${own} was never settled, and its member has ${state}`);
@@ -347,6 +399,7 @@ export class SimulatedServer {
   #announced(leadership: Leadership): void {
     this.#trace(leadership.role === "leader" ? `leads in term ${leadership.term}` : `follows ${leadership.leader}`);
     this.#leadership = leadership;
+    if (leadership.role === "leader") this.#cutAtMs = this.#world.nowMs();
     const isBack = leadership.role === "leader" && this.#handOver?.term !== undefined;
     check(!isBack, "hand-over", () => `${this.memberId} leads again`);
     if (leadership.role === "leader") this.#truth.announced(this.memberId, leadership.term, this.appliedIndex);
@@ -416,6 +469,11 @@ export class SimulatedServer {
     this.#after(this.#world.chance.around(20), () => {
       this.#isRestoring = false;
       const stored = this.#snapshots?.disk.files.get(file.digest);
+      if (stored === undefined && this.lostFiles.has(file.digest)) {
+        // Another member has asked for the file meanwhile, which has shown the damage.
+        this.#step({ type: "readFailed", failure: "the file is gone", isOwnDisk: false });
+        return;
+      }
       check(stored !== undefined, "copies", () => `${this.memberId} loads a file that it has not`);
       const isContinued = this.#truth.lastIndex > file.index;
       check(
@@ -423,34 +481,50 @@ export class SimulatedServer {
         "copies",
         () => `no entry follows the snapshot of entry ${file.index}, so its time is unknown`,
       );
-      if (this.#world.disks.mayLoseOne && this.#world.chance.happens(DAMAGE)) {
-        this.#snapshots?.disk.lose(file.digest);
-        this.#world.disks.damaged(this.memberId);
-        this.#step({ type: "fileLost", digest: file.digest });
-        this.#step({ type: "restoreFailed", failure: undefined });
-        return;
+      const isRotten = this.#snapshots?.disk.rottenAtMs.has(file.digest) === true;
+      if (isRotten || (this.#world.disks.mayLoseOne && this.#world.chance.happens(DAMAGE))) {
+        this.#lose(file.digest);
+        this.#step({ type: "readFailed", failure: "the file is damaged", isOwnDisk: false });
+      } else if (this.#world.chance.happens(SHORTAGE)) {
+        this.#step({ type: "readFailed", failure: "EMFILE", isOwnDisk: true });
+      } else {
+        this.#restored(stored.payloads, file.index);
       }
-      this.#restored(stored.payloads, file.index);
     });
   }
 
   /** Copies a file from another member's disk, which can fail at any time. */
-  #fetch(copy: SnapshotCopy): void {
+  #fetch({ place, digest, index }: SnapshotCopy): void {
     const { chance, disks } = this.#world;
     this.#after(chance.around(chance.oneOf(5, 500, 2_000)), () => {
-      const file = disks.reached(copy.place.address)?.files.get(copy.digest);
-      if (file === undefined || chance.happens(0.2)) {
-        this.#step({ type: "fetchFailed", failure: `${copy.place.address} does not answer` });
-        return;
+      const file = disks.reached(place.address)?.holds(digest, true) && disks.of(place.address).files.get(digest);
+      const disk = disks.of(this.memberId);
+      if (!file || chance.happens(0.2)) {
+        this.#step({ type: "fetchFailed", failure: `${place.address} does not answer`, isOwnDisk: false });
+      } else if (disk.isFull) {
+        this.#lacksSpace();
+      } else {
+        this.#trace(`has fetched the snapshot of entry ${index}`);
+        this.#fullSinceMs = undefined;
+        this.#step({ type: "fetching" });
+        this.#step({ type: "fetched", file: disk.put(file) });
       }
-      this.#trace(`has fetched the snapshot of entry ${copy.index}`);
-      this.#step({ type: "fetching" });
-      this.#snapshots?.disk.files.set(copy.digest, file);
-      this.#step({ type: "fetched", file: fileOf(file) });
     });
   }
 
+  #lacksSpace(): void {
+    this.#fullSinceMs ??= this.#world.nowMs();
+    const mayWait = this.#hasStarted || this.#world.nowMs() - this.#fullSinceMs <= limits.etcdStartTimeoutMs;
+    this.#step({ type: "fetchFailed", failure: "ENOSPC", isOwnDisk: true });
+    check(
+      mayWait || !this.isAlive,
+      "start ends",
+      () => `${this.memberId} waits for space, and neither serves nor ends`,
+    );
+  }
+
   #restored(payloads: readonly string[], index: number): void {
+    this.#fullSinceMs = undefined;
     this.#payloads = [...payloads];
     const real = this.#truth.payloadsTo(index);
     check(
@@ -510,3 +584,5 @@ const HAND_OVER_MS = 1_000;
 const ROUNDING_MS = 0.001;
 /** Probability that a file turns out to be damaged when it is loaded. */
 const DAMAGE = 0.1;
+/** Probability that a file cannot be opened for a moment. */
+const SHORTAGE = 0.05;

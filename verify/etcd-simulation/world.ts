@@ -7,6 +7,7 @@ import { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";
 import { MemberDisks } from "./member-disks.ts";
 import { type Endpoint, type Link, ModelCluster, type ModelClusterOptions, type Roughness } from "./model-cluster.ts";
+import type { ModelDisk } from "./model-disk.ts";
 import type { DiskSettings, ServerWorld } from "./server-world.ts";
 import { keys, SimulatedServer } from "./simulated-server.ts";
 import { check, Truth, type Violation } from "./truth.ts";
@@ -209,6 +210,8 @@ class World implements ServerWorld {
       loseDisk: () => {
         if (this.#keeping !== "etcd") this.disks.lose(`m${member}`);
       },
+      disk: this.disks.of(`m${member}`),
+      damageFile: () => this.disks.rot(`m${member}`, this.#nowMs),
     };
   }
 
@@ -223,6 +226,7 @@ class World implements ServerWorld {
     }
     this.cluster.heal();
     this.cluster.beforeWatch = undefined;
+    for (const member of [0, 1, 2]) this.disks.of(`m${member}`).isFull = false;
     for (const server of this.#servers) server.resume();
   }
 
@@ -290,8 +294,7 @@ class World implements ServerWorld {
     const code = "code" in error ? error.code : undefined;
     const isReplaced = storeId !== this.#storeId && code === "ERR_STORE_REPLACED";
     const server = this.#servers.find((each) => each.memberId === memberId);
-    const hasWaited =
-      server?.hasStarted !== true && (code === "ERR_STORE_UNAVAILABLE" || code === "ERR_SNAPSHOT_MISSING");
+    const hasWaited = server?.hasStarted !== true && ENDS_OF_A_START.includes(code);
     const isOutdated = server?.keepsSnapshots === false && code === "ERR_STORE_VERSION";
     check(isReplaced || hasWaited || isOutdated, "no failure", () => `${memberId} has failed: ${error.stack}`);
   };
@@ -302,7 +305,8 @@ class World implements ServerWorld {
     check(running.length === 3, "liveness", () => `${running.length} members run at the end`);
     const leaders = running.filter(({ leadership }) => leadership.role === "leader");
     check(leaders.length === 1, "liveness", () => `${leaders.length} members lead at the end`);
-    for (const { memberId, storeId, appliedIndex, hasStarted } of running) {
+    for (const { memberId, storeId, appliedIndex, hasStarted, lostFiles } of running) {
+      this.disks.checkWithdrawn(memberId, lostFiles);
       check(storeId === this.#storeId && hasStarted, "liveness", () => `${memberId} has no part in the store`);
       const { lastIndex } = truth;
       check(appliedIndex === lastIndex, "liveness", () => `${memberId} has applied ${appliedIndex} of ${lastIndex}`);
@@ -331,6 +335,8 @@ interface FaultTarget {
   readonly after: (delayMs: number, run: () => void) => void;
   readonly replaceStore: () => void;
   readonly loseDisk: () => void;
+  readonly disk: ModelDisk;
+  readonly damageFile: () => void;
 }
 
 interface Fault {
@@ -412,6 +418,17 @@ const faults: readonly Fault[] = [
     },
   },
   { name: "a disk is lost", strike: ({ loseDisk }) => loseDisk() },
+  { name: "a file is damaged", strike: ({ damageFile }) => damageFile() },
+  {
+    name: "a disk is full",
+    strike: ({ disk, chance, after }) => {
+      if (disk.isFull) return;
+      disk.isFull = true;
+      after(chance.around(5_000), () => {
+        disk.isFull = false;
+      });
+    },
+  },
   { name: "another store", rarity: 6, strike: ({ replaceStore }) => replaceStore() },
   {
     name: "another store for a watch",
@@ -432,6 +449,11 @@ function roughnessOf(chance: Chance): Roughness {
   };
 }
 
+const ENDS_OF_A_START: readonly unknown[] = [
+  "ERR_STORE_UNAVAILABLE",
+  "ERR_SNAPSHOT_MISSING",
+  "ERR_DATA_DIRECTORY_UNUSABLE",
+];
 const transactions = new StoreTransactions(keys);
 /** The time limit in these worlds, plus an attempt in progress at that time, plus the interval of checks. */
 const START_MAX_MS = 2_000 + 1_000 + 200;

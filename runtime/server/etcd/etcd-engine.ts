@@ -1,14 +1,17 @@
 import { randomUUID } from "node:crypto";
 import type { Member as Host, MemberId } from "../../protocol/index.ts";
+import type { EngineReport } from "../../protocol/server/engine-report.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import {
   type Application,
   type ConsensusEngine,
+  type EngineFigures,
   type Entry,
   type Leadership,
   type LogPosition,
   NotLeaderError,
+  type SnapshotRef,
   UnavailableError,
 } from "../consensus.ts";
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
@@ -20,17 +23,17 @@ import type { EtcdWatch } from "./client/etcd-watch.ts";
 import { limits } from "./limits.ts";
 import { Member } from "./member/member.ts";
 import type { MemberEffect, MemberEvent } from "./member/member-events.ts";
-import type { CheckedEtcdEngineOptions } from "./options.ts";
+import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options.ts";
 import { PendingAnswers } from "./pending-answers.ts";
 import { HistoryCompaction } from "./snapshots/history-compaction.ts";
 import { OwnSnapshots } from "./snapshots/own-snapshots.ts";
 import { PatientRequests } from "./snapshots/patient-requests.ts";
-import { type ReadSnapshot, readSnapshot } from "./snapshots/snapshot-reader.ts";
+import { readSnapshot } from "./snapshots/snapshot-reader.ts";
 import { collectChunks, SnapshotWriter } from "./snapshots/snapshot-writer.ts";
 import { StorageUpkeep } from "./storage-upkeep.ts";
 import type { SnapshotFile } from "./store/copy-records.ts";
 import { StoreKeys } from "./store/store-keys.ts";
-import { StoreTransactions, viewOf } from "./store/store-transactions.ts";
+import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 import { checkStore } from "./store-check.ts";
 
@@ -86,14 +89,15 @@ export class EtcdEngine implements ConsensusEngine {
     this.#client = new EtcdClient(options.client);
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
     this.#requests = new PatientRequests(this.#client, this.#ending.signal);
-    const { storageQuotaBytes, onReport, snapshots } = options;
+    const { storageQuotaBytes, snapshots } = options;
+    const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
     const client = this.#client;
     const compaction = new HistoryCompaction(client, onReport);
     this.#compaction = compaction;
     this.#snapshotWriter = new SnapshotWriter(this.#requests, this.#transactions, compaction);
     const isLeading = () => this.#leadership.role === "leader";
-    const lacksCopies = () => this.#member?.lacksCopies === true;
+    const lacksCopies = () => this.#member?.lackOfCopies !== undefined;
     this.#storageUpkeep = new StorageUpkeep({
       ...{ client, compaction, storageQuotaBytes, onReport },
       ...{ isLeading, lacksCopies },
@@ -115,6 +119,18 @@ export class EtcdEngine implements ConsensusEngine {
 
   get savesOnEveryMember(): boolean {
     return this.#options.snapshots !== undefined;
+  }
+
+  figures(): EngineFigures {
+    const member = this.#member;
+    return {
+      storageBytes: this.#storageUpkeep.storageBytes,
+      storageQuotaBytes: this.#options.storageQuotaBytes,
+      isStorageFull: member?.isStorageFull === true,
+      // A service that is too young for its first snapshot lacks nothing.
+      lacksCopies: member?.lackOfCopies === "some",
+      lacksSnapshot: member?.lacksSnapshot === true,
+    };
   }
 
   start(application: Application): Promise<void> {
@@ -182,8 +198,8 @@ export class EtcdEngine implements ConsensusEngine {
         timeoutMs: limits.etcdStartTimeoutMs,
         signal: this.#ending.signal,
       });
-      const { memberId, prefix, electionTimeoutMs, snapshots } = this.#options;
-      if (snapshots !== undefined) this.#own = await OwnSnapshots.open(snapshots);
+      const { memberId, prefix, electionTimeoutMs, snapshots, mustExist } = this.#options;
+      if (snapshots !== undefined) this.#own = await this.#openOwn(snapshots);
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
       this.#member = new Member({
         memberId,
@@ -192,6 +208,7 @@ export class EtcdEngine implements ConsensusEngine {
         electionTimeoutMs,
         barrier,
         newStoreId: randomUUID,
+        mustExist,
         random: Math.random,
         snapshots: this.#own?.known,
       });
@@ -252,6 +269,7 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   #apply(entry: Entry): void | Promise<void> {
+    this.#storageUpkeep.logged(entry.payload.length);
     const applied = this.#application?.onEntry(entry);
     if (applied !== undefined) return applied.then(() => this.#step({ type: "applied", index: entry.index }));
     this.#step({ type: "applied", index: entry.index });
@@ -285,14 +303,18 @@ export class EtcdEngine implements ConsensusEngine {
         void this.#restore(effect.snapshot);
         return;
       case "fetch":
+      case "probe":
       case "keepFiles":
-        void this.#manage(effect);
+      case "snapshotWanted":
+      case "compact":
+        this.#manage(effect)?.catch((error: unknown) => this.#reportCleanup(error));
         return;
       case "snapshotMissing":
-        this.#options.onReport(effect);
+      case "engineProblem":
+        this.#report(effect);
         return;
-      case "compact":
-        this.#compaction.compact(effect.revision).catch((error: unknown) => this.#reportCleanup(error));
+      case "storeCreated":
+        this.#report({ type: "storeCreated", place: `the prefix ${this.#options.prefix} in etcd` });
         return;
       case "leadership":
         this.#leadership = effect.leadership;
@@ -351,36 +373,39 @@ export class EtcdEngine implements ConsensusEngine {
     this.#watches.set(watchId, watch);
   }
 
-  /** Reads a snapshot of this member's disk, or of etcd. */
-  async #read(snapshot: ClusterSnapshot | SnapshotFile): Promise<ReadSnapshot> {
-    if (!("digest" in snapshot)) {
-      return readSnapshot(this.#requests, this.#transactions, this.#member?.storeId ?? "", snapshot);
-    }
-    const { index, digest } = snapshot;
-    if (this.#own !== undefined && (await this.#own.check(snapshot))) {
-      return { type: "whole", snapshot: { index, chunks: this.#own.chunks(snapshot) } };
-    }
-    this.#options.onReport({ type: "snapshotDamaged", index });
-    this.#step({ type: "fileLost", digest });
-    return { type: "gone", failure: undefined };
-  }
-
   async #restore(snapshot: ClusterSnapshot | SnapshotFile): Promise<void> {
     try {
-      const read = await this.#read(snapshot);
-      if (!this.#isAlive()) return;
-      if (read.type === "gone") {
-        this.#step({ type: "restoreFailed", failure: read.failure });
-        return;
-      }
-      await this.#application?.onSnapshot(read.snapshot);
-      this.#snapshotIndex = snapshot.index;
-      this.#lastIndex = snapshot.index;
-      this.#delivery.restored(snapshot.index);
-      this.#step({ type: "restored" });
+      await ("digest" in snapshot ? this.#restoreFile(snapshot) : this.#restoreFromEtcd(snapshot));
     } catch (error) {
       this.#step({ type: "broken", error: errorOf(error) });
     }
+  }
+
+  async #restoreFile(file: SnapshotFile): Promise<void> {
+    const opened = await this.#own?.openChecked(file);
+    if (opened === undefined) return;
+    try {
+      await this.#give({ index: file.index, chunks: opened.chunks });
+    } finally {
+      await opened.close();
+    }
+  }
+
+  async #restoreFromEtcd(snapshot: ClusterSnapshot): Promise<void> {
+    const progressed = (doneBytes: number) => this.#application?.onProgress?.({ step: "fetching", doneBytes });
+    const storeId = this.#member?.storeId ?? "";
+    const read = await readSnapshot(this.#requests, this.#transactions, storeId, snapshot, progressed);
+    if (read.type === "whole") await this.#give(read.snapshot);
+    else this.#step({ type: "restoreFailed", failure: read.failure });
+  }
+
+  async #give(snapshot: SnapshotRef): Promise<void> {
+    if (!this.#isAlive()) return;
+    await this.#application?.onSnapshot(snapshot);
+    this.#snapshotIndex = snapshot.index;
+    this.#lastIndex = snapshot.index;
+    this.#delivery.restored(snapshot.index);
+    this.#step({ type: "restored" });
   }
 
   #changeState(effect: MemberEffect & { readonly type: "started" | "fatal" | "stopped" }): void {
@@ -408,19 +433,34 @@ export class EtcdEngine implements ConsensusEngine {
 
   // ---------------------------------------------------------------- snapshots
 
-  /** Performs the member's effects on its own disk. */
-  async #manage(effect: MemberEffect & { readonly type: "fetch" | "keepFiles" }): Promise<void> {
-    try {
-      if (effect.type === "keepFiles") {
-        await this.#own?.keep(this.#member?.storeId ?? "", effect.digests);
-      } else {
-        const begun = () => this.#step({ type: "fetching" });
-        const file = await this.#own?.fetch(effect.copy, this.#ending.signal, begun);
-        if (file !== undefined) this.#step({ type: "fetched", file });
-      }
-    } catch (error) {
-      if (effect.type === "fetch") this.#step({ type: "fetchFailed", failure: errorOf(error).message });
-      else this.#reportCleanup(error);
+  #openOwn(snapshots: CheckedSnapshotOptions): Promise<OwnSnapshots> {
+    return OwnSnapshots.open(snapshots, {
+      signal: this.#ending.signal,
+      step: (event) => this.#step(event),
+      damaged: ({ index }) => {
+        // The snapshot that replaces this one may have the same index.
+        this.#snapshotIndex = Math.min(this.#snapshotIndex, index - 1);
+        this.#report({ type: "snapshotDamaged", index });
+      },
+      problem: (problem) => this.#report({ type: "engineProblem", problem }),
+      progress: (progress) => this.#application?.onProgress?.(progress),
+    });
+  }
+
+  /** Performs the member's effects on snapshots and on etcd's history. Rejects if something cannot be deleted. */
+  #manage(effect: MemberEffect & { readonly type: ManagedType }): Promise<void> | undefined {
+    switch (effect.type) {
+      case "fetch":
+        return this.#own?.fetch(effect);
+      case "probe":
+        return this.#own?.probe(effect);
+      case "keepFiles":
+        return this.#own?.keep(this.#member?.storeId ?? "", effect.digests);
+      case "compact":
+        return this.#compaction.compact(effect.revision);
+      case "snapshotWanted":
+        this.#application?.requestSnapshot?.();
+        return undefined;
     }
   }
 
@@ -433,10 +473,10 @@ export class EtcdEngine implements ConsensusEngine {
       each(chunks, () => this.#assertSaving()),
     );
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
-    this.#step({ type: "snapshotWritten", file });
     const view = viewOf(await this.#requests.transact(this.#transactions.look(storeId)));
     this.#isInEtcd = own.known.inEtcd ?? view.cut === undefined;
-    if (this.#isInEtcd && this.#leadership.role === "leader") await this.#writeSnapshot(index, own.chunks(file));
+    const isNeeded = this.#isInEtcd && index > goneIndexOf(view);
+    if (isNeeded && this.#leadership.role === "leader") await this.#writeSnapshot(index, own.chunks(file));
   }
 
   async #writeSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -453,7 +493,14 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   #reportCleanup(error: unknown): void {
-    if (this.#isAlive()) this.#options.onReport({ type: "cleanupFailed", error: errorOf(error) });
+    if (this.#isAlive()) this.#report({ type: "cleanupFailed", error: errorOf(error) });
+  }
+
+  #report(report: EngineReport): void {
+    this.#application?.onReport?.(report);
+    // The engine's own `onReport` gets only the kinds that `EtcdEngineReport` has always had.
+    if (report.type === "engineProblem" || report.type === "storeCreated" || report.type === "storageStalls") return;
+    this.#options.onReport(report);
   }
 
   // ---------------------------------------------------------------- refusals
@@ -483,6 +530,8 @@ export class EtcdEngine implements ConsensusEngine {
     return this.#member === undefined ? new NotLeaderError() : undefined;
   }
 }
+
+type ManagedType = "fetch" | "probe" | "keepFiles" | "snapshotWanted" | "compact";
 
 /** Calls `check` before each chunk, which throws when the engine stops. */
 async function* each(chunks: AsyncIterable<Uint8Array>, check: () => void): AsyncGenerator<Uint8Array> {

@@ -12,7 +12,7 @@ export class EtcdLimits {
   readonly etcdSilenceMaxMs: number = 2_000;
   /** Time limit for checking a password, which etcd does slowly on purpose. */
   readonly etcdAuthenticationTimeoutMs: number = 5_000;
-  /** How long a server's start waits for an etcd that does not answer or has no majority, before the start fails. */
+  /** How long a server's start waits for etcd, or for a snapshot that it cannot get, before the start fails. */
   readonly etcdStartTimeoutMs: number = 30_000;
   /**
    * Time limit for one request while the server starts, and while it stores or loads a snapshot. Requests for the log
@@ -41,7 +41,10 @@ export class EtcdLimits {
    * delaying proposals.
    */
   readonly etcdDeletionsMax: number = 1_000;
-  /** Time between two looks of the leader at the members' own snapshots, after which it deletes entries. */
+  /**
+   * Time between two looks of the leader at the members' own snapshots, after which it deletes entries. Each member looks
+   * at its own file and its free space as often.
+   */
   readonly etcdCutIntervalMs: number = 5_000;
   /** How long the log keeps the entries after a snapshot that a member is fetching from another one. */
   readonly etcdFetchPatienceMs: number = 600_000;

@@ -4,6 +4,7 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { harmlessly, warnOnceOf } from "../../shell/harmless.ts";
 import { isOnLoopback } from "../access.ts";
+import { withPort } from "./client/addresses.ts";
 import type { EtcdClientOptions, EtcdTls } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
 
@@ -43,7 +44,12 @@ export interface EtcdEngineOptions {
    * snapshots of all members in etcd.
    */
   readonly snapshots?: EtcdSnapshotOptions | undefined;
-  /** Called with reports for the operator. */
+  /**
+   * Whether the start fails with `ERR_STORE_REPLACED` if etcd has no store under `prefix`. Set it once the service has run.
+   * Otherwise a server that is restarted after etcd has lost its data begins an empty service. Default: `false`.
+   */
+  readonly mustExist?: boolean | undefined;
+  /** Called with the engine's reports. The server gets them as well, for its own `onReport`, `logger` and metrics. */
   readonly onReport?: ((report: EtcdEngineReport) => void) | undefined;
 }
 
@@ -53,7 +59,8 @@ export interface EtcdSnapshotOptions {
   readonly directory: string;
   /**
    * Where this member gives its snapshots to the others: `https://10.0.0.1:7100`. This needs `cert` and `key` in `tls`, and
-   * the other members must reach the address. With `http://` only a numeric loopback address is allowed.
+   * the other members must reach the address, so it cannot be `0.0.0.0`. With `http://` only a numeric loopback address is
+   * allowed.
    */
   readonly address: string;
   /**
@@ -86,16 +93,16 @@ export type EtcdEngineReport =
   /** Some data that a snapshot replaces could not be deleted. The next snapshot deletes it. */
   | { readonly type: "cleanupFailed"; readonly error: Error }
   /**
-   * Fewer than two members have stored a snapshot on their own disks, so no entry of the log can be deleted, and etcd's store
+   * Fewer than two members run and have a recent snapshot on their own disks, so the log cannot be cut, and etcd's store
    * has reached a quarter of `storageQuotaBytes`. The report is repeated at each further percent.
    */
   | { readonly type: "copiesMissing"; readonly storageBytes: number }
   /**
-   * This member was away for longer than the log goes back, and no member that can be reached has the snapshot that it needs.
-   * It waits, and does not take part meanwhile.
+   * This member needs a snapshot, because the log does not go back far enough, and cannot get it: no member can give one, or
+   * its own disk fails. It waits, and does not take part meanwhile.
    */
   | { readonly type: "snapshotMissing"; readonly problem: string }
-  /** A snapshot in this member's directory was damaged, and is deleted. The member gets another one. */
+  /** A snapshot in this member's directory was damaged or gone. The member writes or fetches another one. */
   | { readonly type: "snapshotDamaged"; readonly index: number };
 
 /** The options of `etcdEngine`, with every default filled in. */
@@ -106,6 +113,7 @@ export interface CheckedEtcdEngineOptions {
   readonly electionTimeoutMs: number;
   readonly storageQuotaBytes: number;
   readonly snapshots: CheckedSnapshotOptions | undefined;
+  readonly mustExist: boolean;
   readonly onReport: (report: EtcdEngineReport) => void;
 }
 
@@ -146,6 +154,7 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
     electionTimeoutMs: checkElectionTimeout(options.electionTimeoutMs),
     storageQuotaBytes: count("storageQuotaBytes", options.storageQuotaBytes, limits.etcdStorageQuotaBytes),
     snapshots: options.snapshots && checkSnapshots(options.snapshots, tls),
+    mustExist: options.mustExist !== undefined && flag("mustExist", options.mustExist),
     onReport: (report) =>
       harmlessly(onReport, report, (error) => warnOnceOf(options, "onReport of etcdEngine threw", error)),
   };
@@ -159,6 +168,10 @@ function checkSnapshots(snapshots: EtcdSnapshotOptions, { cert, key }: EtcdTls):
     address: checkUrl("snapshots.address", snapshots.address, "https://10.0.0.1:7100"),
     inEtcd: inEtcd === undefined ? undefined : flag("snapshots.inEtcd", inEtcd),
   };
+  if (EVERY_INTERFACE.includes(new URL(checked.address).hostname)) {
+    const problem = `snapshots.address is ${checked.address}, to which other members cannot connect`;
+    throw new InvalidArgumentError(`${problem}; give the address or the name by which they reach this machine`);
+  }
   if (checked.address.startsWith("http:")) {
     if (isOnLoopback(checked.address)) return { ...checked, identity: undefined };
     const problem = `snapshots.address is ${checked.address}, which other machines can reach without encryption`;
@@ -195,9 +208,10 @@ function checkUrl(name: string, value: unknown, example: string): string {
   const url = typeof value === "string" && URL.canParse(value) ? new URL(value) : undefined;
   const isAddress =
     (url?.protocol === "http:" || url?.protocol === "https:") &&
-    url.port !== "" &&
+    // A missing port is more often a forgotten 2379 than a 443, and `URL` does not tell the two apart.
+    /:\d+\/?\s*$/.test(String(value)) &&
     url.origin === url.href.slice(0, -1);
-  if (isAddress) return url.origin;
+  if (isAddress) return withPort(url);
   const problem = `${name} is ${describe(value)}, it must be a URL with a port and nothing after it`;
   throw new InvalidArgumentError(`${problem}: ${example}`);
 }
@@ -224,6 +238,9 @@ function checkElectionTimeout(value: number | undefined): number {
   throw new InvalidArgumentError(`${problem}: a leader gives a sign of life every 200 ms`);
 }
 
+/** The hosts that stand for every interface of a machine, as `URL` writes them. */
+const EVERY_INTERFACE: readonly string[] = ["0.0.0.0", "[::]", "[::ffff:0:0]"];
+
 const NAME_BYTES_MAX = 255;
 /** Two heartbeats. With a shorter timeout a single lost heartbeat would make a leader count as dead. */
 const ELECTION_TIMEOUT_MIN_MS = 400;
@@ -242,5 +259,6 @@ const KEYS: readonly (keyof EtcdEngineOptions)[] = [
   "electionTimeoutMs",
   "storageQuotaBytes",
   "snapshots",
+  "mustExist",
   "onReport",
 ];

@@ -1,6 +1,6 @@
+import type { EngineReport } from "../../protocol/server/engine-report.ts";
 import type { EtcdStatus } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
-import type { EtcdEngineReport } from "./options.ts";
 import type { HistoryCompaction } from "./snapshots/history-compaction.ts";
 
 /** Options of `StorageUpkeep`. */
@@ -8,7 +8,7 @@ export interface StorageUpkeepOptions {
   readonly client: { status(timeoutMs: number): Promise<EtcdStatus> };
   readonly compaction: HistoryCompaction;
   readonly storageQuotaBytes: number;
-  readonly onReport: (report: EtcdEngineReport) => void;
+  readonly onReport: (report: EngineReport) => void;
   readonly isLeading: () => boolean;
   /** Whether the log grows because too few members store snapshots on their own disks. */
   readonly lacksCopies: () => boolean;
@@ -24,11 +24,27 @@ export class StorageUpkeep {
   #timer: NodeJS.Timeout | undefined;
   /** The last reported percentage. Below the first percentage to report, it stands for no report. */
   #reportedPercent = 0;
+  /** Whether the present lack of copies was reported. */
+  #isLackReported = false;
+  #isSecrecyReported = false;
+  #storageBytes: number | undefined;
+  /** Bytes of the entries since copies began to lack. The store has at least these, even if etcd does not say so. */
+  #uncutBytes = 0;
   /** A revision, and the time at which it was the newest. */
   #seen: { readonly revision: number; readonly atMs: number } | undefined;
 
   constructor(options: StorageUpkeepOptions) {
     this.#options = options;
+  }
+
+  /** The size of etcd's store at the last check; `undefined` if it is not known. */
+  get storageBytes(): number | undefined {
+    return this.#storageBytes;
+  }
+
+  /** Notes that the log has grown by an entry of this length. */
+  logged(byteLength: number): void {
+    this.#uncutBytes += byteLength;
   }
 
   start(): void {
@@ -45,18 +61,35 @@ export class StorageUpkeep {
     // A failed request is ignored here, because other parts of the engine notice when etcd does not answer.
     const status = await this.#options.client.status(limits.etcdRequestTimeoutMs).catch(() => undefined);
     if (status === undefined || this.#timer === undefined) return;
-    this.#reportSize(status.storageBytes);
+    this.#storageBytes = status.storageBytes;
+    if (status.storageBytes === undefined) this.#reportSecrecy();
+    this.#reportSize();
     await this.#forget(status.revision);
   }
 
-  #reportSize(storageBytes: number): void {
+  #reportSecrecy(): void {
+    if (this.#isSecrecyReported) return;
+    this.#isSecrecyReported = true;
+    const problem =
+      "this version of etcd tells its size and version only to root, so storageFillsUp is not reported, and each " +
+      "query costs a write. Watch etcd's own metric etcd_mvcc_db_total_size_in_bytes, or upgrade to etcd 3.6.12";
+    this.#options.onReport({ type: "engineProblem", problem });
+  }
+
+  #reportSize(): void {
     const { storageQuotaBytes, onReport, lacksCopies } = this.#options;
+    const isLacking = lacksCopies();
+    if (!isLacking) this.#uncutBytes = 0;
+    const storageBytes = this.#storageBytes ?? this.#uncutBytes;
     const percent = Math.floor((100 * storageBytes) / storageQuotaBytes);
-    if (percent > this.#reportedPercent) {
-      if (percent >= REPORTED_PERCENT_MIN) onReport({ type: "storageFillsUp", storageBytes, storageQuotaBytes });
-      // This needs an operator, who should have time before the store is full.
-      else if (percent >= LACK_PERCENT_MIN && lacksCopies()) onReport({ type: "copiesMissing", storageBytes });
-    }
+    const hasGrown = percent > this.#reportedPercent;
+    const fillsUp = percent >= REPORTED_PERCENT_MIN;
+    if (hasGrown && fillsUp) onReport({ type: "storageFillsUp", storageBytes, storageQuotaBytes });
+    // This needs an operator, who should have time before the store is full.
+    const isUrgent = isLacking && percent >= LACK_PERCENT_MIN;
+    const isNews = !this.#isLackReported || (hasGrown && !fillsUp);
+    if (isUrgent && isNews) onReport({ type: "copiesMissing", storageBytes });
+    this.#isLackReported = isUrgent;
     this.#reportedPercent = percent;
   }
 

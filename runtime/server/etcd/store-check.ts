@@ -122,6 +122,8 @@ class NobodyAnswers extends Error {
 }
 
 function assertVersion(endpoint: string, { version }: EtcdStatus): void {
+  // Only recent versions keep their number to themselves.
+  if (version === undefined) return;
   const [major = 0, minor = 0] = numbersOf(version);
   if (major > 3 || (major === 3 && minor >= 4)) return;
   const problem = `etcd at ${endpoint} has version ${version === "" ? "unknown" : version}`;
@@ -139,7 +141,8 @@ function assertOneCluster(
 }
 
 /** Whether a read-only transaction of this version never gets a stale answer. Earlier versions have a bug there. */
-function hasTrueReads(version: string): boolean {
+function hasTrueReads(version: string | undefined): boolean {
+  if (version === undefined) return false;
   const [major = 0, minor = 0, patch = 0] = numbersOf(version);
   if (major !== 3) return major > 3;
   return minor >= 7 || (minor === 6 && patch >= 9) || (minor === 5 && patch >= 28);

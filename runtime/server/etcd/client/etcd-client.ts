@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import type { Transaction, TransactionResult } from "./etcd-api.ts";
 import { EtcdAuthentication } from "./etcd-authentication.ts";
 import { EtcdConnection, ipAddressOf } from "./etcd-connection.ts";
-import { EtcdRequestError } from "./etcd-failure.ts";
+import { EtcdRequestError, isPermissionRefusal } from "./etcd-failure.ts";
 import { type Method, methods, transactionResultOf, txnRequestOf } from "./etcd-messages.ts";
 import { grpc } from "./etcd-packages.ts";
 import { EtcdWatch, type WatchedRange, type WatchHandlers } from "./etcd-watch.ts";
@@ -26,14 +26,17 @@ export interface EtcdTls {
   readonly key?: string | Uint8Array | undefined;
 }
 
-/** A member of etcd, as it describes itself. */
+/**
+ * A member of etcd, as it describes itself. Some versions tell their `version` and `storageBytes` only to root, among them
+ * 3.5.28 and 3.6.0 to 3.6.11.
+ */
 export interface EtcdStatus {
-  readonly version: string;
+  readonly version: string | undefined;
   /** The cluster's id. All members of one cluster have the same id. */
   readonly clusterId: number;
   /** The store's revision, as far as this member knows it. */
   readonly revision: number;
-  readonly storageBytes: number;
+  readonly storageBytes: number | undefined;
 }
 
 /**
@@ -124,7 +127,15 @@ export class EtcdClient {
   }
 
   async #status(connection: EtcdConnection, timeoutMs: number): Promise<EtcdStatus> {
-    const { header, version, dbSize } = await this.#call(connection, methods.status, {}, timeoutMs);
+    const { header, version, dbSize } = await this.#call(connection, methods.status, {}, timeoutMs).catch(
+      async (error: unknown) => {
+        if (!(error instanceof EtcdRequestError) || !isPermissionRefusal(error.message)) throw error;
+        // An empty transaction needs no permission, and its answer has the same header.
+        const nothing = txnRequestOf({ compare: [], success: [], failure: [] });
+        const answer = await this.#call(connection, methods.txn, nothing, timeoutMs);
+        return { header: answer.header, version: undefined, dbSize: undefined };
+      },
+    );
     return { version, clusterId: header?.clusterId ?? 0, revision: header?.revision ?? 0, storageBytes: dbSize };
   }
 

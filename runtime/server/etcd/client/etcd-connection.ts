@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import type { CallOptions, ChannelCredentials, Client, ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import { limits } from "../limits.ts";
+import { hostOf, portOf } from "./addresses.ts";
 import { requestErrorOf } from "./etcd-failure.ts";
 import type { Method } from "./etcd-messages.ts";
 import { grpc } from "./etcd-packages.ts";
@@ -74,7 +75,8 @@ export class EtcdConnection {
     if (this.#isClosed) throw new Error(`the connection to ${this.endpoint} was closed`);
     if (this.#client !== undefined) return this.#client;
     const options = ipAddressOf(this.endpoint) === undefined ? channelOptions : { ...channelOptions, ...withoutName };
-    this.#client = new grpc.Client(`dns:${new URL(this.endpoint).host}`, this.#credentials, options);
+    const url = new URL(this.endpoint);
+    this.#client = new grpc.Client(`dns:${url.hostname}:${portOf(url)}`, this.#credentials, options);
     return this.#client;
   }
 
@@ -102,7 +104,7 @@ const NO_ANSWER = { code: 14, details: "an answer without a message" } as const;
 
 /** The IP address in an endpoint; `undefined` if the endpoint names a host. */
 export function ipAddressOf(endpoint: string): string | undefined {
-  const host = new URL(endpoint).hostname.replace(/^\[|\]$/g, "");
+  const host = hostOf(new URL(endpoint));
   return isIP(host) === 0 ? undefined : host;
 }
 

@@ -12,7 +12,7 @@ import {
 } from "../store/store-transactions.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import type { MemberOutput } from "./member-output.ts";
-import { usableCopies } from "./snapshot-search.ts";
+import { type HeldCopy, usableCopies } from "./snapshot-search.ts";
 
 /** Options of `LogCutter`. */
 export interface LogCutterOptions {
@@ -28,8 +28,11 @@ export interface LogCutterOptions {
 /**
  * Deletes entries of the log that members have in snapshots on their own disks. Only the leader does this.
  *
- * Entries are deleted up to an index only when two members have promised a snapshot of it or of a later one. First the
- * index is written, on condition that both promises are unchanged; from then on members take these entries for deleted.
+ * Entries are deleted up to an index only when two members have promised a snapshot of it or of a later one. A record
+ * outlives its member and its file, so both members must also answer at their addresses, and find their files whole.
+ * Then the index is written, on condition that both promises still stand; from then on members take these entries for
+ * deleted.
+ *
  * The log keeps one more piece, from the last snapshot to the one before, for members that were away for a short time.
  */
 export class LogCutter {
@@ -37,20 +40,22 @@ export class LogCutter {
   /** The term in which this member looks after the log; 0 while it does not lead. */
   #term = 0;
   #isBusy = false;
-  #lacksCopies = false;
+  #lack: Lack | undefined;
+  /** How many looks in a row have lacked copies while a member failed to confirm its own. */
+  #unconfirmedLooks = 0;
   #dueMs = 0;
   /** Whether entries that an earlier leader has left may still be there. */
   #mayBeLeft = true;
-  /** When each fetch of another member was first seen. */
-  readonly #fetches = new Map<string, { readonly revision: number; readonly sinceMs: number }>();
+  /** When each fetch of another member was first seen, by the revision of its record. */
+  #fetches = new Map<number, number>();
 
   constructor(options: LogCutterOptions) {
     this.#options = options;
   }
 
-  /** Whether the last look has found fewer than two members with a snapshot. */
-  get lacksCopies(): boolean {
-    return this.#term > 0 && this.#lacksCopies;
+  /** What the last look has found missing; `undefined` if the log can be cut, or if this member does not lead. */
+  get lack(): Lack | undefined {
+    return this.#term > 0 ? this.#lack : undefined;
   }
 
   get nextDeadline(): number | undefined {
@@ -59,64 +64,124 @@ export class LogCutter {
 
   /** `leading`: given only while this member leads. */
   tick(leading: Leading | undefined): void {
-    const { output, known, transactions } = this.#options;
-    if (leading?.term !== this.#term) {
+    const { output, inEtcd } = this.#options;
+    if ((leading?.term ?? 0) !== this.#term) {
       this.#term = leading?.term ?? 0;
       this.#mayBeLeft = true;
+      this.#lack = undefined;
+      this.#unconfirmedLooks = 0;
       this.#dueMs = output.now;
     }
     if (leading === undefined || this.#isBusy || output.now < this.#dueMs) return;
+    this.#look(leading, (view, copies) => {
+      // While snapshots are in etcd, they decide what is deleted, and `SnapshotWriter` does it.
+      if (view.cut === undefined ? inEtcd !== false : inEtcd === true) this.#lack = undefined;
+      else this.#choose({ leading, view, copies, failures: new Map() });
+    });
+  }
+
+  #look(leading: Leading, then: (view: StoreView, copies: readonly SeenCopy[]) => void): void {
+    const { known, transactions, viewed } = this.#options;
     const { mark } = known;
     this.#ask(transactions.lookAtCopies(leading.storeId), (result) => {
       const view = viewOf(result);
-      this.#options.viewed(view, mark);
-      this.#cut(leading, view, copiesOf(result, transactions.keys));
+      viewed(view, mark);
+      then(view, copiesOf(result, transactions.keys));
     });
   }
 
-  #cut(leading: Leading, view: StoreView, copies: readonly SeenCopy[]): void {
-    const { inEtcd, transactions } = this.#options;
-    // While snapshots are in etcd, they decide what is deleted, and `SnapshotWriter` does it.
-    if (view.cut === undefined ? inEtcd !== false : inEtcd === true) return;
+  /** Chooses the newest copies whose holders have not failed, and cuts the log if they confirm them. */
+  #choose(round: Round): void {
+    const { leading, view, copies, failures } = round;
     const goneIndex = goneIndexOf(view);
-    const plan = this.#plan(copies, goneIndex);
-    if (plan === undefined || (view.cut !== undefined && plan.index === goneIndex)) {
-      if (view.cut !== undefined && this.#mayBeLeft) this.#forget(leading, goneIndex, 0);
-      return;
-    }
-    const formerRevision = view.snapshot?.revision ?? view.cut?.revision ?? 0;
-    // The answer may be lost although the log was cut.
-    this.#mayBeLeft = true;
-    this.#ask(transactions.cutLog(leading.guard, formerRevision, plan.copies, plan.index), ({ succeeded }) => {
-      if (succeeded) this.#forget(leading, plan.index, formerRevision);
-    });
-  }
-
-  /** The index up to which entries may be deleted, and the copies on which this relies. */
-  #plan(copies: readonly SeenCopy[], goneIndex: number): Plan | undefined {
     const relied = usableCopies(copies, goneIndex)
+      .filter(({ memberId }) => !failures.has(memberId))
       .toSorted((one, other) => other.record.index - one.record.index)
       .slice(0, COPIES);
     const last = relied.at(-1);
-    this.#lacksCopies = relied.length < COPIES;
-    if (relied.length < COPIES || last === undefined) return goneIndex === 0 ? { index: 0, copies: [] } : undefined;
+    if (relied.length < COPIES || last === undefined) {
+      this.#noteLack(copies.length === 0 ? "all" : "some", failures);
+      if (view.cut !== undefined) this.#tidy(leading, goneIndex);
+      else if (goneIndex === 0) this.#cut(leading, view, [], 0);
+      return;
+    }
     const formerIndex = Math.max(...relied.map(({ record }) => record.formerIndex));
-    const index = Math.min(last.record.index, formerIndex, this.#fetchedIndex(copies));
-    return { index: Math.max(index, goneIndex), copies: relied };
+    const wanted = Math.min(last.record.index, formerIndex, this.#fetchedIndex(copies, goneIndex));
+    const index = Math.max(wanted, goneIndex);
+    const isDue = view.cut === undefined || index > goneIndex;
+    // The quick question comes first, so that no member reads its whole file while the other one is down.
+    this.#probe(round, relied, false, () => {
+      // A member that runs but stores no snapshots any more lets the log grow as well.
+      this.#noteLack(last.record.index < formerIndex ? "some" : undefined, failures);
+      if (isDue) this.#probe(round, relied, true, () => this.#cutIfPromised(leading, relied, index));
+      else this.#tidy(leading, goneIndex);
+    });
+  }
+
+  /** Calls `then` if all holders confirm their copies. Otherwise chooses again, without those that have failed. */
+  #probe(round: Round, copies: readonly HeldCopy[], isThorough: boolean, then: () => void): void {
+    const { output } = this.#options;
+    const failedBefore = round.failures.size;
+    let waiting = copies.length;
+    this.#isBusy = true;
+    for (const { memberId, record } of copies) {
+      output.probe(record, isThorough, (failure) => {
+        if (failure !== undefined) round.failures.set(memberId, failure);
+        waiting -= 1;
+        if (waiting > 0) return;
+        this.#rest();
+        if (round.leading.term !== this.#term) return;
+        if (round.failures.size > failedBefore) this.#choose(round);
+        else then();
+      });
+    }
+  }
+
+  /**
+   * Looks at the records again, because reading a long file takes time. A holder of a busy service may have promised a
+   * newer snapshot meanwhile, which it has just written and flushed.
+   */
+  #cutIfPromised(leading: Leading, confirmed: readonly HeldCopy[], index: number): void {
+    this.#look(leading, (view, copies) => {
+      const relied = usableCopies(copies, index).filter(({ memberId }) =>
+        confirmed.some((copy) => copy.memberId === memberId),
+      );
+      if (relied.length === confirmed.length && index >= goneIndexOf(view)) this.#cut(leading, view, relied, index);
+    });
+  }
+
+  #cut(leading: Leading, view: StoreView, relied: readonly HeldCopy[], index: number): void {
+    const formerRevision = view.snapshot?.revision ?? view.cut?.revision ?? 0;
+    // The answer may be lost although the log was cut.
+    this.#mayBeLeft = true;
+    this.#ask(this.#options.transactions.cutLog(leading.guard, formerRevision, relied, index), ({ succeeded }) => {
+      if (succeeded) this.#forget(leading, index, formerRevision);
+    });
+  }
+
+  /** Deletes what an earlier cut may have left. */
+  #tidy(leading: Leading, goneIndex: number): void {
+    if (this.#mayBeLeft) this.#forget(leading, goneIndex, 0);
+  }
+
+  /** Reports the holders that keep the log from being cut, once they have failed for longer than a restart takes. */
+  #noteLack(lack: Lack | undefined, failures: ReadonlyMap<string, string>): void {
+    this.#lack = lack;
+    this.#unconfirmedLooks = lack !== undefined && failures.size > 0 ? this.#unconfirmedLooks + 1 : 0;
+    if (this.#unconfirmedLooks !== REPORTED_LOOKS) return;
+    const holders = [...failures].map(([memberId, failure]) => `${memberId} (${failure})`).join(", ");
+    const problem = `the log in etcd grows, because these members do not confirm their snapshots: ${holders}`;
+    this.#options.output.push({ type: "engineProblem", problem });
   }
 
   /** The least index that a member has been fetching for less than `limits.etcdFetchPatienceMs`. */
-  #fetchedIndex(copies: readonly SeenCopy[]): number {
+  #fetchedIndex(copies: readonly SeenCopy[], goneIndex: number): number {
     const { now } = this.#options.output;
-    let least = Number.POSITIVE_INFINITY;
-    for (const { memberId, revision, record } of copies) {
-      if (record.type !== "fetch") continue;
-      const seen = this.#fetches.get(memberId);
-      const sinceMs = seen?.revision === revision ? seen.sinceMs : now;
-      this.#fetches.set(memberId, { revision, sinceMs });
-      if (now - sinceMs < limits.etcdFetchPatienceMs) least = Math.min(least, record.index);
-    }
-    return least;
+    const fetches = copies.filter(({ record }) => record.type === "fetch" && record.index >= goneIndex);
+    this.#fetches = new Map(fetches.map(({ revision }) => [revision, this.#fetches.get(revision) ?? now]));
+    const isRecent = ({ revision }: SeenCopy) =>
+      now - (this.#fetches.get(revision) ?? now) < limits.etcdFetchPatienceMs;
+    return Math.min(...fetches.filter(isRecent).map(({ record }) => record.index));
   }
 
   /** Deletes the entries up to `index` and all snapshots in etcd, then the history before the previous cut. */
@@ -149,17 +214,30 @@ export class LogCutter {
     const { output } = this.#options;
     this.#isBusy = true;
     output.call(transaction, (reply) => {
-      this.#isBusy = false;
-      this.#dueMs = output.now + limits.etcdCutIntervalMs;
+      this.#rest();
       if (reply.type === "answered") then(reply.result);
     });
   }
+
+  #rest(): void {
+    this.#isBusy = false;
+    this.#dueMs = this.#options.output.now + limits.etcdCutIntervalMs;
+  }
 }
 
-interface Plan {
-  readonly index: number;
+/** `all`: no member has stored a snapshot yet. `some`: fewer than two have a recent one and confirm it. */
+export type Lack = "all" | "some";
+
+/** One look at the copies, and what has followed from it. */
+interface Round {
+  readonly leading: Leading;
+  readonly view: StoreView;
   readonly copies: readonly SeenCopy[];
+  /** The members that have not confirmed their copies, with the reason. */
+  readonly failures: Map<string, string>;
 }
 
 /** Number of members whose disks must have what the log no longer has. */
 const COPIES = 2;
+/** Number of looks after which members that do not confirm their copies are reported. */
+const REPORTED_LOOKS = 3;

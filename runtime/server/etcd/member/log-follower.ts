@@ -26,6 +26,8 @@ export interface LogFollowerOptions {
   readonly transactions: StoreTransactions;
   /** Creates the identity for a new store. */
   readonly newStoreId: () => string;
+  /** See `MemberOptions`. */
+  readonly mustExist: boolean;
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
   /** Called for each entry before its delivery. */
@@ -47,9 +49,9 @@ export interface LogFollowerOptions {
  * watches for changes.
  *
  * A load reads the head of the log, and then the entries up to it in pages. If those entries were deleted, it first
- * reads the snapshot, which `SnapshotFinder` looks for if members keep snapshots on their own disks. A new load begins when a watch has ended, when entries are missing, or when the application is so
- * far behind that its waiting entries would fill the memory. Pages are read only as fast as the application handles
- * them.
+ * reads the snapshot, which `SnapshotFinder` looks for if members keep snapshots on their own disks. A new load begins
+ * when a watch has ended, when entries are missing, or when the application is so far behind that its waiting entries
+ * would fill the memory. Pages are read only as fast as the application handles them.
  *
  * All entries reach the application through `give`, whether they come from a page, the watch, or the leader's own
  * append. `give` drops entries that were delivered before.
@@ -69,8 +71,10 @@ export class LogFollower {
   readonly #waiting = new Map<number, number>();
   #waitingBytes = 0;
   #pageEntries = FIRST_PAGE_ENTRIES;
-  /** Whether it was reported that no member has the snapshot that this one needs. */
-  #isMissing = false;
+  /** The kind of obstacle to a snapshot that was last reported; `undefined` while this member has the state. */
+  #obstacle: "ownDisk" | "holders" | undefined;
+  /** The identities with which this member has tried to create the store. */
+  readonly #offeredIds = new Set<string>();
 
   constructor(options: LogFollowerOptions) {
     this.#options = options;
@@ -92,7 +96,8 @@ export class LogFollower {
       files,
       found: (way, result) => this.#found(way, result),
       unanswered: ({ message }) => this.#unmet("answers", message),
-      missing: (problem) => this.#missing(problem),
+      fetches: () => this.#patience?.searches(this.#output.now),
+      missing: (problem, isOwnDisk) => this.#missing(problem, isOwnDisk),
       answered: () => this.#patience?.met("answers"),
     });
   }
@@ -105,6 +110,11 @@ export class LogFollower {
   /** Whether changes in the store arrive here soon. */
   get isLive(): boolean {
     return this.#state.type === "watching" && this.#watch.isVerified;
+  }
+
+  /** Whether this member needs a snapshot, and has failed to get it. */
+  get lacksSnapshot(): boolean {
+    return this.#obstacle !== undefined;
   }
 
   /** Bytes of entries that the application has received and not applied. */
@@ -157,20 +167,34 @@ export class LogFollower {
   restored(): void {
     if (this.#state.type !== "restoring" || !this.#state.isAsked) return;
     const { snapshot, goal } = this.#state;
-    this.#patience?.met("snapshot");
+    this.#patience?.restored();
+    this.#obstacle = undefined;
     this.#known.committedIndex = snapshot.index;
     this.#known.appliedIndex = snapshot.index;
     this.#state = { type: "loading", goal, isAsking: false };
   }
 
-  /** Notes that another member sends its snapshot. */
+  /** Notes that the transfer of another member's snapshot advances. */
   fetching(): void {
-    this.#patience?.met("copy");
+    this.#patience?.advanced(this.#output.now);
   }
 
-  /** Notes that another member's snapshot is on this one's disk. `failure`: why it is not. */
-  fetched(failure?: string): void {
-    this.#finder?.fetched(failure);
+  /** Notes that another member's snapshot is on this one's disk. */
+  fetched(): void {
+    this.#finder?.fetched();
+  }
+
+  fetchFailed(failure: string, isOwnDisk: boolean): void {
+    this.#finder?.fetchFailed(failure, isOwnDisk);
+  }
+
+  /** Loads again after a file of this member could not be read. `isOwnDisk`: the file is still there. */
+  readFailed(failure: string, isOwnDisk: boolean): void {
+    if (this.#state.type !== "restoring") return;
+    // A damaged file has a report of its own. It ends a start only if every file that arrives is damaged too.
+    if (isOwnDisk) this.#missing(failure, true);
+    else this.#patience?.lacksSnapshot(failure, true, this.#output.now);
+    this.#pause(() => this.#look(), isOwnDisk ? limits.etcdCopyRetryMs : limits.etcdRetryPauseMs);
   }
 
   /**
@@ -227,14 +251,19 @@ export class LogFollower {
   }
 
   #open(): void {
-    const { transactions, hosts } = this.#options;
+    const { transactions, hosts, mustExist } = this.#options;
     const storeId = this.#options.newStoreId();
     const ownHosts = hosts.unwritten;
     const { mark } = this.#known;
+    this.#offeredIds.add(storeId);
     this.#ask(
-      transactions.create(storeId, ownHosts),
+      mustExist ? transactions.look(storeId) : transactions.create(storeId, ownHosts),
       () => this.#open(),
       (result) => {
+        const foundId = result.succeeded ? storeId : viewOf(result).storeId;
+        if (foundId === undefined && mustExist) throw noStore(transactions.keys.store);
+        // The answer to an earlier attempt may have been lost.
+        if (foundId !== undefined && this.#offeredIds.has(foundId)) this.#output.push({ type: "storeCreated" });
         if (!result.succeeded) {
           this.#located(result, mark);
           return;
@@ -288,20 +317,19 @@ export class LogFollower {
     }
   }
 
-  /** Notes that no member has the snapshot. Says so once if this member has started, because it then only waits. */
-  #missing(problem: string): void {
-    this.#unmet("copy", problem);
-    if (this.#patience !== undefined || this.#isMissing) return;
-    this.#isMissing = true;
-    this.#output.push({ type: "snapshotMissing", problem });
+  /** Notes that this member cannot get a snapshot at present, and reports it once. Throws if this ends the start. */
+  #missing(problem: string, isOwnDisk: boolean): void {
+    const obstacle = isOwnDisk ? "ownDisk" : "holders";
+    if (obstacle !== this.#obstacle) this.#output.push({ type: "snapshotMissing", problem });
+    this.#obstacle = obstacle;
+    this.#patience?.lacksSnapshot(problem, isOwnDisk, this.#output.now);
   }
 
   #found(way: FoundWay, result: TransactionResult): void {
     if (this.#state.type !== "finding") return;
-    this.#patience?.met("copy");
-    this.#isMissing = false;
     const goal: Goal = { index: viewOf(result).head ?? 0, revision: result.revision };
     if (way.type === "log") {
+      this.#obstacle = undefined;
       this.#state = { type: "loading", goal, isAsking: false };
       return;
     }
@@ -437,8 +465,8 @@ export class LogFollower {
     return this.#state.type === "pausing" ? this.#state.untilMs : undefined;
   }
 
-  #pause(then: () => void): void {
-    this.#state = { type: "pausing", untilMs: this.#output.now + limits.etcdRetryPauseMs, then };
+  #pause(then: () => void, pauseMs: number = limits.etcdRetryPauseMs): void {
+    this.#state = { type: "pausing", untilMs: this.#output.now + pauseMs, then };
   }
 }
 
@@ -459,6 +487,13 @@ type State =
       readonly goal: Goal;
       readonly isAsked: boolean;
     };
+
+function noStore(key: string): EngineError {
+  const problem = `etcd has no store (the key ${key} is missing), and mustExist is set`;
+  const advice =
+    "Restore etcd, or correct the endpoints or the prefix. To begin an empty service, start without mustExist";
+  return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
+}
 
 /** The memory that a waiting entry counts for. Empty entries count too, so that their number is limited. */
 export function heldBytesOf(payload: Uint8Array): number {

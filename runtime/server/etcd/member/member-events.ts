@@ -42,15 +42,7 @@ export type MemberEvent =
    * etcd has not answered for `limits.etcdPatienceMs`. The member loads again.
    */
   | { readonly type: "restoreFailed"; readonly failure: RequestFailure | undefined }
-  /** A snapshot of the application's state is on this member's disk, flushed and complete. */
-  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile }
-  /** The holder of the last `fetch` sends the snapshot. */
-  | { readonly type: "fetching" }
-  /** The last `fetch` has ended. `file`: the snapshot, flushed and complete. `failure`: the reason why there is none. */
-  | { readonly type: "fetched"; readonly file: SnapshotFile }
-  | { readonly type: "fetchFailed"; readonly failure: string }
-  /** A file is damaged, and was deleted. If it was to be restored, `restoreFailed` follows. */
-  | { readonly type: "fileLost"; readonly digest: string }
+  | DiskEvent
   /**
    * An error that no further attempt can correct: `onEntry` or `onSnapshot` threw, or a chunk is damaged. The member
    * ends with `fatal`, which carries the same error.
@@ -65,6 +57,28 @@ export type MemberEvent =
   | { readonly type: "handOver"; readonly timeoutMs: number }
   /** Refuse new requests, settle the present ones, resign, and report `stopped`. Repetitions change nothing. */
   | { readonly type: "stop" };
+
+/** An event about the snapshots on the members' own disks. */
+export type DiskEvent =
+  /** A snapshot of the application's state is on this member's disk, flushed and complete. */
+  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile }
+  /** The last `fetch` has got further than every earlier one since the application last restored a snapshot. */
+  | { readonly type: "fetching" }
+  /**
+   * The last `fetch` has ended. `file`: the snapshot, flushed and complete. `failure`: the reason why there is none.
+   * `isOwnDisk`: whether that reason is this member's disk, so that another holder would not help.
+   */
+  | { readonly type: "fetched"; readonly file: SnapshotFile }
+  | { readonly type: "fetchFailed"; readonly failure: string; readonly isOwnDisk: boolean }
+  /** A file is not on this member's disk, or it was damaged and is deleted. This can come at any time. */
+  | { readonly type: "fileLost"; readonly digest: string }
+  /**
+   * The file of the last `restore` cannot be read. `isOwnDisk`: it may be whole, but the system refuses, for example for
+   * want of descriptors. Otherwise `fileLost` has come before. The member loads again.
+   */
+  | { readonly type: "readFailed"; readonly failure: string; readonly isOwnDisk: boolean }
+  /** The outcome of a `probe`. `failure`: why the snapshot does not count. Each probe gets exactly one. */
+  | { readonly type: "probed"; readonly probeId: number; readonly failure: string | undefined };
 
 /**
  * An action that the shell performs for a member. The shell performs all effects of a step, in this order, before the
@@ -95,16 +109,30 @@ export type MemberEffect =
   | { readonly type: "deliver"; readonly entries: readonly Entry[] }
   /**
    * Read the chunks of this snapshot, in etcd or on this member's disk, and give it to the application, then report
-   * `restored`, `restoreFailed` or `broken`. No delivered entry is waiting at this point, and none is delivered before
-   * the answer.
+   * `restored`, `restoreFailed`, `readFailed` or `broken`. No delivered entry is waiting at this point, and none is
+   * delivered before the answer.
    */
   | { readonly type: "restore"; readonly snapshot: ClusterSnapshot | SnapshotFile }
-  /** Copy this snapshot from another member's disk to this one's, and report `fetched` or `fetchFailed`. */
-  | { readonly type: "fetch"; readonly copy: SnapshotCopy }
+  /**
+   * Copy this snapshot from another member's disk to this one's, and report `fetched` or `fetchFailed`. `promised`: the
+   * digest in this member's own record. Older snapshots may be deleted to make room.
+   */
+  | { readonly type: "fetch"; readonly copy: SnapshotCopy; readonly promised: string | undefined }
+  /**
+   * Ask the holder at its address whether it has this snapshot, and report `probed`. `isThorough`: the holder reads the
+   * whole file and compares its digests.
+   */
+  | { readonly type: "probe"; readonly probeId: number; readonly copy: SnapshotCopy; readonly isThorough: boolean }
+  /** Ask the application for a snapshot, because this member has lost its newest one. */
+  | { readonly type: "snapshotWanted" }
   /** Delete every complete snapshot of this store on this member's disk except these. The first one is promised. */
   | { readonly type: "keepFiles"; readonly digests: readonly string[] }
-  /** Report that this member is behind, and that no other one can give it the snapshot that it needs. */
+  /** Report that this member is behind, and cannot get the snapshot that it needs. */
   | { readonly type: "snapshotMissing"; readonly problem: string }
+  /** Report another problem that an operator should know of. */
+  | { readonly type: "engineProblem"; readonly problem: string }
+  /** Report that etcd had no store, and that this member has created an empty one. */
+  | { readonly type: "storeCreated" }
   /** Let etcd delete its history before this revision. */
   | { readonly type: "compact"; readonly revision: number }
   /**
@@ -160,6 +188,8 @@ export interface MemberOptions {
    * a store that was emptied between two attempts would get the same identity again.
    */
   readonly newStoreId: () => string;
+  /** Whether the start fails if etcd has no store. Default: the member creates one. */
+  readonly mustExist?: boolean | undefined;
   /** Returns random numbers from 0 up to 1, for elections. */
   readonly random: () => number;
   /** Given if this member keeps snapshots on its own disk. */

@@ -1,4 +1,5 @@
 import type { RequestFailure, Transaction, TransactionResult } from "../client/etcd-api.ts";
+import type { SnapshotCopy } from "../store/copy-records.ts";
 import type { MemberEffect, MemberEvent } from "./member-events.ts";
 
 /** The outcome of a call. */
@@ -12,8 +13,11 @@ export class MemberOutput {
   now = 0;
   /** Time limit for one attempt. */
   readonly attemptTimeoutMs: number;
+  /** When etcd last refused a write for want of space; `undefined` if it has taken one since. */
+  fullAtMs: number | undefined;
   #effects: MemberEffect[] = [];
-  readonly #calls = new Map<number, { readonly rotation: number; readonly reply: (reply: Reply) => void }>();
+  readonly #calls = new Map<number, Call>();
+  readonly #probes = new Map<number, (failure: string | undefined) => void>();
   #lastCallId = 0;
   /** Number of changes to another endpoint. It ensures that calls which fail together cause only one change. */
   #rotation = 0;
@@ -37,8 +41,21 @@ export class MemberOutput {
   call(transaction: Transaction, reply: (reply: Reply) => void): void {
     this.#lastCallId += 1;
     const callId = this.#lastCallId;
-    this.#calls.set(callId, { rotation: this.#rotation, reply });
+    this.#calls.set(callId, { transaction, rotation: this.#rotation, reply });
     this.push({ type: "call", callId, transaction, timeoutMs: this.attemptTimeoutMs });
+  }
+
+  /** Asks a member whether it has the snapshot that it promises. `reply` is called once, in a later step. */
+  probe(copy: SnapshotCopy, isThorough: boolean, reply: (failure: string | undefined) => void): void {
+    this.#lastCallId += 1;
+    this.#probes.set(this.#lastCallId, reply);
+    this.push({ type: "probe", probeId: this.#lastCallId, copy, isThorough });
+  }
+
+  probed(probeId: number, failure: string | undefined): void {
+    const reply = this.#probes.get(probeId);
+    this.#probes.delete(probeId);
+    reply?.(failure);
   }
 
   /** Drops all calls, because their answers are no longer needed. */
@@ -55,6 +72,17 @@ export class MemberOutput {
       this.#rotation += 1;
       this.push({ type: "rotate", of: "calls" });
     }
+    if (event.type === "failed") {
+      if (event.failure.reason === "noSpace") this.fullAtMs = this.now;
+    } else if (this.fullAtMs !== undefined && call.transaction.success.some(({ type }) => type === "put")) {
+      this.fullAtMs = undefined;
+    }
     call.reply(event);
   }
+}
+
+interface Call {
+  readonly transaction: Transaction;
+  readonly rotation: number;
+  readonly reply: (reply: Reply) => void;
 }

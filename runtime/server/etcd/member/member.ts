@@ -9,9 +9,9 @@ import { HandOver } from "./hand-over.ts";
 import { type KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LeaderElection } from "./leader-election.ts";
 import { LogAppender } from "./log-appender.ts";
-import { LogCutter } from "./log-cutter.ts";
+import { type Lack, LogCutter } from "./log-cutter.ts";
 import { heldBytesOf, LogFollower } from "./log-follower.ts";
-import type { MemberEffect, MemberEvent, MemberOptions } from "./member-events.ts";
+import type { DiskEvent, MemberEffect, MemberEvent, MemberOptions } from "./member-events.ts";
 import { MemberName } from "./member-name.ts";
 import { MemberOutput } from "./member-output.ts";
 import { ReadBarriers } from "./read-barriers.ts";
@@ -74,6 +74,7 @@ export class Member {
       files,
       fileFound: (file, formerIndex) => this.#keeper?.has(file, formerIndex),
       newStoreId: options.newStoreId,
+      mustExist: options.mustExist === true,
       committed: (entry) => this.#committed(entry),
       leaderWritten: (keyValue) => this.#leaderWritten(keyValue),
       nameWritten: (keyValue) => this.#name.written(keyValue),
@@ -114,9 +115,19 @@ export class Member {
     return this.#election.leading;
   }
 
-  /** Whether this leader cannot delete entries, because fewer than two members have a snapshot of their own. */
-  get lacksCopies(): boolean {
-    return this.#cutter?.lacksCopies === true;
+  /** Given if this leader cannot delete entries, because too few members have a snapshot of their own. */
+  get lackOfCopies(): Lack | undefined {
+    return this.#cutter?.lack;
+  }
+
+  /** Whether this member needs a snapshot, and has failed to get it. */
+  get lacksSnapshot(): boolean {
+    return this.#follower.lacksSnapshot;
+  }
+
+  /** Whether etcd refuses writes for want of space. A follower learns this by its claims, when heartbeats stop. */
+  get isStorageFull(): boolean {
+    return this.#output.fullAtMs !== undefined;
   }
 
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
@@ -169,6 +180,7 @@ export class Member {
         this.#output.replied(event);
         return;
       case "watched":
+        if (event.events.length > 0) this.#output.fullAtMs = undefined;
         this.#follower.watched(event.watchId, event.events);
         return;
       case "progress":
@@ -189,22 +201,6 @@ export class Member {
       case "restoreFailed":
         this.#follower.restoreFailed(event.failure);
         return;
-      case "snapshotWritten":
-        this.#keeper?.has(event.file);
-        return;
-      case "fetching":
-        this.#follower.fetching();
-        return;
-      case "fetched":
-        this.#keeper?.fetched(event.file);
-        this.#follower.fetched();
-        return;
-      case "fetchFailed":
-        this.#follower.fetched(event.failure);
-        return;
-      case "fileLost":
-        this.#keeper?.lost(event.digest);
-        return;
       case "broken":
         this.#fail(event.error);
         return;
@@ -217,6 +213,35 @@ export class Member {
         if (this.#state === "new") this.#stopped();
         else if (this.#state === "running") this.#state = "stopping";
         this.#handOver?.end(undefined);
+        return;
+      default:
+        this.#handleDisk(event);
+    }
+  }
+
+  #handleDisk(event: DiskEvent): void {
+    switch (event.type) {
+      case "snapshotWritten":
+        this.#keeper?.has(event.file);
+        return;
+      case "fetching":
+        this.#follower.fetching();
+        return;
+      case "fetched":
+        this.#keeper?.fetched(event.file);
+        this.#follower.fetched();
+        return;
+      case "fetchFailed":
+        this.#follower.fetchFailed(event.failure, event.isOwnDisk);
+        return;
+      case "fileLost":
+        this.#keeper?.lost(event.digest);
+        return;
+      case "readFailed":
+        this.#follower.readFailed(event.failure, event.isOwnDisk);
+        return;
+      case "probed":
+        this.#output.probed(event.probeId, event.failure);
     }
   }
 
@@ -334,7 +359,9 @@ export class Member {
    * of neither. By then a new leader would have been visible.
    */
   get #leaderSilentAtMs(): number {
-    return this.#known.signAtMs + SILENT_TIMEOUTS * this.#options.electionTimeoutMs;
+    // A full store takes no heartbeats and no claims, so the silence says nothing, and the leader stays.
+    const signAtMs = Math.max(this.#known.signAtMs, this.#output.fullAtMs ?? 0);
+    return signAtMs + SILENT_TIMEOUTS * this.#options.electionTimeoutMs;
   }
 
   #announce(): void {

@@ -18,14 +18,16 @@ export interface SnapshotFinderOptions {
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
   /** Called when the member can load a snapshot, or continue with the log. */
   readonly found: (way: FoundWay, result: TransactionResult) => void;
-  /** Called when no member that can be reached has the snapshot. The search continues. */
-  readonly missing: (problem: string) => void;
+  /** Called when a fetch begins. */
+  readonly fetches: () => void;
+  /** Called when no member can give the snapshot, or when this one's disk cannot take it. The search continues. */
+  readonly missing: (problem: string, isOwnDisk: boolean) => void;
   readonly unanswered: (failure: RequestFailure) => void;
   readonly answered: () => void;
 }
 
 /** A way that ends the search. */
-export type FoundWay = Exclude<Way, { readonly type: "fetch" | "correct" | "none" }>;
+export type FoundWay = Exclude<Way, { readonly type: "fetch" | "announce" | "correct" | "none" }>;
 
 /**
  * Finds the state before the log that is left, on a member that keeps snapshots on its own disk. The snapshot is there
@@ -33,11 +35,13 @@ export type FoundWay = Exclude<Way, { readonly type: "fetch" | "correct" | "none
  */
 export class SnapshotFinder {
   readonly #options: SnapshotFinderOptions;
-  readonly #avoided = new Set<string>();
+  /** The holders that have failed since all were last asked, with the reason. */
+  readonly #avoided = new Map<string, string>();
+  /** The holders whose failure was reported during this search. */
+  readonly #reported = new Set<string>();
   #state: "off" | "asking" | "fetching" | { readonly untilMs: number } = "off";
-  /** The member whose copy is fetched, and why the last attempt has failed. */
+  /** The member whose copy is fetched. */
   #holder = "";
-  #failure = "";
 
   constructor(options: SnapshotFinderOptions) {
     this.#options = options;
@@ -60,16 +64,25 @@ export class SnapshotFinder {
     if (typeof this.#state === "object" && this.#options.output.now >= this.#state.untilMs) this.begin();
   }
 
-  /** Notes that the last `fetch` has ended. `failure`: why there is no new file. */
-  fetched(failure: string | undefined): void {
+  /** Notes that the last `fetch` has brought the snapshot. */
+  fetched(): void {
     if (this.#state !== "fetching") return;
-    if (failure === undefined) {
-      this.#avoided.clear();
-      this.begin();
+    this.#avoided.clear();
+    this.begin();
+  }
+
+  /** Notes that the last `fetch` has failed, because of the holder or of this member's own disk. */
+  fetchFailed(failure: string, isOwnDisk: boolean): void {
+    if (this.#state !== "fetching") return;
+    const problem = `the snapshot of member ${this.#holder} cannot be fetched: ${failure}`;
+    if (isOwnDisk) {
+      this.#options.missing(problem, true);
+      this.#pause(limits.etcdCopyRetryMs);
       return;
     }
-    this.#avoided.add(this.#holder);
-    this.#failure = ` (${failure})`;
+    if (!this.#reported.has(this.#holder)) this.#options.output.push({ type: "engineProblem", problem });
+    this.#reported.add(this.#holder);
+    this.#avoided.set(this.#holder, failure);
     this.#pause();
   }
 
@@ -82,25 +95,37 @@ export class SnapshotFinder {
     const grounds = { view, copies, memberId, files: files.values(), committedIndex, avoided: this.#avoided };
     const way = wayToState(grounds);
     switch (way.type) {
+      case "announce":
       case "correct": {
         this.#state = "asking";
-        const write = transactions.writeCopy(storeId, memberId, way.revision, way.record);
-        output.call(write, (reply) => this.#whenAnswered(reply, () => this.begin()));
+        const write =
+          way.type === "correct"
+            ? transactions.writeCopy(storeId, memberId, way.revision, way.record)
+            : transactions.announceFetch(storeId, memberId, way.revision, way.index);
+        output.call(write, (reply) =>
+          this.#whenAnswered(reply, ({ succeeded }) => {
+            if (succeeded && way.type === "correct")
+              output.push({ type: "engineProblem", problem: absence(way.record) });
+            this.begin();
+          }),
+        );
         return;
       }
       case "fetch":
         this.#state = "fetching";
         this.#holder = way.from.memberId;
-        output.push({ type: "fetch", copy: way.from.record });
+        this.#options.fetches();
+        output.push({ type: "fetch", copy: way.from.record, promised: way.promised });
         return;
       case "none":
         // Holders may have come back, so all are asked again.
         this.#avoided.clear();
-        missing(`${way.problem}${this.#failure}`);
+        missing(way.problem, false);
         this.#pause(limits.etcdCopyRetryMs);
         return;
       default:
         this.#state = "off";
+        this.#reported.clear();
         found(way, result);
     }
   }
@@ -118,4 +143,8 @@ export class SnapshotFinder {
   #pause(pauseMs: number = limits.etcdRetryPauseMs): void {
     this.#state = { untilMs: this.#options.output.now + pauseMs };
   }
+}
+
+function absence({ index }: SnapshotFile): string {
+  return `this member has promised a snapshot of entry ${index}, which is no longer in its directory; check the disk, and that it is mounted`;
 }

@@ -1,8 +1,16 @@
+import type { Transaction, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
-import { copiesOf, type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
+import {
+  copiesOf,
+  type SeenCopy,
+  type StoreTransactions,
+  type StoreView,
+  viewOf,
+} from "../store/store-transactions.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import type { MemberOutput } from "./member-output.ts";
+import { correctionOf, ownRecord } from "./snapshot-search.ts";
 
 /** Options of `SnapshotKeeper`. */
 export interface SnapshotKeeperOptions {
@@ -23,6 +31,10 @@ export interface SnapshotKeeperOptions {
  *
  * A snapshot is promised when the application has applied a later entry. So every snapshot that is loaded is followed by
  * an entry, from which the state machine's time continues.
+ *
+ * If the promised file is lost, the promise is withdrawn, and the application is asked for a new snapshot. The digest
+ * stays in etcd until a newer snapshot is promised, because the file may come back, for example with a volume that was
+ * not mounted. If an older snapshot is promised first, the digest moves to the key for a displaced snapshot.
  */
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions;
@@ -31,6 +43,10 @@ export class SnapshotKeeper {
   #promised: Promised | undefined;
   /** The revision of this member's record, as far as it is known. */
   #revision = 0;
+  /** The snapshots that this member's records name at that revision. */
+  #recorded: readonly SnapshotCopy[] = [];
+  /** Whether the record may promise a file that is lost. */
+  #isDoubted = false;
   #isWriting = false;
   #retryAtMs = 0;
 
@@ -39,7 +55,7 @@ export class SnapshotKeeper {
   }
 
   get nextDeadline(): number | undefined {
-    return this.#isDue ? this.#retryAtMs : undefined;
+    return !this.#isWriting && (this.#isDoubted || this.#due !== undefined) ? this.#retryAtMs : undefined;
   }
 
   /** Notes a file that was written and flushed, and is not damaged. `formerIndex`: default is the promised file's. */
@@ -56,45 +72,84 @@ export class SnapshotKeeper {
     this.#options.files.set(file.digest, file);
   }
 
-  /** Notes that a file is damaged, and was deleted. */
+  /** Notes that a file is not on the disk. */
   lost(digest: string): void {
-    this.#options.files.delete(digest);
+    const { files, output } = this.#options;
+    files.delete(digest);
+    this.#isDoubted = true;
+    if ((this.#next ?? this.#promised)?.file.digest === digest) output.push({ type: "snapshotWanted" });
     if (this.#next?.file.digest === digest) this.#next = undefined;
     if (this.#promised?.file.digest === digest) this.#promised = undefined;
   }
 
-  /** Writes the promise that is due. Call this only while this member has its name. */
+  /** Writes the record that is due. Call this only while this member has its name. */
   tick(): void {
-    const next = this.#next;
-    const { output, known, transactions, memberId, place, viewed } = this.#options;
-    if (next === undefined || !this.#isDue || output.now < this.#retryAtMs) return;
-    this.#isWriting = true;
+    if (this.#isWriting || this.#options.output.now < this.#retryAtMs) return;
+    const next = this.#due;
+    if (next !== undefined) this.#promise(next);
+    else if (this.#isDoubted) this.#withdraw();
+  }
+
+  get #due(): Promised | undefined {
+    const isDue = this.#next !== undefined && this.#options.known.appliedIndex > this.#next.file.index;
+    return isDue ? this.#next : undefined;
+  }
+
+  #promise(next: Promised): void {
+    const { known, transactions, memberId, place } = this.#options;
     const record: SnapshotCopy = { type: "copy", ...next.file, formerIndex: next.formerIndex, isLost: false, place };
+    const [newer] = this.#recorded
+      .filter(({ index, digest }) => index >= record.index && digest !== record.digest)
+      .toSorted((one, other) => other.index - one.index);
+    const displaced = newer && { ...newer, isLost: true };
     const { mark, storeId = "" } = known;
-    output.call(transactions.writeCopy(storeId, memberId, this.#revision, record), (reply) => {
-      this.#isWriting = false;
-      if (reply.type === "failed") {
-        this.#retryAtMs = output.now + limits.etcdCopyRetryMs;
+    this.#ask(transactions.promiseCopy(storeId, memberId, this.#revision, record, displaced), (result) => {
+      if (!result.succeeded) {
+        this.#read(result, mark);
         return;
       }
-      const { result } = reply;
-      if (result.succeeded) {
-        this.#wrote(next, result.revision);
-        return;
-      }
-      viewed(viewOf(result), mark);
-      const own = copiesOf(result, transactions.keys).find((copy) => copy.memberId === memberId);
-      this.#revision = own?.revision ?? 0;
+      this.#recorded = displaced === undefined ? [record] : [record, displaced];
+      this.#wrote(next, result.revision);
     });
   }
 
-  get #isDue(): boolean {
-    return !this.#isWriting && this.#next !== undefined && this.#options.known.appliedIndex > this.#next.file.index;
+  /** Reads the record, because a promise whose answer was lost may have taken effect, and corrects it. */
+  #withdraw(): void {
+    const { known, transactions, memberId, files } = this.#options;
+    const { mark, storeId = "" } = known;
+    this.#ask(transactions.lookAtCopies(storeId), (result) => {
+      const correction = correctionOf(this.#read(result, mark), [...files.values()]);
+      // The doubt remains after the correction, until the next look has shown it.
+      if (correction === undefined) this.#isDoubted = false;
+      else this.#ask(transactions.writeCopy(storeId, memberId, correction.revision, correction.record), () => {});
+    });
+  }
+
+  /** Notes this member's records in an answer, and returns the main one. */
+  #read(result: TransactionResult, mark: KnowledgeMark): SeenCopy | undefined {
+    const { transactions, memberId, viewed } = this.#options;
+    viewed(viewOf(result), mark);
+    const copies = copiesOf(result, transactions.keys).filter((copy) => copy.memberId === memberId);
+    const own = ownRecord(copies, memberId);
+    this.#revision = own?.revision ?? 0;
+    this.#recorded = copies.flatMap(({ record }) => (record.type === "copy" ? [record] : []));
+    return own;
+  }
+
+  #ask(transaction: Transaction, then: (result: TransactionResult) => void): void {
+    const { output } = this.#options;
+    this.#isWriting = true;
+    output.call(transaction, (reply) => {
+      this.#isWriting = false;
+      if (reply.type === "answered") then(reply.result);
+      else this.#retryAtMs = output.now + limits.etcdCopyRetryMs;
+    });
   }
 
   #wrote(promised: Promised, revision: number): void {
     this.#revision = revision;
-    this.#promised = promised;
+    // The file may have been lost while the promise was under way.
+    this.#promised = this.#options.files.has(promised.file.digest) ? promised : undefined;
     if (this.#next === promised) this.#next = undefined;
     this.#keep();
   }

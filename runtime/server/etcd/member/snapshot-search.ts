@@ -1,4 +1,4 @@
-import type { SnapshotCopy, SnapshotFetch, SnapshotFile } from "../store/copy-records.ts";
+import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 import { goneIndexOf, type SeenCopy, type SeenSnapshot, type StoreView } from "../store/store-transactions.ts";
 
 /** What a member knows when it looks for the state before the log that is left. */
@@ -10,8 +10,8 @@ export interface SearchGrounds {
   readonly files: Iterable<SnapshotFile>;
   /** Index of the newest entry that this member has received. */
   readonly committedIndex: number;
-  /** Members whose copy could not be fetched. */
-  readonly avoided: ReadonlySet<string>;
+  /** Members whose copy could not be fetched, with the reason. */
+  readonly avoided: ReadonlyMap<string, string>;
 }
 
 /** A snapshot on a member's disk that is complete. */
@@ -26,10 +26,12 @@ export type Way =
   | { readonly type: "etcd"; readonly snapshot: SeenSnapshot }
   /** Load a file of this member's disk. */
   | { readonly type: "file"; readonly file: SnapshotFile; readonly formerIndex: number }
-  /** Fetch the snapshot of another member. */
-  | { readonly type: "fetch"; readonly from: HeldCopy }
+  /** Fetch the snapshot of another member. `promised`: the digest in this member's own record. */
+  | { readonly type: "fetch"; readonly from: HeldCopy; readonly promised: string | undefined }
+  /** Record first that this member fetches the snapshot of entry `index`. `revision`: that of its own record. */
+  | { readonly type: "announce"; readonly revision: number; readonly index: number }
   /** Replace the record about this member's own snapshot first, because it is not true. */
-  | { readonly type: "correct"; readonly revision: number; readonly record: SnapshotCopy | SnapshotFetch }
+  | { readonly type: "correct"; readonly revision: number; readonly record: SnapshotCopy }
   /** No member that can be reached has a snapshot that the log continues. */
   | { readonly type: "none"; readonly problem: string };
 
@@ -41,10 +43,9 @@ export function wayToState(grounds: SearchGrounds): Way {
   const { view, copies, memberId, committedIndex } = grounds;
   const goneIndex = goneIndexOf(view);
   const files = [...grounds.files];
-  const own = copies.find((copy) => copy.memberId === memberId);
-  if (own?.record.type === "copy" && !own.record.isLost && !files.some(({ digest }) => isCopyOf(own, digest))) {
-    return { type: "correct", revision: own.revision, record: { ...own.record, isLost: true } };
-  }
+  const own = ownRecord(copies, memberId);
+  const correction = correctionOf(own, files);
+  if (correction !== undefined) return correction;
   if (committedIndex > 0 && committedIndex >= goneIndex) return { type: "log" };
 
   const [file] = files
@@ -64,7 +65,8 @@ export function wayToState(grounds: SearchGrounds): Way {
 function wayToOthers(grounds: SearchGrounds, goneIndex: number, own: SeenCopy | undefined): Way {
   const { view, copies, memberId, avoided } = grounds;
   const holders = usableCopies(copies, goneIndex).filter((copy) => copy.memberId !== memberId);
-  const begunIndex = own?.record.type === "fetch" ? own.record.index : undefined;
+  const begunIndex = copies.find((copy) => copy.memberId === memberId && copy.isBeside && copy.record.type === "fetch")
+    ?.record.index;
   // A snapshot that is partly fetched comes first. The leader has enough to do, so it comes last.
   const rank = ({ memberId: holderId, record }: SeenCopy) =>
     record.index === begunIndex ? 0 : holderId === view.leader?.memberId ? 2 : 1;
@@ -73,14 +75,34 @@ function wayToOthers(grounds: SearchGrounds, goneIndex: number, own: SeenCopy | 
     .toSorted((one, other) => rank(one) - rank(other) || other.record.index - one.record.index);
   if (from === undefined) {
     const had = copies.filter(({ record }) => record.type === "copy" && record.isLost && record.index >= goneIndex);
-    const lost = `the members that had one have lost it: ${had.map((copy) => copy.memberId).join(", ")}`;
-    const reached = holders.map((holder) => `${holder.memberId} at ${holder.record.place.address}`).join(", ");
-    const reason = holders.length === 0 ? lost : `the members that have one do not answer: ${reached}`;
+    const lost = `these members have lost theirs: ${[...new Set(had.map((copy) => copy.memberId))].join(", ")}`;
+    const failures = holders.map((holder) => `${holder.memberId} (${avoided.get(holder.memberId)})`).join(", ");
+    const reasons = [
+      ...(holders.length > 0 ? [`these members have one but cannot give it: ${failures}`] : []),
+      ...(had.length > 0 ? [lost] : []),
+    ];
+    const reason = reasons.length > 0 ? reasons.join("; ") : "etcd names no member that has one";
     return { type: "none", problem: `the log begins after a snapshot of entry ${goneIndex}, and ${reason}` };
   }
   const { index } = from.record;
-  if (index === begunIndex) return { type: "fetch", from };
-  return { type: "correct", revision: own?.revision ?? 0, record: { type: "fetch", index } };
+  if (index !== begunIndex) return { type: "announce", revision: own?.revision ?? 0, index };
+  return { type: "fetch", from, promised: own?.record.type === "copy" ? own.record.digest : undefined };
+}
+
+/** The record under a member's main key. */
+export function ownRecord(copies: readonly SeenCopy[], memberId: string): SeenCopy | undefined {
+  return copies.find((copy) => copy.memberId === memberId && !copy.isBeside);
+}
+
+/** The record that withdraws a member's promise, if the member lacks the file. The digest remains in it. */
+export function correctionOf(
+  own: SeenCopy | undefined,
+  files: readonly SnapshotFile[],
+): (Way & { readonly type: "correct" }) | undefined {
+  if (own?.record.type === "copy" && !own.record.isLost && !files.some(({ digest }) => isCopyOf(own, digest))) {
+    return { type: "correct", revision: own.revision, record: { ...own.record, isLost: true } };
+  }
+  return undefined;
 }
 
 /** The complete snapshots that the log continues. */

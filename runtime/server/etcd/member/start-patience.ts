@@ -1,18 +1,45 @@
 import { EngineError } from "../../consensus.ts";
 import { limits } from "../limits.ts";
 
-/**
- * A service that a start needs: answers of etcd, a watch that shows the store, the chunks of a snapshot in etcd, or a
- * member with a copy of a snapshot.
- */
-export type Need = "answers" | "watch" | "snapshot" | "copy";
+/** A service of etcd that a start needs: answers, a watch that shows the store, or the chunks of a snapshot. */
+export type Need = "answers" | "watch" | "snapshot";
 
 /**
- * Ends a start that waits too long for etcd. Each need has its own clock, which begins with the first failure since the
- * need was last met. So a long log and a slow application do not count as failures.
+ * Ends a start that waits too long. Each need has its own clock, which begins with the first failure since the need was
+ * last met. So a long log and a slow application do not count as failures.
+ *
+ * The search for a snapshot on the members' disks has a clock too, which only progress sets back. It is read when an
+ * attempt has failed, so it never ends a transfer that works.
  */
 export class StartPatience {
   readonly #unmet = new Map<Need, { readonly sinceMs: number; readonly message: string }>();
+  /** When the search for a snapshot began, or last advanced. */
+  #advancedAtMs: number | undefined;
+
+  /** Notes an attempt to get a snapshot. */
+  searches(nowMs: number): void {
+    this.#advancedAtMs ??= nowMs;
+  }
+
+  /** Notes that a transfer has got further than all before it. */
+  advanced(nowMs: number): void {
+    this.#advancedAtMs = nowMs;
+  }
+
+  /** Notes that the application has restored a snapshot. */
+  restored(): void {
+    this.met("snapshot");
+    this.#advancedAtMs = undefined;
+  }
+
+  /** Notes that there is no way to a snapshot at present. Throws an `EngineError` if the time is over. */
+  lacksSnapshot(problem: string, isOwnDisk: boolean, nowMs: number): void {
+    this.searches(nowMs);
+    if (nowMs - (this.#advancedAtMs ?? nowMs) < limits.etcdStartTimeoutMs) return;
+    if (isOwnDisk) throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", problem);
+    const advice = "Start one of these members, or copy the files of its directory, or of a backup, into this member's";
+    throw new EngineError("ERR_SNAPSHOT_MISSING", `${problem}. ${advice}`);
+  }
 
   /** Notes that a need is not met, with the reason. `sinceMs`: when that began, unless an earlier failure was noted. */
   unmet(need: Need, message: string, sinceMs: number): void {
@@ -33,12 +60,6 @@ export class StartPatience {
   check(nowMs: number): void {
     const { endsAtMs } = this;
     if (endsAtMs === undefined || nowMs < endsAtMs) return;
-    const missingCopy = this.#unmet.get("copy");
-    if (missingCopy !== undefined) {
-      const advice =
-        "Start one of these members, or copy the files of its directory, or of a backup, into this member's";
-      throw new EngineError("ERR_SNAPSHOT_MISSING", `${missingCopy.message}. ${advice}`);
-    }
     const reasons = [...this.#unmet.values()].map(({ message }) => message).join("; ");
     const problem = `etcd has kept the start waiting for ${limits.etcdStartTimeoutMs} ms: ${reasons}`;
     throw new EngineError("ERR_STORE_UNAVAILABLE", `${problem}. A majority of its members must run`);

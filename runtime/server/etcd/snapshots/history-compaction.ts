@@ -1,6 +1,6 @@
+import type { EngineReport } from "../../../protocol/server/engine-report.ts";
 import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { limits } from "../limits.ts";
-import type { EtcdEngineReport } from "../options.ts";
 
 /** The client's function that compacts etcd's history. */
 export interface CompactionClient {
@@ -14,10 +14,10 @@ export interface CompactionClient {
  */
 export class HistoryCompaction {
   readonly #client: CompactionClient;
-  readonly #onReport: (report: EtcdEngineReport) => void;
+  readonly #onReport: (report: EngineReport) => void;
   #isDenied = false;
 
-  constructor(client: CompactionClient, onReport: (report: EtcdEngineReport) => void) {
+  constructor(client: CompactionClient, onReport: (report: EngineReport) => void) {
     this.#client = client;
     this.#onReport = onReport;
   }

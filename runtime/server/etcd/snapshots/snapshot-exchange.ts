@@ -14,14 +14,24 @@ import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { hostOf, portOf, withPort } from "../client/addresses.ts";
 import { limits } from "../limits.ts";
 import type { CheckedSnapshotOptions } from "../options.ts";
 import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
-import type { SnapshotFiles } from "./snapshot-files.ts";
+import {
+  codeOf,
+  DamagedSnapshotError,
+  digestOf,
+  type Progressed,
+  type SnapshotFiles,
+  TransferError,
+} from "./snapshot-files.ts";
 
 /**
  * Gives this member's snapshots to the others, and gets theirs, by HTTP. `GET /<digest>/manifest` returns a snapshot's
- * description, and `GET /<digest>/parts` its file, with `Range` from a position on.
+ * description, and `GET /<digest>/parts` its file, with `Range` from a position on. Before a holder returns a manifest, it
+ * checks that the files are unchanged. With `Cache-Control: no-cache` it reads them whole, and sends `102 Processing`
+ * meanwhile. Earlier versions answer at once, without these checks.
  *
  * The record about a snapshot in etcd has a secret and the digest of the holder's certificate. A request proves the secret
  * by an HMAC of what it asks for, and is sent only to a server with that certificate. So exactly the members that can read
@@ -30,9 +40,11 @@ import type { SnapshotFiles } from "./snapshot-files.ts";
 export class SnapshotExchange {
   readonly place: CopyPlace;
   readonly #server: Server;
+  readonly #sockets: ReadonlySet<Socket>;
 
-  private constructor(server: Server, place: CopyPlace) {
+  private constructor(server: Server, sockets: ReadonlySet<Socket>, place: CopyPlace) {
     this.#server = server;
+    this.#sockets = sockets;
     this.place = place;
   }
 
@@ -40,37 +52,64 @@ export class SnapshotExchange {
   static async listen({ address, identity }: CheckedSnapshotOptions, files: SnapshotFiles): Promise<SnapshotExchange> {
     const secret = randomBytes(32);
     const answer: RequestListener = (asked, response) => {
-      // The connection of a member that has gone away, or a file that was deleted meanwhile, ends the answer.
-      respond(asked, response, files, secret).catch(() => response.destroy());
+      respond(asked, response, files, secret).catch((error: unknown) => {
+        if (response.headersSent) response.destroy();
+        else response.writeHead(503, codeOf(error)).end();
+      });
     };
-    const server = identity === undefined ? createServer(answer) : createTlsServer({ ...identity }, answer);
+    const handshakeTimeout = limits.etcdFetchSilenceMaxMs;
+    const server =
+      identity === undefined ? createServer(answer) : createTlsServer({ ...identity, handshakeTimeout }, answer);
     server.setTimeout(limits.etcdFetchSilenceMaxMs);
-    const url = new URL(address);
-    url.port = String(await listening(server, url));
+    // Node's own list of connections lacks those that are still in the handshake of TLS, which would delay `close`.
+    const sockets = new Set<Socket>();
+    server.on("connection", (socket: Socket) => {
+      sockets.add(socket);
+      socket.on("error", () => socket.destroy());
+      socket.once("close", () => sockets.delete(socket));
+    });
+    const port = await listening(server, address);
     const certificate = identity && fingerprintOf(new X509Certificate(identity.cert).fingerprint256);
-    return new SnapshotExchange(server, { address: url.origin, certificate, secret });
+    return new SnapshotExchange(server, sockets, { address: withPort(new URL(address), port), certificate, secret });
   }
 
   async close(): Promise<void> {
-    this.#server.closeAllConnections();
-    await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    for (const socket of this.#sockets) socket.destroy();
+    await closed;
   }
 }
 
 /**
- * Copies another member's snapshot into `files`. Rejects if the holder fails or `signal` ends the attempt. `begun`: called
- * when the holder has answered.
+ * Copies another member's snapshot into `files`. Rejects with `TransferError` or `DamagedSnapshotError` if the holder fails
+ * or `signal` ends the attempt, and with the system's error if this member's disk fails.
  */
 export async function fetchSnapshot(
-  { digest, place }: SnapshotCopy,
+  copy: SnapshotCopy,
   files: SnapshotFiles,
   signal: AbortSignal,
-  begun: () => void = () => {},
+  progressed?: Progressed,
 ): Promise<SnapshotFile> {
-  const manifest: Uint8Array[] = [];
-  for await (const bytes of get(place, `/${digest}/manifest`, 0, signal)) manifest.push(bytes);
-  begun();
-  return files.copy(digest, Buffer.concat(manifest), (offset) => get(place, `/${digest}/parts`, offset, signal));
+  const { digest, place } = copy;
+  try {
+    const manifest = await bodyOf(get(place, `/${digest}/manifest`, {}, signal));
+    const partsFrom = (offset: number) => get(place, `/${digest}/parts`, { offset }, signal);
+    return await files.copy(digest, manifest, partsFrom, progressed);
+  } catch (error) {
+    if (!(error instanceof DamagedSnapshotError)) throw error;
+    // The holder has the state in its memory. It writes a new snapshot once it has found the damage itself.
+    await probeSnapshot(copy, true, signal).catch(() => {});
+    throw new DamagedSnapshotError(`${place.address} has sent a damaged snapshot: ${error.message}`, { cause: error });
+  }
+}
+
+/** Resolves if the holder can give this snapshot. `isThorough`: it reads the whole file first. */
+export async function probeSnapshot(copy: SnapshotCopy, isThorough: boolean, signal: AbortSignal): Promise<void> {
+  const { digest, byteLength, place } = copy;
+  const manifest = await bodyOf(get(place, `/${digest}/manifest`, { isThorough }, signal));
+  if (digestOf(manifest) !== digest) throw new DamagedSnapshotError(`${place.address} has sent a damaged manifest`);
+  // An earlier version checks nothing itself. The last byte shows at least that its file is there, and not cut short.
+  if (byteLength > 0) await bodyOf(get(place, `/${digest}/parts`, { offset: byteLength - 1 }, signal));
 }
 
 async function respond(
@@ -87,9 +126,14 @@ async function respond(
     response.writeHead(401).end();
     return;
   }
-  const [, digest = "", what] = /^\/([0-9a-f]{64})\/(manifest|parts)$/.exec(url) ?? [];
-  if (method !== "GET" || !files.has(digest)) {
+  const [, digest, what] = /^\/([0-9a-f]{64})\/(manifest|parts)$/.exec(url) ?? [];
+  if (method !== "GET" || digest === undefined) {
     response.writeHead(404).end();
+    return;
+  }
+  const isThorough = headers["cache-control"] === "no-cache";
+  if (!(await files.check(digest, isThorough, signsOfLife(response)))) {
+    response.writeHead(404, "the snapshot is gone or damaged").end();
     return;
   }
   if (what === "manifest") {
@@ -107,46 +151,86 @@ async function respond(
   await pipeline(createReadStream(path, { start }), response);
 }
 
-async function* get(place: CopyPlace, path: string, offset: number, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+/** Keeps a request alive as long as the check of a file advances, and ends the check when nobody waits for it. */
+function signsOfLife(response: ServerResponse): Progressed {
+  return () => {
+    if (response.destroyed) throw new Error("the member that has asked is gone");
+    response.writeProcessing();
+  };
+}
+
+/** Yields the body of an answer. Throws only `TransferError`, which names the address. */
+async function* get(
+  place: CopyPlace,
+  path: string,
+  { offset = 0, isThorough = false }: { readonly offset?: number; readonly isThorough?: boolean },
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
   const range = `bytes=${offset}-`;
-  const socket = await connected(place, signal);
+  const headers = {
+    range,
+    authorization: proofOf(place.secret, path, range),
+    connection: "close",
+    ...(isThorough ? { "cache-control": "no-cache" } : {}),
+  };
+  let socket: Socket | undefined;
   try {
+    signal.throwIfAborted();
+    const dialed = dial(place, signal);
+    socket = dialed;
+    await connected(dialed, place.certificate);
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const headers = { range, authorization: proofOf(place.secret, path, range), connection: "close" };
-      request(place.address.replace(/^https:/, "http:"), { path, headers, createConnection: () => socket, signal })
+      request(place.address.replace(/^https:/, "http:"), { path, headers, createConnection: () => dialed })
         .on("response", resolve)
         .on("error", reject)
         .end();
     });
-    const { statusCode = 0 } = response;
-    if (statusCode !== 200 && statusCode !== 206) {
-      throw new Error(`${place.address} has answered with status ${statusCode}`);
-    }
+    const { statusCode, statusMessage } = response;
+    if (statusCode !== 200 && statusCode !== 206) throw new Error(`status ${statusCode}, ${statusMessage}`);
     yield* response;
+  } catch (error) {
+    // A socket that ends in the middle of an answer has the reason; the answer only says that it was aborted.
+    throw new TransferError(`${place.address}: ${reasonOf(socket?.errored ?? error)}`, { cause: error });
   } finally {
-    socket.destroy();
+    socket?.destroy();
   }
 }
 
-/** Connects, and checks the holder's certificate before anything is sent. */
-async function connected({ address, certificate }: CopyPlace, signal: AbortSignal): Promise<Socket> {
-  const { hostname, port } = new URL(address);
-  const target = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port) };
+function dial({ address, certificate }: CopyPlace, signal: AbortSignal): Socket {
+  const url = new URL(address);
+  const target = { host: hostOf(url), port: portOf(url) };
   // The certificate is compared with the record in etcd, so it needs no authority and no name.
   const socket = certificate === undefined ? connect(target) : connectTls({ ...target, rejectUnauthorized: false });
-  const abort = () => socket.destroy(new Error("the member stops"));
+  const abort = () => socket.destroy(new Error("this member stops"));
   signal.addEventListener("abort", abort, { once: true });
   socket.once("close", () => signal.removeEventListener("abort", abort));
-  socket.setTimeout(limits.etcdFetchSilenceMaxMs, () => socket.destroy(new Error(`${address} has fallen silent`)));
+  const silenceMs = limits.etcdFetchSilenceMaxMs;
+  socket.setTimeout(silenceMs, () => socket.destroy(new Error(`silent for ${silenceMs} ms`)));
+  return socket;
+}
+
+/** Waits for the connection, and checks the holder's certificate before anything is sent. */
+async function connected(socket: Socket, certificate: string | undefined): Promise<void> {
   await new Promise<void>((resolve, reject) => {
-    socket.once("error", reject);
+    // This listener stays, so that the socket's errors have an owner before and after those of the request.
+    socket.on("error", reject);
     socket.once(certificate === undefined ? "connect" : "secureConnect", resolve);
   });
-  if (certificate === undefined) return socket;
+  if (certificate === undefined) return;
   const shown = fingerprintOf((socket as TLSSocket).getPeerCertificate().fingerprint256);
-  if (shown === certificate) return socket;
-  socket.destroy();
-  throw new Error(`${address} has shown another certificate than the one that etcd names`);
+  if (shown !== certificate) throw new Error("it has shown another certificate than the one that etcd names");
+}
+
+async function bodyOf(answer: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  for await (const bytes of answer) pieces.push(bytes);
+  return Buffer.concat(pieces);
+}
+
+/** The error for a name with several addresses has no message of its own. */
+function reasonOf(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(reasonOf).join(", ");
+  return error instanceof Error ? error.message : String(error);
 }
 
 function proofOf(secret: Uint8Array, path: string, range: string): string {
@@ -158,16 +242,17 @@ function fingerprintOf(text: string): string {
   return text.replaceAll(":", "").toLowerCase();
 }
 
-function listening(server: Server, { hostname, port, origin }: URL): Promise<number> {
+function listening(server: Server, address: string): Promise<number> {
+  const url = new URL(address);
   return new Promise((resolve, reject) => {
-    server.on("error", (error) => {
-      reject(
-        new InvalidArgumentError(`snapshots.address is ${origin}, where this machine cannot listen: ${error.message}`),
-      );
+    // This listener stays for later errors, such as a connection that cannot be accepted. The server goes on after them.
+    server.on("error", ({ message }) => {
+      reject(new InvalidArgumentError(`snapshots.address is ${address}, where this machine cannot listen: ${message}`));
     });
-    server.listen(Number(port), hostname.replace(/^\[|\]$/g, ""), () => {
-      const address = server.address();
-      resolve(typeof address === "object" && address !== null ? address.port : 0);
+    // Without `exclusive`, workers of node:cluster would share the address, and answer requests for each other's files.
+    server.listen({ host: hostOf(url), port: portOf(url), exclusive: true }, () => {
+      const bound = server.address();
+      resolve(typeof bound === "object" && bound !== null ? bound.port : 0);
     });
   });
 }

@@ -3,14 +3,35 @@ import { type FileHandle, open, readdir, readFile, rename, rm, stat, statfs } fr
 import { join } from "node:path";
 import { decodeFileMessage, encodeFileMessage } from "../../../../generated/member-snapshots/codec.ts";
 import type { Part, SnapshotManifest } from "../../../../generated/member-snapshots/messages.ts";
-import { prepareDataDirectory, syncDirectory } from "../../data-directory.ts";
+import { prepareDataDirectory, syncDirectory, unusableDirectory } from "../../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../../directory-lock.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
+
+/** Learns what the checks of the files find, whoever has asked for them. */
+export interface FileObserver {
+  /** A snapshot is not here. `damaged`: given if a check has just found it damaged or gone, and has deleted the rest. */
+  lost(digest: string, damaged: SnapshotFile | undefined): void;
+  /** The system refuses to read a snapshot, which may be whole. */
+  unreadable(file: SnapshotFile, error: unknown): void;
+}
+
+/** A snapshot that was checked. It can be read until `close`, even if its file is deleted meanwhile. */
+export interface OpenSnapshot {
+  /** The chunks as they were given to `write`. Throws `DamagedSnapshotError` if a part has changed since the check. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+  close(): Promise<void>;
+}
+
+/** Called after each part with the number of bytes that are done. A check ends with the error that it throws. */
+export type Progressed = (doneBytes: number) => void;
 
 /**
  * The snapshots in a member's directory. Each has two files, named after its digest: `.parts`, and `.manifest`, which has
  * the digest of every part. The manifest is written last, so a snapshot with a manifest is complete. Files of other stores
  * remain, because they may be the last copy of a lost state.
+ *
+ * A write that fails leaves nothing behind. After a failed flush the system's cache may show bytes that the disk lacks,
+ * and after a full disk the space is needed.
  *
  * Errors of `open`: `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`. Other methods reject with the system's
  * errors.
@@ -18,30 +39,40 @@ import type { SnapshotFile } from "../store/copy-records.ts";
 export class SnapshotFiles {
   readonly #directory: string;
   readonly #lock: DirectoryLock;
+  readonly #observer: FileObserver | undefined;
   readonly #stored = new Map<string, StoredFile>();
+  /** Paths of useless files that are not deleted yet. */
+  readonly #leftovers = new Set<string>();
   /** The digest of the snapshot that the other members rely on. */
   #promised = "";
+  #isCopying = false;
 
-  private constructor(directory: string, lock: DirectoryLock) {
+  private constructor(directory: string, lock: DirectoryLock, observer: FileObserver | undefined) {
     this.#directory = directory;
     this.#lock = lock;
+    this.#observer = observer;
   }
 
-  static async open(directory: string): Promise<SnapshotFiles> {
+  static async open(directory: string, observer?: FileObserver): Promise<SnapshotFiles> {
     await prepareDataDirectory(directory);
-    const files = new SnapshotFiles(directory, await lockDirectory(directory));
+    const files = new SnapshotFiles(directory, await lockDirectory(directory), observer);
     try {
       await files.#loadAll();
     } catch (error) {
       await files.close();
-      throw error;
+      throw unusableDirectory(directory, error);
     }
     return files;
   }
 
-  /** Every complete snapshot, of whatever store. */
+  /** Every snapshot with a manifest, of whatever store. */
   get all(): readonly SnapshotFile[] {
     return [...this.#stored.values()].map(({ file }) => file);
+  }
+
+  /** The snapshot that the other members rely on, if it is here. */
+  get promised(): SnapshotFile | undefined {
+    return this.#stored.get(this.#promised)?.file;
   }
 
   close(): Promise<void> {
@@ -51,22 +82,18 @@ export class SnapshotFiles {
   /** The greatest length of a snapshot for which there is room beside the present one. */
   async bytesMax(): Promise<number> {
     const { bavail, bsize } = await statfs(this.#directory);
-    const storedBytes = this.all.reduce((sum, { byteLength }) => sum + byteLength, 0);
-    return Math.floor((bavail * bsize + storedBytes) / 2);
+    const ownId = this.#stored.get(this.#promised)?.storeId;
+    const own = [...this.#stored.values()].filter(({ storeId }) => storeId === (ownId ?? storeId));
+    return Math.floor((bavail * bsize + own.reduce((sum, { file }) => sum + file.byteLength, 0)) / 2);
   }
 
   /** Writes and flushes a snapshot. First deletes those before the promised one, to make room. */
   async write(storeId: string, index: number, chunks: AsyncIterable<Uint8Array>): Promise<SnapshotFile> {
     const path = this.#path(`${randomUUID()}.unfinished`);
-    const promised = this.#stored.get(this.#promised);
-    for (const { file, ...stored } of this.#stored.values()) {
-      const isFormer = stored.storeId === promised?.storeId && file.index < promised.file.index;
-      if (isFormer) await this.remove(file.digest);
-    }
+    await this.makeRoom(this.#promised);
     const parts: Part[] = [];
     try {
-      const handle = await open(path, "w");
-      try {
+      await withFile(path, "w", async (handle) => {
         for await (const bytes of encodedParts(chunks)) {
           await handle.writeFile(bytes);
           parts.push({ byteLength: bytes.length, digest: sha256(bytes) });
@@ -74,56 +101,75 @@ export class SnapshotFiles {
           if (parts.length % PARTS_PER_FLUSH === 0) await handle.datasync();
         }
         await handle.sync();
-      } finally {
-        await handle.close();
-      }
-      const manifest = encodeFileMessage({ type: "SnapshotManifest", storeId, index, parts }, 1);
-      return await this.#finish(path, manifest);
+      });
+      return await this.#finish(path, encodeFileMessage({ type: "SnapshotManifest", storeId, index, parts }, 1));
     } catch (error) {
-      await rm(path, { force: true });
+      await this.#discard(path);
       throw error;
     }
+  }
+
+  /** Deletes the snapshots of a store that are older than this one. */
+  async makeRoom(digest: string): Promise<void> {
+    const kept = this.#stored.get(digest);
+    this.#drop(({ storeId, file }) => storeId === kept?.storeId && file.index < kept.file.index);
+    await this.#discard();
   }
 
   /** Deletes the snapshots of a store except these. The first one is promised to the other members. */
   async keep(storeId: string, digests: readonly string[]): Promise<void> {
     this.#promised = digests[0] ?? "";
-    const others = [...this.#stored.values()].filter((stored) => stored.storeId === storeId);
-    for (const { file } of others) if (!digests.includes(file.digest)) await this.remove(file.digest);
+    this.#drop((stored) => stored.storeId === storeId && !digests.includes(stored.file.digest));
+    await this.#deleteLeftovers();
+    const names = await readdir(this.#directory);
+    if (!this.#isCopying) await this.#discard(...this.#fetchedPaths(names));
   }
 
-  async remove(digest: string): Promise<void> {
-    this.#stored.delete(digest);
-    await rm(this.manifestPath(digest), { force: true });
-    await rm(this.partsPath(digest), { force: true });
+  /**
+   * Whether a snapshot is as it was written. Deletes it if not. Reads the whole file if `isThorough`, or if the system
+   * says that it was changed or replaced since it was last read or written.
+   */
+  async check(digest: string, isThorough: boolean, progressed?: Progressed): Promise<boolean> {
+    const stored = this.#stored.get(digest);
+    const isUnchanged = !isThorough && stored?.stamp !== undefined && stored.stamp === (await this.#stampOf(digest));
+    if (isUnchanged) return true;
+    const opened = await this.openChecked(digest, progressed);
+    await opened?.close();
+    return opened !== undefined;
   }
 
-  /** Whether every part is as it was written. Reads the whole file. */
-  async isWhole({ digest }: SnapshotFile): Promise<boolean> {
-    if (!this.has(digest)) return false;
-    const handle = await open(this.partsPath(digest));
+  /** Reads a whole snapshot and compares its digests. Returns `undefined` if it is gone or damaged, and deletes it. */
+  async openChecked(digest: string, progressed?: Progressed): Promise<OpenSnapshot | undefined> {
+    const stored = this.#stored.get(digest);
+    if (stored === undefined) {
+      this.#observer?.lost(digest, undefined);
+      return undefined;
+    }
+    let handle: FileHandle | undefined;
     try {
+      const stamp = await this.#stampOf(digest);
+      const opened = await open(this.partsPath(digest));
+      handle = opened;
       const { parts } = decodeManifest(await readFile(this.manifestPath(digest)), digest);
-      return (await wholeParts(handle, parts)).count === parts.length;
+      const { count } = await wholeParts(opened, parts, progressed);
+      if (count < parts.length) throw new DamagedSnapshotError(`part ${count} has another digest`);
+      if (stamp !== stored.stamp) await this.#flush(digest, opened);
+      stored.stamp = stamp;
+      return { chunks: chunksOf(opened, parts, this.partsPath(digest)), close: () => opened.close() };
     } catch (error) {
-      if (error instanceof DamagedSnapshotError) return false;
+      await handle?.close();
+      if (error instanceof DamagedSnapshotError || codeOf(error) === "ENOENT") return this.#lose(stored);
+      if (codeOf(error) !== undefined) this.#observer?.unreadable(stored.file, error);
       throw error;
-    } finally {
-      await handle.close();
     }
   }
 
   /** Yields the chunks as they were given to `write`. Throws `DamagedSnapshotError` if a part is damaged. */
   async *chunks({ digest }: SnapshotFile): AsyncGenerator<Uint8Array> {
+    const { parts } = decodeManifest(await readFile(this.manifestPath(digest)), digest);
     const handle = await open(this.partsPath(digest));
     try {
-      const { parts } = decodeManifest(await readFile(this.manifestPath(digest)), digest);
-      for (const part of parts) {
-        const bytes = await readPart(handle, part, null);
-        if (bytes === undefined) throw new DamagedSnapshotError(`${this.partsPath(digest)} is damaged`);
-        const { message } = decodeFileMessage(bytes);
-        if (message.type === "SnapshotPart") yield* message.chunks;
-      }
+      yield* chunksOf(handle, parts, this.partsPath(digest));
     } finally {
       await handle.close();
     }
@@ -144,74 +190,153 @@ export class SnapshotFiles {
 
   /**
    * Continues a copy of another member's snapshot, or begins it. Parts that are here already are kept. `partsFrom`: yields
-   * the file's bytes from an offset on.
+   * the file's bytes from an offset on, and throws only `TransferError`.
    */
   async copy(
     digest: string,
     manifestBytes: Uint8Array,
     partsFrom: (offset: number) => AsyncIterable<Uint8Array>,
+    progressed?: Progressed,
   ): Promise<SnapshotFile> {
     const { parts } = decodeManifest(manifestBytes, digest);
-    const name = `${digest}${FETCHED}`;
-    for (const other of await readdir(this.#directory)) {
-      if (other.endsWith(FETCHED) && other !== name) await rm(this.#path(other), { force: true });
-    }
-    const handle = await open(this.#path(name), "a+");
+    const path = this.#path(`${digest}${FETCHED}`);
+    this.#isCopying = true;
     try {
-      const { count, byteLength } = await wholeParts(handle, parts);
-      await handle.truncate(byteLength);
-      const missing = parts.slice(count);
-      if (missing.length > 0) await appendParts(handle, missing, partsFrom(byteLength));
-      await handle.sync();
+      await this.#discard(...this.#fetchedPaths(await readdir(this.#directory)).filter((other) => other !== path));
+      // A file that could not be deleted after a failed flush must not be continued.
+      if (this.#leftovers.has(path)) await this.#deleteLeftovers();
+      await withFile(path, "a+", async (handle) => {
+        const { count, byteLength } = await wholeParts(handle, parts, progressed);
+        await handle.truncate(byteLength);
+        if (count < parts.length) await appendParts(handle, parts, count, partsFrom(byteLength), progressed);
+        await handle.sync();
+      });
+      return await this.#finish(path, manifestBytes);
+    } catch (error) {
+      if (!isHoldersFault(error)) await this.#discard(path);
+      throw error;
     } finally {
-      await handle.close();
+      this.#isCopying = false;
     }
-    return this.#finish(this.#path(name), manifestBytes);
   }
 
+  /** Gives flushed parts their name and their manifest. */
   async #finish(path: string, manifest: Uint8Array): Promise<SnapshotFile> {
-    const digest = sha256(manifest).toString("hex");
-    await rename(path, this.partsPath(digest));
-    const unfinished = this.#path(`${digest}.unfinished`);
-    const handle = await open(unfinished, "w");
+    const digest = digestOf(manifest);
+    const unfinished = this.#path(`${randomUUID()}.unfinished`);
+    const paths = this.#pathsOf(digest);
+    for (const own of paths) this.#leftovers.delete(own);
     try {
-      await handle.writeFile(manifest);
-      await handle.sync();
-    } finally {
-      await handle.close();
+      await withFile(unfinished, "w", async (handle) => {
+        await handle.writeFile(manifest);
+        await handle.sync();
+      });
+      await rename(path, this.partsPath(digest));
+      await rename(unfinished, this.manifestPath(digest));
+      await syncDirectory(this.#directory);
+    } catch (error) {
+      // An equal snapshot that was here before may be promised, so its files stay.
+      await this.#discard(unfinished, ...(this.has(digest) ? [] : paths));
+      throw error;
     }
-    await rename(unfinished, this.manifestPath(digest));
-    await syncDirectory(this.#directory);
-    return this.#remember(digest, decodeManifest(manifest, digest));
+    return this.#remember(digest, decodeManifest(manifest, digest), await this.#stampOf(digest));
+  }
+
+  /** Flushes files that another program has put here, such as the copy of a backup. */
+  async #flush(digest: string, parts: FileHandle): Promise<void> {
+    // Windows flushes only files that are open for writing.
+    if (process.platform === "win32") return;
+    try {
+      await parts.sync();
+      await withFile(this.manifestPath(digest), "r", (manifest) => manifest.sync());
+      await syncDirectory(this.#directory);
+    } catch (error) {
+      // The system reports a failed flush only once, so the next check would trust bytes that the disk lacks.
+      throw codeOf(error) === "EIO" ? new DamagedSnapshotError("the disk has not taken it", { cause: error }) : error;
+    }
+  }
+
+  /** A text that changes when a program writes, replaces or deletes one of the files; `undefined` if there is none. */
+  async #stampOf(digest: string): Promise<string | undefined> {
+    const stamps = this.#pathsOf(digest).map(async (path) => {
+      const { ino, size, ctimeNs } = await stat(path, { bigint: true });
+      return `${ino} ${size} ${ctimeNs}`;
+    });
+    return Promise.all(stamps).then(String, () => undefined);
+  }
+
+  async #lose(stored: StoredFile): Promise<undefined> {
+    const { digest } = stored.file;
+    // A snapshot that this member has deleted or written again during the check is not damaged.
+    const isDamaged = this.#stored.get(digest) === stored;
+    this.#drop((other) => other === stored);
+    await this.#discard();
+    if (!this.has(digest)) this.#observer?.lost(digest, isDamaged ? stored.file : undefined);
+    return undefined;
+  }
+
+  /** Forgets snapshots, and makes their files leftovers. */
+  #drop(isUseless: (stored: StoredFile) => boolean): void {
+    for (const [digest, stored] of this.#stored) {
+      if (!isUseless(stored)) continue;
+      this.#stored.delete(digest);
+      for (const path of this.#pathsOf(digest)) this.#leftovers.add(path);
+    }
+  }
+
+  /** Deletes these files and all leftovers. Never fails: the next `keep` tries again, and says why it cannot. */
+  async #discard(...paths: readonly string[]): Promise<void> {
+    for (const path of paths) this.#leftovers.add(path);
+    await this.#deleteLeftovers().catch(() => {});
+  }
+
+  /** Rejects with the first error, after it has tried every file. */
+  async #deleteLeftovers(): Promise<void> {
+    const errors: unknown[] = [];
+    for (const path of this.#leftovers) {
+      await rm(path, { force: true }).then(
+        () => this.#leftovers.delete(path),
+        (error: unknown) => errors.push(error),
+      );
+    }
+    if (errors.length > 0) throw errors[0];
   }
 
   async #loadAll(): Promise<void> {
     const names = await readdir(this.#directory);
+    // A process that was killed has left these.
+    const isLeft = (name: string) =>
+      name.endsWith(".unfinished") || (name.endsWith(".parts") && !names.includes(name.replace(/parts$/, "manifest")));
+    await this.#discard(...names.filter(isLeft).map((name) => this.#path(name)));
     for (const name of names) {
-      const [digest = "", ending] = name.split(".");
-      if (ending === "manifest") await this.#load(digest);
-      // A process that was killed has left these.
-      const isLeft = ending === "unfinished" || (ending === "parts" && !names.includes(`${digest}.manifest`));
-      if (isLeft) await rm(this.#path(name), { force: true });
+      const [, digest] = /^([0-9a-f]{64})\.manifest$/.exec(name) ?? [];
+      if (digest !== undefined) await this.#load(digest);
     }
   }
 
-  /** Notes a snapshot of an earlier process. Ignores one that is not complete. */
+  /** Notes a snapshot of an earlier process. Its parts are checked when it is used. */
   async #load(digest: string): Promise<void> {
     try {
-      const manifest = decodeManifest(await readFile(this.manifestPath(digest)), digest);
-      const { size } = await stat(this.partsPath(digest));
-      if (size === lengthOf(manifest.parts)) this.#remember(digest, manifest);
+      this.#remember(digest, decodeManifest(await readFile(this.manifestPath(digest)), digest), undefined);
     } catch (error) {
-      const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
-      if (!isMissing && !(error instanceof DamagedSnapshotError)) throw error;
+      if (!(error instanceof DamagedSnapshotError) && codeOf(error) !== "ENOENT") throw error;
+      for (const path of this.#pathsOf(digest)) this.#leftovers.add(path);
     }
   }
 
-  #remember(digest: string, { storeId, index, parts }: SnapshotManifest): SnapshotFile {
+  #remember(digest: string, { storeId, index, parts }: SnapshotManifest, stamp: string | undefined): SnapshotFile {
     const file = { index, digest, byteLength: lengthOf(parts) };
-    this.#stored.set(digest, { storeId, file });
+    this.#stored.set(digest, { storeId, file, stamp });
     return file;
+  }
+
+  /** The manifest comes first, so that a snapshot that is half deleted does not count as complete. */
+  #pathsOf(digest: string): readonly string[] {
+    return [this.manifestPath(digest), this.partsPath(digest)];
+  }
+
+  #fetchedPaths(names: readonly string[]): readonly string[] {
+    return names.filter((name) => name.endsWith(FETCHED)).map((name) => this.#path(name));
   }
 
   #path(name: string): string {
@@ -222,6 +347,8 @@ export class SnapshotFiles {
 interface StoredFile {
   readonly storeId: string;
   readonly file: SnapshotFile;
+  /** The stamp of the files when they were last known to be whole and flushed. */
+  stamp: string | undefined;
 }
 
 /** The bytes are not those that their digest names. */
@@ -229,8 +356,48 @@ export class DamagedSnapshotError extends Error {
   override readonly name = "DamagedSnapshotError";
 }
 
+/** The holder of a snapshot cannot be reached, or does not send it. */
+export class TransferError extends Error {
+  override readonly name = "TransferError";
+}
+
+/** Whether a fetch has failed because of the other member, and not because of this member's disk. */
+export function isHoldersFault(error: unknown): boolean {
+  return error instanceof TransferError || error instanceof DamagedSnapshotError;
+}
+
+/** The system's name for an error, such as `EACCES`. */
+export function codeOf(error: unknown): string | undefined {
+  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
+}
+
+/** The digest of the snapshot that this manifest describes. */
+export function digestOf(manifest: Uint8Array): string {
+  return sha256(manifest).toString("hex");
+}
+
+async function withFile(path: string, flags: string, use: (handle: FileHandle) => Promise<void>): Promise<void> {
+  const handle = await open(path, flags);
+  try {
+    await use(handle);
+  } finally {
+    await handle.close();
+  }
+}
+
+async function* chunksOf(handle: FileHandle, parts: readonly Part[], path: string): AsyncGenerator<Uint8Array> {
+  let position = 0;
+  for (const part of parts) {
+    const bytes = await readPart(handle, part, position);
+    if (bytes === undefined) throw new DamagedSnapshotError(`${path} is damaged`);
+    position += part.byteLength;
+    const { message } = decodeFileMessage(bytes);
+    if (message.type === "SnapshotPart") yield* message.chunks;
+  }
+}
+
 function decodeManifest(bytes: Uint8Array, digest: string): SnapshotManifest {
-  const actual = sha256(bytes).toString("hex");
+  const actual = digestOf(bytes);
   if (actual !== digest) throw new DamagedSnapshotError(`the manifest has the digest ${actual}, not ${digest}`);
   const { message } = decodeFileMessage(bytes);
   if (message.type !== "SnapshotManifest") throw new DamagedSnapshotError(`the manifest is a ${message.type}`);
@@ -253,38 +420,45 @@ async function* encodedParts(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
 }
 
 /** Counts the parts at the beginning of a file that are as they should be. */
-async function wholeParts(handle: FileHandle, parts: readonly Part[]): Promise<{ count: number; byteLength: number }> {
+async function wholeParts(
+  handle: FileHandle,
+  parts: readonly Part[],
+  progressed: Progressed | undefined,
+): Promise<{ count: number; byteLength: number }> {
   let byteLength = 0;
   let count = 0;
   for (const part of parts) {
     if ((await readPart(handle, part, byteLength)) === undefined) break;
     byteLength += part.byteLength;
     count += 1;
+    progressed?.(byteLength);
   }
   return { count, byteLength };
 }
 
-/** Reads the part at a position, or at the present one. Returns `undefined` if it is not whole. */
-async function readPart(handle: FileHandle, part: Part, position: number | null): Promise<Uint8Array | undefined> {
+/** Reads the part at a position. Returns `undefined` if it is not whole. */
+async function readPart(handle: FileHandle, part: Part, position: number): Promise<Uint8Array | undefined> {
   const bytes = Buffer.allocUnsafeSlow(part.byteLength);
   for (let length = 0; length < bytes.length; ) {
-    const at = position === null ? null : position + length;
-    const { bytesRead } = await handle.read(bytes, length, bytes.length - length, at);
+    const { bytesRead } = await handle.read(bytes, length, bytes.length - length, position + length);
     if (bytesRead === 0) return undefined;
     length += bytesRead;
   }
   return sha256(bytes).equals(part.digest) ? bytes : undefined;
 }
 
-/** Writes each part when it is complete and has the right digest. */
+/** Writes each part from number `first` on when it is complete and has the right digest. */
 async function appendParts(
   handle: FileHandle,
   parts: readonly Part[],
+  first: number,
   received: AsyncIterable<Uint8Array>,
+  progressed: Progressed | undefined,
 ): Promise<void> {
   let waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  let count = 0;
+  let count = first;
+  let doneBytes = lengthOf(parts.slice(0, first));
   for await (const bytes of received) {
     waiting.push(bytes);
     waitingBytes += bytes.length;
@@ -296,6 +470,8 @@ async function appendParts(
       waiting = [joined.subarray(part.byteLength)];
       waitingBytes -= part.byteLength;
       count += 1;
+      doneBytes += part.byteLength;
+      progressed?.(doneBytes);
       if (count % PARTS_PER_FLUSH === 0) await handle.datasync();
     }
   }

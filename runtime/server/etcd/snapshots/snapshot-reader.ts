@@ -22,8 +22,10 @@ export async function readSnapshot(
   transactions: StoreTransactions,
   storeId: string,
   snapshot: ClusterSnapshot,
+  progressed: (doneBytes: number) => void,
 ): Promise<ReadSnapshot> {
   const chunks: Uint8Array[] = [];
+  let doneBytes = 0;
   try {
     for (let position = 0; position < snapshot.chunkCount; position++) {
       const { results } = await requests.transact(transactions.readChunk(storeId, snapshot.number, position));
@@ -31,6 +33,8 @@ export async function readSnapshot(
       const bytes = range?.type === "range" ? range.keyValues[0]?.value : undefined;
       if (bytes === undefined) return await missing(requests, transactions, storeId, snapshot, position);
       chunks.push(decodeChunk(bytes, snapshot.number, position));
+      doneBytes += bytes.length;
+      progressed(doneBytes);
     }
   } catch (error) {
     if (error instanceof EtcdRequestError) return { type: "gone", failure: error.failure };

@@ -36,7 +36,10 @@ export interface SnapshotCopy extends SnapshotFile {
   readonly place: CopyPlace;
 }
 
-/** Takes the place of `SnapshotCopy` while a member fetches the snapshot of entry `index`. */
+/**
+ * Says that a member fetches the snapshot of entry `index`. It has a key of its own, so that the digest of the member's
+ * last snapshot remains. Earlier versions write it in place of `SnapshotCopy`.
+ */
 export interface SnapshotFetch {
   readonly type: "fetch";
   readonly index: number;

@@ -12,6 +12,8 @@
  * - `log/<index>`: the entries.
  * - `snapshot`: identifies the chunks that form the present snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
+ * - `snapshots/<member>/displaced`: a lost snapshot of that member that is newer than the one on its disk.
+ * - `snapshots/<member>/fetch`: the snapshot that the member fetches from another one.
  * - `store`: the identity of the store. Written once.
  */
 export class StoreKeys {
@@ -82,9 +84,23 @@ export class StoreKeys {
     return `${this.#copy}${encodeURIComponent(memberId.toWellFormed())}`;
   }
 
+  /**
+   * The key of a further record of a member. Earlier versions take it for that of another member, so they also accept
+   * the displaced snapshot, and keep the log for the fetch.
+   */
+  besideCopy(memberId: string, kind: "displaced" | "fetch"): string {
+    return `${this.copy(memberId)}/${kind}`;
+  }
+
   /** The member to which a key of `copies` belongs. */
   holderOf(key: string): string {
-    return decodeURIComponent(key.slice(this.#copy.length));
+    const [name = ""] = key.slice(this.#copy.length).split("/");
+    return decodeURIComponent(name);
+  }
+
+  /** Whether a key of `copies` is one of `besideCopy`. */
+  isBesideCopy(key: string): boolean {
+    return key.includes("/", this.#copy.length);
   }
 
   /** The range of the records about all members' snapshots. */

@@ -74,9 +74,11 @@ export interface SeenCut {
   readonly revision: number;
 }
 
-/** The record about one member's own snapshot. */
+/** A record about one member's snapshots. */
 export interface SeenCopy {
   readonly memberId: string;
+  /** Whether the record is under a key of `StoreKeys.besideCopy`, and not under the member's main key. */
+  readonly isBeside: boolean;
   readonly revision: number;
   readonly record: SnapshotCopy | SnapshotFetch;
 }
@@ -153,12 +155,39 @@ export class StoreTransactions {
    * Replaces the record about a member's own snapshot. `revision`: that of the present record, or 0. So an attempt that
    * arrives late changes nothing. Fails with a view, and the records of all members.
    */
-  writeCopy(storeId: string, memberId: string, revision: number, record: SnapshotCopy | SnapshotFetch): Transaction {
+  writeCopy(storeId: string, memberId: string, revision: number, record: SnapshotCopy): Transaction {
     const key = this.keys.copy(memberId);
     return {
       compare: [this.#isStore(storeId), { key, modRevision: revision }],
       success: [{ type: "put", key, value: encodeCopyRecord(record) }],
       failure: [...this.#view, { type: "range", ...this.keys.copies }],
+    };
+  }
+
+  /** Like `writeCopy`, but also ends the member's fetch, and replaces or deletes the record of its displaced snapshot. */
+  promiseCopy(
+    storeId: string,
+    memberId: string,
+    revision: number,
+    record: SnapshotCopy,
+    displaced: SnapshotCopy | undefined,
+  ): Transaction {
+    const write = this.writeCopy(storeId, memberId, revision, record);
+    const key = this.keys.besideCopy(memberId, "displaced");
+    const beside: readonly Operation[] = [
+      { type: "delete", key: this.keys.besideCopy(memberId, "fetch") },
+      displaced === undefined ? { type: "delete", key } : { type: "put", key, value: encodeCopyRecord(displaced) },
+    ];
+    return { ...write, success: [...beside, ...write.success] };
+  }
+
+  /** Asks the leader to keep the entries after `index`. `revision`: as for `writeCopy`. */
+  announceFetch(storeId: string, memberId: string, revision: number, index: number): Transaction {
+    const key = this.keys.besideCopy(memberId, "fetch");
+    return {
+      compare: [this.#isStore(storeId), { key: this.keys.copy(memberId), modRevision: revision }],
+      success: [{ type: "put", key, value: encodeCopyRecord({ type: "fetch", index }) }],
+      failure: this.#view,
     };
   }
 
@@ -355,6 +384,7 @@ export function copiesOf({ results }: TransactionResult, keys: StoreKeys): reado
   if (range?.type !== "range") return [];
   return range.keyValues.map((keyValue) => ({
     memberId: keys.holderOf(keyValue.key),
+    isBeside: keys.isBesideCopy(keyValue.key),
     revision: keyValue.modRevision,
     record: read(keyValue, decodeCopyRecord, copyFormat),
   }));
