@@ -229,6 +229,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
     const leader = await leaderOf(members);
     for (const name of ["first", "second"]) await round(leader, members, name, 10);
     await service.until("log/", (keys) => keys[0] === "log/0000000000000011");
+    await expect.poll(() => service.promised()).toEqual({ m0: 21, m1: 21 });
     const asked = applications.map((each) => new Promise<void>((resolve) => (each.requestSnapshot = resolve)));
     for (const { memberId } of members) await damage(service.directoryOf(memberId));
     await Promise.all(asked);

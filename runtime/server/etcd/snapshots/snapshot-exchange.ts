@@ -14,12 +14,12 @@ import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { errorCodeOf } from "../../data-directory.ts";
 import { hostOf, portOf, withPort } from "../client/addresses.ts";
 import { limits } from "../limits.ts";
 import type { CheckedSnapshotOptions } from "../options.ts";
 import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 import {
-  codeOf,
   DamagedSnapshotError,
   digestOf,
   type Progressed,
@@ -54,7 +54,7 @@ export class SnapshotExchange {
     const answer: RequestListener = (asked, response) => {
       respond(asked, response, files, secret).catch((error: unknown) => {
         if (response.headersSent) response.destroy();
-        else response.writeHead(503, codeOf(error)).end();
+        else response.writeHead(503, errorCodeOf(error)).end();
       });
     };
     const handshakeTimeout = limits.etcdFetchSilenceMaxMs;

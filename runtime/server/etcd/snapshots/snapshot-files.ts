@@ -3,13 +3,19 @@ import { type FileHandle, open, readdir, readFile, rename, rm, stat, statfs } fr
 import { join } from "node:path";
 import { decodeFileMessage, encodeFileMessage } from "../../../../generated/member-snapshots/codec.ts";
 import type { Part, SnapshotManifest } from "../../../../generated/member-snapshots/messages.ts";
-import { prepareDataDirectory, syncDirectory, unusableDirectory } from "../../data-directory.ts";
+import {
+  errorCodeOf,
+  freeBytesOf,
+  prepareDataDirectory,
+  syncDirectory,
+  unusableDirectory,
+} from "../../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../../directory-lock.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 
 /** Learns what the checks of the files find, whoever has asked for them. */
 export interface FileObserver {
-  /** A snapshot is not here. `damaged`: given if a check has just found it damaged or gone, and has deleted the rest. */
+  /** A snapshot is not here. `damaged`: given if a check has just found it damaged or gone. */
   lost(digest: string, damaged: SnapshotFile | undefined): void;
   /** The system refuses to read a snapshot, which may be whole. */
   unreadable(file: SnapshotFile, error: unknown): void;
@@ -81,10 +87,10 @@ export class SnapshotFiles {
 
   /** The greatest length of a snapshot for which there is room beside the present one. */
   async bytesMax(): Promise<number> {
-    const { bavail, bsize } = await statfs(this.#directory);
+    const freeBytes = freeBytesOf(await statfs(this.#directory));
     const ownId = this.#stored.get(this.#promised)?.storeId;
     const own = [...this.#stored.values()].filter(({ storeId }) => storeId === (ownId ?? storeId));
-    return Math.floor((bavail * bsize + own.reduce((sum, { file }) => sum + file.byteLength, 0)) / 2);
+    return Math.floor((freeBytes + own.reduce((sum, { file }) => sum + file.byteLength, 0)) / 2);
   }
 
   /** Writes and flushes a snapshot. First deletes those before the promised one, to make room. */
@@ -158,8 +164,8 @@ export class SnapshotFiles {
       return { chunks: chunksOf(opened, parts, this.partsPath(digest)), close: () => opened.close() };
     } catch (error) {
       await handle?.close();
-      if (error instanceof DamagedSnapshotError || codeOf(error) === "ENOENT") return this.#lose(stored);
-      if (codeOf(error) !== undefined) this.#observer?.unreadable(stored.file, error);
+      if (error instanceof DamagedSnapshotError || errorCodeOf(error) === "ENOENT") return this.#lose(stored);
+      if (errorCodeOf(error) !== undefined) this.#observer?.unreadable(stored.file, error);
       throw error;
     }
   }
@@ -225,6 +231,8 @@ export class SnapshotFiles {
     const digest = digestOf(manifest);
     const unfinished = this.#path(`${randomUUID()}.unfinished`);
     const paths = this.#pathsOf(digest);
+    // A damaged snapshot with the same names may still await its deletion.
+    await this.#discard();
     for (const own of paths) this.#leftovers.delete(own);
     try {
       await withFile(unfinished, "w", async (handle) => {
@@ -252,7 +260,9 @@ export class SnapshotFiles {
       await syncDirectory(this.#directory);
     } catch (error) {
       // The system reports a failed flush only once, so the next check would trust bytes that the disk lacks.
-      throw codeOf(error) === "EIO" ? new DamagedSnapshotError("the disk has not taken it", { cause: error }) : error;
+      throw errorCodeOf(error) === "EIO"
+        ? new DamagedSnapshotError("the disk has not taken it", { cause: error })
+        : error;
     }
   }
 
@@ -270,8 +280,8 @@ export class SnapshotFiles {
     // A snapshot that this member has deleted or written again during the check is not damaged.
     const isDamaged = this.#stored.get(digest) === stored;
     this.#drop((other) => other === stored);
-    await this.#discard();
     if (!this.has(digest)) this.#observer?.lost(digest, isDamaged ? stored.file : undefined);
+    await this.#discard();
     return undefined;
   }
 
@@ -319,7 +329,7 @@ export class SnapshotFiles {
     try {
       this.#remember(digest, decodeManifest(await readFile(this.manifestPath(digest)), digest), undefined);
     } catch (error) {
-      if (!(error instanceof DamagedSnapshotError) && codeOf(error) !== "ENOENT") throw error;
+      if (!(error instanceof DamagedSnapshotError) && errorCodeOf(error) !== "ENOENT") throw error;
       for (const path of this.#pathsOf(digest)) this.#leftovers.add(path);
     }
   }
@@ -364,11 +374,6 @@ export class TransferError extends Error {
 /** Whether a fetch has failed because of the other member, and not because of this member's disk. */
 export function isHoldersFault(error: unknown): boolean {
   return error instanceof TransferError || error instanceof DamagedSnapshotError;
-}
-
-/** The system's name for an error, such as `EACCES`. */
-export function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 }
 
 /** The digest of the snapshot that this manifest describes. */
