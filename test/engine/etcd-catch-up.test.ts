@@ -10,29 +10,39 @@ import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 // Tests snapshots in etcd, the removal of old data, and members that return to a snapshot or a long log.
 
 describeWithEtcd("catching up", () => {
+  const normal = { ...limits };
   let etcd: EtcdCluster;
   let endpoint = "";
   beforeAll(async () => {
+    // Each entry costs a flush of etcd, so the limits that these tests cross are low.
+    Object.assign(limits, {
+      etcdDeletionsMax: 40,
+      etcdPageEntriesMax: 32,
+      proposalBytesMax: 4 * limits.payloadBytesMax,
+    });
     etcd = await startEtcdCluster(1);
     endpoint = etcd.endpoints[0] ?? "";
   });
-  afterAll(() => etcd?.end());
+  afterAll(async () => {
+    Object.assign(limits, normal);
+    await etcd?.end();
+  });
 
   test("a snapshot takes the place of the entries before it, and of the snapshot before it", async () => {
     const prefix = newPrefix();
     const leader = await startLeader(prefix);
-    await propose(leader, payloadsOf("first", 150));
-    await save(leader, 50);
+    await propose(leader, payloadsOf("first", 15));
+    await save(leader, 5);
     expect(await keysWith(`${prefix}chunk/`)).toHaveLength(3);
     expect(await keysWith(`${prefix}log/`)).toEqual([]);
-    await propose(leader, payloadsOf("second", 1_100));
-    await save(leader, 500);
+    await propose(leader, payloadsOf("second", 110));
+    await save(leader, 50);
     expect(await keysWith(`${prefix}chunk/`)).toHaveLength(3);
     await propose(leader, ["third"]);
-    expect(await keysWith(`${prefix}log/`)).toEqual([`${prefix}log/0000000000001251`]);
+    expect(await keysWith(`${prefix}log/`)).toEqual([`${prefix}log/0000000000000126`]);
 
     const { application } = await startMember({ endpoints: etcd.endpoints, prefix, memberId: "b" });
-    expect(application.events.filter((event) => event !== "follower")).toEqual(["snapshot 1250", "entry 1251"]);
+    expect(application.events.filter((event) => event !== "follower")).toEqual(["snapshot 125", "entry 126"]);
     expect(application.payloads).toEqual(leader.application.payloads);
   });
 
@@ -56,14 +66,14 @@ describeWithEtcd("catching up", () => {
     await away.application.until(() => away.application.entries.length === 10);
     link.set("refuse");
     for (const round of [1, 2, 3]) {
-      await propose(leader, payloadsOf(`round ${round}`, 100));
+      await propose(leader, payloadsOf(`round ${round}`, 10));
       await save(leader);
     }
     await propose(leader, payloadsOf("after", 10));
     link.set("pass");
-    await away.application.until(() => away.application.payloads.length === 320);
+    await away.application.until(() => away.application.payloads.length === 50);
     expect(away.application.payloads).toEqual(leader.application.payloads);
-    expect(away.application.events).toContain("snapshot 310");
+    expect(away.application.events).toContain("snapshot 40");
     expect(away.application.fatalErrors).toEqual([]);
     await propose(leader, ["live"]);
     await away.application.until(() => away.application.payloads.at(-1) === "live");
@@ -74,7 +84,7 @@ describeWithEtcd("catching up", () => {
     const leader = await startLeader(prefix);
     const { member: away, link } = await startBehindLink(prefix);
     link.set("blackhole");
-    const count = limits.etcdPageEntriesMax + 100;
+    const count = limits.etcdPageEntriesMax * 3;
     await propose(leader, payloadsOf("missed", count));
     link.set("pass");
     await away.application.until(() => away.application.entries.length === count);

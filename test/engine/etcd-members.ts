@@ -1,6 +1,5 @@
 import { expect, onTestFinished } from "vitest";
-import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
-import type { ConsensusEngine, LoadProgress } from "../../runtime/server/consensus.ts";
+import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
 import { type EtcdEngineOptions, etcdEngine } from "../../runtime/server/etcd/index.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
@@ -107,20 +106,5 @@ async function persisting(attempt: () => Promise<unknown>): Promise<void> {
     );
     if (isDone) return;
     await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
-
-/** An application that also records the engine's reports and progress. */
-export class Listener extends Recorder {
-  readonly reports: EngineReport[] = [];
-  readonly progress: LoadProgress[] = [];
-  requestSnapshot: () => void = () => {};
-
-  onReport(report: EngineReport): void {
-    this.reports.push(report);
-  }
-
-  onProgress(progress: LoadProgress): void {
-    this.progress.push(progress);
   }
 }

@@ -5,11 +5,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { limits } from "../../runtime/limits.ts";
+import type { LoadProgress } from "../../runtime/server/consensus.ts";
 import { decodeCopyRecord } from "../../runtime/server/etcd/store/copy-records.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { payloadsOf } from "./data-directory.ts";
 import { type DiskCall, disturbDisk } from "./etcd-disk-faults.ts";
-import { Listener, leaderOf, leading, type StartedMember, startMember } from "./etcd-members.ts";
+import { leaderOf, leading, type StartedMember, startMember } from "./etcd-members.ts";
 import { bytes, type Recorder, rejectionOf } from "./recorder.ts";
 
 // Tests snapshots on the members' own disks: the promises, the log that is cut, and members that get a snapshot.
@@ -97,7 +98,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
     for (const name of ["first", "second", "third"]) await round(leader, members, name, 10);
     await service.until("log/", (keys) => keys[0] !== "log/0000000000000001");
     for (const { engine } of members) await engine.stop();
-    const application = new Listener();
+    const application = new Recorder();
     const error = await rejectionOf(service.start("c", false, impatient(application)));
     expect(error).toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
     expect(error.message).toMatch(/cannot give it: a \(http:.*ECONNREFUSED.*\), b \(http:/);
@@ -122,7 +123,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
       await engine.stop();
       rmSync(service.directoryOf(memberId), { recursive: true });
     }
-    const starts = ["a", "b"].map((memberId) => service.start(memberId, false, impatient(new Listener())));
+    const starts = ["a", "b"].map((memberId) => service.start(memberId, false, impatient(new Recorder())));
     const errors = await Promise.all(starts.map(rejectionOf));
     expect(errors.map(({ code }) => code)).toEqual(["ERR_SNAPSHOT_MISSING", "ERR_SNAPSHOT_MISSING"]);
     cpSync(backup, service.directoryOf("b"), { recursive: true });
@@ -187,7 +188,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
   test("a snapshot is still accepted after a start with an empty directory", async () => {
     const { service, unmounted, payloads } = await stoppedWithDifferentSnapshots();
     await unmounted("a", async () => {
-      const error = await rejectionOf(service.start("a", false, impatient(new Listener())));
+      const error = await rejectionOf(service.start("a", false, impatient(new Recorder())));
       expect(error).toMatchObject({ code: "ERR_SNAPSHOT_MISSING" });
     });
     expect((await service.start("a", false)).application.payloads).toEqual(payloads);
@@ -207,7 +208,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
 
   test("the log is not cut on the word of members that have stopped, and the leader says so", async () => {
     const { service } = await stoppedWithDifferentSnapshots();
-    const application = new Listener();
+    const application = new Recorder();
     const alone = await service.start("a", false, application);
     await leading(alone);
     await round(alone, [alone], "alone", 3);
@@ -224,18 +225,21 @@ describeWithEtcd("snapshots on the members' disks", () => {
 
   test("running members find their files damaged, withdraw them, and write new ones for a new member", async () => {
     const service = newService();
-    const applications = [new Listener(), new Listener()];
+    const applications = [new Recorder(), new Recorder()];
     const members = await Promise.all(applications.map((each, at) => service.start(`m${at}`, false, each)));
     const leader = await leaderOf(members);
     for (const name of ["first", "second"]) await round(leader, members, name, 10);
     await service.until("log/", (keys) => keys[0] === "log/0000000000000011");
     await expect.poll(() => service.promised()).toEqual({ m0: 21, m1: 21 });
-    const asked = applications.map((each) => new Promise<void>((resolve) => (each.requestSnapshot = resolve)));
+    const asked = applications.map(
+      (each) => new Promise((requestSnapshot) => Object.assign(each, { requestSnapshot })),
+    );
     for (const { memberId } of members) await damage(service.directoryOf(memberId));
     await Promise.all(asked);
     for (const { reports } of applications) expect(reports).toContainEqual({ type: "snapshotDamaged", index: 21 });
     await expect.poll(() => service.promised()).toEqual({});
-    const application = new Listener();
+    const steps: string[] = [];
+    const application = Object.assign(new Recorder(), { onProgress: ({ step }: LoadProgress) => steps.push(step) });
     const late = service.start("late", false, application);
     await expect
       .poll(() => application.reports)
@@ -244,7 +248,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
     await late;
     await application.until(() => application.payloads.includes("after again"));
     expect(application.payloads).toEqual(leader.application.payloads);
-    expect(application.progress.map(({ step }) => step)).toEqual(["fetching", "checking"]);
+    expect(steps).toEqual(["fetching", "checking"]);
   });
 
   test.each<[DiskCall, string, string]>([
@@ -257,7 +261,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
     const directory = service.directoryOf(memberId);
     let isFailing = true;
     disturbDisk(directory, (call) => (isFailing && call === failing ? code : undefined));
-    const application = impatient(new Listener());
+    const application = impatient(new Recorder());
     const error = await rejectionOf(service.start(memberId, false, application));
     expect(error).toMatchObject({ code: "ERR_DATA_DIRECTORY_UNUSABLE" });
     for (const words of [code, directory]) expect(error.message).toContain(words);
@@ -334,7 +338,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
 });
 
 /** Lets a start end soon after it has reported that it lacks a snapshot. Until then it has its whole time. */
-function impatient(application: Listener): Listener {
+function impatient(application: Recorder): Recorder {
   application.onReport = (report) => {
     application.reports.push(report);
     if (report.type === "snapshotMissing") Object.assign(limits, { etcdStartTimeoutMs: 300 });

@@ -8,7 +8,7 @@ import { checkEtcdEngineOptions } from "../../runtime/server/etcd/options.ts";
 import { type CheckedStore, checkStore } from "../../runtime/server/etcd/store-check.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, base64, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
-import { committing, Listener, startMember } from "./etcd-members.ts";
+import { committing, startMember } from "./etcd-members.ts";
 import { startFakeEtcd } from "./fake-etcd.ts";
 import { Recorder, rejectionOf } from "./recorder.ts";
 
@@ -149,7 +149,7 @@ describeWithEtcd("the start, with etcd", () => {
     const error = await starting({ ...options, mustExist: true }).start;
     expect(error).toMatchObject({ code: "ERR_STORE_REPLACED" });
     expect(error.message).toContain(`${options.prefix}store is missing`);
-    const [first, second] = [new Listener(), new Listener()];
+    const [first, second] = [new Recorder(), new Recorder()];
     await committing(await startMember(options, first), "a");
     await startMember({ ...options, memberId: "b", mustExist: true }, second);
     expect(first.reports).toEqual([{ type: "storeCreated", place: `the prefix ${options.prefix} in etcd` }]);
