@@ -89,6 +89,12 @@ test("states are those of the metrics", async () => {
   expect(page?.rows.map(({ state }) => state)).toEqual(["connected", "detached", "ending", "unknown"]);
 });
 
+test("the application's own capabilities come first", async () => {
+  const capabilities = { client: "hawser", "zraft-versions": "1..2", zz: "1", pay: "2" };
+  const page = await sessionsPage([session(1, { capabilities })], question(""), () => true);
+  expect(page?.rows[0]?.capabilities).toBe("zz=1, pay=2, client=hawser, zraft-versions=1..2");
+});
+
 test("long capabilities are cut off", async () => {
   const [row] =
     (await sessionsPage([session(1, { capabilities: { a: "x".repeat(1_000) } })], question(""), () => true))?.rows ??

@@ -93,6 +93,29 @@ function gate(): { readonly opened: Promise<void>; open: () => void } {
 }
 
 describe("what servers and clients do is seen", () => {
+  test("loading, and the reports and figures of an engine", async () => {
+    const watch = new Watch();
+    const { opened, open } = gate();
+    const inner = memoryEngine();
+    const engine: ConsensusEngine = {
+      ...slowed(inner, async () => {}),
+      async start(application) {
+        application.onReport?.({ type: "snapshotDamaged", index: 7 });
+        await opened;
+        await inner.start(application);
+      },
+      figures: () => ({ storageBytes: 88, storageQuotaBytes: 100, isStorageFull: true }),
+    };
+    const serving = watch.serve({ engine, onReport() {} });
+    await watch.see("hawser.server.loading");
+    open();
+    await serving;
+    expect(watch.of("hawser.server.loading")).toBe(0);
+    expect(watch.of("hawser.server.engine.reports", { type: "snapshotDamaged" })).toBe(1);
+    expect(watch.of("hawser.server.problems", { problem: "storage_full" })).toBe(1);
+    expect(watch.of("hawser.server.storage.size") / watch.of("hawser.server.storage.limit")).toBe(0.88);
+  });
+
   test("sessions, commands and queries", async () => {
     const watch = new Watch();
     const server = await watch.serve();

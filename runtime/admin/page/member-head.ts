@@ -29,7 +29,8 @@ export class MemberHead {
     setText(this.#readiness, readiness.ready ? "ready" : "not ready");
     this.#readiness.className = readiness.ready ? "badge good" : "badge bad";
     setText(this.#role, roleText(member));
-    this.#set("Role", phase === "serving" ? role : `${role}, ${phase}`);
+    if (phase === "starting") this.#set("Role", phase);
+    else this.#set("Role", phase === "serving" ? role : `${role}, ${phase}`);
     this.#set("Leader", leader ?? "nobody known");
     this.#set("Term", term === null ? "–" : WHOLE.format(term));
     this.#set("Applied", WHOLE.format(appliedIndex));

@@ -29,7 +29,8 @@ export class TroubleList {
       element("li", {}, `${text} `, element("span", { class: "when" }, when)),
     );
     if (full > 0) items.unshift(this.#fullSessions(full));
-    if (problem !== undefined) items.unshift(element("li", {}, `Now ${problem}.`));
+    if (problem !== undefined)
+      items.unshift(element("li", {}, `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`));
     if (reason !== null) items.unshift(element("li", {}, `Not ready: ${reason}.`));
     this.#list.replaceChildren(...(items.length > 0 ? items : [element("li", { class: "none" }, this.#calm())]));
   }
