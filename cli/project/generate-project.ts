@@ -5,6 +5,7 @@ import { replaceFile } from "../../codegen/output.ts";
 import type { CommandOutput, ExitCode } from "../command.ts";
 import { generateFiles } from "../generate.ts";
 import { adminPageModule, bundleAdminPage } from "./admin-page.ts";
+import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
 import { projectTasks } from "./tasks.ts";
 
 /**
@@ -16,21 +17,21 @@ export async function generateProject(check: boolean, output: CommandOutput): Pr
   for (const task of projectTasks) {
     if ((await generateFiles({ ...task, check }, output)) !== 0) exitCode = 1;
   }
-  if (!(await generateAdminPage(check, output))) exitCode = 1;
+  if (!(await generateModule(adminPageModule, await bundleAdminPage(), check, output))) exitCode = 1;
+  if (!(await generateModule(etcdDefinitionModule, etcdDefinition(), check, output))) exitCode = 1;
   return exitCode;
 }
 
-/** Returns whether the page is up to date now. */
-async function generateAdminPage(check: boolean, output: CommandOutput): Promise<boolean> {
-  const text = await bundleAdminPage();
-  const isThere = existsSync(adminPageModule);
-  if (isThere && readFileSync(adminPageModule, "utf8") === text) return true;
+/** Returns whether the module is up to date now. */
+async function generateModule(path: string, text: string, check: boolean, output: CommandOutput): Promise<boolean> {
+  const isThere = existsSync(path);
+  if (isThere && readFileSync(path, "utf8") === text) return true;
   if (check) {
-    output.printError(`${isThere ? "stale" : "missing"} ${adminPageModule}`);
+    output.printError(`${isThere ? "stale" : "missing"} ${path}`);
     return false;
   }
-  await makeDirectory(dirname(adminPageModule));
-  await replaceFile(adminPageModule, text);
-  output.print(`${isThere ? "updated" : "created"} ${adminPageModule}`);
+  await makeDirectory(dirname(path));
+  await replaceFile(path, text);
+  output.print(`${isThere ? "updated" : "created"} ${path}`);
   return true;
 }
