@@ -1,5 +1,7 @@
+import { setTimeout as delay } from "node:timers/promises";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
+import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import { createZmtpTransport, zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { ClientEnd, ServerEnd } from "../support/ends.ts";
@@ -17,6 +19,11 @@ const transports = [
   },
   { transport: createZmtpTransport({ curve }), address: "tcp://127.0.0.1:0", nowhere: "tcp://127.0.0.1:9" },
   { transport: createZeromqTransport({ curve }), address: "tcp://127.0.0.1:0", nowhere: "tcp://127.0.0.1:9" },
+  {
+    transport: webSocketServer({ user: () => ({ name: "ann", until: new Date(Date.now() + 3_600_000) }) }),
+    address: "ws://127.0.0.1:0",
+    nowhere: "ws://127.0.0.1:9",
+  },
   { transport: createMemoryTransport(), address: "memory://server", nowhere: "memory://nowhere" },
 ];
 for (const { transport, address, nowhere } of transports) {
@@ -31,4 +38,7 @@ for (const { transport, address, nowhere } of transports) {
   await losing.lost.next();
   await Promise.all([losing.connection.close(), vain.connection.close()]);
 }
-console.log("all closed");
+// A timer that is left would only delay the end, which a test would not notice. The pause lets sockets close.
+await delay(100);
+const timers = process.getActiveResourcesInfo().filter((kind) => kind === "Timeout");
+console.log(timers.length === 0 ? "all closed" : `${timers.length} timers are left`);

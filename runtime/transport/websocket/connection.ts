@@ -113,7 +113,7 @@ export class WebSocketConnection implements ClientConnection {
       if (this.#phase === "open") this.#received(data, socket.protocol === piecesProtocol);
     };
     socket.onerror = ({ message, error }: SocketError) => {
-      failure = message || error?.code;
+      failure = message?.trim() || error?.code;
       // The event `close` should follow, but Node 22 leaves it out if the socket was never open.
       if (!isOpen)
         this.#loseSoon(socket.failure || failure || "the WebSocket did not open; a browser's console says why");

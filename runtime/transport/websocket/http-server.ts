@@ -89,9 +89,12 @@ function guard(listener: WebSocketListener, http: Server): void {
   http.on("request", (_request, response) =>
     response.writeHead(426, { connection: "close", upgrade: "websocket" }).end(),
   );
+  const failed = new WeakSet<object>();
   // Errors of TLS come here too.
   http.on("clientError", (error: NodeJS.ErrnoException & { readonly reason?: string }, socket) => {
-    if (socket.writableEnded) return;
+    // The parser reports its error again for each further piece of the request.
+    if (failed.has(socket)) return;
+    failed.add(socket);
     ignoreErrors(socket);
     const isTooLong = error.code === "HPE_HEADER_OVERFLOW";
     const why = isTooLong ? "the headers, which include the token, are too long" : (error.reason ?? error.message);

@@ -45,7 +45,7 @@ function watchFailures(): Map<string, string | undefined> {
     // The first text is that of the package `ws`, so that it is the same in every version of Node.
     failures.set(
       target,
-      response ? `Unexpected server response: ${response.statusCode}` : error?.message || error?.code,
+      response ? `Unexpected server response: ${response.statusCode}` : error?.message?.trim() || error?.code,
     );
   };
   for (const event of ["create", "headers", "error"]) subscribe(`undici:request:${event}`, note);
