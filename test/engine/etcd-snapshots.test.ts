@@ -11,7 +11,7 @@ import { administer, base64, describeWithEtcd, newPrefix } from "../support/real
 import { payloadsOf } from "./data-directory.ts";
 import { type DiskCall, disturbDisk } from "./etcd-disk-faults.ts";
 import { leaderOf, leading, type StartedMember, startMember } from "./etcd-members.ts";
-import { bytes, type Recorder, rejectionOf } from "./recorder.ts";
+import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 // Tests snapshots on the members' own disks: the promises, the log that is cut, and members that get a snapshot.
 
