@@ -56,6 +56,8 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
   #savedBefore: SavedSession | undefined;
   /** Whether the application waits for its session before it makes calls. */
   #awaitsSession = false;
+  /** The session in which each command was sent, by its request id, unless a server has refused the command since. */
+  readonly #sentIn = new Map<number, string | undefined>();
   #question: Question | undefined;
   #promptness!: Promptness;
   #isResumed = false;
@@ -169,6 +171,7 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
     // A client of version 2 learns the other members, unless it requests a session that no member knows any more.
     const knowsAll = isOldAround || this.#savesSession || chance.happens(0.5);
     const members = knowsAll ? this.world.addresses : this.world.addresses.slice(0, 1);
+    this.#sentIn.clear();
     this.#promptness = new Promptness(this.name, members.length > 1);
     this.#core = new ClientSession({
       members,
@@ -343,6 +346,10 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
         this.world.note(() => `${this.name} ← ${link.member.memberId} v${version} ${describe(message)}`);
         this.#patience.heard(message, this.nowMs);
         this.world.checks.heard(this, message);
+        for (const item of message.type === "Batch" ? message.items : [message]) {
+          if (item.type === "RequestError" && item.reason.type !== "SessionExpired")
+            this.#sentIn.delete(item.requestId);
+        }
         event = { type: "received", version, message };
       } catch (error) {
         if (!(error instanceof WireError)) throw error;
@@ -489,6 +496,14 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
       return `${this.name} sends version ${version} to ${link.member.memberId}, which has not answered in it`;
     });
     this.#patience.sends(message, this.nowMs);
+    for (const item of message.type === "Batch" ? message.items : [message]) {
+      if (item.type !== "ClientRequest") continue;
+      const before = this.#sentIn.get(item.requestId) ?? this.sessionId;
+      check(before === this.sessionId, "exactly once", () => {
+        return `${this.name} sends command ${item.requestId} in ${this.sessionId}, and ${before} may have applied it`;
+      });
+      this.#sentIn.set(item.requestId, this.sessionId);
+    }
     if (message.type === "CreateSession") this.creation = message;
     link.sendUp(encodeClientMessage(message, version));
   }
