@@ -79,7 +79,7 @@ class Tab {
 
   /** The newest token. There is none once the id has left `sessionStorage`, which many pages clear at a logout. */
   get token(): Uint8Array | undefined {
-    return page.sessionStorage.getItem(this.#name) === this.#id ? this.#token : undefined;
+    return page.sessionStorage.getItem(this.#name) === null ? undefined : this.#token;
   }
 
   /** Reads the token of the page before this one. Only this page changes it afterwards. */

@@ -38,6 +38,7 @@ describeWithBrowser("the session of a tab", () => {
         globalThis.client = await connect({ members: { a: address }, transport: webSocket(), ...saved, ...options.more });
         return client.sessionId;
       };
+      Object.assign(globalThis, { connect, tabSession, webSocket });
       globalThis.add = async (count) => {
         const results = await Promise.all(Array.from({ length: count }, () => client.submit(new TextEncoder().encode("add x"))));
         return results.map((result) => Number(new TextDecoder().decode(result)));
@@ -52,7 +53,7 @@ describeWithBrowser("the session of a tab", () => {
     server = await startServer({
       memberId: "a",
       address: "ws://127.0.0.1:0/hawser",
-      transport: webSocketServer(),
+      transport: webSocketServer({ user: ({ token }) => ({ name: token || "guest" }) }),
       engine: memoryEngine(),
       stateMachine: new Notebook(),
       sessionTimeoutMinMs: 1_000,
@@ -144,6 +145,110 @@ describeWithBrowser("the session of a tab", () => {
     // A page that the browser keeps also keeps its session, so the next page needs another one.
     expect(next === session).toBe(!isAsItWas);
     await add(page);
+  });
+
+  /** Runs statements in a page, where `go(tab)` connects with a result of `tabSession`. Returns the id of the session. */
+  function run(page: Page, statements: string): Promise<string> {
+    return page.evaluate(`(async () => {
+      const go = (tab, more) => connect({ ...tab, members: { a: "${server.address}" }, ...more });
+      ${statements};
+      return client.sessionId;
+    })()`);
+  }
+
+  test.each([
+    ["once", "globalThis.kept ??= await tabSession(); globalThis.client = await go(kept)"],
+    ["each time", "globalThis.client = await go(await tabSession())"],
+    [
+      "once, with a saveSession of its own",
+      `globalThis.kept ??= await tabSession();
+       const session = kept.session ?? globalThis.first;
+       const saveSession = (token) => ((globalThis.first ??= token.slice()), kept.saveSession(token));
+       globalThis.client = await go({ session, saveSession })`,
+    ],
+  ])("continues in a page that connects again and again, and calls tabSession %s", async (_name, mount) => {
+    const page = await newTab();
+    const sessions = new Set<string>();
+    for (let load = 0; load < 2; load++) {
+      for (const unmount of ["client.disconnect()", "'the client stays connected'", "client.disconnect()"]) {
+        sessions.add(await run(page, mount));
+        await add(page);
+        await page.evaluate(unmount);
+      }
+      await page.reload();
+    }
+    expect(sessions.size).toBe(1);
+  });
+
+  test("goes to the last of several calls at once", async () => {
+    const page = await newTab();
+    const before = server.sessionCount;
+    const mount = "globalThis.all = await Promise.all([1, 2, 3].map(async () => go(await tabSession())))";
+    const session = await run(page, `${mount}; globalThis.client = all[2]`);
+    await add(page);
+    const older = "all[0].submit(new Uint8Array()).catch(({ code, outcome }) => [code, outcome, all[0].sessionId])";
+    expect(await page.evaluate(older)).toEqual(["ERR_CLOSED", "not-applied", session]);
+    await page.evaluate("all[1].close()");
+    await page.reload();
+    expect(await open(page)).toBe(session);
+    expect(server.sessionCount).toBeLessThanOrEqual(before + 1);
+  });
+
+  test("goes to a later call if the earlier one hangs", async () => {
+    const page = await newTab();
+    await run(
+      page,
+      `const transport = webSocket({ token: () => new Promise(() => {}) });
+       globalThis.hung = go(await tabSession(), { transport, connectTimeoutMs: 3600000 }).catch(({ code }) => code);
+       globalThis.client = await go(await tabSession())`,
+    );
+    expect(await page.evaluate("hung")).toBe("ERR_CLOSED");
+    await add(page);
+  });
+
+  test("is a new one after close(), with or without a reload", async () => {
+    const page = await newTab();
+    const mount = "globalThis.kept ??= await tabSession(); globalThis.client = await go(kept)";
+    const sessions = [await run(page, mount)];
+    await page.reload();
+    expect(await run(page, mount)).toBe(sessions[0]);
+    sessions.push(await run(page, `void client.close(); ${mount}`));
+    await add(page);
+    await page.evaluate("void client.close()");
+    await page.reload();
+    sessions.push(await open(page));
+    await add(page);
+    // A cleanup that closes, as under React's strict mode.
+    sessions.push(await run(page, `void go(await tabSession()).then((first) => first.close()); ${mount}`));
+    await add(page);
+    expect(new Set(sessions).size).toBe(4);
+    await page.reload();
+    expect(await open(page)).toBe(sessions[3]);
+  });
+
+  test("is a new one for another user, and after sessionStorage was cleared", async () => {
+    const page = await newTab();
+    const as = (token: string) =>
+      run(page, `globalThis.client = await go(await tabSession(), { transport: webSocket({ token: "${token}" }) })`);
+    const sessions = [await as("ann"), await as("bob")];
+    await add(page);
+    await page.reload();
+    expect(await as("bob")).toBe(sessions[1]);
+    await page.reload();
+    sessions.push(await as("ann"));
+    await add(page);
+    await page.evaluate("sessionStorage.clear()");
+    sessions.push(await as("ann"));
+    expect(new Set(sessions).size).toBe(4);
+  });
+
+  test("is refused in a worker, with the reason", async () => {
+    const page = await newTab();
+    const program = `importScripts("${site}/page.js"); tabSession().catch(({ message }) => postMessage(message))`;
+    const worker = `new Worker(URL.createObjectURL(new Blob([${JSON.stringify(program)}])))`;
+    expect(await page.evaluate(`new Promise((done) => { ${worker}.onmessage = ({ data }) => done(data) })`)).toMatch(
+      /^tabSession needs a web page/,
+    );
   });
 
   /** A tab with a session that ends three seconds after its last sign of life. */

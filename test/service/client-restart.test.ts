@@ -8,7 +8,10 @@ import { fileURLToPath } from "node:url";
 import { connect, isSessionError } from "hawser/client";
 import { type CommandContext, type Server, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
+import { webSocketServer } from "hawser/transport/websocket/server";
 import { afterEach, expect, test } from "vitest";
+import { Child } from "../support/child-process.ts";
+import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { Notebook } from "../support/notebook.ts";
 
@@ -144,6 +147,24 @@ test("server requests that the process before did not acknowledge come again", a
   }
   expect(received).toEqual(["2 two", "3 three", "4 four"]);
   await first.close();
+});
+
+test.each(["tcp", "ws"])("over %s nothing keeps a process alive after disconnect() or close()", async (scheme) => {
+  const overWebSocket = { address: "ws://127.0.0.1:0/hawser", transport: webSocketServer() };
+  await using server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine: memoryEngine(),
+    stateMachine: new Notebook(),
+    ...(scheme === "ws" ? overWebSocket : {}),
+  });
+  const child = new Child("service/leaving-client.child.ts", [
+    server.address,
+    `${scheme}://127.0.0.1:${await freePort()}`,
+  ]);
+  expect(await child.ended(), child.errors).toMatchObject({ code: 0 });
+  expect(child.lines).toHaveLength(5);
+  expect(child.lines.filter((line) => !line.endsWith(": "))).toEqual([]);
 });
 
 function startChild(address: string, file: string): ChildProcess {

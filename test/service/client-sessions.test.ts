@@ -1,0 +1,216 @@
+import { type Client, type ConnectOptions, connect } from "hawser/client";
+import { createMemoryTransport } from "hawser/transport/memory";
+import { describe, expect, test } from "vitest";
+import { Notebook } from "../support/notebook.ts";
+import { until } from "../support/until.ts";
+import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
+
+/** What happens at the end of a session, and when it passes from one client to another. */
+
+const address = "memory://server";
+
+/** A server that can be replaced by one that knows no session. */
+async function service() {
+  const transport = createMemoryTransport();
+  let notebook = new Notebook();
+  let server = await serve({ address, transport, stateMachine: notebook });
+  return {
+    open: (options: Partial<ConnectOptions> = {}) => open(address, { transport, ...options }),
+    notes: () => notebook.notes,
+    sessionCount: () => server.sessionCount,
+    async forget() {
+      await server.stop();
+      notebook = new Notebook();
+      server = await serve({ address, transport, stateMachine: notebook });
+    },
+  };
+}
+
+/** Keeps every token. */
+function tokenStore() {
+  const tokens: Uint8Array[] = [];
+  return { tokens, saveSession: (token: Uint8Array) => void tokens.push(token) };
+}
+
+/** Adds pieces of work for the client, and resolves when they wait in it. */
+async function giveWork(client: Client, texts: readonly string[]): Promise<void> {
+  for (const text of texts) await submit(client, `work job ${text}`);
+  await client.query(Buffer.from("count"));
+}
+
+async function take(client: Client) {
+  for await (const request of client.serverRequests) return request;
+  return undefined;
+}
+
+const worker = { capabilities: { job: 1 } };
+
+describe("no work is yielded once the session is over", () => {
+  test("from the moment of close()", async () => {
+    const client = await (await service()).open(worker);
+    await giveWork(client, ["a", "b", "c"]);
+    let count = 0;
+    for await (const _ of client.serverRequests) {
+      count += 1;
+      void client.close();
+    }
+    expect(count).toBe(1);
+  });
+
+  test("after the cluster has ended it", async () => {
+    const { open, forget } = await service();
+    const client = await open(worker);
+    await giveWork(client, ["a", "b", "c"]);
+    await forget();
+    await new StatusLog(client).next("sessionExpired");
+    await expect(take(client)).rejects.toMatchObject({ code: "ERR_SESSION_EXPIRED" });
+  });
+
+  test("if the end arrives together with the work", async () => {
+    const inner = createMemoryTransport();
+    await serve({ address, transport: inner });
+    let refusesAfterNext = false;
+    const transport: ConnectOptions["transport"] = {
+      ...inner,
+      connect: (to, handlers) =>
+        inner.connect(to, {
+          ...handlers,
+          received(frame) {
+            handlers.received(frame);
+            if (refusesAfterNext) handlers.refused?.("the key was removed");
+          },
+        }),
+    };
+    const client = await open(address, { transport, ...worker });
+    const taking = expect(take(client)).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
+    refusesAfterNext = true;
+    await submit(await open(address, { transport: inner }), "work job a");
+    await taking;
+  });
+});
+
+describe("renewSession", () => {
+  test("carries calls, the loop over server requests and the token into a new session", async () => {
+    const { open, forget, notes } = await service();
+    const { tokens, saveSession } = tokenStore();
+    const client = await open({ renewSession: true, acknowledge: "explicit", saveSession, ...worker });
+    const first = client.sessionId;
+    const statuses = new StatusLog(client);
+    await giveWork(client, ["taken", "not taken"]);
+    const old = await take(client);
+    await client.disconnect();
+    await forget();
+    const waiting = submit(client, "add one");
+    await client.connect();
+    expect(await statuses.next("sessionRenewing")).toEqual({ type: "sessionRenewing", sessionId: first });
+    expect(await statuses.next("connected")).toMatchObject({ continued: false, sessionId: client.sessionId });
+    expect(client.sessionId).not.toBe(first);
+    expect(await waiting).toBe("1");
+    expect(notes()).toEqual(["one"]);
+
+    await giveWork(client, ["new"]);
+    // The old request has the same number as the new one, which must not count as acknowledged.
+    old?.ack();
+    expect(Buffer.from((await take(client))?.payload ?? []).toString()).toBe("1 new");
+    await client.query(Buffer.from("count"));
+    await client.disconnect();
+    const successor = await open({ session: tokens.at(-1), saveSession });
+    expect(successor.sessionId).toBe(client.sessionId);
+    expect(await take(successor)).toMatchObject({ requestId: 1 });
+  });
+
+  test("never repeats a command that the old session may have applied", async () => {
+    // In version 1 a refused command ends its session, and the commands behind it are in doubt.
+    const { open, notes } = await service();
+    const client = await open({ renewSession: true, protocolVersionMax: 1 });
+    const results = await Promise.allSettled([submit(client, "refuse"), submit(client, "add once")]);
+    expect(results[0]).toMatchObject({ reason: { code: "ERR_SESSION_EXPIRED", outcome: "unknown" } });
+    await submit(client, "add later");
+    expect(notes()).toEqual(["once", "later"]);
+    await expect(client.query(Buffer.from("refuse"))).rejects.toMatchObject({ code: "ERR_SESSION_EXPIRED" });
+  });
+
+  test("begins a new session for a token whose session has ended", async () => {
+    const { open } = await service();
+    const { tokens, saveSession } = tokenStore();
+    const first = await open({ saveSession });
+    await first.close();
+    const second = await open({ session: tokens[0], saveSession, renewSession: true });
+    expect(second.sessionId).not.toBe(first.sessionId);
+    expect(tokens).toHaveLength(2);
+  });
+
+  test("must be true or false", async () => {
+    await expect(connect({ members: { a: "tcp://127.0.0.1:1" }, renewSession: 1 as never })).rejects.toThrow(
+      "renewSession is 1, it must be true or false",
+    );
+  });
+});
+
+describe("a token that is used twice in one process", () => {
+  test("gives each command its own answer", async () => {
+    const { open, notes } = await service();
+    const { tokens, saveSession } = tokenStore();
+    await (await open({ saveSession })).disconnect();
+    for (const [index, word] of ["one", "two", "three"].entries()) {
+      const client = await open({ session: tokens[0], saveSession });
+      expect(await submit(client, `add ${word}`)).toBe(String(index + 1));
+      await client.disconnect();
+    }
+    expect(notes()).toEqual(["one", "two", "three"]);
+  });
+
+  test("ends the earlier client, which can no longer end the session", async () => {
+    const { open, sessionCount } = await service();
+    const { tokens, saveSession } = tokenStore();
+    const first = await open({ saveSession });
+    const second = await open({ session: tokens[0], saveSession });
+    const ended = { code: "ERR_CLOSED", message: "another client of this program has continued the session" };
+    await expect(submit(first, "add lost")).rejects.toMatchObject({ ...ended, outcome: "not-applied" });
+    await expect(first.connect()).rejects.toMatchObject(ended);
+    await first.close();
+    expect(await submit(second, "add one")).toBe("1");
+    expect(sessionCount()).toBe(1);
+  });
+
+  test("by many clients at once leaves one of them, and no answer belongs to another command", async () => {
+    const { open, notes } = await service();
+    const { tokens, saveSession } = tokenStore();
+    await (await open({ saveSession })).disconnect();
+    const attempts = Array.from({ length: 10 }, async (_, index) => {
+      const client = await open({ session: tokens[0], saveSession });
+      const count = Number(await submit(client, `add ${index}`));
+      return notes()[count - 1];
+    });
+    const results = await Promise.allSettled(attempts);
+    for (const [index, result] of results.entries()) {
+      if (result.status === "fulfilled") expect(result.value).toBe(String(index));
+      else expect(result.reason).toMatchObject({ code: "ERR_CLOSED" });
+    }
+    expect(results.some(({ status }) => status === "fulfilled")).toBe(true);
+  });
+
+  test("is not stored over a newer one, and a connect that fails leaves the session alone", async () => {
+    const { open } = await service();
+    const { tokens, saveSession } = tokenStore();
+    const first = await open({ saveSession });
+    await first.disconnect();
+    const abort = new AbortController();
+    let finish: (() => void) | undefined;
+    const order: string[] = [];
+    const slowly = async () => {
+      await new Promise<void>((resolve) => {
+        finish = resolve;
+      });
+      order.push("older");
+    };
+    const aborted = open({ session: tokens[0], saveSession: slowly, signal: abort.signal });
+    await until(() => finish !== undefined);
+    abort.abort(new Error("not needed"));
+    await expect(aborted).rejects.toThrow("not needed");
+    const logger = { debug() {}, info: () => void setImmediate(() => finish?.()), warn() {}, error() {} };
+    const last = await open({ session: tokens[0], saveSession: () => void order.push("newer"), logger });
+    expect(last.sessionId).toBe(first.sessionId);
+    expect(order).toEqual(["older", "newer"]);
+  });
+});
