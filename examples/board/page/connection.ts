@@ -1,29 +1,19 @@
-import { type Client, type ClientStatus, connect, isSessionError, tabSession } from "hawser/client";
-import { webSocket } from "hawser/transport/websocket";
+import { type Client, type ClientStatus, connect, tabSession } from "hawser/client";
 import { clientCodec } from "../generated/codec.ts";
 
 export type BoardClient = Client<typeof clientCodec>;
 
-/** Continues the session of this tab. If it has ended, begins another one, and says so. */
-export async function openSession(
-  address: string,
-): Promise<{ readonly client: BoardClient; readonly hasEnded: boolean }> {
-  const saved = await tabSession("board");
-  const options = {
+/** Continues the session of this tab. Whenever the session has ended, the client begins another one. */
+export async function openSession(address: string): Promise<BoardClient> {
+  return connect({
+    ...(await tabSession("board")),
     members: { "node-1": address },
-    transport: webSocket(),
     codec: clientCodec,
+    renewSession: true,
     // A change may wait as long as somebody needs to start the server again.
     requestTimeoutMs: 10 * 60_000,
     connectTimeoutMs: 10 * 60_000,
-    ...saved,
-  };
-  try {
-    return { client: await connect(options), hasEnded: false };
-  } catch (error) {
-    if (!isSessionError(error) || error.code !== "ERR_SESSION_EXPIRED") throw error;
-    return { client: await connect({ ...options, session: undefined }), hasEnded: true };
-  }
+  });
 }
 
 /** What a status means for the user; `undefined` if it changes nothing. */
@@ -35,9 +25,8 @@ export function meaningOf(
       return { tone: "good", text: status.continued ? "Connected again, in the same session" : "Connected" };
     case "disconnected":
       return { tone: "warn", text: "No server. Changes wait here" };
-    case "sessionExpired":
     case "sessionRejected":
-      return { tone: "bad", text: "The session has ended. Load the page again" };
+      return { tone: "bad", text: "The server refuses this tab. Load the page again" };
     default:
       return undefined;
   }

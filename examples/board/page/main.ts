@@ -16,9 +16,7 @@ const notice = found("notice", HTMLElement);
 const board = new BoardState();
 let silence: ReturnType<typeof setTimeout> | undefined;
 try {
-  const { client, hasEnded } = await openSession(document.documentElement.dataset["server"] ?? "");
-  if (hasEnded) say("The session of this tab had ended. This is a new one.");
-  run(client);
+  run(await openSession(document.documentElement.dataset["server"] ?? ""));
 } catch (error) {
   showConnection({ tone: "bad", text: "No session" });
   say(String(error));
@@ -43,7 +41,7 @@ function run(client: BoardClient): void {
     if (steady.checked && noteId !== undefined && changes.waiting.size < WAITING_MAX)
       void make({ type: "Vote", noteId });
   }, 100);
-  void followStatus(client);
+  void followStatus(client, changes);
   followBoard(client).catch((error) => say(String(error)));
 
   const draw = () => {
@@ -56,22 +54,28 @@ function run(client: BoardClient): void {
   draw();
 }
 
-async function followStatus(client: BoardClient): Promise<void> {
+async function followStatus(client: BoardClient, changes: OwnChanges): Promise<void> {
   for await (const status of client.status()) {
     const meaning = meaningOf(status);
     if (meaning !== undefined) showConnection(meaning);
+    if (status.type !== "sessionRenewing") continue;
+    changes.countAnew();
+    say("The session of this tab had ended. This is a new one.");
   }
 }
 
-/** Reads the whole board, then takes the news. After many news it reads again, as the server skips tabs that are far behind. */
+/**
+ * Reads the whole board, then takes the news. It reads again at the first news of a later session, which has missed some, and
+ * after many news, as the server skips tabs that are far behind.
+ */
 async function followBoard(client: BoardClient): Promise<void> {
   const read = async () => board.read(await client.query({ type: "Read" }));
   await read();
   let count = 0;
-  for await (const { payload } of client.serverRequests) {
+  for await (const { payload, requestId } of client.serverRequests) {
     board.take(payload);
     count += 1;
-    if (count % READ_AGAIN_AFTER === 0) await read();
+    if (requestId === 1 || count % READ_AGAIN_AFTER === 0) await read();
   }
 }
 

@@ -37,6 +37,13 @@ export class OwnChanges {
     return [...this.waiting].filter(({ sentAt }) => now - sentAt > LATE_MS);
   }
 
+  /** Starts the count again, because a new session's changes are numbered from 1. */
+  countAnew(): void {
+    this.applied = 0;
+    this.#firstNumber = Number.POSITIVE_INFINITY;
+    this.#lastNumber = 0;
+  }
+
   /** Sends a command. Resolves when it has an answer, whatever that is. */
   async make(command: CommandMessage): Promise<Change> {
     const change: Change = { command, sentAt: performance.now() };
