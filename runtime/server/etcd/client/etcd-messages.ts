@@ -1,7 +1,7 @@
-import { createRequire } from "node:module";
 import type { MethodDefinition } from "@grpc/proto-loader";
 import type { Compare, KeyValue, Operation, OperationResult, Transaction, TransactionResult } from "./etcd-api.ts";
 import { protoLoader } from "./etcd-packages.ts";
+import { etcdProto } from "./generated/definition.ts";
 
 /** The messages of `etcd.proto` in the form that the loader uses, and the conversion of transactions. */
 
@@ -53,7 +53,7 @@ interface TxnResponse {
   }[];
 }
 
-const definition = protoLoader.loadSync(createRequire(import.meta.url).resolve("hawser/etcd.proto"), {
+const definition = protoLoader.fromJSON(etcdProto, {
   longs: Number,
   defaults: true,
 });

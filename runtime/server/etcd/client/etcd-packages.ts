@@ -1,9 +1,6 @@
-import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
 import type * as ProtoLoader from "@grpc/proto-loader";
 import { optionalPackage } from "../../../shell/optional-package.ts";
-
-const require = createRequire(import.meta.url);
 
 export const grpc: typeof Grpc = optionalPackage(
   "@grpc/grpc-js",
