@@ -3,9 +3,16 @@
  * without any I/O. `hawser/client` and `hawser/server` export the error classes; here `RequestError` is a message.
  */
 
+/** The records of the log and of snapshots, which `SessionTable` applies and restores. */
+export type * as Log from "../../generated/log/messages.ts";
+export type { EndReason, LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
+/** The first bytes of a frame that is too long, which say whose request or answer it is. */
+export type * as Head from "../../generated/message-head/messages.ts";
 export {
   byteLengthOfClientMessage,
   byteLengthOfServerMessage,
+  type DecodedClientMessage,
+  type DecodedServerMessage,
   decodeClientMessage,
   decodeServerMessage,
   encodeClientMessage,
@@ -20,12 +27,25 @@ export { WireError, type WireErrorCode } from "../wire/index.ts";
 export { Call, type CallId } from "./client/call.ts";
 export type * from "./client/client-events.ts";
 export { ClientSession } from "./client/client-session.ts";
+export type { ClientFigures, ClientTally } from "./client/client-tally.ts";
+export type { ClientSessionLimits } from "./client/limits.ts";
+export type { SavedSession } from "./client/request-id-reserve.ts";
+export type { CachedResponse, KeptResponses } from "./replicated/kept-responses.ts";
+export type { SessionTableLimits } from "./replicated/limits.ts";
+export type { CommandState, PendingServerRequest, Session, SessionOrigin } from "./replicated/session.ts";
 export { type AppliedEntry, SessionTable, type TableEffect } from "./replicated/session-table.ts";
 export type * from "./replicated/state-machine.ts";
+export type { StateMachineReport } from "./replicated/state-machine-report.ts";
+export type { TableView } from "./replicated/table-view.ts";
 export type * from "./server/authorization.ts";
 export type { ClientIdentity } from "./server/client-identity.ts";
+export type { ServerEndpointLimits } from "./server/limits.ts";
 export type * from "./server/rates.ts";
 export { ServerEndpoint } from "./server/server-endpoint.ts";
 export type * from "./server/server-events.ts";
+export type { ServerLoad } from "./server/server-load.ts";
+export type { QueryOutcome, RequestOutcome, ServerTally } from "./server/server-tally.ts";
 export type { SessionStatus } from "./server/session-status.ts";
 export type { Allowance } from "./server/token-bucket.ts";
+export type { AnswerHead, FrameLengths, RequestHead } from "./shared/message-head.ts";
+export type { TraceContext } from "./shared/trace-context.ts";

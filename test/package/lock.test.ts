@@ -10,14 +10,17 @@ interface Locked {
  * `npm ci` refuses a lock file without optional packages. A registry that does not serve packages for other platforms
  * causes such a lock file, which would only work on this machine.
  */
-test.each(["package-lock.json", "bench/package-lock.json"])("%s names the packages of every platform", (file) => {
-  const { packages }: { readonly packages: Readonly<Record<string, Locked>> } = JSON.parse(
-    readFileSync(join(import.meta.dirname, "../..", file), "utf8"),
-  );
-  const missing = Object.entries(packages).flatMap(([path, { optionalDependencies = {} }]) =>
-    Object.keys(optionalDependencies).filter(
-      (name) => !(`node_modules/${name}` in packages) && !(`${path}/node_modules/${name}` in packages),
-    ),
-  );
-  expect(missing).toEqual([]);
-});
+test.each(["package-lock.json", "api/package-lock.json", "bench/package-lock.json"])(
+  "%s names the packages of every platform",
+  (file) => {
+    const { packages }: { readonly packages: Readonly<Record<string, Locked>> } = JSON.parse(
+      readFileSync(join(import.meta.dirname, "../..", file), "utf8"),
+    );
+    const missing = Object.entries(packages).flatMap(([path, { optionalDependencies = {} }]) =>
+      Object.keys(optionalDependencies).filter(
+        (name) => !(`node_modules/${name}` in packages) && !(`${path}/node_modules/${name}` in packages),
+      ),
+    );
+    expect(missing).toEqual([]);
+  },
+);
