@@ -34,7 +34,7 @@ Example:
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
     const clients = parseClients(values.with);
     await requireEmpty(directory);
-    const archive = await writeService(directory, clients);
+    const archive = await writeService(directory, clients, output.print);
     output.print(report(directory, archive, clients));
     return 0;
   },
@@ -65,12 +65,16 @@ async function requireEmpty(directory: string): Promise<void> {
 }
 
 /** Writes all files of the service or none. Returns the path of the packed hawser within the service. */
-async function writeService(directory: string, clients: readonly ClientLanguageName[]): Promise<string> {
+async function writeService(
+  directory: string,
+  clients: readonly ClientLanguageName[],
+  tell: (line: string) => void,
+): Promise<string> {
   const root = packageRoot();
   const files = new NewFiles();
   try {
     await files.directory(directory);
-    const hawser = await pack(root);
+    const hawser = await pack(root, tell);
     const archive = `vendor/${hawser.name}`;
     await files.file(join(directory, archive), hawser.content);
     const name = packageNameFor(basename(resolve(directory)), await packagesOf(root, "typescript"));
@@ -86,11 +90,13 @@ async function writeService(directory: string, clients: readonly ClientLanguageN
 }
 
 function report(directory: string, archive: string, clients: readonly ClientLanguageName[]): string {
-  const change = resolve(directory) === process.cwd() ? "" : `cd ${forShell(directory)} && `;
+  const change = resolve(directory) === process.cwd() ? [] : [`cd ${forShell(directory)}`];
+  // The PowerShell that comes with Windows has no `&&`.
+  const commands = [...change, "npm install", "npm start"].join(isWindows ? "\n  " : " && ");
   return `${directory} has a server, a client and a test, and this copy of hawser in ${archive}.
 
 Install it and start the server:
-  ${change}npm install && npm start
+  ${commands}
 
 In a second terminal, there:
   npm run client -- apples 5${clients.map((client) => `\n  npm run client:${client} -- apples 5`).join("")}
@@ -101,5 +107,8 @@ README.md says how to make it your own.`;
 
 /** Quotes a path for a shell. */
 function forShell(path: string): string {
-  return /^[\w./+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\\\''")}'`;
+  if (isWindows) return /^[\w.:\\/-]+$/.test(path) ? path : `"${path}"`;
+  return /^[\w./+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
+
+const isWindows = process.platform === "win32";

@@ -62,6 +62,6 @@ ${publicPath}  the public key: give it to those who are to recognise its owner
 public key: ${publicKey}
 
 With these functions of hawser/keys,
-  a server: startServer({ curve: { keys: readKeyPair("${secretPath}"), clientKeys: readPublicKeys("DIRECTORY OF .pub FILES") }, ... })
-  a client: connect({ curve: { keys: readKeyPair("${secretPath}"), serverKey: readPublicKey("SERVER.pub") }, ... })`;
+  a server: startServer({ curve: { keys: readKeyPair(${JSON.stringify(secretPath)}), clientKeys: readPublicKeys("DIRECTORY OF .pub FILES") }, ... })
+  a client: connect({ curve: { keys: readKeyPair(${JSON.stringify(secretPath)}), serverKey: readPublicKey("SERVER.pub") }, ... })`;
 }

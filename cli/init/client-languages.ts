@@ -17,7 +17,7 @@ const languages: Readonly<Record<ClientLanguageName, ClientLanguage>> = {
   go: {
     files: ["templates/go/main.go", ...["go.mod", "session.go", "zmtp.go"].map((name) => `examples/go-client/${name}`)],
     schemas: ["messages", "zmtp-greeting", "zmtp-command"],
-    command: "cd go && go run .",
+    command: "go -C go run .",
   },
   python: {
     files: [
@@ -25,7 +25,7 @@ const languages: Readonly<Record<ClientLanguageName, ClientLanguage>> = {
       ...["session.py", "zmtp_client.py"].map((name) => `examples/python-client/${name}`),
     ],
     schemas: ["messages"],
-    command: "python3 python/client.py",
+    command: `${process.platform === "win32" ? "python" : "python3"} python/client.py`,
   },
 };
 
@@ -48,6 +48,6 @@ export function clientScripts(name: ClientLanguageName): Readonly<Record<string,
     [`generate:${name}`]: files
       .map((file) => `hawser generate ${file} --out ${name}/generated --emit ${name}`)
       .join(" && "),
-    [`client:${name}`]: `npm run --silent generate:${name} && ${command}`,
+    [`client:${name}`]: `npm run --silent generate:${name} && exec ${command}`,
   };
 }

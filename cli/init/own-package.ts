@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { exec, execFile } from "node:child_process";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -30,12 +30,22 @@ export interface PackedPackage {
 }
 
 /** Packs the package at `root`. If it runs from its sources, npm compiles them first. */
-export async function pack(root: string): Promise<PackedPackage> {
+export async function pack(root: string, tell: (line: string) => void): Promise<PackedPackage> {
   const isCompiled = import.meta.url.endsWith(".js");
+  tell(
+    `${isCompiled ? "Packing" : "Compiling and packing"} this copy of hawser for the service. That can take a minute.`,
+  );
   const folder = await mkdtemp(join(tmpdir(), "hawser-init-"));
   try {
-    const options = ["--silent", "--pack-destination", folder, ...(isCompiled ? ["--ignore-scripts"] : [])];
-    await promisify(execFile)("npm", ["pack", root, ...options]);
+    await npm([
+      "pack",
+      root,
+      "--loglevel",
+      "error",
+      "--pack-destination",
+      folder,
+      ...(isCompiled ? ["--ignore-scripts"] : []),
+    ]);
     const [name = ""] = await readdir(folder);
     return { name, content: await readFile(join(folder, name)) };
   } catch (error) {
@@ -44,4 +54,10 @@ export async function pack(root: string): Promise<PackedPackage> {
   } finally {
     await rm(folder, { recursive: true });
   }
+}
+
+/** On Windows npm is a batch file, which only a shell can start. A path has no double quote there. */
+async function npm(args: readonly string[]): Promise<void> {
+  if (process.platform !== "win32") await promisify(execFile)("npm", args);
+  else await promisify(exec)(`npm ${args.map((argument) => `"${argument}"`).join(" ")}`);
 }

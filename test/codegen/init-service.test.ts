@@ -73,11 +73,14 @@ function install(): void {
 test("init says what it has written, and what comes next", () => {
   expect(made.stderr).toBe("");
   expect(made.status).toBe(0);
-  expect(made.stdout).toMatch(/^.*mein Lager ü has a server, .* in vendor\/hawser-.*\.tgz\.\n/);
+  expect(made.stdout).toMatch(
+    /^Compiling and packing .*\n.*mein Lager ü has a server, .* in vendor\/hawser-.*\.tgz\.\n/,
+  );
   expect(made.stdout).toContain(`\n  cd '${service}' && npm install && npm start\n`);
   expect(readdirSync(service).sort()).toEqual([
     ".gitignore",
     "README.md",
+    "exec.cmd",
     "go",
     "node_modules",
     "package.json",
