@@ -2,7 +2,6 @@ import { execFileSync, type SpawnSyncReturns, spawn, spawnSync } from "node:chil
 import { once } from "node:events";
 import {
   chmodSync,
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -13,10 +12,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { copyClone } from "../support/copy-clone.ts";
 import { root } from "../support/run-program.ts";
 
 /**
@@ -31,7 +31,7 @@ let made: SpawnSyncReturns<string>;
 let environment: NodeJS.ProcessEnv;
 
 beforeAll(async () => {
-  copyClone();
+  copyClone(clone);
   made = npm(clone, "run", "--silent", "hawser", "--", "init", service, "--with", "python,go");
   install();
   environment = { ...process.env, ADDRESS: `tcp://127.0.0.1:${await freePort()}` };
@@ -41,16 +41,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 function npm(cwd: string, ...args: readonly string[]): SpawnSyncReturns<string> {
   return spawnSync("npm", args, { cwd, encoding: "utf8", env: environment });
-}
-
-function copyClone(): void {
-  const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], { cwd: root });
-  for (const file of files.toString().trim().split("\n")) {
-    if (/^test\//.test(file) || !existsSync(join(root, file))) continue;
-    mkdirSync(dirname(join(clone, file)), { recursive: true });
-    cpSync(join(root, file), join(clone, file));
-  }
-  symlinkSync(modules, join(clone, "node_modules"));
 }
 
 /** Does the same as `npm install`, with the packages of this project. */

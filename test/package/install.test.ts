@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { useRegistry } from "../support/registry.ts";
-import { anySeed } from "../support/seed.ts";
 import { outputOfSmallService, runSmallService } from "./small-service.ts";
 
 /**
@@ -49,11 +48,7 @@ test("in the clone", { timeout: minutes }, () => {
 
 const ways = inProjects.map((block, index) => ({ block, index, command: block.trim().split("\n").at(-1) }));
 
-/** One of the ways from git, by chance: each of them builds the package, which takes up to two minutes. */
-const fromGit = ways.filter(({ block }) => block.includes("$URL"));
-const tried = ways.filter((way) => !fromGit.includes(way) || way === fromGit[anySeed() % fromGit.length]);
-
-test.each(tried)("in a project, by $command", { timeout: minutes }, ({ block, index }) => {
+test.each(ways)("in a project, by $command", { timeout: minutes }, ({ block, index }) => {
   const project = join(folder, `project-${index}`);
   mkdirSync(project);
   type("npm init --yes", project);
