@@ -12,7 +12,7 @@ import { type TransportLimits, limits as transportLimits } from "./transport/lim
 
 /**
  * Every bound and default of the package in one object. Values that a deployment may want to change are options of the
- * client or the server, with their defaults here. All other values are fixed.
+ * client or the server, with their defaults here. The other values have no option.
  */
 export interface Limits
   extends AdminLimits,
@@ -29,7 +29,7 @@ export interface Limits
 
 /**
  * Each number is stored in the `limits.ts` of the part that uses it. The properties of this object read and write those
- * numbers, so programs can change them here at any time, for the whole process.
+ * numbers, so programs can change them here, for the whole process. Some are read only when a client or a server starts.
  */
 export const limits: Limits = Object.create(Object.prototype, {
   ...Object.fromEntries(
