@@ -5,18 +5,16 @@ import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished, test } from "vitest";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
-import { contentOf, expectEverything, fixtures } from "./open-store.ts";
-import { restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
+import { contentOf, expectEverything, fixtures, unpack } from "./open-store.ts";
+import { isLogCut, restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
 import { Ledger } from "./programs/ledger.ts";
-import { describeWithReleasedSources, runReleased } from "./released-code.ts";
+import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
 describeWithEtcd("a store in etcd", () => {
-  test("that the released code has written is opened whole, one of a newer hawser is refused", async () => {
-    const keys: readonly StoredKey[] = JSON.parse(readFileSync(join(fixtures, "etcd/store.json"), "utf8"));
-    const [endpoint = ""] = (await startEtcd(1)).endpoints;
+  test("that fcb8afe has written is opened whole, one of a newer hawser is refused", async () => {
+    const endpoint = await etcdWith("fcb8afe/etcd");
     const engine = () => etcdEngine({ endpoints: [endpoint], memberId: "a" });
-    await restoreEtcd(endpoint, keys);
-    await expectEverything(engine(), contentOf("etcd"));
+    await expectEverything(engine(), contentOf("fcb8afe/etcd"));
 
     await administer(endpoint, "kv/put", { key: base64("hawser/store"), value: base64([2, 5]) });
     const stateMachine = new Ledger();
@@ -27,8 +25,16 @@ describeWithEtcd("a store in etcd", () => {
     });
   });
 
-  describeWithReleasedSources("whose members keep the snapshots", (sources) => {
-    test("is refused by the released code", async () => {
+  test("whose snapshots e0564ad has left on the disks of members is opened whole", async () => {
+    const store = "e0564ad/etcd-member-snapshots";
+    const endpoint = await etcdWith(store);
+    expect(await isLogCut(endpoint), "the log alone is not enough").toBe(true);
+    const snapshots = { directory: unpack(store), address: "http://127.0.0.1:0" };
+    await expectEverything(etcdEngine({ endpoints: [endpoint], memberId: "a", snapshots }), contentOf(store));
+  });
+
+  describeWithReleasedSources(fcb8afe, "whose members keep the snapshots", (sources) => {
+    test("is refused by fcb8afe", async () => {
       const { endpoints } = await startEtcd(1);
       const directory = mkdtempSync(join(tmpdir(), "hawser-snapshots-"));
       onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -48,3 +54,11 @@ describeWithEtcd("a store in etcd", () => {
     });
   });
 });
+
+/** Starts an etcd with the keys of a fixture, and returns its endpoint. */
+async function etcdWith(store: string): Promise<string> {
+  const keys: readonly StoredKey[] = JSON.parse(readFileSync(join(fixtures, store, "store.json"), "utf8"));
+  const [endpoint = ""] = (await startEtcd(1)).endpoints;
+  await restoreEtcd(endpoint, keys);
+  return endpoint;
+}

@@ -10,7 +10,7 @@ import { Ledger } from "./programs/ledger.ts";
 
 /** There is no newer format yet, so the test changes the version in the first record of the store. */
 test("a data directory of a newer hawser is refused, says so, and stays as it is", async () => {
-  const directory = unpack("lmdb-killed");
+  const directory = unpack("fcb8afe/lmdb-killed");
   const options = { encoding: "binary", cache: false } as const;
   const root = open({ path: directory, noSubdir: false, ...options });
   const member = root.openDB<Buffer, string>({ name: "member", ...options, useVersions: true });
@@ -29,7 +29,7 @@ test("a data directory of a newer hawser is refused, says so, and stays as it is
 });
 
 test("an entry of a newer hawser is refused, where the records around it are not", async () => {
-  const directory = unpack("lmdb-killed");
+  const directory = unpack("fcb8afe/lmdb-killed");
   const options = { encoding: "binary", cache: false } as const;
   const root = open({ path: directory, noSubdir: false, ...options });
   const log = root.openDB<Buffer, number>({ name: "log", ...options });

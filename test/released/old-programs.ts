@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Packages } from "./released-code.ts";
@@ -20,8 +20,10 @@ export function compileOldPrograms({ sources, today }: Packages): string {
   }
   const compilerOptions = { customConditions: [], isolatedDeclarations: false, declaration: false, noEmit: true };
   const include = ["examples", "documents"];
+  // The page of the board has rules of its own, for browsers.
+  const exclude = ["examples/board/page"];
   const config = join(today, "tsconfig.programs.json");
-  writeFileSync(config, JSON.stringify({ extends: join(sources, "tsconfig.json"), compilerOptions, include }));
+  writeFileSync(config, JSON.stringify({ extends: join(sources, "tsconfig.json"), compilerOptions, include, exclude }));
   const tsc = join(today, "../node_modules/typescript/bin/tsc");
   const { stdout, stderr } = spawnSync(process.execPath, [tsc, "-p", config, "--pretty", "false"], {
     encoding: "utf8",
@@ -37,6 +39,7 @@ export function codecsWithVectors({ sources, today }: Packages): readonly string
   const generated = join(sources, "generated");
   return readdirSync(generated).flatMap((name) => {
     const vectors = join(generated, name, "vectors");
+    if (!existsSync(vectors)) return [];
     const codec = join(today, `${name}.ts`);
     const text = readFileSync(join(generated, name, "codec.ts"), "utf8");
     writeFileSync(codec, text.replace("../../runtime/wire/index.ts", "hawser/wire"));

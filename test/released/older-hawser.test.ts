@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
-import { describeWithReleasedSources, runReleased } from "./released-code.ts";
+import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
-describeWithReleasedSources("the released hawser, with a data directory of this one", (sources) => {
+describeWithReleasedSources(fcb8afe, "fcb8afe, with a data directory of this one", (sources) => {
   test("has every entry after a good stop, and refuses the directory after a crash", async () => {
     const place = mkdtempSync(join(tmpdir(), "hawser-older-"));
     onTestFinished(() => rmSync(place, { recursive: true }));

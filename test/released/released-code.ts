@@ -5,8 +5,22 @@ import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 
-/** The released commit, as defined in docs/compatibility.md. */
-const releasedCommit = "fcb8afe1ac111d8a5728241b00fa4fd5b75839cd";
+/** A commit that docs/compatibility.md names as released. */
+export interface Release {
+  readonly commit: string;
+  /** The source file of the command `hawser`. */
+  readonly command: string;
+  /** The program that writes the generated files, if they are not under version control. */
+  readonly generator?: string;
+}
+
+export const fcb8afe: Release = { commit: "fcb8afe1ac111d8a5728241b00fa4fd5b75839cd", command: "codegen/cli.ts" };
+export const e0564ad: Release = {
+  commit: "e0564ad3c129d5c0ab2f352951c9b0b71f41cf01",
+  command: "cli/main.ts",
+  generator: "cli/project/generate.ts",
+};
+
 const root = join(import.meta.dirname, "../..");
 
 /** The released package and today's, each in a folder whose programs can import `hawser`. */
@@ -18,13 +32,21 @@ export interface Packages {
 }
 
 /** Defines tests that use the released package and today's. */
-export function describeWithReleasedCode(name: string, tests: (packages: () => Packages) => void): void {
-  describeWithHistory(name, installBoth, tests);
+export function describeWithReleasedCode(
+  release: Release,
+  name: string,
+  tests: (packages: () => Packages) => void,
+): void {
+  describeWithHistory(release, name, installBoth, tests);
 }
 
 /** Defines tests that run the released sources. They get the folder of these sources. */
-export function describeWithReleasedSources(name: string, tests: (sources: () => string) => void): void {
-  describeWithHistory(name, unpackSources, tests);
+export function describeWithReleasedSources(
+  release: Release,
+  name: string,
+  tests: (sources: () => string) => void,
+): void {
+  describeWithHistory(release, name, unpackSources, tests);
 }
 
 /** Runs a program in the released sources, with `programs/` of today's tests. Returns its output. */
@@ -38,11 +60,12 @@ export function runReleased(sources: string, program: string, ...args: readonly 
  * would be as large as the project. Without the history they are skipped with a message. On CI this is a failure.
  */
 function describeWithHistory<Prepared>(
+  release: Release,
   name: string,
-  prepare: (folder: string) => Prepared,
+  prepare: (release: Release, folder: string) => Prepared,
   tests: (prepared: () => Prepared) => void,
 ): void {
-  const problem = missingHistory();
+  const problem = missingHistory(release);
   if (problem !== undefined && process.env["CI"] === undefined) {
     console.warn(`skipped: ${name}. ${problem}`);
     describe.skip(name, () => tests(notInstalled));
@@ -57,35 +80,36 @@ function describeWithHistory<Prepared>(
     let prepared: Prepared | undefined;
     beforeAll(() => {
       folder = mkdtempSync(join(tmpdir(), "hawser-released-"));
-      prepared = prepare(folder);
+      prepared = prepare(release, folder);
     });
     afterAll(() => rmSync(folder, { recursive: true }), 60_000);
     tests(() => prepared ?? notInstalled());
   });
 }
 
-function missingHistory(): string | undefined {
-  const { status } = spawnSync("git", ["cat-file", "-e", `${releasedCommit}^{commit}`], { cwd: root });
+function missingHistory({ commit }: Release): string | undefined {
+  const { status } = spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root });
   if (status === 0) return undefined;
-  return `The released commit ${releasedCommit} is not in this clone: git fetch --unshallow`;
+  return `The released commit ${commit} is not in this clone: git fetch --unshallow`;
 }
 
 function notInstalled(): never {
   throw new Error("the released code is not installed yet");
 }
 
-function unpackSources(folder: string): string {
+function unpackSources({ commit, generator }: Release, folder: string): string {
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
   const sources = join(folder, "sources");
   mkdirSync(sources);
-  const archive = execFileSync("git", ["archive", releasedCommit], { cwd: root, maxBuffer: 2 ** 30 });
+  const archive = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 30 });
   execFileSync("tar", ["-x", "-C", sources], { input: archive });
   cpSync(join(import.meta.dirname, "programs"), join(sources, "programs"), { recursive: true });
+  if (generator !== undefined) runReleased(sources, generator);
   return sources;
 }
 
-function installBoth(folder: string): Packages {
-  const sources = unpackSources(folder);
+function installBoth(release: Release, folder: string): Packages {
+  const sources = unpackSources(release, folder);
   return {
     sources,
     released: install(sources, join(folder, "released")),

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { runHawser } from "../support/run-hawser.ts";
-import { describeWithReleasedSources, runReleased } from "./released-code.ts";
+import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
 /** Schemas that were locked by the released `hawser freeze` have the same protection today. */
 const locked = [
@@ -11,7 +11,7 @@ const locked = [
   { name: "two-frozen", versions: ["1", "2"] },
 ];
 
-describeWithReleasedSources("schemas that the released hawser has locked", (sources) => {
+describeWithReleasedSources(fcb8afe, "schemas that the released hawser has locked", (sources) => {
   beforeAll(() => {
     for (const { name, versions } of locked) {
       for (const version of versions)

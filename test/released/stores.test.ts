@@ -1,3 +1,5 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { copyKeys } from "./keys.ts";
@@ -5,12 +7,21 @@ import { contentOf, expectEverything, unpack } from "./open-store.ts";
 
 /** Data directories of the released code can be opened completely, as docs/compatibility.md promises. */
 test.each([
-  ["lmdb-stopped", "of a server that was stopped, with keys"],
-  ["lmdb-killed", "of a process that was killed in the middle of a snapshot"],
+  ["fcb8afe/lmdb-stopped", "of a server that was stopped, with keys"],
+  ["fcb8afe/lmdb-killed", "of a process that was killed in the middle of a snapshot"],
+  ["e0564ad/lmdb-stopped", "of a server that was stopped, with keys"],
+  ["e0564ad/lmdb-killed", "of a process that was killed in the middle of a snapshot"],
+  ["e0564ad/lmdb-write-ahead", "of a process that was killed after its last answer"],
 ])("%s: the data directory %s", async (store) => {
-  const keys = store === "lmdb-stopped" ? copyKeys() : undefined;
+  const keys = store.endsWith("stopped") ? copyKeys() : undefined;
   const directory = unpack(store);
   const content = contentOf(store);
   await expectEverything(lmdbEngine({ directory }), content, keys);
   expect(content.notes.length).toBeGreaterThan(10);
+});
+
+test("the last command of e0564ad/lmdb-write-ahead is only in a write-ahead file", () => {
+  const directory = unpack("e0564ad/lmdb-write-ahead");
+  const holders = readdirSync(directory).filter((name) => readFileSync(join(directory, name)).includes("note as well"));
+  expect(holders).toEqual([expect.stringMatching(/\.ahead$/)]);
 });

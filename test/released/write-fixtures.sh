@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Writes the fixtures anew, by the code of the released commit: README.md says what they are.
+# Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=fcb8afe
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-fixtures=$here/fixtures
+keys=$here/fixtures/keys
+fixtures=$here/fixtures/$commit
 old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
 
@@ -18,22 +19,26 @@ cd "$old"
 run() {
   node --conditions=hawser-source --import tsx "$@"
 }
-hawser() {
-  run codegen/cli.ts "$@"
-}
 write_store() {
   run test/released/programs/write-store.child.ts "$@"
 }
 
 rm -rf "$fixtures"
-for name in server anna bob carl; do
-  hawser keygen "$name" --directory "$fixtures/keys" >/dev/null
-done
-
-write_store stopped "$fixtures/lmdb-stopped" "$fixtures/keys"
+if [ "$commit" = fcb8afe ]; then
+  # The keys are those of the first release, and the stores of all releases name them.
+  if [ ! -d "$keys" ]; then
+    for name in server anna bob carl; do
+      run codegen/cli.ts keygen "$name" --directory "$keys" >/dev/null
+    done
+  fi
+  write_store etcd "$fixtures/etcd"
+else
+  run cli/project/generate.ts >/dev/null
+  write_store write-ahead "$fixtures/lmdb-write-ahead" || [ $? -eq 137 ]
+  write_store member-snapshots "$fixtures/etcd-member-snapshots"
+fi
+chmod 600 "$keys"/*.key
+write_store stopped "$fixtures/lmdb-stopped" "$keys"
 write_store killed "$fixtures/lmdb-killed" || [ $? -eq 137 ]
-write_store etcd "$fixtures/etcd"
-for store in lmdb-stopped lmdb-killed; do
-  gzip -n9 "$fixtures/$store"/*.mdb
-  rm -f "$fixtures/$store"/*.sock
-done
+find "$fixtures" -name '*.sock' -delete
+find "$fixtures" -type f ! -name content.json ! -name store.json -exec gzip -n9 {} +

@@ -1,4 +1,4 @@
-import { type Client, type ConnectOptions, connect, isRequestError } from "hawser/client";
+import { type Client, type ConnectOptions, connect, isRequestError, isSessionError } from "hawser/client";
 import { curveOfClient } from "./key-files.ts";
 import { bytesOf, textOf } from "./ledger.ts";
 
@@ -6,25 +6,35 @@ import { bytesOf, textOf } from "./ledger.ts";
 export interface Talk extends Pick<ConnectOptions, "members" | "protocolVersionMax"> {
   /** Directory of key files. */
   readonly keys?: string | undefined;
+  /** The token for a server on WebSocket. */
+  readonly token?: string;
 }
 
 /**
  * Runs a client that does everything a client can do. It then continues the session by its token, as another process
  * would. Returns the results, which must be the same with every server.
  */
-export async function converse({ keys, ...options }: Talk): Promise<readonly string[]> {
+export async function converse({ keys, token, ...options }: Talk): Promise<readonly string[]> {
   let session: Uint8Array | undefined;
   const saving: ConnectOptions = {
     ...options,
     curve: curveOfClient(keys, "anna"),
+    // The import is late, because fcb8afe has no WebSocket.
+    transport: token === undefined ? undefined : (await import("hawser/transport/websocket")).webSocket({ token }),
     capabilities: { paint: 1 },
     acknowledge: "explicit",
-    saveSession: (token) => {
-      session = token;
+    saveSession: (saved) => {
+      session = saved;
     },
   };
   const said: string[] = [];
-  const first = await connect(saving);
+  let first: Client;
+  try {
+    first = await connect(saving);
+  } catch (error) {
+    if (isSessionError(error)) return [`no session: ${error.code}`];
+    throw error;
+  }
   const { sessionId } = first;
   const before = await noteCount(first);
   const results = await Promise.all(["one", "two", "three"].map((note) => submit(first, `note ${note}`)));

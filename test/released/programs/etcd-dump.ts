@@ -16,6 +16,11 @@ export async function dumpEtcd(endpoint: string): Promise<readonly StoredKey[]> 
     .sort((one, other) => one.revision - other.revision);
 }
 
+/** Whether the first entry of the log is deleted, so that a member needs a snapshot to start. */
+export async function isLogCut(endpoint: string): Promise<boolean> {
+  return !(await dumpEtcd(endpoint)).some(({ key }) => /^hawser\/log\/0*1$/.test(atob(key)));
+}
+
 /**
  * Writes keys into a new etcd, each at its original revision. The revision of the leader's key is its term, and log
  * entries refer to it.

@@ -1,10 +1,10 @@
 import { beforeAll, expect, test } from "vitest";
 import { allCommands } from "../../cli/all-commands.ts";
 import { type Surface, surfaceOfServer } from "./programs/surface.ts";
-import { describeWithReleasedSources, runReleased } from "./released-code.ts";
+import { type Release, runReleased } from "./released-code.ts";
 
-/** Everything that scripts, probes, dashboards and alerts use still exists. There may be more. */
-describeWithReleasedSources("the released hawser", (sources) => {
+/** Defines the tests that everything of a release that scripts, probes, dashboards and alerts use still exists. */
+export function surfaceTests({ command: program }: Release, sources: () => string): void {
   let released: Surface;
   let today: Surface;
   beforeAll(async () => {
@@ -13,11 +13,11 @@ describeWithReleasedSources("the released hawser", (sources) => {
   });
 
   test("today's commands have its options", () => {
-    const help = runReleased(sources(), "codegen/cli.ts", "--help");
+    const help = runReleased(sources(), program, "--help");
     const names = [...help.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name = ""]) => name);
     expect(names).toContain("doctor");
     const gone = names.flatMap((name) => {
-      const terms = termsIn(runReleased(sources(), "codegen/cli.ts", name, "--help"));
+      const terms = termsIn(runReleased(sources(), program, name, "--help"));
       const command = allCommands.find((candidate) => candidate.name === name);
       return missing(terms, termsIn(command?.usage ?? ""), `scripts use it with hawser ${name}`);
     });
@@ -38,7 +38,7 @@ describeWithReleasedSources("the released hawser", (sources) => {
       expect(missing(released[kind], today[kind], "dashboards and alerts use it")).toEqual([]);
     }
   });
-});
+}
 
 /** The terms in a help text: options, with the word VALUE if they take one, and the possible values. */
 function termsIn(help: string): readonly string[] {

@@ -1,22 +1,23 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { connect } from "hawser/client";
-import type { Server } from "hawser/server";
 import { expect, onTestFinished, test } from "vitest";
-import { ChildServer, freePort } from "../support/child-server.ts";
+import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { brokenExports } from "./api-comparison.ts";
 import { copyKeys } from "./keys.ts";
 import { codecsWithVectors, compileOldPrograms, runBeside } from "./old-programs.ts";
+import { inVersion1, inVersion2, notesAt, startServerIn } from "./peers.ts";
 import { converse, type Talk } from "./programs/conversation.ts";
-import { bytesOf, textOf } from "./programs/ledger.ts";
+import { bytesOf } from "./programs/ledger.ts";
 import { type Service, serve } from "./programs/serving.ts";
-import { describeWithReleasedCode } from "./released-code.ts";
+import type { Packages } from "./released-code.ts";
 
-/** These tests run the released code. They are slower than the other tests, which only open its files. */
-describeWithReleasedCode("the released code", (packages) => {
+/** Defines the tests that the programs, peers and stores of every release must pass with today's package. */
+export function packageTests(packages: () => Packages): void {
+  const startReleased = (service: Service) => startServerIn(packages().released, service);
+
   test("every export of the package is there, and programs can use it as they did", () => {
     expect(brokenExports(packages())).toEqual([]);
   });
@@ -102,16 +103,7 @@ describeWithReleasedCode("the released code", (packages) => {
       expect(await notesAt(third)).toHaveLength(13);
     });
   });
-
-  /** Starts a server of the released code, and ends it with the test. Rejects if the server does not start. */
-  async function startReleased(service: Service): Promise<{ readonly child: ChildServer; readonly address: string }> {
-    const program = pathToFileURL(join(packages().released, "programs/serve.child.ts"));
-    const child = new ChildServer(program, [JSON.stringify(service)]);
-    const address = await child.start();
-    onTestFinished(async () => void (await child.end("SIGKILL")));
-    return { child, address };
-  }
-});
+}
 
 /** Conversations in both versions of the protocol, with and without keys. */
 function talksWith(open: string, closed: string, keys: string): readonly Talk[] {
@@ -122,17 +114,5 @@ function talksWith(open: string, closed: string, keys: string): readonly Talk[] 
   ];
 }
 
-const inBothVersions = [
-  "the same session: true",
-  "server request 1: hello",
-  "server request 2: job N wall",
-  "notes: 3",
-];
-const inVersion2 = ["results: 1,2,3", "refused: ERR_INVALID_REQUEST, not-applied", ...inBothVersions];
 /** The expected result of these conversations with every server. */
-const expected = ["results: 1,2,3", ...inBothVersions, ...inVersion2, ...inVersion2];
-
-async function notesAt({ address }: Pick<Server, "address">): Promise<readonly string[]> {
-  await using client = await connect({ members: { a: address } });
-  return textOf(await client.query(bytesOf("all"))).split("\n");
-}
+const expected = [...inVersion1, ...inVersion2, ...inVersion2];
