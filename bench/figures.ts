@@ -1,15 +1,17 @@
+import { execSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { writeCharts } from "./charts/write.ts";
 
 /**
- * Writes the figures of one benchmark to bench/figures.json, with the machine, and draws all charts. Other figures are
+ * Writes the figures of one benchmark to bench/figures.json, with the commit and the machine, and draws all charts. Other figures are
  * unchanged.
  */
 export function recordFigures(name: string, figures: object): void {
   const recorded: Readonly<Record<string, object>> = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   const machine = { node: process.version, cpu: cpus()[0]?.model ?? "unknown", cores: cpus().length };
-  writeFileSync(file, rowLines({ ...recorded, [name]: { machine, ...figures } }));
+  const commit = execSync("git rev-parse --short HEAD", { cwd: import.meta.dirname, encoding: "utf8" }).trim();
+  writeFileSync(file, rowLines({ ...recorded, [name]: { commit, machine, ...figures } }));
   writeCharts();
 }
 

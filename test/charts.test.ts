@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { type BarChart, drawBars } from "../bench/charts/bar-chart.ts";
 import { recordedFigures } from "../bench/charts/recorded.ts";
-import { sectionsOf } from "../bench/charts/sections.ts";
+import { runsTable, sectionsOf } from "../bench/charts/sections.ts";
 
 /** bench/README.md shows the recorded figures. `npm run bench -- charts` draws them again. */
 const bench = join(import.meta.dirname, "../bench");
@@ -16,7 +16,9 @@ test("bench/charts has the pictures of the recorded figures, and no others", () 
   for (const { name, svg } of charts) expect(readFileSync(join(bench, "charts", name), "utf8")).toBe(svg);
 });
 
-test.each(sections)("bench/README.md shows the figures of $name", ({ name, markdown }) => {
+const runs = { name: "runs", markdown: runsTable(recordedFigures()) };
+
+test.each([runs, ...sections])("bench/README.md shows the figures of $name", ({ name, markdown }) => {
   const readme = readFileSync(join(bench, "README.md"), "utf8");
   const shown = new RegExp(`<!-- bench:${name} -->\\n([\\s\\S]*?)<!-- /bench:${name} -->`).exec(readme)?.[1] ?? "";
   expect(shown.trim()).toBe(markdown);

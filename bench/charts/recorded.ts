@@ -8,7 +8,9 @@ export interface Machine {
   readonly cores: number;
 }
 
-interface Part {
+/** What the figures of every benchmark say about their run. */
+export interface Part {
+  readonly commit: string;
   readonly machine: Machine;
 }
 

@@ -5,6 +5,7 @@ import type {
   HandshakeFigures,
   LibraryFigures,
   Machine,
+  Part,
   RecordedFigures,
   ScaleFigures,
   StateFigures,
@@ -35,6 +36,13 @@ export function sectionsOf(figures: RecordedFigures): readonly Section[] {
     cluster === undefined ? missing("cluster") : clusterSection(cluster.rows, cluster.machine),
     transport === undefined ? missing("transport") : transportSection(transport.echoes, transport.machine),
   ];
+}
+
+/** The table of the commit and the machine of every recorded run. */
+export function runsTable(figures: RecordedFigures): string {
+  const parts: readonly (readonly [string, Part])[] = Object.entries(figures);
+  const rows = parts.map(([name, { commit, machine }]) => `| \`${name}\` | \`${commit}\` | ${machineText(machine)} |`);
+  return ["| figures | commit | machine |", "| --- | --- | --- |", ...rows.sort()].join("\n");
 }
 
 function missing(name: string): Section {
