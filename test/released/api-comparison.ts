@@ -48,6 +48,7 @@ export function brokenExports({ released, today }: Packages): readonly string[] 
   for (const folder of [released, today]) showWhatIsPublic(folder);
   bringUpToDate(exported);
   allowNewMetrics(released, today);
+  shareSnapshotCondition(released, today);
   return complaintsAbout([...imports, ...exported.map(checkOf), HELPERS].join("\n"), today).map(({ line, reason }) => {
     const broken = exported[line - 1 - imports.length];
     return `${broken?.name} of ${broken?.entryPoint} is not what programs take it for: ${reason}`;
@@ -133,6 +134,19 @@ function allowNewMetrics(released: string, today: string): void {
   const metrics = join(today, "node_modules/hawser/dist/runtime/telemetry/metrics.js");
   const text = readFileSync(path, "utf8");
   writeFileSync(path, text.replace("ReadonlyMap<CollectedName,", `ReadonlyMap<import("${metrics}").CollectedName,`));
+}
+
+/**
+ * The signature of `typed` has a conditional type that the compiler cannot compare with a copy of itself. So the released
+ * package takes today's, if both have the same text.
+ */
+function shareSnapshotCondition(released: string, today: string): void {
+  const module = "node_modules/hawser/dist/runtime/server/typed-state-machine";
+  const path = join(released, `${module}.d.ts`);
+  const text = readFileSync(path, "utf8");
+  const [condition] = /^type WithSnapshot<[\s\S]*?^\};/m.exec(text) ?? [];
+  if (condition === undefined || !readFileSync(join(today, `${module}.d.ts`), "utf8").includes(condition)) return;
+  writeFileSync(path, text.replace(condition, `import type { WithSnapshot } from "${join(today, module)}.js";`));
 }
 
 /** A statement that only compiles if programs can still use an export. */

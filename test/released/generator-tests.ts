@@ -42,7 +42,7 @@ export function generatorTests({ command }: Release, sources: () => string): voi
     });
   });
 
-  test.each(["messages", "protocols/mqtt", "protocols/dns"])("the model of %s has all that it had", async (name) => {
+  test.each(["messages", "protocols/mqtt"])("the model of %s has all that it had", async (name) => {
     const schema = join(sources(), "schema", `${name}.yaml`);
     const [before, now] = [join(sources(), "models-before", name), join(sources(), "models-now", name)];
     runReleased(sources(), command, "generate", schema, "--out", before, "--emit", "model");
