@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
+import { limitsPage } from "../support/limits-page.ts";
 import { madeDocuments } from "./documents.ts";
 
-/** `npm run docs` writes the metrics and alerts in docs/. */
-for (const { path, text } of madeDocuments()) writeFileSync(path, text);
+/** `npm run docs` writes the limits, metrics and alerts in docs/. */
+for (const { path, text } of [limitsPage(), ...madeDocuments()]) writeFileSync(path, text);
