@@ -16,7 +16,7 @@ const slow = [
   "test/engine/{cluster-conformance,conformance,etcd-*,lmdb-*}.test.ts",
   "test/evolution/{commands,random-edits}.test.ts",
   "test/property/{codec-heap,curve,zmtp-framing,zmtp-outbox}.test.ts",
-  "test/service/{client-restart,client-standstill,libzmq-keys,scenarios/*,server-cleanup,server-limits,server-standstill,websocket}.test.ts",
+  "test/service/{client-restart,client-silence,client-standstill,libzmq-keys,scenarios/*,server-cleanup,server-limits,server-standstill,websocket}.test.ts",
   "test/transport/**/*.test.ts",
   "test/{charts,cluster-example,docs,examples,go-client,key-value-command-line,postgresql-example,python-client,readme}.test.ts",
   "test/unit/protocol/{client-burst,client-memory,work-queue}.test.ts",

@@ -10,6 +10,7 @@ doc: >
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
+  2: { status: draft, packing: byte, doc: "Adds digests of outcomes, and versions of the state machine." }
 
 frame:
   version: u8
@@ -61,6 +62,43 @@ types:
     doc: Names one store. Chosen at random when the store is created, and never changed.
 
   Checksum: { type: u32, example: 3735928559, doc: "CRC-32 (IEEE 802.3)." }
+
+  MachineVersion: { type: u32, since: 2, example: 2, doc: "Numbers the behaviours of a state machine, from 1." }
+
+  EntryOutcome:
+    since: 2
+    doc: What a member has decided for one entry.
+    struct:
+      index: LogIndex
+      digest:
+        type: Checksum
+        doc: >-
+          Covers the entry's results, refusals, server requests and changes of work, in their order. Each is a byte for its
+          kind and four big-endian bytes: 1 a result and its length, then its bytes; 2 a refusal and 0; 3 a command without a
+          result and 0; 4 a server request and the checksum of its session's id, then 4 and the payload like a result; 5 new
+          work, with its capability and then its payload like a result; 6 the end of work and the low bits of its id.
+
+  OutcomeCheck:
+    since: 2
+    doc: What the leader had decided when it proposed an entry.
+    struct:
+      index: { type: LogIndex, doc: "The check covers the entries up to this one that no earlier check has covered." }
+      outcomes: { type: "list<u16, EntryOutcome>", doc: "Those of these entries that have an outcome, oldest first." }
+
+  ServiceRecord:
+    since: 2
+    doc: One change to the replicated state that belongs to no session.
+    union: u8
+    cases:
+      Version: { tag: 1, doc: "This version is in force from here on.", fields: { version: MachineVersion } }
+      RollCall: { tag: 2, doc: "Every member posts a note that says what it can run." }
+      EndSessions:
+        tag: 3
+        doc: All sessions end, because their clients may have seen another history.
+        fields:
+          idGap: { type: u53, example: 1000, doc: "How many ids of calls and of work are skipped." }
+      Restoring: { tag: 4, doc: "The snapshot of a backup is about to replace this entry. No server may apply it." }
+      Retire: { tag: 5, doc: "The service has moved. No client is served from this store again." }
 
   EndReason:
     doc: Why a session ended.
@@ -120,6 +158,18 @@ types:
         doc: Opens the snapshot.
         fields:
           appliedIndex: { type: LogIndex, doc: "The last entry that the snapshot contains." }
+      Service:
+        tag: 10
+        since: 2
+        doc: The state that belongs to no session. It follows the start.
+        fields:
+          version: { type: MachineVersion, doc: "The version in force, which has written the application's state." }
+          lastId: { type: u53, example: 12, doc: "The id of the last call of the state machine." }
+          newestAt: { type: Timestamp, doc: "The time of the last entry." }
+          checkedIndex: { type: LogIndex, doc: "The last entry that a check has covered." }
+          unchecked: { type: "list<u32, EntryOutcome>", doc: "The outcomes of later entries, oldest first." }
+          isRetired: { type: bool, doc: "Whether the service has moved to another store." }
+          owedGap: { type: u53?, example: 1000, doc: "Present from a restore until EndSessions, which gets this gap." }
       Session:
         tag: 2
         doc: One session; its answers and server requests follow.
@@ -199,6 +249,8 @@ messages:
       fields:
         proposedAt: { type: Timestamp, doc: "The time that the state machine sees for every record of the entry." }
         records: { type: "list<u32, LogRecord>", doc: "The records, applied in this order." }
+        check: { type: OutcomeCheck?, since: 2, doc: "Compared before anything of this entry is applied." }
+        service: { type: "list<u16, ServiceRecord>?", since: 2, doc: "Applied before the records." }
 
   snapshot:
     SnapshotChunk:
@@ -284,3 +336,18 @@ messages:
         number: { type: u53, example: 20, doc: "The number under which its chunks are kept." }
         chunkCount: { type: u32, example: 2, doc: "How many chunks there are, numbered from 0." }
         checksum: { type: Checksum, doc: "Covers the four numbers before it, each as eight big-endian bytes." }
+
+    MemberNote:
+      tag: 9
+      since: 2
+      doc: What a member says about itself to the leader, outside the log.
+      fields:
+        index: { type: LogIndex, doc: "The last entry that the member has applied." }
+        formatMax: { type: u8, example: 2, doc: "The newest format of the log that the member accepts." }
+        oldestVersion: MachineVersion
+        version: MachineVersion
+        isStopped: { type: bool, doc: "Whether the member has stopped." }
+        divergedIndex: { type: LogIndex?, doc: "The entry whose outcomes differ from the leader's on this member." }
+        refusedIndex:
+          type: LogIndex?
+          doc: An entry, as the engine counts, that the member wants to get as part of a snapshot at its next start.

@@ -1,7 +1,8 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
-import type { LogRecord } from "../../generated/log/messages.ts";
+import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
+import type { EntryHead } from "../protocol/server/release-rules.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
-import { type ConsensusEngine, UnavailableError } from "./consensus.ts";
+import { type ConsensusEngine, type LogPosition, UnavailableError } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { ProposalQueue } from "./proposal-queue.ts";
 
@@ -10,6 +11,8 @@ export interface BatcherOptions {
   readonly engine: Pick<ConsensusEngine, "propose">;
   /** Returns the time of the next entry, in milliseconds since the Unix epoch. */
   readonly unixMs: () => number;
+  /** Returns the head of the next entry, which has these records of the service. */
+  readonly head: (service: readonly ServiceRecord[] | undefined) => EntryHead;
   /**
    * Called for each record whose proposal failed, with the engine's error. After some errors the record may still be in
    * the log.
@@ -130,17 +133,17 @@ export class Batcher {
     for (const record of behind) this.#options.failed(record, consequence);
   }
 
-  /**
-   * Tries to add an entry without records, which holds only its time. It does not wait for other proposals, and its
-   * outcome is ignored.
-   */
-  addEmptyEntry(): void {
-    new Promise((resolve) => resolve(this.#propose([]))).catch(() => {});
+  /** Proposes an entry without records of sessions. It does not wait for other proposals. */
+  async proposeService(service: readonly ServiceRecord[]): Promise<LogPosition> {
+    return this.#propose([], service.length === 0 ? undefined : service);
   }
 
-  #propose(records: readonly LogRecord[]): Promise<unknown> {
+  #propose(records: readonly LogRecord[], own?: readonly ServiceRecord[]): Promise<LogPosition> {
     const proposedAt = this.#options.unixMs();
-    return this.#options.engine.propose(encodeLogMessage({ type: "LogEntry", proposedAt, records }, 1));
+    const { format, check, service } = this.#options.head(own);
+    return this.#options.engine.propose(
+      encodeLogMessage({ type: "LogEntry", proposedAt, records, check, service }, format),
+    );
   }
 }
 

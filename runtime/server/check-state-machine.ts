@@ -1,10 +1,17 @@
+import { isVersion } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { withMethods } from "../shell/check-options.ts";
+import { describe, withMethods } from "../shell/check-options.ts";
 
 /** Throws `InvalidArgumentError` unless the value can be a state machine. */
 export function checkStateMachine(name: string, value: unknown): void {
   withMethods(name, value, ["apply", "query", "snapshot", "restore"]);
-  const { snapshotView } = value as { readonly snapshotView?: unknown };
+  const { snapshotView, version, oldestVersion } = value as Readonly<Record<string, unknown>>;
+  if (oldestVersion !== undefined && !(isVersion(version) && isVersion(oldestVersion) && oldestVersion <= version)) {
+    throw new InvalidArgumentError(
+      `${name} has the oldestVersion ${describe(oldestVersion)} and the version ${describe(version)}: both must be whole ` +
+        "numbers from 1, and oldestVersion must not be the greater one",
+    );
+  }
   if (snapshotView === undefined) return;
   withMethods(name, value, ["snapshotView"]);
   if (!/Generator/.test(Object.prototype.toString.call(snapshotView))) return;

@@ -36,7 +36,7 @@ export interface ConsensusEngine {
    * Appends `payload` to the log. The bytes must not change afterwards. The promise settles as rules 1 and 2 describe.
    *
    * An engine need not group proposals, because the server puts all waiting commands into one payload and proposes the
-   * next one after this promise has settled. Calls overlap only when the server adds an empty entry after a snapshot. The
+   * next one after this promise has settled. Calls overlap only when the server adds an entry without commands. The
    * engine then appends the payloads one after the other, in the order of the calls.
    */
   propose(payload: Uint8Array): Promise<LogPosition>;
@@ -63,8 +63,18 @@ export interface ConsensusEngine {
    * `onLeadership` meanwhile, and must do so before it delivers an entry of a later term.
    */
   handOver?(timeoutMs: number): Promise<MemberId | undefined>;
+  /** One short note of each member, outside the log. An engine of one member leaves the property out. */
+  readonly notes?: MemberNotes | undefined;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
   stop(): Promise<void>;
+}
+
+/** Lets followers, which cannot write to the log, tell the leader something. Notes may be lost or old. */
+export interface MemberNotes {
+  /** Replaces this member's note. It works from the first call of the application until `stop`. */
+  post(note: Uint8Array): Promise<void>;
+  /** The last note of each member that has posted one. */
+  read(): Promise<ReadonlyMap<MemberId, Uint8Array>>;
 }
 
 /**
@@ -82,6 +92,11 @@ export interface Application {
    * Called when the engine has stopped for good, for example because of a corrupt log, a failed disk or a lost lock.
    */
   onFatal(error: Error): void;
+  /**
+   * An entry that an earlier process of this member could not apply, or 0. An engine that can choose among snapshots asks
+   * once at its start, when `notes` can be read, and then begins with a snapshot that contains the entry if there is one.
+   */
+  refusedIndex?(): Promise<number>;
   /** Called when another process already runs under this member's name, and again when it no longer does. */
   onNameTaken?(isTaken: boolean): void;
   /**
@@ -214,6 +229,10 @@ export type EngineErrorCode =
   | "ERR_STORE_UNAVAILABLE"
   | "ERR_STORE_DENIED"
   | "ERR_STORE_UNSUITABLE"
+  | "ERR_DIVERGED"
+  | "ERR_STATE_MACHINE_VERSION"
+  | "ERR_MEMBERS_NOT_READY"
+  | "ERR_RESTORE_UNFINISHED"
   | "ERR_SNAPSHOT_MISSING";
 
 /** The engine's store cannot be used. The message names the directory or endpoint, the problem and the solution. */

@@ -10,6 +10,7 @@ export type {
   CommandContext,
   SessionEndReason,
   SessionInfo,
+  SnapshotContext,
   StateMachine,
   Work,
   WorkId,
@@ -75,12 +76,14 @@ export {
   type Leadership,
   type LoadProgress,
   type LogPosition,
+  type MemberNotes,
   NotLeaderError,
   type SnapshotRef,
   UnavailableError,
 } from "./consensus.ts";
 export type { ListeningPlace } from "./listening.ts";
 export type { ServerOptions } from "./options.ts";
+export type { Upgrade, UpgradeOptions } from "./releases/release-leader.ts";
 export { createServer, type Server, startServer } from "./server.ts";
 export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";
 export {

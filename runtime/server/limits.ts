@@ -60,6 +60,16 @@ export class ServerLimits {
    * Default of the server's `sessionTimeoutMaxMs`. The server keeps the data of a vanished client for up to this time.
    */
   readonly sessionTimeoutMaxMs: number = 3_600_000;
+  /** A leader that is idle for this time, or at most twice as long, adds an entry with the check of its last outcomes. */
+  readonly lastCheckAfterMs: number = 50;
+  /** How often the leader of a cluster looks whether another member has diverged. */
+  readonly readNotesEveryMs: number = 1_000;
+  /** Default of how long an upgrade waits for the answers of all members. */
+  readonly rollCallTimeoutMs: number = 30_000;
+  /** How long a stopping server waits for its last snapshot. */
+  readonly stopSnapshotTimeoutMs: number = 20_000;
+  /** The same wait if the snapshot delays the hand-over to another member that runs. */
+  readonly handOverSnapshotTimeoutMs: number = 200;
   /** How long a stopping server waits until all proposed commands are applied and answered. */
   readonly drainTimeoutMs: number = 5_000;
   /**

@@ -1,13 +1,19 @@
 import { decodeLogMessage, decodeSnapshotMessage } from "../../generated/log/codec.ts";
-import type { LogEntry, SnapshotChunk } from "../../generated/log/messages.ts";
+import type { SnapshotChunk } from "../../generated/log/messages.ts";
+import type { AppliedEntry } from "../protocol/replicated/session-table.ts";
 import { WireError } from "../wire/index.ts";
 import { EngineError, type Entry } from "./consensus.ts";
 import { lent } from "./lent-memory.ts";
 
-/** Decodes a log entry. Throws an `EngineError` with `ERR_STORE_VERSION` if a newer hawser has written it. */
-export function readLogEntry({ index, payload }: Entry): LogEntry {
+/**
+ * Decodes a log entry. `indexBase` is added to the engine's index. Throws an `EngineError` with `ERR_STORE_VERSION` if a
+ * newer hawser has written the entry.
+ */
+export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
-    return decodeLogMessage(lent(payload)).message;
+    const { version: format, message } = decodeLogMessage(lent(payload));
+    const { proposedAt, records, check, service } = message;
+    return { index: indexBase + index, proposedAt, records, format, check, service };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);
   }

@@ -1,4 +1,5 @@
 import type { Member, MemberId, ProtocolVersion, ServerReport, StateMachine } from "../protocol/index.ts";
+import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import type { Admission } from "../protocol/server/rates.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
@@ -43,10 +44,19 @@ export interface ServerOptions extends ObservationOptions {
   /**
    * Indexes of log entries that the state machine does not receive. Use this to skip an entry that ends the process.
    * The entry's commands are refused. The report `entryRefused` names the sessions that begin or end in it, because the
-   * state machine is not told of them. Every member needs the same indexes until it has taken a snapshot after them.
-   * Default: none.
+   * state machine is not told of them. Every member needs the same indexes until it has taken a snapshot after them,
+   * which a leader does before it serves. Default: none.
    */
   readonly refuseEntries?: readonly number[] | undefined;
+  /**
+   * The index that `ERR_DIVERGED` has named. The start then goes on with this code's decisions, although clients were
+   * told others, and all sessions end. Default: none.
+   */
+  readonly acceptDivergence?: number | undefined;
+  /** The newest format that the log may get. With 1 a hawser from before format 2 can use the store. Default: 2. */
+  readonly logFormatMax?: 1 | 2 | undefined;
+  /** Whether `stop` stores a snapshot, so that the next release applies no old entries. Default: true. */
+  readonly snapshotAtStop?: boolean | undefined;
   /**
    * Names and addresses at which clients reach the cluster's members, including this one: `{ a: "tcp://10.0.0.1:7000"
    * }`. The server reports them to clients, so each client needs only one of them in its configuration. Default: none,
@@ -123,7 +133,9 @@ export type CheckedServerOptions = {
           ? Authorize | undefined
           : Key extends "telemetry"
             ? Telemetry | undefined
-            : Exclude<ServerOptions[Key], undefined>;
+            : Key extends "acceptDivergence"
+              ? number | undefined
+              : Exclude<ServerOptions[Key], undefined>;
 };
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
@@ -159,6 +171,10 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     engine: options.engine,
     stateMachine: refusingEntries(options.stateMachine, refuseEntries),
     refuseEntries: [...refuseEntries],
+    acceptDivergence:
+      options.acceptDivergence === undefined ? undefined : count("acceptDivergence", options.acceptDivergence, 1),
+    logFormatMax: checkLogFormat(options),
+    snapshotAtStop: flag("snapshotAtStop", options.snapshotAtStop ?? true),
     members,
     sessionTimeoutMs: duration("sessionTimeoutMs", options.sessionTimeoutMs, sharedLimits.sessionTimeoutMs),
     sessionTimeoutMinMs,
@@ -175,6 +191,14 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     telemetry,
     onReport: deliverReports(options.onReport, logging && serverLog(logging)),
   };
+}
+
+function checkLogFormat({ logFormatMax = 2, stateMachine }: ServerOptions): 1 | 2 {
+  if (logFormatMax !== 1 && logFormatMax !== 2) {
+    throw new InvalidArgumentError(`logFormatMax is ${describe(logFormatMax)}, it must be 1 or 2`);
+  }
+  if (logFormatMax === 2 || versionsOf(stateMachine).oldestVersion === 1) return logFormatMax;
+  throw new InvalidArgumentError("logFormatMax is 1, and that format has only version 1 of a state machine");
 }
 
 function checkPlaces(places: readonly ListeningPlace[]): readonly ListeningPlace[] {
@@ -238,6 +262,9 @@ const KEYS: readonly (keyof ServerOptions)[] = [
   "engine",
   "stateMachine",
   "refuseEntries",
+  "acceptDivergence",
+  "logFormatMax",
+  "snapshotAtStop",
   "members",
   "sessionTimeoutMs",
   "sessionTimeoutMinMs",

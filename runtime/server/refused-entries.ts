@@ -10,19 +10,24 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
   const refused = new Set(indexes);
   const { snapshotView } = stateMachine;
   return {
+    version: stateMachine.version,
+    oldestVersion: stateMachine.oldestVersion,
     apply(command, context) {
       if (refused.has(context.index)) throw new Error(`the operator has refused entry ${context.index} of the log`);
       return stateMachine.apply(command, context);
     },
     query: (query) => stateMachine.query(query),
-    snapshot: () => stateMachine.snapshot(),
-    ...(snapshotView && { snapshotView: () => snapshotView.call(stateMachine) }),
-    restore: (chunks) => stateMachine.restore(chunks),
+    snapshot: (context) => stateMachine.snapshot(context),
+    ...(snapshotView && { snapshotView: (context) => snapshotView.call(stateMachine, context) }),
+    restore: (chunks, context) => stateMachine.restore(chunks, context),
     sessionCreated(session, context) {
       if (!refused.has(context.index)) return stateMachine.sessionCreated?.(session, context);
     },
     sessionEnded(session, reason, context) {
       if (!refused.has(context.index)) return stateMachine.sessionEnded?.(session, reason, context);
+    },
+    versionChanged(from, context) {
+      if (!refused.has(context.index)) return stateMachine.versionChanged?.(from, context);
     },
   };
 }

@@ -54,6 +54,16 @@ function troubleOf(report: ServerReport): string | undefined {
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
       return `the state machine has a mistake: ${textOfThrown(report.error)}`;
+    case "diverged":
+      return `the state machine decides entry ${report.index} otherwise than clients were told`;
+    case "memberDiverged":
+      return `the member ${report.memberId} decides entry ${report.index} otherwise than clients were told`;
+    case "divergenceAccepted":
+      return `entry ${report.index} and later ones are decided again, and all sessions end`;
+    case "entriesUnchecked":
+      return `the last leader ended without a check of the entries ${report.from} to ${report.to}; changed code may have decided them again`;
+    case "logUnchecked":
+      return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "ledByStranger":
       return `${report.leader} leads and is not among the members of this server`;
     case "nameTaken":

@@ -33,6 +33,14 @@ export interface ServerStatus {
    * the last commit failed for another reason, which the report `commitFailed` has. Left out if there is no such problem.
    */
   readonly commitProblem?: "storageFull" | "storageStalls" | "failed";
+  /** The version of the state machine that is in force. Left out if the server does not know. */
+  readonly version?: number;
+  /** The format of the log. Outcomes are checked from format 2 on. Left out if the server does not know. */
+  readonly logFormat?: number;
+  /** The first entry that this process has decided otherwise than clients were told. Left out if there is none. */
+  readonly divergedIndex?: number;
+  /** Whether the service has moved to another store, so that it serves no client. Left out otherwise. */
+  readonly isRetired?: boolean;
   /** Index of the last log entry that the member has applied. */
   readonly appliedIndex: number;
   /** Index of the newest entry that the member knows to be committed; `undefined` if the engine cannot tell. */

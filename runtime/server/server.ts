@@ -1,8 +1,11 @@
 import { randomUUID } from "node:crypto";
+import { crc32 } from "node:zlib";
+import type { ServiceRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage } from "../../generated/protocol/messages.ts";
 import type { MemberId } from "../protocol/index.ts";
-import { SessionTable, type TableEffect } from "../protocol/replicated/session-table.ts";
+import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import { type AppliedEntry, SessionTable, type TableEffect } from "../protocol/replicated/session-table.ts";
 import { EntryClock } from "../protocol/server/entry-clock.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent, ServerReport } from "../protocol/server/server-events.ts";
@@ -34,10 +37,14 @@ import { listenAt } from "./listening.ts";
 import { LoadWatch } from "./load-watch.ts";
 import { readLogEntry } from "./log-reading.ts";
 import { type CheckedServerOptions, checkMembers, checkServerOptions, type ServerOptions } from "./options.ts";
+import { EntryGuard } from "./releases/entry-guard.ts";
+import { NoteBoard } from "./releases/note-board.ts";
+import { ReleaseLeader, type Upgrade, type UpgradeOptions } from "./releases/release-leader.ts";
 import { isLedByStranger, type ServedSession, type ServerStatus } from "./server-status.ts";
 import { type MeasuredServer, ServerTelemetry } from "./server-telemetry.ts";
 import { type ReplicatedState, restoreSnapshot } from "./snapshot.ts";
 import { SnapshotTaker } from "./snapshot-taker.ts";
+import { withTimeout } from "./with-timeout.ts";
 
 /**
  * Starts one member: it listens, loads the stored state of its engine, and then serves clients.
@@ -66,6 +73,9 @@ export class Server implements AsyncDisposable {
   readonly #endpoint: ServerEndpoint;
   readonly #batcher: Batcher;
   readonly #snapshots: SnapshotTaker;
+  readonly #notes: NoteBoard;
+  readonly #guard: EntryGuard;
+  readonly #releases: ReleaseLeader;
   readonly #loading: LoadWatch;
   readonly #alarm: Alarm;
   /** Whether clients wait to be admitted, and have done so at every moment since the last deadline. */
@@ -74,6 +84,7 @@ export class Server implements AsyncDisposable {
   readonly #traffic = new Traffic();
   readonly #telemetry: ServerTelemetry | undefined;
   #listener: Listener | undefined;
+  #listenerClosed: Promise<void> | undefined;
   #addresses: readonly string[] = [];
   #phase: ServerStatus["phase"] = "starting";
   #commitFailureDueAt = Number.NEGATIVE_INFINITY;
@@ -89,6 +100,12 @@ export class Server implements AsyncDisposable {
   #isRestoring = false;
   /** Whether the engine has asked for a snapshot during the start. */
   #isSnapshotWanted = false;
+  /** The state's index minus the engine's. Engines count from 1, also in a store that began with a backup. */
+  #indexBase = 0;
+  /** The last entry that the option `refuseEntries` has hidden from the state machine. */
+  #refusedIndex = 0;
+  /** What a new leader does before it serves. */
+  #preparing: Promise<void> | undefined;
 
   /** Use `startServer` or `createServer` instead of this constructor. */
   constructor(options: CheckedServerOptions) {
@@ -96,8 +113,20 @@ export class Server implements AsyncDisposable {
     this.#telemetry = telemetry && new ServerTelemetry(telemetry, options.engine, this.#measured());
     this.#options = this.#telemetry?.watching(options) ?? options;
     this.#members = options.members;
-    const table = new SessionTable(options.stateMachine);
-    this.#state = { table, stateMachine: options.stateMachine };
+    const table = new SessionTable(options.stateMachine, undefined, crc32);
+    const versions = versionsOf(options.stateMachine);
+    this.#state = { table, stateMachine: options.stateMachine, versions };
+    this.#notes = new NoteBoard(options.engine.notes, options.logFormatMax, versions);
+    this.#guard = new EntryGuard({ ...this.#options, table, versions, notes: this.#notes });
+    this.#releases = new ReleaseLeader({
+      options: this.#options,
+      state: this.#state,
+      notes: this.#notes,
+      guard: this.#guard,
+      memberIds: () => this.#members.map(({ memberId }) => memberId),
+      commit: (service) => this.#commit(service),
+      snapshot: (index) => this.#snapshot(index),
+    });
     this.#endpoint = new ServerEndpoint({
       ...options,
       table,
@@ -112,6 +141,7 @@ export class Server implements AsyncDisposable {
     this.#batcher = new Batcher({
       engine: this.#options.engine,
       unixMs: () => clock.next(Date.now(), performance.now(), table.newestUnixMs),
+      head: (service) => this.#releases.head(service),
       failed: (record, error) => {
         this.#reportCommitFailure(error);
         this.#step({ type: "proposalFailed", record, failure: failureOf(error) });
@@ -119,10 +149,11 @@ export class Server implements AsyncDisposable {
       committed: this.#telemetry?.committed,
     });
     const addEntry = () => {
-      if (this.#isLeader) this.#batcher.addEmptyEntry();
+      if (this.#isLeader) this.#batcher.proposeService([]).catch(() => {});
     };
-    const maySave = () => this.#takesSnapshots && !this.#isRestoring;
-    this.#snapshots = new SnapshotTaker({ ...this.#options, state: this.#state, addEntry, maySave });
+    const maySave = () => this.#savesSnapshots && !this.#isRestoring;
+    const indexBase = () => this.#indexBase;
+    this.#snapshots = new SnapshotTaker({ ...this.#options, state: this.#state, indexBase, addEntry, maySave });
     const received = () => this.#traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.#step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
   }
@@ -172,6 +203,8 @@ export class Server implements AsyncDisposable {
     const figures = this.#figures;
     const loading = this.#loading.status;
     const commitProblem = this.#commitProblem(figures);
+    const { version, format, isRetired } = this.#state.table.service;
+    const { divergedIndex } = this.#guard;
     return {
       memberId,
       address: this.address,
@@ -182,8 +215,12 @@ export class Server implements AsyncDisposable {
       ...(loading && { loading }),
       ...(figures.lacksSnapshot === true && { lacksSnapshot: true }),
       ...(commitProblem && { commitProblem }),
+      version,
+      logFormat: format,
+      ...(divergedIndex !== undefined && { divergedIndex }),
+      ...(isRetired && { isRetired }),
       appliedIndex: this.appliedIndex,
-      committedIndex: engine.committedIndex,
+      committedIndex: engine.committedIndex === undefined ? undefined : this.#indexBase + engine.committedIndex,
       sessionCount: this.sessionCount,
     };
   }
@@ -217,6 +254,40 @@ export class Server implements AsyncDisposable {
     inMicrotask(() => this.#step({ type: "members", members: this.#members }));
   }
 
+  /**
+   * Stores a snapshot with everything that was answered, unless the last one has it. Resolves with the last entry that it
+   * contains. Only the leader can, unless each member keeps its own snapshots; others reject with `NotLeaderError`.
+   */
+  async snapshot(): Promise<{ readonly index: number }> {
+    this.#assertServing();
+    return { index: await this.#snapshot(undefined) };
+  }
+
+  /**
+   * Puts a version of the state machine in force at one entry, and with it the newest format of the log. Only the leader
+   * can. Rejects with `ERR_MEMBERS_NOT_READY`, and changes nothing, unless all of `members` answer that they can run it.
+   */
+  async upgrade(options: UpgradeOptions = {}): Promise<Upgrade> {
+    this.#assertServing();
+    return this.#releases.upgrade(options);
+  }
+
+  #assertServing(): void {
+    if (this.#phase !== "serving") throw new UnavailableError(`the server is ${this.#phase}`);
+  }
+
+  async #snapshot(index: number | undefined): Promise<number> {
+    const { engine } = this.#options;
+    if (this.#isLeader || engine.savesOnEveryMember !== true) await engine.readBarrier();
+    return this.#snapshots.save(index);
+  }
+
+  async #commit(service: readonly ServiceRecord[]): Promise<number> {
+    const { index } = await this.#batcher.proposeService(service);
+    if (this.appliedIndex < this.#indexBase + index) await this.#options.engine.readBarrier();
+    return this.#indexBase + index;
+  }
+
   /** Starts a server that `createServer` has made. Call it once. It rejects as `startServer` does, or after a `stop`. */
   async start(): Promise<void> {
     if (this.#listening !== undefined || this.#stopping !== undefined) {
@@ -231,6 +302,8 @@ export class Server implements AsyncDisposable {
       this.#telemetry?.attach();
       this.#checkExposure();
       await this.#options.engine.start(this.#application());
+      // The leader of a cluster may wait for members that are started after it.
+      if (!this.#notes.isShared) await this.#preparing;
       this.#assertStarting();
     } catch (error) {
       if (this.#stopping === undefined) {
@@ -242,6 +315,8 @@ export class Server implements AsyncDisposable {
     }
     this.#loading.ended();
     this.#phase = "serving";
+    this.#releases.started();
+    void this.#notes.post(this.appliedIndex);
     if (this.#isSnapshotWanted) this.#snapshots.request();
   }
 
@@ -275,7 +350,7 @@ export class Server implements AsyncDisposable {
 
   /**
    * Stops the server in good order: it accepts no new commands, answers the proposed ones, hands the leadership over,
-   * directs clients to its successor, and releases every resource. Sessions survive in the log. You may call it twice.
+   * directs clients to its successor, stores a snapshot, and releases every resource. Sessions survive in the log. You may call it twice.
    */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
@@ -291,7 +366,7 @@ export class Server implements AsyncDisposable {
       this.#phase = "draining";
       this.#step({ type: "leaving" });
       await withTimeout(this.#drain(), limits.drainTimeoutMs);
-      this.#step({ type: "shutdown", successor: await this.#handOver() });
+      await this.#leave();
     }
     await this.#release();
     this.#stopped.resolve();
@@ -301,6 +376,40 @@ export class Server implements AsyncDisposable {
     await this.#batcher.idle();
     // Committed commands may still have to be applied, and clients are answered only then.
     await this.#options.engine.readBarrier().catch(() => {});
+    if (this.#isLeader) await this.#releases.checkAll().catch(() => {});
+  }
+
+  /** Sends the clients on, and leaves a snapshot, so that the next release has no old entries to apply. */
+  async #leave(): Promise<void> {
+    const { engine, snapshotAtStop } = this.#options;
+    this.#releases.rest();
+    const posted = this.#notes.post(this.appliedIndex, true);
+    // Where the leader stores the snapshots for all, it cannot do so after the hand-over.
+    const savesFirst = this.#isLeader && this.#notes.isShared && engine.savesOnEveryMember !== true;
+    if (snapshotAtStop && savesFirst) {
+      const isSaved = await this.#snapshots.saveWithin(limits.handOverSnapshotTimeoutMs);
+      if (!isSaved && (await this.#isLastMember())) await this.#snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+    }
+    this.#step({ type: "shutdown", successor: await this.#handOver() });
+    const closed = this.#closeListener();
+    const savesLast = this.#savesSnapshots && !savesFirst;
+    if (snapshotAtStop && savesLast) await this.#snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+    await Promise.all([posted, closed]);
+  }
+
+  /** Whether all other members have stopped. Members without a note run a released hawser, and may be running. */
+  async #isLastMember(): Promise<boolean> {
+    const notes = await withTimeout(this.#notes.read(), limits.handOverSnapshotTimeoutMs).catch(() => undefined);
+    const memberIds = [...(notes?.keys() ?? []), ...this.#members.map(({ memberId }) => memberId)];
+    return (
+      notes !== undefined && memberIds.every((id) => id === this.#options.memberId || notes.get(id)?.isStopped === true)
+    );
+  }
+
+  async #closeListener(): Promise<void> {
+    if (this.#listener === undefined) await this.#listening;
+    this.#listenerClosed ??= this.#listener?.close();
+    await this.#listenerClosed;
   }
 
   /** Lets another member lead, and returns its name. Without clients nobody needs the name, and `engine.stop` resigns. */
@@ -326,9 +435,9 @@ export class Server implements AsyncDisposable {
     this.#alarm.clear();
     this.#backlog.stop();
     this.#snapshots.stop();
+    this.#releases.rest();
     this.#loading.ended();
-    if (this.#listener === undefined) await this.#listening;
-    await this.#listener?.close();
+    await this.#closeListener();
   }
 
   /** The figures that telemetry reads from this server. */
@@ -362,8 +471,8 @@ export class Server implements AsyncDisposable {
     return this.#options.engine.leadership.role === "leader";
   }
 
-  get #takesSnapshots(): boolean {
-    return this.#phase === "serving" && (this.#isLeader || this.#options.engine.savesOnEveryMember === true);
+  get #savesSnapshots(): boolean {
+    return this.#isLeader || this.#options.engine.savesOnEveryMember === true;
   }
 
   get #figures(): EngineFigures {
@@ -412,11 +521,11 @@ export class Server implements AsyncDisposable {
 
   #application(): Application {
     return {
-      onEntry: (entry) => this.#snapshots.reading?.then(() => this.#onEntry(entry)) ?? this.#onEntry(entry),
+      onEntry: (entry) => this.#onEntry(entry),
       onLeadership: (leadership) => {
         this.#batcher.discard();
         this.#commitFailure = undefined;
-        this.#step({ type: "leadership", leadership });
+        this.#onLeadership(leadership);
         if (isLedByStranger(leadership, this.#members)) {
           this.#options.onReport({ type: "ledByStranger", leader: leadership.leader });
         }
@@ -428,43 +537,90 @@ export class Server implements AsyncDisposable {
         if (isTaken) this.#options.onReport({ type: "nameTaken" });
       },
       members: () => this.#members,
+      refusedIndex: async () => (await this.#notes.read()).get(this.#options.memberId)?.refusedIndex ?? 0,
       onReport: this.#options.onReport,
       onProgress: (progress) => {
         // A member that serves loads only if it has fallen so far behind that it needs a snapshot.
         const isLoading = this.#phase === "starting" || (this.#phase === "serving" && progress.step === "fetching");
         if (isLoading) this.#loading.advanced(progress);
       },
-      requestSnapshot: () => {
-        if (this.#phase === "starting") this.#isSnapshotWanted = true;
-        else this.#snapshots.request();
-      },
+      requestSnapshot: () => this.#requestSnapshot(),
     };
+  }
+
+  #requestSnapshot(): void {
+    if (this.#phase === "starting") this.#isSnapshotWanted = true;
+    else if (this.#phase === "serving") this.#snapshots.request();
+  }
+
+  /** A new leader may have to change the log before it serves. Until then clients learn that there is no leader. */
+  #onLeadership(leadership: Leadership): void {
+    this.#releases.rest();
+    const work = leadership.role === "leader" && this.#stopping === undefined ? this.#prepare() : undefined;
+    const announce = (isReady: boolean) => {
+      const isHidden = leadership.role === "leader" && (!isReady || this.#state.table.service.isRetired);
+      this.#step({ type: "leadership", leadership: isHidden ? { role: "follower" } : leadership });
+    };
+    announce(work === undefined);
+    const preparing: Promise<void> | undefined = work?.then(
+      () => {
+        if (this.#preparing === preparing && this.#stopping === undefined) announce(true);
+      },
+      (error: Error) => {
+        if (this.#preparing === preparing && this.#stopping === undefined) this.#fail(error);
+      },
+    );
+    this.#preparing = preparing;
+  }
+
+  #prepare(): Promise<unknown> | undefined {
+    const released = this.#releases.lead();
+    if (this.#refusedIndex === 0) return released;
+    // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
+    return Promise.resolve(released).then(() => this.#snapshots.save(this.#refusedIndex).catch(() => {}));
   }
 
   async #onSnapshot(snapshot: SnapshotRef): Promise<void> {
     this.#isRestoring = true;
     await this.#snapshots.reading;
+    this.#guard.hasAccepted = false;
     await restoreSnapshot(this.#state, this.#phase === "stopped" ? snapshot : this.#loading.watching(snapshot));
+    this.#indexBase = this.appliedIndex - snapshot.index;
     this.#isRestoring = false;
     this.#snapshots.restored();
     if (this.#phase !== "starting") this.#loading.ended();
   }
 
-  #onEntry(entry: Entry): void | Promise<void> {
-    const { proposedAt, records } = readLogEntry(entry);
-    const tracing = this.#telemetry?.tracing;
-    tracing?.applying(entry.index, records);
-    const effects = this.#state.table.applyEntry({ index: entry.index, proposedAt, records });
+  #onEntry(stored: Entry): void | Promise<void> {
+    const { reading } = this.#snapshots;
+    if (reading !== undefined) return reading.then(() => this.#onEntry(stored));
+    const entry = readLogEntry(stored, this.#indexBase);
+    const { index, records } = entry;
     // Entries that a start applies again were already reported when they were first applied.
     const isPast = this.#phase === "starting";
+    const refusal = this.#guard.check(entry, stored.index, isPast);
+    if (refusal !== undefined) return refusal;
+    const tracing = this.#telemetry?.tracing;
+    tracing?.applying(index, records);
+    const effects = this.#state.table.applyEntry(entry);
     if (isPast) this.#loading.advanced({ step: "replaying" });
     else this.#loading.ended();
     this.#commitFailure = undefined;
     this.#step({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
     tracing?.applied(records);
-    if (this.#options.refuseEntries.includes(entry.index)) this.#options.onReport(entryRefused(entry.index, effects));
-    if (records.length > 0) this.#snapshots.applied(entry.payload.length);
-    if (this.#takesSnapshots && this.#snapshots.isDue) return this.#snapshots.take(entry.index);
+    if (this.#options.refuseEntries.includes(index)) this.#refused(index, effects);
+    this.#releases.applied();
+    if (isChange(entry)) this.#snapshots.applied(stored.payload.length);
+    else if (!isPast && isRollCall(entry)) void this.#notes.post(index, this.#phase !== "serving");
+    if (this.#phase !== "serving" || !this.#savesSnapshots || !this.#snapshots.isDue) return;
+    void this.#snapshots.take();
+    return this.#snapshots.reading;
+  }
+
+  #refused(index: number, effects: readonly TableEffect[]): void {
+    this.#options.onReport(entryRefused(index, effects));
+    this.#refusedIndex = index;
+    if (this.#phase !== "starting" || this.#options.engine.savesOnEveryMember === true) this.#requestSnapshot();
   }
 
   // ---------------------------------------------------------------- effects out
@@ -520,6 +676,16 @@ function holdsQuery(message: ClientMessage): boolean {
   return message.type === "Batch" ? message.items.some(({ type }) => type === "Query") : message.type === "Query";
 }
 
+/** Whether an entry changes more than the time and the checks. */
+function isChange({ records, service }: AppliedEntry): boolean {
+  return records.length > 0 || (service?.some(({ type }) => type !== "RollCall") ?? false);
+}
+
+/** Whether an entry without changes asks for notes. Format 1 has no record for that, so there each such entry does. */
+function isRollCall({ format, service }: AppliedEntry): boolean {
+  return format === 1 || service !== undefined;
+}
+
 /** Reports of errors that the state machine threw for earlier commands. */
 const PAST: ReadonlySet<string> = new Set(["requestRefused", "stateMachineError"]);
 
@@ -556,14 +722,4 @@ function deferred(): Deferred {
   // Prevents an unhandled rejection when no code awaits the promise.
   promise.catch(() => {});
   return { promise, resolve, reject };
-}
-
-async function withTimeout<Result>(promise: Promise<Result>, timeoutMs: number): Promise<Result | undefined> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), timeoutMs);
-  });
-  const result = await Promise.race([promise, timeout]);
-  clearTimeout(timer);
-  return result;
 }

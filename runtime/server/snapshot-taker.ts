@@ -1,9 +1,10 @@
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
-import type { ConsensusEngine } from "./consensus.ts";
+import { type ConsensusEngine, UnavailableError } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
+import { withTimeout } from "./with-timeout.ts";
 
 /** Options of `SnapshotTaker`. */
 export interface SnapshotTakerOptions {
@@ -13,6 +14,8 @@ export interface SnapshotTakerOptions {
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   readonly onReport: (report: ServerReport) => void;
+  /** The state's applied index minus the engine's. */
+  readonly indexBase: () => number;
   /** Tries to add an entry to the log. */
   readonly addEntry: () => void;
   /** Whether this member may save a snapshot of its present state. */
@@ -39,7 +42,13 @@ export class SnapshotTaker {
   #reading: Promise<void> | undefined;
   #entries = 0;
   #bytes = 0;
-  #isRunning = false;
+  /** The snapshot that is under way. It resolves with its failure, if any. */
+  #running: Promise<Failure | undefined> | undefined;
+  /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
+  #changedIndex = 0;
+  #savedIndex = 0;
+  /** The instant at which a snapshot is given up, because the server stops. */
+  #endsAt = Number.POSITIVE_INFINITY;
   #isStopped = false;
   /** No snapshot is taken before this instant, so that long snapshots do not follow each other at once. */
   #restsUntil = Number.NEGATIVE_INFINITY;
@@ -50,26 +59,28 @@ export class SnapshotTaker {
     this.#options = options;
   }
 
-  /** Notes that an entry of this length was applied. */
+  /** Notes that an entry of this length was applied, and has changed the state. */
   applied(byteLength: number): void {
     this.#entries += 1;
     this.#bytes += byteLength;
+    this.#changedIndex = this.#options.state.table.appliedIndex;
   }
 
   /** Begins to count again, because the present state is that of a snapshot. */
   restored(): void {
     this.#entries = 0;
     this.#bytes = 0;
+    this.#savedIndex = this.#options.state.table.appliedIndex;
   }
 
   /** Whether the next snapshot is due. */
   get isDue(): boolean {
     const { snapshotEntries, snapshotBytes } = this.#options;
-    if (this.#isRunning || (this.#entries < snapshotEntries && this.#bytes < snapshotBytes)) return false;
+    if (this.#running !== undefined || (this.#entries < snapshotEntries && this.#bytes < snapshotBytes)) return false;
     return performance.now() >= this.#restsUntil;
   }
 
-  /** While the state machine returns its state for a requested snapshot, the state must not change until this resolves. */
+  /** While the state machine returns its state without a view, the state must not change until this resolves. */
   get reading(): Promise<void> | undefined {
     return this.#reading;
   }
@@ -83,52 +94,98 @@ export class SnapshotTaker {
 
   #takeRequested(): void {
     const { state, maySave } = this.#options;
-    const index = state.table.appliedIndex;
     const now = performance.now();
     if (this.#isStopped) return;
-    if (this.#isRunning || now < this.#requestDueAt) {
-      this.#requestAlarm.set(this.#isRunning ? now + SHORT_MS : this.#requestDueAt);
+    if (this.#running !== undefined || now < this.#requestDueAt) {
+      this.#requestAlarm.set(this.#running === undefined ? this.#requestDueAt : now + SHORT_MS);
       return;
     }
     this.#isRequested = false;
-    if (index === 0 || !maySave()) return;
+    if (state.table.appliedIndex === 0 || !maySave()) return;
     this.#requestDueAt = now + SHORT_MS;
-    this.#reading = this.take(index)?.then(() => {
-      this.#reading = undefined;
-    });
+    void this.take();
   }
 
-  /** Stores the state after entry `index`. If this returns a promise, no entry may be applied until it has resolved. */
-  take(index: number): Promise<void> | undefined {
-    this.restored();
+  /**
+   * Resolves when a stored snapshot contains the entry `index`, by default the last one that has changed the state. Returns
+   * the index of that snapshot.
+   */
+  async save(index: number = this.#changedIndex): Promise<number> {
+    while (this.#running !== undefined) await this.#running;
+    if (index <= this.#savedIndex) return this.#savedIndex;
+    if (this.#isStopped || !this.#options.maySave())
+      throw new UnavailableError("this member cannot store a snapshot now");
+    const failure = await this.take();
+    if (failure !== undefined) throw failure.error;
+    return this.#savedIndex;
+  }
+
+  /** Like `save`, but gives this snapshot and one that is under way up after `timeoutMs`. Returns whether it is stored. */
+  async saveWithin(timeoutMs: number): Promise<boolean> {
+    this.#endsAt = performance.now() + timeoutMs;
+    this.#alarm.set(this.#endsAt);
+    const saved = this.save().catch(() => undefined);
+    return (await withTimeout(saved, timeoutMs)) !== undefined;
+  }
+
+  /** Stores the present state. A failure is reported, and returned. Call this only while no snapshot is under way. */
+  async take(): Promise<Failure | undefined> {
+    const { engine, state, indexBase, addEntry, onReport } = this.#options;
+    const index = state.table.appliedIndex;
+    const began = performance.now();
+    this.#entries = 0;
+    this.#bytes = 0;
+    // A snapshot in format 1 does not hold the time of its last entry. One more entry does, so the next leader's time cannot
+    // begin earlier.
+    const isTimeless = state.table.service.format === 1;
+    const failure = await this.#run(async (chunks) => {
+      try {
+        await engine.saveSnapshot(index - indexBase(), isTimeless ? followedBy(chunks, addEntry) : chunks);
+        this.#savedIndex = Math.max(this.#savedIndex, index);
+      } finally {
+        const now = performance.now();
+        this.#restsUntil = now + Math.max(0, now - began - SHORT_MS);
+      }
+    });
+    // Snapshots that the server's stop has interrupted are no failures, because the log still has everything.
+    const isInterrupted =
+      (this.#isStopped || failure?.error instanceof StopIsDueError) &&
+      !(failure?.error instanceof SilentStateMachineError);
+    if (failure !== undefined && !isInterrupted) onReport({ type: "snapshotFailed", index, error: failure.error });
+    return failure;
+  }
+
+  /** Passes the chunks of the present state to `store`, and holds entries back for as long as the state machine needs it. */
+  #run(store: (chunks: AsyncIterable<Uint8Array>) => Promise<void>): Promise<Failure | undefined> {
     let view: StateView;
     try {
       view = viewOf(this.#options.state);
     } catch (error) {
-      this.#options.onReport({ type: "snapshotFailed", index, error });
-      return undefined;
+      return Promise.resolve({ error });
     }
-    this.#isRunning = true;
-    const read = new Promise<void>((resolve) => void this.#save(index, view, resolve));
-    return view.isStable ? undefined : read;
-  }
-
-  async #save(index: number, view: StateView, read: () => void): Promise<void> {
-    const began = performance.now();
-    try {
-      await this.#options.engine.saveSnapshot(index, this.#chunks(view, read));
-    } catch (error) {
-      // Ignore snapshots that the server's stop has interrupted, because the next start takes another.
-      if (!this.#isStopped || error instanceof SilentStateMachineError) {
-        this.#options.onReport({ type: "snapshotFailed", index, error });
-      }
-    } finally {
-      view.sessions.return();
-      const now = performance.now();
-      this.#restsUntil = now + Math.max(0, now - began - SHORT_MS);
-      this.#isRunning = false;
-      read();
+    let resume: (() => void) | undefined;
+    if (!view.isStable) {
+      this.#reading = new Promise((resolve) => {
+        resume = resolve;
+      });
     }
+    const read = () => {
+      if (resume === undefined) return;
+      this.#reading = undefined;
+      resume();
+      resume = undefined;
+    };
+    this.#running = (async () => store(this.#chunks(view, read)))()
+      .then(
+        () => undefined,
+        (error: unknown) => ({ error }),
+      )
+      .finally(() => {
+        view.sessions.return();
+        this.#running = undefined;
+        read();
+      });
+    return this.#running;
   }
 
   /** Stops without waiting for a state machine that has not returned its whole state. */
@@ -165,9 +222,6 @@ export class SnapshotTaker {
         aheadBytes -= chunk.length;
         yield chunk;
       }
-      // The snapshot does not hold the time of its last entry. This entry does, so the next leader's time cannot
-      // begin earlier.
-      this.#options.addEntry();
     } finally {
       read();
       // If the state machine is no longer waited for, this promise may never settle.
@@ -178,8 +232,9 @@ export class SnapshotTaker {
   #next(chunks: AsyncGenerator<Uint8Array>): Promise<IteratorResult<Uint8Array>> {
     return new Promise<IteratorResult<Uint8Array>>((resolve, reject) => {
       const since = performance.now();
+      if (since >= this.#endsAt) throw new StopIsDueError();
       this.#waiting = { since, giveUp: reject };
-      this.#alarm.set(since + limits.snapshotSilenceMaxMs);
+      this.#alarm.set(Math.min(this.#endsAt, since + limits.snapshotSilenceMaxMs));
       chunks.next().then(resolve, reject);
     }).finally(() => {
       this.#waiting = undefined;
@@ -192,8 +247,10 @@ export class SnapshotTaker {
    */
   #lookAtStateMachine(): void {
     if (this.#waiting === undefined) return;
-    const endsAt = this.#waiting.since + limits.snapshotSilenceMaxMs;
-    if (performance.now() < endsAt) this.#alarm.set(endsAt);
+    const now = performance.now();
+    const endsAt = Math.min(this.#endsAt, this.#waiting.since + limits.snapshotSilenceMaxMs);
+    if (now < endsAt) this.#alarm.set(endsAt);
+    else if (now >= this.#endsAt && now - this.#waiting.since < SHORT_MS) this.#waiting.giveUp(new StopIsDueError());
     else this.#giveUp();
   }
 
@@ -201,6 +258,21 @@ export class SnapshotTaker {
     if (this.#waiting === undefined) return;
     const { since, giveUp } = this.#waiting;
     giveUp(new SilentStateMachineError(performance.now() - since));
+  }
+}
+
+interface Failure {
+  readonly error: unknown;
+}
+
+async function* followedBy(chunks: AsyncIterable<Uint8Array>, ended: () => void): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+  ended();
+}
+
+class StopIsDueError extends Error {
+  constructor() {
+    super("the snapshot was given up, because the server stops");
   }
 }
 

@@ -1,6 +1,8 @@
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
+import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
+import type { LogFormat } from "../protocol/replicated/service-state.ts";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { TableView } from "../protocol/replicated/table-view.ts";
@@ -14,11 +16,14 @@ import { readSnapshotChunk } from "./log-reading.ts";
 export interface ReplicatedState {
   readonly table: SessionTable;
   readonly stateMachine: StateMachine;
+  /** The versions that the state machine had when the server was created. */
+  readonly versions: MachineVersions;
 }
 
 /** The replicated state at one moment. */
 export interface StateView {
   readonly appliedIndex: number;
+  readonly format: LogFormat;
   readonly sessions: TableView;
   /** The chunks of the application's state. */
   readonly application: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
@@ -27,19 +32,28 @@ export interface StateView {
 }
 
 /** Takes a view of the present state. It is stable if the state machine has the method `snapshotView`. */
-export function viewOf({ table, stateMachine }: ReplicatedState): StateView {
+export function viewOf({ table, stateMachine, versions }: ReplicatedState): StateView {
   const isStable = stateMachine.snapshotView !== undefined;
-  const application = stateMachine.snapshotView?.() ?? stateMachine.snapshot();
+  const { version, format } = table.service;
+  if (version < versions.oldestVersion) {
+    throw new Error(`version ${version} is still in force, and this state machine can no longer write its snapshots`);
+  }
+  const application = stateMachine.snapshotView?.({ version }) ?? stateMachine.snapshot({ version });
   refusePromise(application, isStable ? "snapshotView" : "snapshot");
-  return { appliedIndex: table.appliedIndex, sessions: table.snapshot(), application, isStable };
+  return { appliedIndex: table.appliedIndex, format, sessions: table.snapshot(), application, isStable };
 }
 
 /**
  * Yields the whole state as the chunks of a snapshot. Each chunk has at most about `limits.snapshotChunkBytesMax`
  * bytes; a longer record gets its own chunk.
  */
-export async function* snapshotChunks({ appliedIndex, sessions, application }: StateView): AsyncGenerator<Uint8Array> {
-  const packer = new RecordPacker({ type: "Start", appliedIndex });
+export async function* snapshotChunks({
+  appliedIndex,
+  format,
+  sessions,
+  application,
+}: StateView): AsyncGenerator<Uint8Array> {
+  const packer = new RecordPacker({ type: "Start", appliedIndex }, format);
   for (const record of sessions) {
     const full = packer.add(record);
     if (full !== undefined) yield full;
@@ -63,12 +77,14 @@ export async function* snapshotChunks({ appliedIndex, sessions, application }: S
 
 /** Collects records until they fill a chunk of a snapshot. */
 class RecordPacker {
+  readonly #format: LogFormat;
   #records: SnapshotRecord[];
   #byteLength = RECORD_BYTES;
   /** Number of records that were added to the first one. */
   recordCount = 0;
 
-  constructor(first: SnapshotRecord) {
+  constructor(first: SnapshotRecord, format: LogFormat) {
+    this.#format = format;
     this.#records = [first];
   }
 
@@ -84,7 +100,7 @@ class RecordPacker {
 
   /** Returns the chunk with the records that were added last. */
   take(): Uint8Array {
-    const chunk = encodeSnapshotMessage({ type: "SnapshotChunk", records: this.#records }, 1);
+    const chunk = encodeSnapshotMessage({ type: "SnapshotChunk", records: this.#records }, this.#format);
     this.#records = [];
     this.#byteLength = 0;
     return chunk;
@@ -118,6 +134,15 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
   for (; record !== undefined && record.type !== "State" && record.type !== "End"; record = await records.next()) {
     sessions.push(record);
   }
+  const version = sessions[0]?.type === "Service" ? sessions[0].version : 1;
+  if (version > state.versions.version) {
+    const problem = `the snapshot of entry ${start.appliedIndex} needs version ${version} of the state machine`;
+    const advice = "start the newer code; to go back, let it put the older version in force first";
+    throw new EngineError(
+      "ERR_STATE_MACHINE_VERSION",
+      `${problem}, and this code has ${state.versions.version}: ${advice}`,
+    );
+  }
   state.table.restore(start.appliedIndex, sessions);
   let recordCount = sessions.length;
 
@@ -130,7 +155,7 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
     }
   }
   const chunks = stateChunks();
-  await state.stateMachine.restore(chunks);
+  await state.stateMachine.restore(chunks, { version });
   // The state machine need not read to the end, but only the end shows whether the snapshot is complete.
   for await (const _ of chunks);
   if (record?.type !== "End") throw corrupt(snapshot, "it has no end");
@@ -193,6 +218,8 @@ function weight(record: SnapshotRecord): number {
       return RECORD_BYTES + record.capability.length;
     case "State":
       return RECORD_BYTES + record.chunk.length;
+    case "Service":
+      return RECORD_BYTES + 12 * record.unchecked.length;
     case "Start":
     case "End":
     case "WorkEnd":

@@ -1,6 +1,14 @@
 import type { MemberId } from "../protocol/index.ts";
 import type { Recorder } from "../telemetry/telemetry.ts";
-import type { Application, ConsensusEngine, EngineFigures, Entry, Leadership, LogPosition } from "./consensus.ts";
+import type {
+  Application,
+  ConsensusEngine,
+  EngineFigures,
+  Entry,
+  Leadership,
+  LogPosition,
+  MemberNotes,
+} from "./consensus.ts";
 
 /** Records how long an engine's operations take, and whether they succeeded. */
 export interface EngineTimes {
@@ -48,6 +56,10 @@ export class TimedEngine implements ConsensusEngine {
 
   get snapshotBytesMax(): number | undefined {
     return this.#engine.snapshotBytesMax;
+  }
+
+  get notes(): MemberNotes | undefined {
+    return this.#engine.notes;
   }
 
   get savesOnEveryMember(): boolean | undefined {

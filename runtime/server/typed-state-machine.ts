@@ -3,6 +3,7 @@ import type {
   CommandContext,
   SessionEndReason,
   SessionInfo,
+  SnapshotContext,
   StateMachine,
   Work,
   WorkId,
@@ -38,21 +39,26 @@ export interface StateMachineCodec {
 }
 
 /** A `StateMachine` that uses the application's own types: `class Store implements TypedStateMachine<typeof codec>`. */
-export interface TypedStateMachine<Codec extends StateMachineCodec> {
+export interface TypedStateMachine<Codec extends StateMachineCodec>
+  extends Pick<StateMachine, "version" | "oldestVersion"> {
   /** Like `StateMachine.apply`. A command that cannot be decoded is refused before this call. */
   apply(command: Decoded<Codec["command"]>, context: TypedCommandContext<Codec>): Encoded<Codec["result"]>;
   /** Like `StateMachine.query`. */
   query(query: Decoded<Codec["query"]>): Encoded<Codec["queryResult"]>;
   /** Like `StateMachine.snapshot`. */
-  snapshot(): Iterable<Encoded<Codec["snapshot"]>> | AsyncIterable<Encoded<Codec["snapshot"]>>;
+  snapshot(context?: SnapshotContext): Iterable<Encoded<Codec["snapshot"]>> | AsyncIterable<Encoded<Codec["snapshot"]>>;
   /** Like `StateMachine.snapshotView`. */
-  snapshotView?(): Iterable<Encoded<Codec["snapshot"]>> | AsyncIterable<Encoded<Codec["snapshot"]>>;
+  snapshotView?(
+    context?: SnapshotContext,
+  ): Iterable<Encoded<Codec["snapshot"]>> | AsyncIterable<Encoded<Codec["snapshot"]>>;
   /** Like `StateMachine.restore`. */
-  restore(chunks: AsyncIterable<Decoded<Codec["snapshot"]>>): Promise<void>;
+  restore(chunks: AsyncIterable<Decoded<Codec["snapshot"]>>, context?: SnapshotContext): Promise<void>;
   /** Called when a session has begun. */
   sessionCreated?(session: SessionInfo, context: TypedApplyContext<Codec>): void;
   /** Called when a session has ended. Nothing can be sent to it any more. */
   sessionEnded?(session: SessionInfo, reason: SessionEndReason, context: TypedApplyContext<Codec>): void;
+  /** Like `StateMachine.versionChanged`. */
+  versionChanged?(from: number, context: TypedApplyContext<Codec>): void;
 }
 
 /** `ApplyContext` with the application's own types. */
@@ -80,7 +86,7 @@ export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "
  */
 export function typed<const Codec extends StateMachineCodec, Snapshot = SnapshotOf<Codec>>(
   codec: Codec & WithSnapshot<Codec, Snapshot>,
-  machine: TypedStateMachine<Codec> & { snapshot(): Snapshot },
+  machine: TypedStateMachine<Codec> & { snapshot(context?: SnapshotContext): Snapshot },
 ): StateMachine {
   checkKeys(codec, PARTS, "the codec of a state machine");
   checkStateMachine("the state machine", machine);
@@ -96,6 +102,8 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
     },
   });
   return {
+    version: machine.version,
+    oldestVersion: machine.oldestVersion,
     apply(payload, context) {
       const answer = machine.apply(decoded(command, payload), typedContext(context));
       try {
@@ -105,12 +113,13 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
       }
     },
     query: (payload) => encoded(queryResult, machine.query(decoded(query, payload))),
-    snapshot: () => encodedChunks(snapshot, machine.snapshot()),
+    snapshot: (context) => encodedChunks(snapshot, machine.snapshot(context)),
     // The view is taken before this call returns, and its chunks are encoded when they are read.
-    ...(snapshotView && { snapshotView: () => encodedChunks(snapshot, snapshotView.call(machine)) }),
-    restore: (chunks) => machine.restore(decodedChunks(snapshot, chunks)),
+    ...(snapshotView && { snapshotView: (context) => encodedChunks(snapshot, snapshotView.call(machine, context)) }),
+    restore: (chunks, context) => machine.restore(decodedChunks(snapshot, chunks), context),
     sessionCreated: (session, context) => machine.sessionCreated?.(session, typedContext(context)),
     sessionEnded: (session, reason, context) => machine.sessionEnded?.(session, reason, typedContext(context)),
+    versionChanged: (from, context) => machine.versionChanged?.(from, typedContext(context)),
   };
 }
 

@@ -183,6 +183,32 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ call, index, error }) => ({ call, index, error: { ...classOf(error), ...placeOf(error) } }),
     isFrequent: true,
   },
+  diverged: {
+    level: "error",
+    message: "the state machine decides an entry otherwise than clients were told",
+    fields: ({ index }) => ({ index }),
+  },
+  memberDiverged: {
+    level: "error",
+    message: "another member decides an entry otherwise than clients were told",
+    fields: ({ memberId, index }) => ({ diverged: memberId, index }),
+  },
+  divergenceAccepted: {
+    level: "error",
+    message: "entries are decided again because of the option acceptDivergence, and all sessions end",
+    fields: ({ index }) => ({ index }),
+  },
+  entriesUnchecked: {
+    level: "warn",
+    message: "the last leader ended without a check of its last entries",
+    fields: ({ from, to }) => ({ from, to }),
+  },
+  logUnchecked: { level: "warn", message: "the log is in format 1, whose outcomes are not checked" },
+  versionChanged: {
+    level: "info",
+    message: "a version of the state machine begins",
+    fields: ({ index, version }) => ({ index, version }),
+  },
   entryRefused: {
     level: "warn",
     message: "a log entry was refused because of the option refuseEntries",

@@ -1,6 +1,11 @@
 /** The CRC-32 of IEEE 802.3, which gzip and zip files have too. */
 export function crc32(bytes: Uint8Array): number {
-  let rest = -1;
+  return continuedCrc32(bytes, 0);
+}
+
+/** The CRC-32 of earlier bytes, whose own is `soFar`, followed by `bytes`. */
+export function continuedCrc32(bytes: Uint8Array, soFar: number): number {
+  let rest = ~soFar;
   for (let offset = 0; offset < bytes.length; offset++) {
     rest = (rest >>> 8) ^ (table[(rest ^ (bytes[offset] as number)) & 0xff] as number);
   }

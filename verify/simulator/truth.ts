@@ -163,7 +163,7 @@ export class Truth {
       session.serverRequests.push(readNumber(payload));
       return true;
     };
-    return { index, atUnixMs, send, work: NO_WORK };
+    return { id: index, version: 1, index, atUnixMs, send, work: NO_WORK };
   }
 }
 

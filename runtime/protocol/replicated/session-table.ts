@@ -1,13 +1,22 @@
-import type { EndReason, LogRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
+import type {
+  EndReason,
+  LogRecord,
+  OutcomeCheck,
+  ServiceRecord,
+  SnapshotRecord,
+} from "../../../generated/log/messages.ts";
 import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import { keptBytes } from "../shared/own-bytes.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
-import { checkedResult, copyOfPayload, refusePromise } from "./application-bytes.ts";
+import { checkedResult, refusePromise } from "./application-bytes.ts";
 import { limits, type SessionTableLimits } from "./limits.ts";
+import { MachineCalls } from "./machine-calls.ts";
+import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { RunAnswers } from "./run-answers.ts";
+import { type LogFormat, ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
-import type { ApplyContext, SessionInfo, StateMachine, Work } from "./state-machine.ts";
+import type { ApplyContext, SessionInfo, StateMachine } from "./state-machine.ts";
 import type { TableEffect } from "./table-effect.ts";
 import { TableView } from "./table-view.ts";
 import { type SendWork, WorkQueue, type WorkRecord } from "./work-queue.ts";
@@ -31,8 +40,15 @@ export type { TableEffect };
  * Nothing here depends on a clock: the time comes from the log entry.
  *
  * Bytes from the state machine are copied at once, because it may reuse its buffers.
+ *
+ * From the first entry in format 2 on, the table also keeps a digest of each entry's outcomes, until a later entry brings
+ * the leader's. Callers compare them by `service.checks.firstDifference` before they apply that entry.
  */
 export class SessionTable {
+  /** The replicated state that belongs to no session. */
+  readonly service: ServiceState = new ServiceState();
+  readonly #digest: OutcomeDigest;
+  readonly #calls: MachineCalls;
   readonly #stateMachine: StateMachine;
   readonly #sessions = new Map<SessionId, Session>();
   readonly #work: WorkQueue;
@@ -41,8 +57,6 @@ export class SessionTable {
   /** The time of the entry that is being applied. */
   #atUnixMs = 0;
   #newestUnixMs = 0;
-  /** The session whose command is being applied. */
-  #commander: Session | undefined;
   /** Sessions that received server requests from the present record. */
   readonly #dispatched = new Set<SessionId>();
   /** The snapshots that are still read. */
@@ -53,29 +67,29 @@ export class SessionTable {
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return false;
     this.#beforeChange(session);
-    const sent = session.enqueue(payload, this.#atUnixMs);
-    if (sent) this.#dispatched.add(sessionId);
-    return sent;
+    if (!this.#calls.hasRoom(session) || !session.enqueue(payload, this.#atUnixMs)) return false;
+    this.#dispatched.add(sessionId);
+    this.#digest.sent(sessionId, payload);
+    return true;
   };
-  /** Sends a server request for the state machine, after copying its payload. */
-  readonly #sendCopy: SendWork = (sessionId, payload) => {
-    return this.#send(sessionId, copyOfPayload(payload, "the payload of a server request"));
-  };
-  /** The work queue as the state machine sees it. */
-  readonly #workContext: Work = Object.freeze({
-    add: (capability, payloadOf) => this.#work.add(capability, payloadOf, this.#send),
-    complete: (workId) => {
-      const sessionId = this.#commander?.sessionId;
-      return sessionId !== undefined && this.#work.complete(workId, sessionId, this.#send);
-    },
-    cancel: (workId) => this.#work.cancel(workId, this.#send),
-  } satisfies Work);
 
-  /** `ownLimits`: the limits of this table, which must be the same on every member. */
-  constructor(stateMachine: StateMachine, ownLimits: SessionTableLimits = limits) {
+  /**
+   * `ownLimits`: the limits of this table, which must be the same on every member. `crc32`: a faster implementation than the
+   * table's own, such as that of `node:zlib`.
+   */
+  constructor(stateMachine: StateMachine, ownLimits: SessionTableLimits = limits, crc32?: Crc32) {
     this.#stateMachine = stateMachine;
     this.#limits = ownLimits;
     this.#work = new WorkQueue(this.#sessions, ownLimits);
+    this.#digest = new OutcomeDigest(crc32);
+    this.#calls = new MachineCalls({
+      service: this.service,
+      sessions: this.#sessions,
+      work: this.#work,
+      send: this.#send,
+      digest: this.#digest,
+      limits: ownLimits,
+    });
   }
 
   /** Index of the last log entry that was applied. */
@@ -84,8 +98,8 @@ export class SessionTable {
   }
 
   /**
-   * The newest time in the applied entries, in milliseconds since the Unix epoch. A snapshot holds only the times of
-   * its sessions and server requests, so after a snapshot this value may be too early until the next entry.
+   * The newest time in the applied entries, in milliseconds since the Unix epoch. A snapshot in format 1 holds only the
+   * times of its sessions and server requests, so after it this value may be too early until the next entry.
    */
   get newestUnixMs(): number {
     return this.#newestUnixMs;
@@ -99,17 +113,26 @@ export class SessionTable {
   /** Applies the records of one log entry, in order, and returns the effects that inform clients. */
   applyEntry(entry: AppliedEntry): readonly TableEffect[] {
     const effects: TableEffect[] = [];
+    const { service } = this;
+    const isFirst = this.#appliedIndex === 0;
     this.#appliedIndex = entry.index;
     this.#atUnixMs = entry.proposedAt;
     this.#newestUnixMs = Math.max(this.#newestUnixMs, entry.proposedAt);
-    const { index, proposedAt: atUnixMs } = entry;
-    const context = { index, atUnixMs, send: this.#sendCopy, work: this.#workContext };
-    for (const record of entry.records) {
-      this.#apply(record, context, effects);
-      if (this.#dispatched.size === 0) continue;
-      for (const sessionId of this.#dispatched) effects.push({ type: "dispatch", sessionId });
-      this.#dispatched.clear();
+    service.begin(entry.index, entry.format ?? 1);
+    if (entry.check !== undefined) service.checks.cover(entry.check);
+    this.#digest.begin(service.format > 1);
+    if (entry.service !== undefined) {
+      for (const record of entry.service) this.#applyService(record, isFirst, effects);
+      this.#dispatch(effects);
     }
+    if (!service.isRetired) {
+      for (const record of entry.records) {
+        this.#apply(record, effects);
+        this.#dispatch(effects);
+      }
+    }
+    const digest = this.#digest.end();
+    if (digest !== undefined) service.checks.add({ index: entry.index, digest });
     return effects;
   }
 
@@ -128,7 +151,12 @@ export class SessionTable {
    * moment, even if entries are applied before they are read.
    */
   snapshot(): TableView {
-    const view = new TableView(this.#sessions.values(), [...this.#work.snapshot()], this.#viewClosed);
+    const view = new TableView(
+      this.service.snapshot(this.#newestUnixMs),
+      this.#sessions.values(),
+      [...this.#work.snapshot()],
+      this.#viewClosed,
+    );
     this.#views.add(view);
     return view;
   }
@@ -141,11 +169,15 @@ export class SessionTable {
     this.#sessions.clear();
     this.#appliedIndex = appliedIndex;
     this.#newestUnixMs = 0;
+    this.service.restore(undefined);
     let session: Session | undefined;
     const work: WorkRecord[] = [];
     for (const record of records) {
       if ("createdAt" in record) this.#newestUnixMs = Math.max(this.#newestUnixMs, record.createdAt);
-      if (record.type === "Session") {
+      if (record.type === "Service") {
+        this.service.restore(record);
+        this.#newestUnixMs = record.newestAt;
+      } else if (record.type === "Session") {
         const { createdAt, sessionTimeout, owner } = record;
         session = new Session(
           { ...record, owner, createdAtUnixMs: createdAt, sessionTimeoutMs: sessionTimeout },
@@ -169,9 +201,49 @@ export class SessionTable {
     this.#work.restore(work);
   }
 
-  #apply(record: LogRecord, context: ApplyContext, effects: TableEffect[]): void {
+  #dispatch(effects: TableEffect[]): void {
+    if (this.#dispatched.size === 0) return;
+    for (const sessionId of this.#dispatched) effects.push({ type: "dispatch", sessionId });
+    this.#dispatched.clear();
+  }
+
+  /** `isFirst`: whether the entry begins the log, so that no version was in force before it. */
+  #applyService(record: ServiceRecord, isFirst: boolean, effects: TableEffect[]): void {
+    const { service } = this;
+    switch (record.type) {
+      case "Version": {
+        const from = service.version;
+        service.version = record.version;
+        if (from === record.version || isFirst) return;
+        this.#notify("versionChanged", undefined, effects, (context) =>
+          this.#stateMachine.versionChanged?.(from, context),
+        );
+        return;
+      }
+      case "EndSessions": {
+        service.owedGap = undefined;
+        service.skipIds(record.idGap);
+        this.#work.skipIds(record.idGap);
+        // All sessions are gone before the first event, so that work does not move from each of them to the next.
+        const sessions = [...this.#sessions.values()];
+        for (const session of sessions) this.#beforeChange(session);
+        this.#sessions.clear();
+        this.#work.allSessionsEnded();
+        for (const session of sessions) this.#end(session, "Expired", effects);
+        return;
+      }
+      case "Retire":
+        service.isRetired = true;
+        return;
+      case "RollCall":
+      case "Restoring":
+        return;
+    }
+  }
+
+  #apply(record: LogRecord, effects: TableEffect[]): void {
     if (record.type === "CreateSession") {
-      this.#create(record, context, effects);
+      this.#create(record, effects);
       return;
     }
     const session = this.#sessions.get(record.sessionId);
@@ -179,22 +251,22 @@ export class SessionTable {
     this.#beforeChange(session);
     switch (record.type) {
       case "Commands":
-        session.activeIndex = context.index;
-        this.#commands(session, record, context, effects);
+        session.activeIndex = this.#appliedIndex;
+        this.#commands(session, record, effects);
         return;
       case "AckServerRequest":
-        session.activeIndex = context.index;
+        session.activeIndex = this.#appliedIndex;
         if (session.acknowledge(record.requestId)) this.#work.roomIn(session, this.#send);
         effects.push({ type: "acknowledged", sessionId: session.sessionId, requestId: record.requestId });
         return;
       case "CloseSession":
-        this.#end(session, record.reason, context, effects);
+        this.#end(session, record.reason, effects);
         return;
       case "ExpireSession":
         // The session was active after the leader proposed its end, so it survives and gets a new lease.
         if (session.activeIndex > record.unlessActiveAfter)
           effects.push({ type: "survived", sessionId: session.sessionId });
-        else this.#end(session, "Expired", context, effects);
+        else this.#end(session, "Expired", effects);
         return;
     }
   }
@@ -205,7 +277,7 @@ export class SessionTable {
     for (const view of this.#views) view.beforeChange(session);
   }
 
-  #create(record: LogRecord & { type: "CreateSession" }, context: ApplyContext, effects: TableEffect[]): void {
+  #create(record: LogRecord & { type: "CreateSession" }, effects: TableEffect[]): void {
     const { sessionId, nonce, capabilities, sessionTimeout, owner } = record;
     if (this.#sessions.has(sessionId)) return;
     const origin = {
@@ -214,13 +286,13 @@ export class SessionTable {
       capabilities,
       sessionTimeoutMs: sessionTimeout,
       owner,
-      sessionIndex: context.index,
-      createdAtUnixMs: context.atUnixMs,
+      sessionIndex: this.#appliedIndex,
+      createdAtUnixMs: this.#atUnixMs,
     };
     const session = new Session(origin, this.#limits);
     this.#sessions.set(sessionId, session);
     effects.push({ type: "created", sessionId });
-    this.#notify("sessionCreated", sessionId, context, effects, () => {
+    this.#notify("sessionCreated", sessionId, effects, (context) => {
       return this.#stateMachine.sessionCreated?.(session.info, context);
     });
     this.#work.sessionCreated(session, this.#send);
@@ -232,22 +304,21 @@ export class SessionTable {
   #commands(
     session: Session,
     { firstRequestId, lowestPendingRequestId, payloads }: LogRecord & { type: "Commands" },
-    context: ApplyContext,
     effects: TableEffect[],
   ): void {
     session.advance(lowestPendingRequestId);
     const windowEnd = (session.lowestPendingRequestId ?? lowestPendingRequestId) + sharedLimits.requestWindow;
-    const answers = new RunAnswers(session, context.index, effects, firstRequestId + payloads.length);
+    const answers = new RunAnswers(session, this.#appliedIndex, effects, firstRequestId + payloads.length);
     let requestId = firstRequestId;
     for (const payload of payloads) {
       const known = session.lookup(requestId);
       if (known.state !== "new") {
         answers.repeated(requestId, known);
       } else if (requestId >= windowEnd) {
-        this.#end(session, "WindowExceeded", context, effects);
+        this.#end(session, "WindowExceeded", effects);
         return;
       } else {
-        this.#command(session, requestId, payload, context, answers);
+        this.#command(session, requestId, payload, answers);
       }
       requestId += 1;
     }
@@ -255,55 +326,62 @@ export class SessionTable {
   }
 
   /** Applies a command that was not seen before. */
-  #command(
-    session: Session,
-    requestId: RequestId,
-    payload: Uint8Array,
-    { index, atUnixMs, send, work }: ApplyContext,
-    answers: RunAnswers,
-  ): void {
+  #command(session: Session, requestId: RequestId, payload: Uint8Array, answers: RunAnswers): void {
+    const context = this.#calls.beginCommand(this.#appliedIndex, this.#atUnixMs, session, requestId);
     let result: unknown;
-    this.#commander = session;
     try {
-      result = this.#stateMachine.apply(payload, { index, atUnixMs, send, work, session: session.info, requestId });
+      result = this.#stateMachine.apply(payload, context);
     } catch (thrown) {
       const error = legible(thrown);
-      if (error instanceof UnusableResult) answers.withoutResult(requestId, error);
-      else answers.refused(requestId, error);
+      if (error instanceof UnusableResult) {
+        this.#calls.commit();
+        this.#digest.noResult();
+        answers.withoutResult(requestId, error);
+      } else {
+        this.#calls.drop();
+        this.#digest.refusal();
+        answers.refused(requestId, error);
+      }
       return;
-    } finally {
-      this.#commander = undefined;
     }
+    this.#calls.commit();
     try {
-      answers.applied(requestId, checkedResult(result));
+      const bytes = checkedResult(result);
+      answers.applied(requestId, bytes);
+      this.#digest.result(bytes);
     } catch (error) {
+      this.#digest.noResult();
       answers.withoutResult(requestId, legible(error));
     }
   }
 
-  #end(session: Session, reason: EndReason, context: ApplyContext, effects: TableEffect[]): void {
+  #end(session: Session, reason: EndReason, effects: TableEffect[]): void {
     const { sessionId } = session;
     this.#sessions.delete(sessionId);
     effects.push({ type: "ended", sessionId, reason });
-    this.#notify("sessionEnded", sessionId, context, effects, () => {
+    this.#notify("sessionEnded", sessionId, effects, (context) => {
       return this.#stateMachine.sessionEnded?.(session.info, reason, context);
     });
     this.#work.sessionEnded(session, this.#send);
   }
 
-  /** Tells the state machine of a session event. An error that it throws is reported and does not stop the log. */
+  /**
+   * Tells the state machine of an event. An error that it throws is reported and does not stop the log. An event cannot
+   * be refused, so what the state machine has sent before the error stands.
+   */
   #notify(
-    call: "sessionCreated" | "sessionEnded",
-    sessionId: SessionId,
-    { index }: ApplyContext,
+    call: "sessionCreated" | "sessionEnded" | "versionChanged",
+    sessionId: SessionId | undefined,
     effects: TableEffect[],
-    notify: () => unknown,
+    notify: (context: ApplyContext) => unknown,
   ): void {
+    const index = this.#appliedIndex;
     try {
-      refusePromise(notify(), call);
+      refusePromise(notify(this.#calls.beginEvent(index, this.#atUnixMs)), call);
     } catch (error) {
       effects.push({ type: "stateMachineError", call, index, sessionId, error: legible(error) });
     }
+    this.#calls.commit();
   }
 }
 
@@ -314,4 +392,8 @@ export interface AppliedEntry {
   /** When the leader proposed the entry, in milliseconds since the Unix epoch. */
   readonly proposedAt: number;
   readonly records: readonly LogRecord[];
+  /** The format in which the entry is stored. Default: 1. */
+  readonly format?: LogFormat | undefined;
+  readonly check?: OutcomeCheck | undefined;
+  readonly service?: readonly ServiceRecord[] | undefined;
 }

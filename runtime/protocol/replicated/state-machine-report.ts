@@ -11,12 +11,12 @@ export type StateMachineReport =
     }
   /**
    * The state machine has a bug. It threw an error such as a `TypeError`, returned a result that cannot be sent, or
-   * threw any error from a session event, where there is nothing to refuse.
+   * threw any error from an event, where there is nothing to refuse.
    */
   | {
       readonly type: "stateMachineError";
       /** Reports of a server always contain `call` and `index`. */
-      readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded";
+      readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded" | "versionChanged";
       /** Index of the log entry that was being applied; `undefined` for a query. */
       readonly index?: number | undefined;
       readonly sessionId: SessionId | undefined;

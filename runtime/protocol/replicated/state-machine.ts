@@ -12,10 +12,19 @@ import type { Capabilities, SessionId } from "../../../generated/protocol/messag
  */
 export interface StateMachine {
   /**
+   * The newest behaviour of this code, from 1. Raise it when a command could get another outcome than before. With a
+   * version, a member whose outcomes differ from the log's stops; without one it reports that and goes on. The server
+   * reads this property once, and ignores values that are not whole numbers from 1.
+   */
+  readonly version?: number | undefined;
+  /** The oldest behaviour that this code still has, for `context.version` to select. Default: `version`. */
+  readonly oldestVersion?: number | undefined;
+  /**
    * Runs one command and returns its result, at most `limits.payloadBytesMax` bytes.
    *
-   * Throw an error to refuse the command, before you change anything. The server reports the error, and the client that
-   * sent the command receives its message. The session stores the first `limits.refusalBytesMax` bytes of that message.
+   * Throw an error to refuse the command, before you change your own state: the server drops the command's sends and
+   * work, but cannot undo changes in your memory. It reports the error, and the client that sent the command receives
+   * its message. The session stores the first `limits.refusalBytesMax` bytes of that message.
    * Version 1 of the protocol cannot express a refusal, so there the client's session is ended instead.
    */
   apply(command: Uint8Array, context: CommandContext): Uint8Array;
@@ -29,7 +38,7 @@ export interface StateMachine {
    * Returns the whole state, in chunks of at most `limits.payloadBytesMax` bytes. No command is applied until the last
    * chunk was taken, so you need not copy the state first.
    */
-  snapshot(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  snapshot(context?: SnapshotContext): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /**
    * Returns the same chunks as `snapshot`, but of the state at the moment of this call: commands are applied while the
    * chunks are read. So collect references to all values before you return, and never change a value in place. With this
@@ -38,21 +47,37 @@ export interface StateMachine {
    * This must not be a generator method, because the first line of a generator runs only when the first chunk is read.
    * Return the chunks of another generator instead, to which you pass the references.
    */
-  snapshotView?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  snapshotView?(context?: SnapshotContext): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Replaces the whole state by the chunks that `snapshot` returned, in the same order. */
-  restore(chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  restore(chunks: AsyncIterable<Uint8Array>, context?: SnapshotContext): Promise<void>;
   /** Called when a session has begun. */
   sessionCreated?(session: SessionInfo, context: ApplyContext): void;
   /** Called when a session has ended. Nothing can be sent to it any more. */
   sessionEnded?(session: SessionInfo, reason: SessionEndReason, context: ApplyContext): void;
+  /** Called at the entry at which `context.version` begins. `from` may be higher, or several versions lower. */
+  versionChanged?(from: number, context: ApplyContext): void;
+}
+
+/** Says which layout the chunks of a snapshot have. A server always passes it. */
+export interface SnapshotContext {
+  /** The version that is in force at the snapshot. In `restore` it may be below `oldestVersion`. */
+  readonly version: number;
 }
 
 /**
- * Information and actions for a state machine while it applies a command or session event. Valid only during the call.
+ * Information and actions for a state machine while it applies a command or session event. Its functions throw a
+ * `TypeError` after the call.
  */
 export interface ApplyContext {
-  /** Index of the log entry that is being applied. */
+  /**
+   * The id of this call. No other command or event has it, and later ones have greater ids, so it can name what the
+   * call creates or serve as a fencing token. Ids have gaps.
+   */
+  readonly id: number;
+  /** Index of the log entry that is being applied. An entry can have many commands. */
   readonly index: number;
+  /** The version of the state machine that is in force at this entry, on every member and in every replay. */
+  readonly version: number;
   /**
    * The time of this entry, in milliseconds since the Unix epoch, by the clock of the leader that proposed it. It is
    * never earlier than the time of the entry before. If the leader's clock is behind that time, because the clock was
@@ -69,7 +94,7 @@ export interface ApplyContext {
   readonly work: Work;
 }
 
-/** Identifies a piece of work: 1, 2, 3, … in the order in which they were added. */
+/** Identifies a piece of work: ids grow from 1 in the order in which pieces are added. */
 export type WorkId = number;
 
 /**
@@ -118,8 +143,8 @@ export interface SessionInfo {
    */
   readonly owner: string | undefined;
   /**
-   * Index of the log entry that created the session. It grows from session to session, so it can serve as a fencing
-   * token.
+   * Index of the log entry that created the session. Sessions that begin together have the same; for a fencing token
+   * take `context.id` in `sessionCreated`.
    */
   readonly sessionIndex: number;
   /** When the session was created, in milliseconds since the Unix epoch, by the clock of the leader at that time. */

@@ -11,16 +11,23 @@ import type { PendingServerRequest, Session } from "./session.ts";
  *
  * Read a view once. While it is open it keeps old copies in memory, so call `return` if you do not read to the end.
  */
-export class TableView implements Generator<SnapshotRecord, void, undefined> {
+export class TableView implements IterableIterator<SnapshotRecord> {
   /** The sessions that were not read yet, oldest first, each with a copy if it has changed since. */
   readonly #unread = new Map<Session, SessionCopy | undefined>();
+  readonly #service: SnapshotRecord | undefined;
   readonly #work: readonly SnapshotRecord[];
   readonly #closed: (view: TableView) => void;
   readonly #records = this.#read();
 
   /** `closed`: called when the view no longer needs to know of changes. */
-  constructor(sessions: Iterable<Session>, work: readonly SnapshotRecord[], closed: (view: TableView) => void) {
+  constructor(
+    service: SnapshotRecord | undefined,
+    sessions: Iterable<Session>,
+    work: readonly SnapshotRecord[],
+    closed: (view: TableView) => void,
+  ) {
     for (const session of sessions) this.#unread.set(session, undefined);
+    this.#service = service;
     this.#work = work;
     this.#closed = closed;
   }
@@ -55,6 +62,7 @@ export class TableView implements Generator<SnapshotRecord, void, undefined> {
   }
 
   *#read(): Generator<SnapshotRecord, void, undefined> {
+    if (this.#service !== undefined) yield this.#service;
     for (const [session, copy = copyOf(session)] of this.#unread) {
       this.#unread.delete(session);
       yield copy.session;

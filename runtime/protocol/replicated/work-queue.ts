@@ -43,6 +43,28 @@ export class WorkQueue {
     this.#sessions = sessions;
   }
 
+  /** Number of unfinished pieces. */
+  get size(): number {
+    return this.#pending.size;
+  }
+
+  /** Bytes of the payloads of the unfinished pieces. */
+  get bytes(): number {
+    return this.#pendingBytes;
+  }
+
+  get lastWorkId(): WorkId {
+    return this.#lastWorkId;
+  }
+
+  get(workId: WorkId): Readonly<PendingWork> | undefined {
+    return this.#pending.get(workId);
+  }
+
+  skipIds(count: number): void {
+    this.#lastWorkId += count;
+  }
+
   /** Adds a piece of work. Returns its id, or `undefined` if too much work is pending. */
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, send: SendWork): WorkId | undefined {
     checkCapability(capability);
@@ -116,6 +138,16 @@ export class WorkQueue {
       }
       this.#assign(route, send);
       this.#dropIfIdle(capability, route);
+    }
+  }
+
+  /** Lets every piece wait, because all sessions have ended at once. */
+  allSessionsEnded(): void {
+    this.#routes.clear();
+    this.#capable.clear();
+    for (const work of this.#pending.values()) {
+      work.holder = undefined;
+      this.#route(work.capability).waiting.set(work.workId, work.workId);
     }
   }
 
@@ -222,7 +254,7 @@ export class WorkQueue {
 /** The snapshot records that belong to the queue. */
 export type WorkRecord = SnapshotRecord & { readonly type: "Worker" | "Work" | "WorkEnd" };
 
-interface PendingWork {
+export interface PendingWork {
   readonly workId: WorkId;
   readonly capability: string;
   readonly payload: Uint8Array;
@@ -241,7 +273,7 @@ interface Route {
 }
 
 /** Refuses a capability whose name is longer than any session's can be. A snapshot could not store such a name. */
-function checkCapability(capability: string): void {
+export function checkCapability(capability: string): void {
   const byteLength = Buffer.byteLength(capability);
   if (byteLength <= sharedLimits.capabilityBytesMax) return;
   throw new RangeError(

@@ -223,6 +223,21 @@ export type ServerReport =
       readonly created: readonly SessionId[];
       readonly ended: readonly SessionId[];
     }
+  /**
+   * This member has decided the entry otherwise than the leader who answered it. It stops if its state machine declares a
+   * version. Otherwise it goes on, and repeats the report at most once a minute.
+   */
+  | { readonly type: "diverged"; readonly index: number }
+  /** Another member has diverged. This leader takes a snapshot, from which that member's next start gets the right state. */
+  | { readonly type: "memberDiverged"; readonly memberId: MemberId; readonly index: number }
+  /** The start has found the difference that the option `acceptDivergence` names. */
+  | { readonly type: "divergenceAccepted"; readonly index: number }
+  /** No check covers these entries, because their leader ended first. The decisions of this new leader stand for them. */
+  | { readonly type: "entriesUnchecked"; readonly from: number; readonly to: number }
+  /** This leader's log is still in format 1, so no outcome is checked. `Server.upgrade` changes that. */
+  | { readonly type: "logUnchecked" }
+  /** This leader has put a version of the state machine in force. */
+  | { readonly type: "versionChanged"; readonly index: number; readonly version: number }
   /** A peer sent a frame that is not a message of the protocol. Its connection is closed. */
   | { readonly type: "malformedFrame"; readonly error: Error }
   /** A client sent a message that the protocol does not allow at this point. */

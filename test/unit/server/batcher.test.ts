@@ -11,6 +11,7 @@ test("what a leadership left behind goes nowhere, and nobody is told of it", asy
   const batcher = new Batcher({
     engine: { propose: () => new Promise((resolve, reject) => proposed.push({ resolve, reject })) },
     unixMs: () => 0,
+    head: () => ({ format: 1 }),
     failed: (record) => failed.push(record),
   });
 
@@ -44,6 +45,7 @@ test("a batch stays within its bound, and a record that is longer travels alone"
       },
     },
     unixMs: () => 0,
+    head: () => ({ format: 1 }),
     failed: () => {},
   });
   // 700 KiB each: two exceed a batch, but all of them fit into an entry.
@@ -64,6 +66,7 @@ test("sessions that are created together share an entry, however many capabiliti
       },
     },
     unixMs: () => 0,
+    head: () => ({ format: 1 }),
     failed: (record) => failed.push(record),
   });
   const count = 10_000;
@@ -92,6 +95,7 @@ test("a batch holds so many commands, whatever records they are in", async () =>
       },
     },
     unixMs: () => 0,
+    head: () => ({ format: 1 }),
     failed: () => {},
   });
   const { batchRecordsMax, runCommandsMax } = limits;
@@ -106,6 +110,7 @@ test("what has waited long enough does not wait for the end of the turn", async 
   const batcher = new Batcher({
     engine: { propose: async () => ({ index: ++proposed, term: 1 }) },
     unixMs: () => 0,
+    head: () => ({ format: 1 }),
     failed: () => {},
   });
   batcher.hurry(1_000);
@@ -137,7 +142,7 @@ test("a command waits for others of its turn, unless its session was alone in th
   const propose = async (payload: Uint8Array) => {
     return { index: sizes.push(decodeLogMessage(payload).message.records.length), term: 1 };
   };
-  const batcher = new Batcher({ engine: { propose }, unixMs: () => 0, failed: () => {} });
+  const batcher = new Batcher({ engine: { propose }, unixMs: () => 0, head: () => ({ format: 1 }), failed: () => {} });
   for (const turn of ["a", "abc", "abc", "a", "bca"]) {
     for (const sessionId of turn) {
       batcher.add({ ...command(1), sessionId }, 0);

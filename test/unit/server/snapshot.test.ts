@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
+import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { type ReplicatedState, restoreSnapshot, snapshotChunks, viewOf } from "../../../runtime/server/snapshot.ts";
@@ -58,5 +59,5 @@ function replicatedState(chunks: readonly Uint8Array[]): ReplicatedState {
       for await (const _ of given);
     },
   };
-  return { table: new SessionTable(stateMachine), stateMachine };
+  return { table: new SessionTable(stateMachine), stateMachine, versions: versionsOf(stateMachine) };
 }

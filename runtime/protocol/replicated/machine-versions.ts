@@ -1,0 +1,22 @@
+import type { StateMachine } from "./state-machine.ts";
+
+/** The versions that the code of a state machine can run. */
+export interface MachineVersions {
+  /** Whether the state machine states a version. One that does not has version 1. */
+  readonly isDeclared: boolean;
+  readonly oldestVersion: number;
+  readonly version: number;
+}
+
+/** A state machine from before versions may have a property `version` of its own, so other values mean none. */
+export function versionsOf({
+  version,
+  oldestVersion,
+}: Pick<StateMachine, "version" | "oldestVersion">): MachineVersions {
+  if (!isVersion(version)) return { isDeclared: false, oldestVersion: 1, version: 1 };
+  return { isDeclared: true, oldestVersion: oldestVersion ?? version, version };
+}
+
+export function isVersion(value: unknown): value is number {
+  return typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= 0xffff_ffff;
+}

@@ -1,0 +1,67 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { OutcomeChecks } from "./outcome-checks.ts";
+
+/** The version of `schema/log.yaml` in which entries and snapshots are stored. */
+export type LogFormat = 1 | 2;
+
+type ServiceSnapshot = SnapshotRecord & { readonly type: "Service" };
+
+/** The replicated state that belongs to no session. */
+export class ServiceState {
+  /** The version of the state machine that is in force. A log in format 1 has version 1. */
+  version = 1;
+  /** Whether the service has moved to another store. Records of sessions have no effect then. */
+  isRetired = false;
+  /** Set from a restore until its sessions have ended: the number of ids to skip. */
+  owedGap: number | undefined;
+  readonly checks: OutcomeChecks = new OutcomeChecks();
+  #format: LogFormat = 1;
+  #lastId = 0;
+
+  /** The newest format among the applied entries. It selects the rules, and never goes down. */
+  get format(): LogFormat {
+    return this.#format;
+  }
+
+  /** Begins an entry. */
+  begin(index: number, format: LogFormat): void {
+    if (this.#format > 1) return;
+    this.#format = format;
+    this.#lastId = lastIdOfFormat1(index - 1);
+  }
+
+  nextId(): number {
+    this.#lastId += 1;
+    return this.#lastId;
+  }
+
+  skipIds(count: number): void {
+    this.#lastId += count;
+  }
+
+  /** The record for a snapshot; format 1 has none. */
+  snapshot(newestAt: number): ServiceSnapshot | undefined {
+    if (this.#format === 1) return undefined;
+    const { version, isRetired, owedGap, checks } = this;
+    const { checkedIndex, unchecked } = checks;
+    const lastId = this.#lastId;
+    return { type: "Service", version, lastId, newestAt, checkedIndex, unchecked: [...unchecked], isRetired, owedGap };
+  }
+
+  restore(record: ServiceSnapshot | undefined): void {
+    this.#format = record === undefined ? 1 : 2;
+    this.#lastId = record?.lastId ?? 0;
+    this.version = record?.version ?? 1;
+    this.isRetired = record?.isRetired ?? false;
+    this.owedGap = record?.owedGap;
+    this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
+  }
+}
+
+/**
+ * The greatest id of a call in the entries up to `index` of a log in format 1. Its snapshots have no counter, so each
+ * entry gets a range of ids that is wider than the number of commands that fit into it.
+ */
+export function lastIdOfFormat1(index: number): number {
+  return index * 2 ** 19;
+}

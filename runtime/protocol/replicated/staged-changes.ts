@@ -1,0 +1,108 @@
+import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { copyOfPayload } from "./application-bytes.ts";
+import type { SessionTableLimits } from "./limits.ts";
+import type { OutcomeDigest } from "./outcome-digest.ts";
+import type { Session } from "./session.ts";
+import type { WorkId } from "./state-machine.ts";
+import { checkCapability, type SendWork, type WorkQueue } from "./work-queue.ts";
+
+/** The parts of the session table that a call of the state machine changes. */
+export interface ChangedParts {
+  readonly sessions: ReadonlyMap<SessionId, Session>;
+  readonly work: WorkQueue;
+  readonly send: SendWork;
+  readonly digest: OutcomeDigest;
+  readonly limits: SessionTableLimits;
+}
+
+type Change =
+  | { readonly type: "send"; readonly session: Session; readonly payload: Uint8Array }
+  | { readonly type: "add"; readonly capability: string; readonly payload: Uint8Array }
+  | { readonly type: "end"; readonly workId: WorkId };
+
+/**
+ * The sends and changes of work of one call of the state machine. Each gets its answer at once, and takes effect when the
+ * call has returned, in the same order. So a refused command leaves nothing behind.
+ */
+export class StagedChanges {
+  readonly #parts: ChangedParts;
+  readonly #changes: Change[] = [];
+  /** The places in outboxes that are promised to staged sends, and that work must not take. */
+  readonly #promised = new Map<Session, number>();
+  readonly #ended = new Set<WorkId>();
+  /** The length of each added piece. */
+  #addedBytes: number[] = [];
+  #bytesChange = 0;
+
+  constructor(parts: ChangedParts) {
+    this.#parts = parts;
+  }
+
+  hasRoom(session: Session): boolean {
+    return session.outbox.length + (this.#promised.get(session) ?? 0) < this.#parts.limits.serverRequestsPendingMax;
+  }
+
+  send(sessionId: SessionId, payload: Uint8Array): boolean {
+    const session = this.#parts.sessions.get(sessionId);
+    if (session === undefined || !this.hasRoom(session)) return false;
+    this.#promised.set(session, (this.#promised.get(session) ?? 0) + 1);
+    this.#changes.push({ type: "send", session, payload });
+    return true;
+  }
+
+  add(capability: string, payloadOf: (workId: WorkId) => Uint8Array): WorkId | undefined {
+    const { work, limits } = this.#parts;
+    checkCapability(capability);
+    const added = this.#addedBytes.length;
+    if (work.size + added - this.#ended.size >= limits.workPendingMax) return undefined;
+    const workId = work.lastWorkId + added + 1;
+    const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
+    if (this.#addedBytes.length !== added) throw new TypeError("the function that creates a payload must not add work");
+    if (work.bytes + this.#bytesChange + payload.length > limits.workPendingBytesMax) return undefined;
+    this.#addedBytes.push(payload.length);
+    this.#bytesChange += payload.length;
+    this.#changes.push({ type: "add", capability, payload });
+    return workId;
+  }
+
+  /** Ends a piece. With `holder`, only if that session held it when the call began. */
+  end(workId: WorkId, holder?: SessionId): boolean {
+    const { work } = this.#parts;
+    const piece = work.get(workId);
+    const isAdded = Number.isInteger(workId) && workId > work.lastWorkId;
+    const bytes = isAdded ? this.#addedBytes[workId - work.lastWorkId - 1] : piece?.payload.length;
+    if (bytes === undefined || this.#ended.has(workId)) return false;
+    if (holder !== undefined && piece?.holder !== holder) return false;
+    this.#ended.add(workId);
+    this.#bytesChange -= bytes;
+    this.#changes.push({ type: "end", workId });
+    return true;
+  }
+
+  commit(): void {
+    if (this.#changes.length === 0) return;
+    const { work, send, digest } = this.#parts;
+    for (const change of this.#changes) {
+      if (change.type === "send") {
+        this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);
+        send(change.session.sessionId, change.payload);
+      } else if (change.type === "add") {
+        digest.workAdded(change.capability, change.payload);
+        work.add(change.capability, () => change.payload, send);
+      } else {
+        digest.workEnded(change.workId);
+        work.cancel(change.workId, send);
+      }
+    }
+    this.drop();
+  }
+
+  drop(): void {
+    if (this.#changes.length === 0) return;
+    this.#changes.length = 0;
+    if (this.#promised.size > 0) this.#promised.clear();
+    if (this.#ended.size > 0) this.#ended.clear();
+    if (this.#addedBytes.length > 0) this.#addedBytes = [];
+    this.#bytesChange = 0;
+  }
+}

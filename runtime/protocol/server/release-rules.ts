@@ -1,0 +1,49 @@
+import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import type { MachineVersions } from "../replicated/machine-versions.ts";
+import type { LogFormat } from "../replicated/service-state.ts";
+import type { AppliedEntry, SessionTable } from "../replicated/session-table.ts";
+
+/** What an entry has besides its time and the records of sessions. */
+export type EntryHead = Pick<AppliedEntry, "check" | "service"> & { readonly format: LogFormat };
+
+/** Why a member cannot apply an entry. */
+export type Objection = { readonly type: "version"; readonly version: number } | { readonly type: "restoring" };
+
+/**
+ * The head of a leader's next entry. `firstFormat`: the format in which an empty log begins. Records of the service exist
+ * only in format 2, so they change the format of the log.
+ */
+export function entryHead(
+  { service: state, appliedIndex }: SessionTable,
+  versions: MachineVersions,
+  firstFormat: LogFormat,
+  service: readonly ServiceRecord[] | undefined,
+): EntryHead {
+  if (state.format > 1) return { format: state.format, check: state.checks.next(appliedIndex), service };
+  if (appliedIndex > 0 || firstFormat === 1) return { format: service === undefined ? 1 : 2, service };
+  return { format: firstFormat, service: [{ type: "Version", version: versions.version }, ...(service ?? [])] };
+}
+
+/** Says why a member with these versions cannot run an entry, whatever the entry's check says. */
+export function inability(table: SessionTable, entry: AppliedEntry, own: MachineVersions): Objection | undefined {
+  let inForce = table.service.version;
+  let callsMachine = entry.records.length > 0;
+  if (entry.service !== undefined) {
+    for (const record of entry.service) {
+      if (record.type === "Restoring") return { type: "restoring" };
+      if (record.type === "EndSessions") callsMachine = true;
+      if (record.type !== "Version") continue;
+      // A change to a lower version calls the state machine in that version.
+      callsMachine ||= record.version < inForce;
+      inForce = record.version;
+    }
+  }
+  // Entries that do not reach the state machine pass in a version that is too old, such as those after the last snapshot.
+  const canRun = inForce <= own.version && (inForce >= own.oldestVersion || !callsMachine);
+  return canRun ? undefined : { type: "version", version: inForce };
+}
+
+/** Says which earlier entry this member has decided otherwise than the leader, by the check of `entry`. */
+export function divergence(table: SessionTable, { check }: AppliedEntry): number | undefined {
+  return check && table.service.checks.firstDifference(check);
+}
