@@ -78,7 +78,8 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   }
   const { settle } = await import("../codegen/evolution/permissions.ts");
   const settled = settle([...locked, ...others], permissions, lock);
-  const exitCode = await printFindings(settled, loaded, output);
+  const { exampleWarnings } = await import("../codegen/example-warnings.ts");
+  const exitCode = await printFindings(settled, loaded, output, exampleWarnings(loaded));
   if (exitCode !== 0 || !settled.some(({ isAllowedNow }) => isAllowedNow)) return exitCode;
   if (lock === undefined) {
     output.print(`nothing is recorded: there is no ${state.path}`);
@@ -97,10 +98,11 @@ export async function printFindings(
   findings: readonly Finding[],
   schema: LoadedSchema,
   output: CommandOutput,
+  further: readonly Diagnostic[] = [],
 ): Promise<ExitCode> {
   const { findingDiagnostics } = await requirePeers(() => import("../codegen/evolution/finding-diagnostics.ts"));
   const { renderDiagnostics } = await import("../codegen/schema/diagnostics.ts");
-  const diagnostics = findingDiagnostics(findings, schema);
+  const diagnostics = [...further, ...findingDiagnostics(findings, schema)];
   const isNote = ({ severity }: Diagnostic) => severity === "note";
   const notes = diagnostics.filter(isNote);
   if (notes.length > 0) output.print(renderDiagnostics(notes, output.paint));

@@ -56,6 +56,14 @@ export class ExampleValues {
     return [{ name: undefined, value: usual }, ...further];
   }
 
+  /** The first field that keeps a message from having an example. */
+  fieldWithoutValue(family: string, message: string): string | undefined {
+    const found = messagesOf(familyOf(this.#version, family)).get(message);
+    const isIncomplete = (count: number) =>
+      found !== undefined && this.#example({ ...found, parts: found.parts.slice(0, count) }, family) === undefined;
+    return found?.parts.find((_, index) => isIncomplete(index + 1))?.name;
+  }
+
   /** The messages that can stand in another one of their family, each as its own example, ordered by tag. */
   heldMessages(family: string): readonly ValueRecord[] {
     const { held } = familyOf(this.#version, family);
@@ -113,11 +121,16 @@ export class ExampleValues {
   }
 
   #givenFields(parts: readonly Part[], given: SchemaValue): ValueRecord {
-    const values = parts.filter(isThere).map((part) => {
-      const { name = "", step } = part;
-      return [name, this.given(step, memberOf(given, name) ?? part.default ?? null)] as const;
-    });
-    return Object.fromEntries(values.filter(([, value]) => value !== undefined));
+    const values: Record<string, Value> = {};
+    for (const part of parts.filter(isThere)) {
+      const { name = "" } = part;
+      const inner = part.step.kind === "optional" ? part.step.step : part.step;
+      const isChosen = inner.kind === "choice" && inner.by.kind === "part";
+      const step = isChosen ? this.#caseOf(inner, { family: "", values, parts }) : part.step;
+      const value = step && this.given(step, memberOf(given, name) ?? part.default ?? null);
+      if (value !== undefined) values[name] = value;
+    }
+    return values;
   }
 
   /** `given` has the fields that differ from the examples of their types. */

@@ -1,6 +1,7 @@
 import type { NumberStep } from "../model/model.ts";
 import { bytesAt, NumberOrders, readInteger } from "./bits.ts";
 import { type FramePart, notePart } from "./frame-part.ts";
+import { shortestForm } from "./number-form.ts";
 import { isSafe, unsafe } from "./number-meaning.ts";
 import type { Stretch } from "./stretches.ts";
 import { outOfRange, truncatedValue, type WireProblem } from "./wire-problem.ts";
@@ -58,6 +59,17 @@ export class FrameCursor {
 
   /** Takes the number of a value that begins at the byte `at`. */
   integer(step: NumberStep, path: string, at: number): bigint {
+    const from = this.bit;
+    const number = this.#anyForm(step, path, at);
+    const bits = this.bit - from;
+    if (step.bytesMax !== undefined && bits > step.bytesMax * 8)
+      throw outOfRange(path, at, number, `which takes more than ${step.bytesMax} bytes`);
+    if (step.isShortest && bits > shortestForm(step, number).reduce((sum, piece) => sum + piece.bits, 0))
+      throw outOfRange(path, at, number, "which is not in its shortest form");
+    return number;
+  }
+
+  #anyForm(step: NumberStep, path: string, at: number): bigint {
     if (step.coding !== "fixed") return this.#sevenBits(step, path, at);
     this.require(step.bits, path, at);
     const { bit } = this;

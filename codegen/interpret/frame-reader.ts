@@ -1,4 +1,4 @@
-import { baseOf, caseTagged, checksOf, isProperty, leastBits } from "../model/measure.ts";
+import { baseOf, caseTagged, checksOf, isProperty, leastEntryBits } from "../model/measure.ts";
 import type {
   BytesStep,
   Case,
@@ -24,6 +24,7 @@ import { checksum, type OwnFunctions } from "./functions.ts";
 import { isAmong, type Known, known, type Names } from "./names.ts";
 import { meaningOf } from "./number-meaning.ts";
 import { type Stretch, sharesByte, stretchesOf } from "./stretches.ts";
+import { UnusedNumbers } from "./unused-numbers.ts";
 import type { Value, ValueRecord } from "./value.ts";
 import { checkedBehind, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
 import {
@@ -91,7 +92,7 @@ export class FrameReader {
     const { path, doc, unit } = place;
     const typed = { path, doc, unit, step, checks: checksOf(step, this.#version), at: this.#cursor.byte };
     // Types do not know the fields around them.
-    const names = step.kind === "named" ? new Map() : outer;
+    const names: Names = step.kind === "named" ? new Map() : outer;
     switch (base.kind) {
       case "number":
         return this.#values.number(base, typed, behind);
@@ -102,6 +103,8 @@ export class FrameReader {
       case "list":
         return known(this.#list(base, typed, names));
       case "sequence":
+        // Only an inlined struct has no name, and its fields belong to those around it.
+        if (step.kind === "named") this.#watch(base, names);
         return known(this.#sequence(base, path, names));
       case "optional":
         return this.#optional(base, typed, names);
@@ -134,8 +137,7 @@ export class FrameReader {
     if (isCounted) {
       if (count < 0) throw countOutOfRange(path, at, count, "the smallest is 0");
       this.#values.check(place, { value: undefined, size: count });
-      const least = leastBits(item, this.#version) + (key === undefined ? 0 : leastBits(key, this.#version));
-      const countMax = (this.#cursor.end * 8 - this.#cursor.bit) / least;
+      const countMax = (this.#cursor.end * 8 - this.#cursor.bit) / leastEntryBits(step, this.#version);
       if (count > countMax) throw truncatedEntries(path, at, count, countMax);
     }
     const items: (readonly [string, Value])[] = [];
@@ -145,7 +147,8 @@ export class FrameReader {
       const name = key === undefined ? "" : String(this.#read(key, { path: entry }, names).value);
       const value = this.#read(item, { path: key === undefined ? entry : `${path}[${JSON.stringify(name)}]` }, names);
       items.push([name, value.value ?? null]);
-      if (!isCounted && this.#cursor.bit === start) throw trailingBytes(path, this.#cursor.byte, this.#cursor.end);
+      if (extent.kind !== "fixed" && this.#cursor.bit === start)
+        throw lengthOutOfRange(entry, this.#cursor.byte, 0, "the smallest is 1");
     }
     if (!isCounted) {
       if (items.length === 0 && extent.kind === "end")
@@ -173,6 +176,7 @@ export class FrameReader {
       return this.#cursor.bit < this.#cursor.end * 8 ? this.#read(step, place, names) : known(undefined);
     if (by.kind === "part") {
       const earlier = names.get(by.part);
+      if (typeof earlier?.value === "boolean") names.unused?.use(by.part);
       const isThere =
         by.is === undefined ? Number(earlier?.number ?? 0) !== 0 : isAmong(earlier, by.is) !== (by.isNot === true);
       return isThere ? this.#read(step, place, names) : known(undefined);
@@ -215,7 +219,8 @@ export class FrameReader {
     const earlier = names.get(part);
     const step = cases.find(({ is }) => isAmong(earlier, is))?.step ?? otherwise;
     if (step !== undefined) return this.#read(step, place, names);
-    throw unknownDiscriminator(place.path, this.#cursor.byte, Number(earlier?.number), part);
+    const found = earlier?.number === undefined ? String(earlier?.value) : Number(earlier.number);
+    throw unknownDiscriminator(place.path, this.#cursor.byte, found, `${part} with a case`);
   }
 
   /** A message, or a case of a union, behind its tag. */
@@ -253,6 +258,7 @@ export class FrameReader {
       this.#cursor.end = outerEnd;
       return { unknown: tag.value, bytes };
     }
+    this.#watch(found, names);
     const value = this.#sequence(found, path, names);
     if (count !== undefined && this.#cursor.byte !== this.#cursor.end)
       throw trailingBytes(path, this.#cursor.byte, this.#cursor.end);
@@ -319,9 +325,17 @@ export class FrameReader {
   /** Reads the fields of a message up to its end. */
   #messageFields(step: TypedSequence, path: string, names: Names): ValueRecord {
     this.#message ??= step.type;
+    this.#watch(step, names);
     const value = this.#sequence(step, path, names, true);
     this.#endMessage(path);
     return value;
+  }
+
+  /** Begins the fields of a message, struct or case. */
+  #watch({ parts }: SequenceStep, names: Names): void {
+    names.unused = new UnusedNumbers(parts, this.#version);
+    const problem = names.unused.after(undefined, names);
+    if (problem !== undefined) throw problem;
   }
 
   #sequence({ type, parts }: SequenceStep, path: string, names: Names, isMessage = false): ValueRecord {
@@ -340,10 +354,13 @@ export class FrameReader {
       const behind = stretches[index + 1];
       const place = { path: `${path}.${part.name}`, doc: part.doc, unit: part.unit };
       const { value: found, number } = this.#read(part.step, place, names, behind);
-      const read = { value: found, number, at };
+      const read = { value: found, number, at, computedAs: part.role?.kind === "used" ? place.path : undefined };
       names.set(part.name, read);
       if (isProperty(part)) value[part.name] = found;
       if (part.role !== undefined) this.#role(part.role, read, place.path, names, checks, behind);
+      const unused = names.unused?.after(part, names);
+      if (unused !== undefined)
+        throw this.#cursor.missing(part.role?.kind === "used" ? behind : undefined)?.() ?? unused;
     }
     if (isMessage) this.#fillByte(path);
     if (present.some(({ role }) => role?.kind === "length")) {

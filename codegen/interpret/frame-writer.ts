@@ -1,4 +1,4 @@
-import { baseOf, caseNamed } from "../model/measure.ts";
+import { baseOf, caseNamed, endsAtZero } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -38,12 +38,14 @@ type Source = Known | { readonly later: number };
 /** The earlier parts of a message, struct or case by name, and where they begin. */
 class Sources extends Map<string, Source> {
   readonly starts = new Map<string, number>();
+  /** All parts of the message, struct or case. Those of a message begin after its tag. */
+  parts: readonly Part[] = [];
 }
 
 /**
  * Writes values by the steps of a version, and records the parts. It ignores constraints, so that it can make frames that break them.
  *
- * Numbers that follow from later bytes are taken from `known`, in the order in which they stand. `said` has what they must be. If the
+ * Numbers that follow from later bytes are taken from `known`, in the order in which they stand. `computed()` gives what they must be. If the
  * two differ, the frame has to be written again.
  */
 export class FrameWriter {
@@ -54,9 +56,11 @@ export class FrameWriter {
   readonly #out: FrameRecorder;
   /** Memory of the schema's own functions. */
   readonly #memory = new Map<string, number>();
-  readonly said: (Computed | undefined)[] = [];
-  /** Places in `said` that only flags have said so far. */
+  readonly #computed: (Computed | undefined)[] = [];
+  /** Indexes in `#computed` that only flags have said so far. */
   readonly #flags = new Set<number>();
+  /** Give a number to the size fields that nothing has set. */
+  readonly #unused: (() => void)[] = [];
 
   constructor({ version, family, functions }: WritingContext, known: readonly Computed[]) {
     this.#version = version;
@@ -72,6 +76,12 @@ export class FrameWriter {
 
   bytes(): Uint8Array {
     return this.#out.bytes();
+  }
+
+  /** The numbers that follow from later bytes, after the whole frame is written. */
+  computed(): readonly Computed[] {
+    for (const set of this.#unused) set();
+    return this.#computed.map((number) => number ?? 0n);
   }
 
   frame(value: ValueRecord): void {
@@ -136,14 +146,15 @@ export class FrameWriter {
     }
   }
 
-  #bytes({ extent, form, fill }: BytesStep, value: Value, sources: Sources): void {
+  #bytes(step: BytesStep, value: Value, sources: Sources): void {
+    const { extent, form, fill } = step;
     if (value === null) {
       this.#null(extent);
       return;
     }
     const content = typeof value === "string" ? bytesOfText(value, form) : value;
     if (!(content instanceof Uint8Array)) throw new NotEncodable(`${this.#out.id} is neither a text nor bytes`);
-    if (extent.kind === "stop" && content.includes(extent.byte))
+    if (extent.kind === "stop" ? content.includes(extent.byte) : endsAtZero(step) && content.includes(0))
       throw new NotEncodable(`${this.#out.id} has the byte that ends it`);
     this.#announce("length", extent, content.length, sources);
     if (
@@ -317,9 +328,10 @@ export class FrameWriter {
 
   // --------------------------------------------------------------- sequences
 
-  #sequence({ parts }: SequenceStep, value: ValueRecord, sources: Sources): void {
+  #sequence({ type, parts }: SequenceStep, value: ValueRecord, sources: Sources): void {
     const atEnd: (() => void)[] = [];
-    for (const [index, part] of parts.entries()) {
+    if (type !== undefined || sources.parts.length === 0) sources.parts = parts;
+    for (const part of parts) {
       if (part.step.kind === "lacking") continue;
       if (part.name === undefined) {
         this.#write(part.step, value, sources);
@@ -328,10 +340,10 @@ export class FrameWriter {
       const { name } = part;
       sources.starts.set(name, this.#out.byte);
       const isHeader = part.role?.kind === "magic" || part.role?.kind === "version";
-      if (isHeader) this.#role(part, parts.slice(index + 1), sources, atEnd);
+      if (isHeader) this.#role(part, sources, atEnd);
       else
         this.#out.within(`.${name}`, part.step, () => {
-          if (part.role !== undefined) this.#role(part, parts.slice(index + 1), sources, atEnd);
+          if (part.role !== undefined) this.#role(part, sources, atEnd);
           else this.#property(part, value[name], sources);
         });
     }
@@ -350,7 +362,7 @@ export class FrameWriter {
   }
 
   /** Writes a part that is no property. */
-  #role({ name = "", role, step }: Part, behind: readonly Part[], sources: Sources, atEnd: (() => void)[]): void {
+  #role({ name = "", role, step }: Part, sources: Sources, atEnd: (() => void)[]): void {
     switch (role?.kind) {
       case "constant":
         this.#out.part("constant", () => this.#plain(step, constantOf(role.value)));
@@ -364,8 +376,8 @@ export class FrameWriter {
       case "used": {
         const later = this.#later("used", numberOf(baseOf(step, this.#version)));
         sources.set(name, { later });
-        atEnd.push(() => {
-          this.said[later] ??= unusedNumber(name, behind, this.#version);
+        this.#unused.push(() => {
+          this.#computed[later] ??= unusedNumber(name, sources.parts, this.#version);
         });
         break;
       }
@@ -376,7 +388,7 @@ export class FrameWriter {
         break;
       }
       case "check": {
-        const later = this.said.push(undefined) - 1;
+        const later = this.#computed.push(undefined) - 1;
         const at = this.#out.byte;
         const compute = checksum(this.#functions, role.function);
         const base = baseOf(step, this.#version);
@@ -387,7 +399,7 @@ export class FrameWriter {
           const bytes = this.#out.bytes();
           const sum =
             from === undefined ? compute(bytes.subarray(start, this.#out.byte)) : compute(bytes.subarray(from, at));
-          this.said[later] = sum instanceof Uint8Array ? sum : BigInt(sum);
+          this.#computed[later] = sum instanceof Uint8Array ? sum : BigInt(sum);
         });
         break;
       }
@@ -436,9 +448,9 @@ export class FrameWriter {
     throw new NotEncodable(`${this.#out.id} has ${count} bytes, which its length cannot say`);
   }
 
-  /** Writes a number that later bytes say. Returns its place in `said`. */
+  /** Writes a number that later bytes say. Returns its index in `#computed`. */
   #later(kind: PartKind, step: NumberStep): number {
-    const index = this.said.push(undefined) - 1;
+    const index = this.#computed.push(undefined) - 1;
     const known = this.#known[index];
     this.#out.part(kind, () => this.#out.number(step, typeof known === "bigint" ? known : 0n));
     return index;
@@ -465,11 +477,13 @@ export class FrameWriter {
   }
 
   #sayNumber(later: number, number: bigint): void {
-    const said = this.said[later];
+    const said = this.#computed[later];
     const isOnlyFlag = this.#flags.delete(later) && (said !== 0n) === (number !== 0n);
     if (said !== undefined && said !== number && !isOnlyFlag)
-      throw new NotEncodable(`${this.#out.id} says ${number}, others say ${said}`);
-    this.said[later] = number;
+      throw new NotEncodable(
+        `${this.#out.id} needs the size ${number}, and an earlier field with the same size has ${said}`,
+      );
+    this.#computed[later] = number;
   }
 }
 

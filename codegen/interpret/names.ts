@@ -1,4 +1,4 @@
-import type { Plain } from "../model/model.ts";
+import type { Part, Plain } from "../model/model.ts";
 import type { Value } from "./value.ts";
 
 /** What an earlier part says, for the parts that use it as a length, count, tag or flag. */
@@ -8,10 +8,18 @@ export interface Known {
   readonly value: Value | undefined;
   /** Offset in the frame. */
   readonly at?: number;
+  /** The path of a length, count or flag that encoders compute. */
+  readonly computedAs?: string | undefined;
 }
 
 /** The earlier parts by name. */
-export type Names = Map<string, Known>;
+export type Names = Map<string, Known> & { unused?: Watcher };
+
+/** Is told which earlier parts are used, and finds those that are not. */
+interface Watcher {
+  readonly use: (name: string) => void;
+  readonly after: (field: Part | undefined, names: ReadonlyMap<string, Known>) => Error | undefined;
+}
 
 /** A value that is no number. */
 export function known(value: Value | undefined): Known {

@@ -4,6 +4,11 @@ import { isRecord, type Value } from "./value.ts";
 /** A value does not fit its length or count, or does not belong to its type. */
 export class NotEncodable extends Error {
   override readonly name = "NotEncodable";
+
+  /** The problem as a sentence. Its message can begin with a path, which continues the name of the message. */
+  about(messageName: string): string {
+    return /^[.[ ]/.test(this.message) ? messageName + this.message : this.message;
+  }
 }
 
 /** The number on the wire for a value. */
@@ -29,13 +34,19 @@ export interface WireInteger {
 /** The shortest form of a number: itself, the bytes with seven bits each, or the announcement of a longer one and that. */
 export function shortestForm(step: NumberStep, number: bigint): readonly WireInteger[] {
   const { bits, order, isSigned, coding, longer = [] } = step;
-  if (coding !== "fixed") return sevenBits(coding === "zigzag" ? (number << 1n) ^ (number >> 63n) : number);
+  if (coding !== "fixed") {
+    const bytes = sevenBits(coding === "zigzag" ? (number << 1n) ^ (number >> 63n) : number);
+    if (bytes.length > (step.bytesMax ?? bytes.length))
+      throw new NotEncodable(`the number ${number} does not fit into ${step.bytesMax} bytes`);
+    return bytes;
+  }
   const fitting = isSigned ? BigInt.asIntN(bits, number) : BigInt.asUintN(bits, number);
   const firstAnnounced = 2n ** BigInt(bits) - BigInt(longer.length);
   if (fitting === number && (longer.length === 0 || number < firstAnnounced)) return [{ value: number, bits, order }];
   const index = longer.findIndex((next) => next !== null && BigInt.asUintN(next.bits, number) === number);
   const next = longer[index];
-  if (next === undefined || next === null) throw new NotEncodable(`${number} does not fit into ${bits} bits`);
+  if (next === undefined || next === null)
+    throw new NotEncodable(`the number ${number} does not fit into ${bits} bits`);
   return [{ value: firstAnnounced + BigInt(index), bits, order }, ...shortestForm(next, number)];
 }
 

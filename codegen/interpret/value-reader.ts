@@ -1,4 +1,4 @@
-import { typeNamed } from "../model/measure.ts";
+import { endsAtZero, typeNamed } from "../model/measure.ts";
 import type {
   BytesStep,
   Checks,
@@ -91,7 +91,7 @@ export class ValueReader {
 
   bytes(step: BytesStep, place: TypedPlace, names: Names, behind: Stretch | undefined): Value {
     const { path, at } = place;
-    const { extent, form, fill } = step;
+    const { extent, form } = step;
     const { count, isBefore } = this.byteCount(extent, place, names);
     if (count === null) return null;
     const from = this.#cursor.bit;
@@ -99,7 +99,7 @@ export class ValueReader {
     const all = this.#cursor.take(count);
     if (extent.kind === "stop") this.#cursor.take(1);
     const pending = this.#cursor.missing(checkedBehind(extent, behind));
-    const content = fill === undefined ? all : all.subarray(0, all.findLastIndex((byte) => byte !== fill) + 1);
+    const content = contentOf(all, step);
     const text = form === "bytes" ? undefined : textOf(content, form);
     if (this.#cursor.bit > from || !isBefore) {
       const doc = extent.kind === "fixed" ? this.docOf(place) : isBefore ? undefined : place.doc;
@@ -161,6 +161,7 @@ export class ValueReader {
         return { count: isNull ? null : scaled(Number(number), extent.scale), isBefore: true };
       }
       case "part":
+        names.unused?.use(extent.part);
         return { count: scaled(Number(names.get(extent.part)?.number), extent.scale), isBefore: false };
       case "stop": {
         const rest = bytesAt(this.#cursor.frame, this.#cursor.bit, this.#cursor.end - this.#cursor.byte);
@@ -196,6 +197,13 @@ export class ValueReader {
     const target = typeNamed(step.name, this.#version).step;
     return target.kind === "named" ? this.typeName(target) : step.name;
   }
+}
+
+/** The bytes of a value without those that fill its fixed size. */
+function contentOf(all: Uint8Array, step: BytesStep): Uint8Array {
+  if (step.fill === undefined) return all;
+  if (endsAtZero(step)) return all.includes(0) ? all.subarray(0, all.indexOf(0)) : all;
+  return all.subarray(0, all.findLastIndex((byte) => byte !== step.fill) + 1);
 }
 
 /** What a number on the wire counts. */

@@ -47,9 +47,9 @@ function settled(
   for (let round = 0; round < roundsMax; round++) {
     const writer = new FrameWriter(context, known);
     write(writer);
-    const said = writer.said.map((number) => number ?? 0n);
-    if (textOf(said) === textOf(known)) return { bytes: writer.bytes(), parts: writer.parts };
-    known = said;
+    const computed = writer.computed();
+    if (textOf(computed) === textOf(known)) return { bytes: writer.bytes(), parts: writer.parts };
+    known = computed;
   }
   throw new NotEncodable("its lengths and checksums depend on one another");
 }

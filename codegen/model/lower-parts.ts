@@ -8,7 +8,15 @@ import {
 } from "../schema/document.ts";
 import { type Condition, caseFor, conditionOf, isMet, plainsOf } from "./conditions.ts";
 import { floatStep, numberStep, type Orders } from "./integers.ts";
-import { unscaled, withChecks, withNull, withoutUndefined, withRangeOfLength } from "./lower-step.ts";
+import {
+  unscaled,
+  withChecks,
+  withFill,
+  withNull,
+  withoutUndefined,
+  withRangeOfLength,
+  withVarintForm,
+} from "./lower-step.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -101,7 +109,7 @@ export class PartLowering {
     if (definition.by !== name) return present;
     const { by: _, cases = {}, ...rest } = present;
     const type = cases[caseFor(cases, value) ?? ""];
-    if (type === undefined) return rest;
+    if (type === undefined || (definition.refusesOthers && type === definition.type)) return rest;
     // The example belongs to the type of all other messages.
     const { example: __, ...own } = rest;
     return { ...own, type };
@@ -182,17 +190,16 @@ export class PartLowering {
   // ------------------------------------------------------------------ fields
 
   #field(definition: FieldDefinition, type: TypeExpression, isOptional: boolean): Step {
-    const { by, when, fill } = definition;
+    const { by, when } = definition;
     const own = by === undefined ? this.type(type) : this.#choice(by, definition, type);
-    const filled = fill === undefined || own.kind !== "bytes" ? own : { ...own, fill };
-    const step = withChecks(filled, definition);
+    const step = withChecks(withVarintForm(withFill(own, definition), definition), definition);
     if (when !== undefined) return { kind: "optional", by: this.#presence(when), step, ...notationOf(step) };
     if (!isOptional) return step;
     const number = flag(this.#surroundings.isBitPacked ? 1 : 8, "big");
     return { kind: "optional", by: { kind: "prefix", number }, step, notation: `${typeText(type)}?` };
   }
 
-  #choice(part: string, { cases = {} }: FieldDefinition, otherwise: TypeExpression): ChoiceStep {
+  #choice(part: string, { cases = {}, refusesOthers }: FieldDefinition, otherwise: TypeExpression): ChoiceStep {
     return {
       kind: "choice",
       by: { kind: "part", part },
@@ -200,7 +207,7 @@ export class PartLowering {
         is: this.#numbers(part, plainsOf(is)),
         step: this.type(parseFieldType(text).type),
       })),
-      otherwise: this.type(otherwise),
+      ...(refusesOthers ? {} : { otherwise: this.type(otherwise) }),
     };
   }
 
@@ -281,9 +288,10 @@ export class PartLowering {
 
 /** Adds what another name for a type says about it: constraints, and the longer numbers that the greatest ones announce. */
 export function withAlias(step: Step, definition: AliasDefinition, { orders }: Surroundings): Step {
-  if (definition.longer === undefined || step.kind !== "number") return withChecks(step, definition);
+  const formed = withVarintForm(step, definition);
+  if (definition.longer === undefined || formed.kind !== "number") return withChecks(formed, definition);
   const longer = definition.longer.map((name) => (name === "none" ? null : (numberStep(name, orders) ?? null)));
-  return withChecks({ ...step, longer }, definition);
+  return withChecks({ ...formed, longer }, definition);
 }
 
 /** How long something is there, and whether a version has it. */

@@ -1,5 +1,6 @@
-import type { Constraints } from "../schema/document.ts";
+import type { Constraints, FieldDefinition, VarintForm } from "../schema/document.ts";
 import { countedBy, integerBounds } from "./accepted-values.ts";
+import { endsAtZero } from "./measure.ts";
 import type { Checks, Range, Scale, Step } from "./model.ts";
 
 /** A copy without the properties that are undefined, so that a model as JSON is the model itself. */
@@ -11,6 +12,19 @@ export function withoutUndefined<Value extends object>(value: Value): Value {
 export function withChecks(step: Step, constraints: Constraints): Step {
   const checks = checksOf(constraints);
   return checks === undefined ? step : { ...step, checks: [...(step.checks ?? []), checks] };
+}
+
+export function withVarintForm(step: Step, { overlong, bytesMax }: VarintForm): Step {
+  if (step.kind !== "number") return step;
+  return { ...step, ...withoutUndefined({ isShortest: overlong === "reject" ? true : undefined, bytesMax }) };
+}
+
+/** Adds what a field says about the bytes after its content. A constant with a zero in it is compared as a whole. */
+export function withFill(step: Step, { fill, terminator, value }: FieldDefinition): Step {
+  if (step.kind !== "bytes") return step;
+  const filled = fill === undefined ? step : { ...step, fill };
+  const hasZeros = terminator === "none" || (typeof value === "string" && value.includes("\0"));
+  return hasZeros && endsAtZero(filled) ? { ...filled, keepsZeros: true } : filled;
 }
 
 function checksOf(constraints: Constraints): Checks | undefined {

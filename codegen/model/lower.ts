@@ -1,10 +1,11 @@
-import type {
-  FamilyDefinition,
-  FieldDefinitions,
-  FrameDefinition,
-  MessageDefinition,
-  SchemaDocument,
-  VersionDefinition,
+import {
+  type FamilyDefinition,
+  type FieldDefinitions,
+  type FrameDefinition,
+  fieldDefinition,
+  type MessageDefinition,
+  type SchemaDocument,
+  type VersionDefinition,
 } from "../schema/document.ts";
 import { numberStep } from "./integers.ts";
 import { lifetimeOf, PartLowering, type Surroundings } from "./lower-parts.ts";
@@ -257,10 +258,10 @@ type MessageEntries = readonly (readonly [string, MessageDefinition])[];
 type FieldDefinitionEntries = readonly (readonly [string, FieldDefinitions[string]])[];
 
 function typeOf(field: FieldDefinitions[string]): ReturnType<typeof parseFieldType>["type"] {
-  return parseFieldType(typeof field === "string" ? field : field.type).type;
+  return parseFieldType(fieldDefinition(field).type).type;
 }
 
 /** Whether a message has a field with other messages of its family. */
 function holdsMessages({ fields = {} }: MessageDefinition): boolean {
-  return Object.values(fields).some((field) => /\bmessage</.test(typeof field === "string" ? field : field.type));
+  return Object.values(fields).some((field) => /\bmessage</.test(fieldDefinition(field).type));
 }

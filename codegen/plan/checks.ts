@@ -1,6 +1,6 @@
 import { integerBounds } from "../model/accepted-values.ts";
-import { baseOf, checksOf } from "../model/measure.ts";
-import type { NumberStep, Range, Scale, Step, VersionModel } from "../model/model.ts";
+import { baseOf, checksOf, leastEntryBits } from "../model/measure.ts";
+import type { ListStep, NumberStep, Range, Scale, Step, VersionModel } from "../model/model.ts";
 
 /** What a length or count measures. */
 export type Unit = "bytes" | "entries";
@@ -75,6 +75,11 @@ export function exactSizeCheck(size: number, unit: Unit): Check {
 /** The check that a value does not have this size. */
 export function refusedSizeCheck(size: bigint, reason: string): Check {
   return limit("size", "==", size, "lengthOutOfRange", reason);
+}
+
+/** Whether an element of a list can take no bytes. The key of a map's entry always takes some. */
+export function hasEmptyElements(list: ListStep, version: VersionModel): boolean {
+  return list.extent.kind !== "fixed" && leastEntryBits(list, version) === 0;
 }
 
 /** Without this check a few bytes could announce billions of elements, or a list without a count would never end. */

@@ -4,10 +4,12 @@ import { type BitGroup, bitGroupAt, firstPackedIndex, sharesByte, shiftOf } from
 import { bytesOf } from "./constants.ts";
 import type { Field, ValuePlanner } from "./decode-values.ts";
 import {
+  type Condition,
   compare,
   distance,
   type Expression,
   type FixedField,
+  flattened,
   type Local,
   literal,
   type Offset,
@@ -15,6 +17,7 @@ import {
   plus,
 } from "./decoder-operations.ts";
 import { isInVersion, isSized, scalarSize } from "./fields.ts";
+import type { UnusedField } from "./unused-fields.ts";
 
 /** Plans the fields of a header, message, struct or case. */
 export class FieldPlanner {
@@ -30,12 +33,45 @@ export class FieldPlanner {
   readonly #body: ValuePlanner;
   readonly #owner: string;
   readonly #functionName: string;
+  /** The fields that can be unused, and their paths once they are read. */
+  #unused: readonly UnusedField[] = [];
+  readonly #paths = new Map<string, string>();
 
   /** `owner` begins the paths of the fields. */
   constructor(body: ValuePlanner, owner: string, functionName: string) {
     this.#body = body;
     this.#owner = owner;
     this.#functionName = functionName;
+  }
+
+  /** Watches the fields that can be unused. `header` has the names of those that were read before the tag. */
+  watch(unused: readonly UnusedField[], header: ReadonlySet<string> = new Set()): void {
+    this.#unused = unused;
+    for (const field of unused) if (header.has(field.name)) this.#beginWatch(field, `frame.${field.name}`);
+  }
+
+  #beginWatch(field: UnusedField, path: string): void {
+    const body = this.#body;
+    this.#paths.set(field.name, path);
+    if (field.lastUser === undefined) this.#requireUsed(field);
+    else {
+      const isUsed = body.local(`${field.name}IsUsed`, { ...unsigned(8), value: "boolean" });
+      body.add({ op: "declare", into: isUsed, value: literal(false) });
+      body.watched.set(field.name, { isUsed, unused: field.unused });
+    }
+  }
+
+  #requireUsed({ name, isFlag, unused }: UnusedField): void {
+    const body = this.#body;
+    const [local, isUsed] = [body.earlierField(name), body.watched.get(name)?.isUsed];
+    const isOther: Condition = isFlag ? { kind: "flag", local, is: true } : compare(local, "!=", literal(unused));
+    // A flag that nothing sets is removed with its declaration.
+    const isSet = flattened(body.operations).some((one) => one.op === "set" && one.into === isUsed);
+    const condition: Condition =
+      isUsed && isSet ? { kind: "all", of: [{ kind: "flag", local: isUsed, is: false }, isOther] } : isOther;
+    const expected = isFlag ? "false, because it announces nothing" : `${unused}, because it counts nothing`;
+    const [path = "", at = body.at] = [this.#paths.get(name), this.starts.get(name)];
+    body.fail(condition, "invalidValue", path, at, local, literal(expected));
   }
 
   /** `tag` has a bounds check of its own. */
@@ -140,6 +176,10 @@ export class FieldPlanner {
     const { role } = part;
     this.values.set(name, local);
     if (baseOf(step, body.version).kind !== "number") body.earlier.set(name, local);
+    for (const field of this.#unused) {
+      if (field.name === name) this.#beginWatch(field, path);
+      if (field.lastUser === part) this.#requireUsed(field);
+    }
     if (role?.kind === "constant") {
       const { value } = role;
       const expected = literal(typeof value === "string" ? JSON.stringify(value) : String(value));

@@ -1,17 +1,17 @@
-import { integerBounds } from "../model/accepted-values.ts";
-import { baseOf, checksOf } from "../model/measure.ts";
+import { baseOf, endsAtZero } from "../model/measure.ts";
 import type {
   BytesStep,
   Extent,
+  ListStep,
   NumberStep,
   Plain,
   Presence,
-  Range,
   Scale,
   ScopeStep,
   Step,
   VersionModel,
 } from "../model/model.ts";
+import { type Check, constraintChecks } from "./checks.ts";
 import {
   type Condition,
   compare,
@@ -31,6 +31,7 @@ import {
 } from "./decoder-operations.ts";
 import { isVarint } from "./numbers.ts";
 import { enumNameOf } from "./type-names.ts";
+import { numbersOfElements } from "./unused-fields.ts";
 
 /** A field, or an element of a list. */
 export interface Field {
@@ -61,6 +62,8 @@ export class ValuePlanner {
   checked = 0;
   /** Earlier fields, as lengths and conditions see them: an enum is its number. */
   readonly earlier: Map<string, Local> = new Map();
+  /** The size fields that can stay unused, by name, with the flag that is set when something uses them. */
+  readonly watched: Map<string, { readonly isUsed: Local; readonly unused: bigint }> = new Map();
   readonly #calleeOf: (field: Field, caller: ValuePlanner) => Callee;
   #locals = 0;
 
@@ -160,15 +163,38 @@ export class ValuePlanner {
       const { part } = base.by;
       const selector = this.earlierField(part);
       const read = (one: Step) => () => this.value({ ...field, name: `${name}Value`, step: one });
-      const refuse = () => void this.fail(undefined, "unknownDiscriminator", path, at, selector, literal(part));
+      const refuse = () =>
+        void this.fail(undefined, "unknownDiscriminator", path, at, selector, literal(`${part} with a case`));
       const cases = base.cases.map(({ is, step: one }) => ({ is, plan: read(one) }));
       return this.select(field, selector, cases, base.otherwise === undefined ? refuse : read(base.otherwise));
     }
-    if (base.kind !== "function") return this.call(field, this.#calleeOf(field, this));
+    if (base.kind !== "function") {
+      const value = this.call(field, this.#calleeOf(field, this));
+      if (base.kind === "list") this.#useInList(base, value);
+      return value;
+    }
     const [into, next] = [this.local(name, step), this.local(`${name}End`, "offset")];
     this.add({ op: "custom", into, next, name: base.name, path, at, end: this.end });
     this.moveTo(offsetOf(next));
     return into;
+  }
+
+  /** Plans the note that a size field is used. */
+  #use(name: string, condition?: Condition): void {
+    const into = this.watched.get(name)?.isUsed;
+    if (into === undefined) return;
+    const set: Operation = { op: "set", into, value: literal(true) };
+    this.add(condition === undefined ? set : { op: "if", condition, body: [set] });
+  }
+
+  /** A list is read by a function of its own, so its caller notes which size fields it has used. */
+  #useInList(step: ListStep, list: Local): void {
+    if (step.extent.kind === "part") this.#use(step.extent.part);
+    for (const [name, number] of numbersOfElements(step, this.version)) {
+      if (number === this.watched.get(name)?.unused) continue;
+      const hasElements = compare({ kind: "count", list }, ">", literal(0));
+      this.#use(name, { kind: "all", of: [hasElements, compare(this.earlierField(name), "==", literal(number))] });
+    }
   }
 
   call({ name, path, step }: Omit<Field, "functionName">, { key, outer, returnsEnd }: Callee): Local {
@@ -245,8 +271,23 @@ export class ValuePlanner {
     const { at } = this;
     if (isVarint(step)) {
       const next = this.local(`${into.name}End`, "offset");
-      this.add({ op: "readVarint", into, next, step, scale, path, at, end: this.end });
+      // Errors show the number on the wire, before its scale.
+      const isScaledLater = scale !== undefined && (step.isShortest === true || step.bytesMax !== undefined);
+      const number = isScaledLater ? this.local(`${into.name}Number`, step) : into;
+      this.add({
+        op: "readVarint",
+        into: number,
+        next,
+        step,
+        scale: isScaledLater ? undefined : scale,
+        path,
+        at,
+        end: this.end,
+      });
       this.moveTo(offsetOf(next));
+      for (const [condition, reason] of overlongForms(step, number, at, this.at))
+        this.fail(condition, "outOfRange", path, at, number, literal(reason));
+      if (isScaledLater) this.add({ op: "let", into, value: { kind: "scaled", number, scale } });
     } else {
       this.need({ path, size: step.bits / 8 }, following);
       this.add({ op: "readNumber", into, step, scale, path, at });
@@ -277,32 +318,19 @@ export class ValuePlanner {
 
   /** Plans the constraints of a value. `size` is its length or count. */
   constrain({ path, step }: Field, local: Local, at: Offset, size: Expression = local): Local {
-    const base = baseOf(step, this.version);
-    const limit = (name: Failure["name"], value: Expression, range: Range | undefined, possible: Range) => {
-      const { min, max } = range ?? {};
-      if (min !== undefined && (possible.min === undefined || min > possible.min))
-        this.fail(compare(value, "<", literal(min)), name, path, at, value, literal(`the smallest is ${min}`));
-      if (max !== undefined && (possible.max === undefined || max < possible.max))
-        this.fail(compare(value, ">", literal(max)), name, path, at, value, literal(`the largest is ${max}`));
-    };
-    for (const { range, length, count, not = [], pattern, encodeOnly } of checksOf(step, this.version)) {
-      if (encodeOnly) continue;
-      limit("outOfRange", local, range, base.kind === "number" ? integerBounds(base) : {});
-      limit("lengthOutOfRange", size, length, { min: 0n });
-      limit("countOutOfRange", size, count, { min: 0n });
-      for (const one of not)
-        this.fail(compare(local, "==", literal(one)), "outOfRange", path, at, local, literal("which is not allowed"));
-      if (pattern !== undefined)
-        this.fail(
-          { kind: "mismatch", local, pattern },
-          "invalidValue",
-          path,
-          at,
-          local,
-          literal(`a string like ${pattern}`),
-        );
-    }
+    for (const check of constraintChecks(step, this.version, "decode")) this.check(check, path, at, local, size);
     return local;
+  }
+
+  check(check: Check, path: Path, at: Offset, local: Local, size: Expression): void {
+    if (check.kind === "pattern") {
+      const mismatch = { kind: "mismatch", local, pattern: check.pattern } as const;
+      this.fail(mismatch, "invalidValue", path, at, local, literal(check.expected));
+      return;
+    }
+    const subject = check.subject === "value" ? local : size;
+    const isBroken = compare(subject, check.operator, literal(check.bound));
+    this.fail(isBroken, check.error, path, at, subject, literal(check.reason));
   }
 
   // ----------------------------------------------------------------- lengths
@@ -311,6 +339,7 @@ export class ValuePlanner {
   length(name: string, path: Path, extent: Extract<Extent, { kind: "prefix" | "part" }>): Local {
     const { scale } = extent;
     if (extent.kind === "prefix") return this.number(this.local(name, "length"), extent.number, path, [], scale);
+    this.#use(extent.part);
     return this.let(name, "length", { kind: "scaled", number: this.earlierField(extent.part), scale });
   }
 
@@ -388,8 +417,9 @@ export class ValuePlanner {
         return base.step.kind === "held" ? this.constrain(field, value, at, length) : value;
       }
       const [into, from, byte] = [this.local(localName, type), this.at, base.fill];
+      const atFirst = endsAtZero(base);
       const last =
-        byte === undefined ? to : offsetOf(this.let(`${name}End`, "offset", { kind: "trim", from, to, byte }));
+        byte === undefined ? to : offsetOf(this.let(`${name}End`, "offset", { kind: "trim", from, to, byte, atFirst }));
       this.add({ op: "readBytes", into, form: base.form, from, to: last, isKey: field.isKey, path, at });
       this.moveTo(to);
       return this.constrain(field, into, at, byte === undefined ? length : distance(from, last));
@@ -407,4 +437,25 @@ export class ValuePlanner {
 /** The length or count that the number for null gives. */
 export function nullLength(number: number, { times, more }: Scale): Expression {
   return literal(number * times - more);
+}
+
+/** The conditions under which a varint between two offsets has too many bytes, each with the reason. */
+function overlongForms(step: NumberStep, number: Local, from: Offset, to: Offset): (readonly [Condition, string])[] {
+  const { bytesMax, isShortest, longer } = step;
+  const size = distance(from, to);
+  const forms: (readonly [Condition, string])[] = [];
+  if (bytesMax !== undefined)
+    forms.push([compare(size, ">", literal(bytesMax)), `which takes more than ${bytesMax} bytes`]);
+  if (!isShortest) return forms;
+  const refuse = (...of: Condition[]) => forms.push([{ kind: "all", of }, "which is not in its shortest form"]);
+  if (longer === undefined)
+    refuse(compare(size, ">", literal(1)), compare({ kind: "byte", at: plus(to, -1) }, "==", literal(0)));
+  else {
+    let [shorterSize, shorterMax] = [step.bits / 8, 2 ** step.bits - longer.length - 1];
+    for (const next of longer.filter((one) => one !== null)) {
+      refuse(compare(size, ">", literal(shorterSize)), compare(number, "<", literal(shorterMax + 1)));
+      [shorterSize, shorterMax] = [(step.bits + next.bits) / 8, 2 ** next.bits - 1];
+    }
+  }
+  return forms;
 }

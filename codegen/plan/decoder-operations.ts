@@ -51,7 +51,8 @@ export type Path =
   | string
   | { readonly kind: "own" }
   | { readonly kind: "element"; readonly index: Local }
-  | { readonly kind: "entry"; readonly key: Local };
+  /** With `index`, the key can be unknown yet, and the path has the index then. */
+  | { readonly kind: "entry"; readonly key: Local; readonly index?: Local };
 
 export type Expression =
   | Local
@@ -65,10 +66,11 @@ export type Expression =
       | { kind: "advance"; from: Offset; length: Local }
       | { kind: "max"; of: readonly Offset[] }
       | { kind: "aligned"; at: Offset; to: number }
-      /** The end of some bytes without the filler after them. */
-      | { kind: "trim"; from: Offset; to: Offset; byte: number }
+      /** The end of some bytes without the filler after them. With `atFirst`, the first such byte ends them. */
+      | { kind: "trim"; from: Offset; to: Offset; byte: number; atFirst?: boolean }
       /** How many elements of at least so many bits fit. */
       | { kind: "capacity"; from: Offset; to: Offset; bits: number }
+      /** The elements of a list or entries of a map; 0 for null. */
       | { kind: "count"; list: Local }
       | { kind: "byte"; at: Offset }
       | { kind: "slice"; from: Offset; to: Offset }

@@ -1,9 +1,28 @@
-import { baseOf, checksOf, endsAtZero, fieldsOf, leastEntryBits } from "../model/measure.ts";
+import { baseOf, checksOf, endsAtZero, fieldsOf } from "../model/measure.ts";
 import type { BytesStep, NumberStep, Part, Scale, ScopeStep, Step, VersionModel } from "../model/model.ts";
 import { unusedNumber } from "../model/unused-lengths.ts";
 import { bitGroupAt, firstPackedIndex } from "./bit-groups.ts";
-import { constraintChecks, emptyElementCheck, exactSizeCheck, refusedSizeCheck, sizeChecks, type Unit, varintRangeChecks } from "./checks.ts";
-import type { EncoderPlan, FieldOperation, ListPlan, PresenceCheck, SizeField, SizeFields, ValueOperation, WriteOperation, WriteOperationOf } from "./encoder-operations.ts";
+import {
+  constraintChecks,
+  emptyElementCheck,
+  exactSizeCheck,
+  hasEmptyElements,
+  refusedSizeCheck,
+  sizeChecks,
+  type Unit,
+  varintRangeChecks,
+} from "./checks.ts";
+import type {
+  EncoderPlan,
+  FieldOperation,
+  ListPlan,
+  PresenceCheck,
+  SizeField,
+  SizeFields,
+  ValueOperation,
+  WriteOperation,
+  WriteOperationOf,
+} from "./encoder-operations.ts";
 import { type FieldOwner, fieldValue, isInVersion, scalarSize } from "./fields.ts";
 import { isVarint } from "./numbers.ts";
 import { elementSizesOf, fieldsWhen, referencesWithin, usesOf } from "./references.ts";
@@ -71,7 +90,7 @@ export function planList(step: Step, version: VersionModel): ListPlan {
       ...(extent.kind === "prefix" ? sizeChecks(extent.number, extent.scale, "entries") : []),
       ...constraintChecks(step, version, "encode"),
     ],
-    elementCheck: extent.kind !== "fixed" && leastEntryBits(base, version) === 0 ? emptyElementCheck : undefined,
+    elementCheck: hasEmptyElements(base, version) ? emptyElementCheck : undefined,
   };
 }
 

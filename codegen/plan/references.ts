@@ -48,19 +48,23 @@ export interface Uses {
   readonly count: number;
   /** Whether such a place can be absent. */
   readonly isConditional: boolean;
+  /** Whether every frame has such a place. */
+  readonly isCertain: boolean;
   /** Whether elements of a list use it, each for itself. */
   readonly isInElements: boolean;
 }
 
 export function usesOf(name: string, parts: readonly Part[]): Uses {
-  const uses = { count: 0, isConditional: false, isInElements: false };
+  const uses = { count: 0, isConditional: false, isCertain: false, isInElements: false };
   const look = (step: Step, isConditional: boolean): void => {
     if ("extent" in step && step.extent.kind === "part" && step.extent.part === name) {
       uses.count++;
       uses.isConditional ||= isConditional;
+      uses.isCertain ||= !isConditional;
     }
     if (step.kind === "list") uses.isInElements ||= namesIn(step.item).includes(name);
-    if (step.kind === "scope") look(step.step, isConditional);
+    if (step.kind === "scope")
+      look(step.step, isConditional || (step.extent.kind === "prefix" && step.extent.null !== undefined));
     if (step.kind === "optional") look(step.step, true);
     if (step.kind === "sequence") for (const part of step.parts) look(part.step, isConditional);
     if (step.kind === "choice") {

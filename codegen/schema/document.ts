@@ -86,7 +86,15 @@ export interface Constraints {
   readonly check?: "both" | "encode";
 }
 
-export interface AliasDefinition extends Constraints, Pick<Lifetime, "since" | "deprecated"> {
+/** The forms of a varint that decoders accept. */
+export interface VarintForm {
+  /** Whether a number can have more bytes than it needs. Default: accept. */
+  readonly overlong?: "accept" | "reject";
+  /** The most bytes of `v32`, `v64`, `z32` or `z64`. */
+  readonly bytesMax?: number;
+}
+
+export interface AliasDefinition extends Constraints, VarintForm, Pick<Lifetime, "since" | "deprecated"> {
   /** A type expression, which cannot be optional. */
   readonly type: string;
   /** The meaning of an integer, for documentation and tools. It requires a `unit`. */
@@ -151,11 +159,16 @@ export interface StructDefinition extends Pick<Lifetime, "since" | "deprecated">
 export type ReservedEntry = number | string;
 
 /** Fields by name, in the order of the wire. A field can be just its type expression. */
-export type FieldDefinitions = Readonly<Record<string, string | FieldDefinition>>;
+export type FieldDefinitions = Readonly<Record<string, string | WrittenField>>;
 
-export interface FieldDefinition extends Constraints, Lifetime {
+/** A field with `cases` needs no `type`. */
+export type WrittenField = Omit<FieldDefinition, "type" | "refusesOthers"> & { readonly type?: string };
+
+export interface FieldDefinition extends Constraints, VarintForm, Lifetime {
   /** A type expression. `T?` is optional. */
   readonly type: string;
+  /** The schema has only `cases`, so other numbers are refused. `type` repeats the first case. */
+  readonly refusesOthers?: boolean;
   /** A value that never changes. Encoders write it, decoders refuse others, and it is no part of the message. */
   readonly value?: SchemaValue;
   /**
@@ -169,6 +182,8 @@ export interface FieldDefinition extends Constraints, Lifetime {
   readonly inline?: boolean;
   /** The byte behind a text or bytes of a fixed size. Default: 0. */
   readonly fill?: number;
+  /** Whether a `string[n]` that is filled with zeros ends at its first zero (default), or can contain zeros. */
+  readonly terminator?: "zero" | "none";
   /** The value of a field in versions that lack it. Decoders return it, and encoders may drop it. */
   readonly default?: SchemaValue;
   /**
@@ -223,6 +238,10 @@ export type SchemaValue =
   | { readonly [key: string]: SchemaValue };
 
 /** The long form of a field. */
-export function fieldDefinition(field: string | FieldDefinition): FieldDefinition {
-  return typeof field === "string" ? { type: field } : field;
+export function fieldDefinition(field: string | WrittenField): FieldDefinition {
+  if (typeof field === "string") return { type: field };
+  const { type, cases = {} } = field;
+  return type === undefined
+    ? { ...field, type: Object.values(cases)[0] ?? "", refusesOthers: true }
+    : { ...field, type };
 }

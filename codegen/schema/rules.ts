@@ -54,6 +54,7 @@ export type RuleId =
   | "E004"
   | "E005"
   | "E006"
+  | "E007"
   | "F001"
   | "F002"
   | "F003"
@@ -167,7 +168,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   P008: {
     topic: "missing part",
     summary:
-      "`by` and `cases` need each other, `fill` a fixed size, `longer` an unsigned integer, and `unknown: keep` a `size`.",
+      "`by` and `cases` need each other, `fill` and `terminator` a fixed size, `longer` an unsigned integer, `bytesMax` and `overlong` a varint, and `unknown: keep` a `size`.",
   },
   P009: {
     topic: "number",
@@ -198,13 +199,20 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   E004: { topic: "example", summary: "Every field has an example, or a type with one." },
   E005: { topic: "value", summary: "An example or default of a struct or union has all required fields." },
   E006: { topic: "example", summary: "Only what is part of a value has an example or a default." },
+  E007: {
+    topic: "example",
+    summary: "The examples of a message's fields give a valid frame. Otherwise it gets no vectors, and a warning.",
+  },
 
   F001: { topic: "flow", summary: "A flow names messages, each of which exists in exactly one family." },
   F002: { topic: "flow", summary: "Every message of a flow has the field to match on." },
   F003: { topic: "flow", summary: "The field to match on has the same type everywhere and is never absent." },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
-  N002: { topic: "reserved name", summary: "A name is not a reserved word of a programming language." },
+  N002: {
+    topic: "reserved name",
+    summary: "Generated code can use each name. A field can have the name of a reserved word, such as `class`.",
+  },
   N003: { topic: "name case", summary: "Names in one place differ in more than case." },
 
   A001: { topic: "amplification", summary: "Every entry of a list or map takes at least one byte on the wire." },

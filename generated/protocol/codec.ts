@@ -9,7 +9,6 @@ import type {
   CloseReason,
   CloseSession,
   ClusterChanged,
-  ConnectionClosed,
   ContinueSession,
   CreateSession,
   Detail,
@@ -622,7 +621,7 @@ function readClientMessageV1(bytes: Uint8Array, start: number, end: number): Cli
     case 6:
       return readCloseSession(bytes, start + 1, end);
     case 7:
-      return readConnectionClosed(bytes, start + 1, end);
+      return { type: "ConnectionClosed" };
     case 8:
       return readQuery(bytes, start + 1, end);
     default:
@@ -649,7 +648,7 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
   const entries: Record<string, string> = {};
   let offset = start + 2;
   for (let index = 0; index < count; index++) {
-    let key: string;
+    let key: string | undefined;
     try {
       if (end - offset < 2) throw wire.truncatedValue("", offset, end, 2);
       const entryKeyLength = wire.readU16(bytes, offset);
@@ -658,10 +657,6 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
       const entryKey = wire.readKey(bytes, offset + 2, entryKeyEnd, "", offset, recentKeys);
       key = entryKey;
       offset = entryKeyEnd;
-    } catch (error) {
-      throw wire.within(error, `${path}[${index}]`);
-    }
-    try {
       if (end - offset < 2) throw wire.truncatedValue("", offset, end, 2);
       const entryValueLength = wire.readU16(bytes, offset);
       const entryValueEnd = offset + 2 + entryValueLength;
@@ -670,7 +665,7 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
       wire.setEntry(entries, key, entryValue);
       offset = entryValueEnd;
     } catch (error) {
-      throw wire.within(error, wire.entryPath(path, key, 0));
+      throw wire.within(error, wire.entryPath(path, key, index));
     }
   }
   readEnd = offset;
@@ -737,13 +732,6 @@ function readCloseReason(tag: number, path: string, offset: number): CloseReason
   }
 }
 
-function readConnectionClosed(bytes: Uint8Array, start: number, end: number): ConnectionClosed {
-  void bytes;
-  void start;
-  void end;
-  return { type: "ConnectionClosed" };
-}
-
 function readQuery(bytes: Uint8Array, start: number, end: number): Query {
   if (end - start < 2) throw wire.truncatedValue("Query.correlationId", start, end, 2);
   const correlationIdLength = wire.readU16(bytes, start);
@@ -785,7 +773,7 @@ function readClientMessageV2(bytes: Uint8Array, start: number, end: number): Cli
     case 6:
       return readCloseSession(bytes, start + 1, end);
     case 7:
-      return readConnectionClosed(bytes, start + 1, end);
+      return { type: "ConnectionClosed" };
     case 8:
       return readQuery(bytes, start + 1, end);
     case 9:
@@ -811,8 +799,7 @@ function readCreateSessionV2(bytes: Uint8Array, start: number, end: number): Cre
     if (end - capabilitiesEnd - 9 < 4) {
       throw wire.truncatedValue("CreateSession.sessionTimeout", capabilitiesEnd + 9, end, 4);
     }
-    const sessionTimeoutValue = wire.readU32(bytes, capabilitiesEnd + 9);
-    sessionTimeout = sessionTimeoutValue;
+    sessionTimeout = wire.readU32(bytes, capabilitiesEnd + 9);
   }
   return { type: "CreateSession", capabilities, nonce, sessionTimeout };
 }
@@ -870,7 +857,7 @@ function readInnerClientMessageV2(bytes: Uint8Array, start: number, end: number,
       case 6:
         return readCloseSession(bytes, start + 1, end);
       case 7:
-        return readConnectionClosed(bytes, start + 1, end);
+        return { type: "ConnectionClosed" };
       case 8:
         return readQuery(bytes, start + 1, end);
       case 10:
@@ -1979,8 +1966,7 @@ function readSessionRejectedV1(bytes: Uint8Array, start: number, end: number): S
   let leaderId: MemberId | undefined;
   if (leaderIdFlag) {
     const leaderIdValueLength = wire.readPackedU16(bytes, start + 9, 1, end, "SessionRejected.leaderId");
-    const leaderIdValue = wire.readPackedString(bytes, start + 11, 1, leaderIdValueLength, end, "SessionRejected.leaderId", start + 9);
-    leaderId = leaderIdValue;
+    leaderId = wire.readPackedString(bytes, start + 11, 1, leaderIdValueLength, end, "SessionRejected.leaderId", start + 9);
   }
   return { type: "SessionRejected", reason, nonce, leaderId, retryAfter: undefined, members: [], detail: undefined };
 }
@@ -2008,8 +1994,7 @@ function readSessionClosedV1(bytes: Uint8Array, start: number, end: number): Ses
   let leaderId: MemberId | undefined;
   if (leaderIdFlag) {
     const leaderIdValueLength = wire.readPackedU16(bytes, start + 1, 1, end, "SessionClosed.leaderId");
-    const leaderIdValue = wire.readPackedString(bytes, start + 3, 1, leaderIdValueLength, end, "SessionClosed.leaderId", start + 1);
-    leaderId = leaderIdValue;
+    leaderId = wire.readPackedString(bytes, start + 3, 1, leaderIdValueLength, end, "SessionClosed.leaderId", start + 1);
   }
   return { type: "SessionClosed", reason, leaderId };
 }
@@ -2175,8 +2160,7 @@ function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): Se
     if (leaderIdValueEnd > end) {
       throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
     }
-    const leaderIdValue = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionCreated.leaderId", membersEnd + 1);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionCreated.leaderId", membersEnd + 1);
     leaderIdEnd = leaderIdValueEnd;
   }
   if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd, end, 1);
@@ -2184,8 +2168,7 @@ function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): Se
   let serverTime: Timestamp | undefined;
   if (serverTimeFlag) {
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
-    const serverTimeValue = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
-    serverTime = serverTimeValue;
+    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
   }
   return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime };
 }
@@ -2251,8 +2234,7 @@ function readSessionContinuedV2(bytes: Uint8Array, start: number, end: number): 
     if (leaderIdValueEnd > end) {
       throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
     }
-    const leaderIdValue = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionContinued.leaderId", membersEnd + 1);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionContinued.leaderId", membersEnd + 1);
     leaderIdEnd = leaderIdValueEnd;
   }
   if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd, end, 1);
@@ -2260,8 +2242,7 @@ function readSessionContinuedV2(bytes: Uint8Array, start: number, end: number): 
   let serverTime: Timestamp | undefined;
   if (serverTimeFlag) {
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
-    const serverTimeValue = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
-    serverTime = serverTimeValue;
+    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
   }
   return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime };
 }
@@ -2282,8 +2263,7 @@ function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): S
     if (leaderIdValueEnd > end) {
       throw wire.truncatedValue("SessionRejected.leaderId", start + 10, end, leaderIdValueEnd - start - 10);
     }
-    const leaderIdValue = wire.readString(bytes, start + 12, leaderIdValueEnd, "SessionRejected.leaderId", start + 10);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, start + 12, leaderIdValueEnd, "SessionRejected.leaderId", start + 10);
     leaderIdEnd = leaderIdValueEnd;
   }
   if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionRejected.retryAfter", leaderIdEnd, end, 1);
@@ -2292,8 +2272,7 @@ function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): S
   let retryAfterEnd = leaderIdEnd + 1;
   if (retryAfterFlag) {
     if (end - leaderIdEnd - 1 < 4) throw wire.truncatedValue("SessionRejected.retryAfter", leaderIdEnd + 1, end, 4);
-    const retryAfterValue = wire.readU32(bytes, leaderIdEnd + 1);
-    retryAfter = retryAfterValue;
+    retryAfter = wire.readU32(bytes, leaderIdEnd + 1);
     retryAfterEnd = leaderIdEnd + 5;
   }
   const members = readMembers(bytes, retryAfterEnd, end, "SessionRejected.members");
@@ -2308,11 +2287,10 @@ function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): S
     if (detailValueEnd > end) {
       throw wire.truncatedValue("SessionRejected.detail", membersEnd + 1, end, detailValueEnd - membersEnd - 1);
     }
-    const detailValue = wire.readString(bytes, membersEnd + 3, detailValueEnd, "SessionRejected.detail", membersEnd + 1);
+    detail = wire.readString(bytes, membersEnd + 3, detailValueEnd, "SessionRejected.detail", membersEnd + 1);
     if (detailValueLength > 1024) {
       throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailValueLength, "the largest is 1024");
     }
-    detail = detailValue;
   }
   return { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail };
 }
@@ -2353,8 +2331,7 @@ function readSessionClosedV2(bytes: Uint8Array, start: number, end: number): Ses
     if (leaderIdValueEnd > end) {
       throw wire.truncatedValue("SessionClosed.leaderId", start + 2, end, leaderIdValueEnd - start - 2);
     }
-    const leaderIdValue = wire.readString(bytes, start + 4, leaderIdValueEnd, "SessionClosed.leaderId", start + 2);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, start + 4, leaderIdValueEnd, "SessionClosed.leaderId", start + 2);
   }
   return { type: "SessionClosed", reason, leaderId };
 }
@@ -2440,8 +2417,7 @@ function readRequestFailureV2NotLeader(bytes: Uint8Array, start: number, end: nu
     const leaderIdValueLength = wire.readU16(bytes, start + 1);
     const leaderIdValueEnd = start + 3 + leaderIdValueLength;
     if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
-    const leaderIdValue = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
     leaderIdEnd = leaderIdValueEnd;
   }
   readEnd = leaderIdEnd;
@@ -2538,8 +2514,7 @@ function readQueryFailureNotLeader(bytes: Uint8Array, start: number, end: number
     const leaderIdValueLength = wire.readU16(bytes, start + 1);
     const leaderIdValueEnd = start + 3 + leaderIdValueLength;
     if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
-    const leaderIdValue = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
     leaderIdEnd = leaderIdValueEnd;
   }
   readEnd = leaderIdEnd;
@@ -2577,8 +2552,7 @@ function readClusterChanged(bytes: Uint8Array, start: number, end: number): Clus
     if (leaderIdValueEnd > end) {
       throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
     }
-    const leaderIdValue = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "ClusterChanged.leaderId", membersEnd + 1);
-    leaderId = leaderIdValue;
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "ClusterChanged.leaderId", membersEnd + 1);
   }
   return { type: "ClusterChanged", members, leaderId };
 }

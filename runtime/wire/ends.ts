@@ -54,6 +54,27 @@ export function endOfFilled(bytes: Uint8Array, start: number, end: number, fill:
   return last;
 }
 
+/** Returns the offset of the first `terminator`, or `end` if there is none. */
+export function endAtFirst(bytes: Uint8Array, start: number, end: number, terminator: number): number {
+  let offset = start;
+  while (offset < end && bytes[offset] !== terminator) offset++;
+  return offset;
+}
+
+/** Writes a string that ends at its first zero, and zeros after it up to `size` bytes. */
+export function writeZeroFilled(
+  target: Target,
+  start: number,
+  value: string,
+  size: number,
+  path: string,
+  at: number,
+): void {
+  if (typeof value === "string" && value.includes("\0"))
+    throw invalidValue(path, at, value, "a value without the byte 0, which ends it");
+  writeFilled(target, start, value, size, 0, path, at);
+}
+
 /** Writes a text, and `fill` behind it up to `size` bytes. */
 export function writeFilled(
   target: Target,

@@ -14,7 +14,7 @@ frame:
   head:
     packetType: { type: tag<u4>, doc: "What the packet is for." }
     flags: { type: NoFlags, by: packetType, cases: { 3: PublishFlags, "6,8,10": AskingFlags }, inline: true }
-    remainingLength: { type: length<v32>, doc: "The bytes behind this number. MQTT allows four bytes for it." }
+    remainingLength: { type: length<v32>, bytesMax: 4, doc: "The bytes after this number." }
 
 types:
   NoFlags:

@@ -26,7 +26,8 @@ describe("bad schemas", () => {
         .flatMap((name) => diagnosticsOf(readFileSync(new URL(name, directory), "utf8"), name))
         .map(({ rule }) => rule),
     );
-    expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual([]);
+    // E007 is a warning about valid schemas: see example-warnings.test.ts.
+    expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual(["E007"]);
   });
 
   test("every diagnostic points into its line", () => {

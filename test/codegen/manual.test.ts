@@ -284,7 +284,13 @@ test("the manual reads the file of the output model, and nothing else of the sch
       ([, type, module]) => `${type ?? ""}${module}`,
     );
   });
-  const allowed = ["model/measure.ts", "model/read-model.ts", "type model/model.ts", "type schema/document.ts"];
+  const allowed = [
+    "model/measure.ts",
+    "model/read-model.ts",
+    "model/unused-lengths.ts",
+    "type model/model.ts",
+    "type schema/document.ts",
+  ];
   expect([...new Set(imports)].sort()).toEqual(allowed);
 });
 

@@ -230,6 +230,22 @@ function constructsTogether(): Uses {
       fields: { text: field("null<255, string<u8>>", "a"), items: field("null<0, list<v32+1, u8>>", [1]) },
     },
     scopeOrNull: { fields: { one: field("null<0, sized<u8, list<rest, u8>>>", [1]), last } },
+    widthOfRowsAndFooter: {
+      fields: { size, items: field("list<u8, sized<size, u16>>", [7]), content: field("bytes<size>", "ab") },
+    },
+    widthBeforeTag: { head: { size, kind }, fields: { items: field("list<u8, sized<size, u16>>", [7]) } },
+    widthOfAbsentRows: {
+      fields: { number, size, items: { ...field("list<u8, sized<size, u16>>", [7]), when: "number=1" }, last },
+    },
+    lengthOfAbsent: { fields: { number, size, content: { ...content, when: "number=1" }, rest } },
+    lengthInOneCase: { fields: { number, size, content: { ...content, by: "number", cases: { 2: "u8" } }, rest } },
+    lengthWithinNull: { fields: { size, content: field("null<255, sized<u8, bytes<size>>>", "abcd"), rest } },
+    refusedLength: { fields: { size: { ...size, not: [3] }, content } },
+    onlyCases: { fields: { number, one: { by: "number", cases: { 1: "u16", 2: "u32" }, example: 7, doc }, last } },
+    enumAsChooser: {
+      own: { enum: "u8", values: { Short: { tag: 1, doc }, Long: { tag: 2, doc } } },
+      fields: { mode: field("Own"), one: { ...number, by: "mode", cases: { Long: "u16" } } },
+    },
     longBits: { fields: { base: field("u33", 1), spare: field("u6", 1), more: field("u9", 1), wide: field("u56", 1) } },
     stoppedTag: { head: { kind: field("tag<string<zero>>"), number }, tag: "a", fields: { last } },
     countedTag: { head: { number, kind: field("tag<string<u8>>") }, tag: "a", fields: { last } },
@@ -254,9 +270,12 @@ const namedTypes: Readonly<Record<string, object>> = {
   Wide: { type: "u8", longer: ["u16", "u24le", "u40"], example: 1 },
   Huge: { type: "u8", longer: ["u16", "u64"], example: 1 },
   Narrow: { type: "u7", longer: ["u16", "u53"], example: 1 },
+  Brief: { type: "v32", bytesMax: 2, example: 1 },
+  Least: { type: "z32", overlong: "reject", example: 1 },
+  Compact: { type: "u8", longer: ["u16", "u32"], overlong: "reject", example: 1 },
   Point: { struct: { x: field("u8", 1), label: field("string<u8>", "a") } },
 };
-const numbers = "u4 u12 u8 i16le u24 u32 u53 u64 v32 z32 v64 z64 Alias Wide Huge Narrow".split(" ");
+const numbers = "u4 u12 u8 i16le u24 u32 u53 u64 v32 z32 v64 z64 Alias Wide Huge Narrow Brief Least Compact".split(" ");
 const scales = ["", "+1", "-2", "*4"];
 const ends = ["zero", "until 0x0a", "until 0xff"];
 const values: Readonly<Record<string, unknown>> = {

@@ -3,7 +3,7 @@ import { isAmong, type Known } from "../../codegen/interpret/names.ts";
 import { integerOf } from "../../codegen/interpret/number-form.ts";
 import { familyOf } from "../../codegen/interpret/read-frame.ts";
 import type { Value } from "../../codegen/interpret/value.ts";
-import { baseOf, checksOf, isProperty, numberRange } from "../../codegen/model/measure.ts";
+import { baseOf, checksOf, endsAtZero, isProperty, numberRange } from "../../codegen/model/measure.ts";
 import type {
   BytesStep,
   Checks,
@@ -183,7 +183,8 @@ export class RandomMessages {
     }
   }
 
-  #bytes({ extent, form, fill }: BytesStep, checks: readonly Checks[], context: Around): Value {
+  #bytes(step: BytesStep, checks: readonly Checks[], context: Around): Value {
+    const { extent, form, fill } = step;
     if (form === "uuid")
       return Buffer.from(this.bytes(16))
         .toString("hex")
@@ -195,7 +196,10 @@ export class RandomMessages {
     for (;;) {
       const value = form === "bytes" ? this.bytes(size) : this.#text(size);
       const isRefused = checks.some(({ not = [] }) => not.some((refused) => refused === value));
-      const endsEarly = extent.kind === "stop" && Buffer.from(value).includes(extent.byte);
+      const endsEarly =
+        extent.kind === "stop"
+          ? Buffer.from(value).includes(extent.byte)
+          : endsAtZero(step) && Buffer.from(value).includes(0);
       if (!isRefused && !endsEarly && (!isFilled || Buffer.from(value).at(-1) !== fill)) return value;
     }
   }

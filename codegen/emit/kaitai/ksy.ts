@@ -69,6 +69,11 @@ export const surplus: KsyAttribute = {
   valid: nothing,
 };
 
+/** An attribute that refuses the frame, if there is no condition or it holds: either its byte is missing, or it is not valid. */
+export function refusal(id: string, doc: string, condition?: string): KsyAttribute {
+  return { id, doc, ...(condition === undefined ? {} : { if: condition }), type: "u1", valid: nothing };
+}
+
 /** Adds a condition to those that an attribute has. */
 export function withCondition({ id, doc, if: own, ...rest }: KsyAttribute, condition: string): KsyAttribute {
   return { id, ...docPart(doc), if: own === undefined ? condition : `(${condition}) and (${own})`, ...rest };

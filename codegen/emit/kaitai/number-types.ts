@@ -1,6 +1,6 @@
 import type { Checks, NumberStep, Range } from "../../model/model.ts";
 import { isInPieces, isOwnNumber } from "./known-numbers.ts";
-import { type KsyAttribute, type KsyValid, nothing } from "./ksy.ts";
+import { type KsyAttribute, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
 import { snakeCase, UniqueNames, valueId } from "./names.ts";
 import { validNumber } from "./valid.ts";
@@ -43,22 +43,43 @@ export function numberType(file: KsyFile, step: NumberStep): string {
   return `${isSigned ? "s" : "u"}${bits / 8}${suffix}`;
 }
 
-function sevenBitType(file: KsyFile, { bits, coding }: NumberStep): string {
+function sevenBitType(file: KsyFile, step: NumberStep): string {
+  const { bits, coding, bytesMax, isShortest } = step;
   const count = Math.ceil(bits / 7);
+  const overlong = [
+    ...(bytesMax === undefined ? [] : [`groups.size > ${bytesMax}`]),
+    ...(isShortest ? ["(groups.size > 1 and groups[groups.size - 1] == 0)"] : []),
+  ];
   const isZigzag = coding === "zigzag";
-  return file.type(`${coding} ${bits}`, `n_${isZigzag ? "z" : "v"}${bits}`, () => {
-    const groups = Array.from({ length: count }, (_, index) => {
-      const group = `(groups[${index}] & 127)`;
-      return index === 0 ? group : `(groups.size > ${index} ? ${group}.as<u8> * ${2n ** BigInt(index * 7)} : 0)`;
-    });
-    const sum = groups.join(" + ");
-    const zigzag = "bits % 2 == 0 ? bits / 2 : -(bits / 2) - 1";
-    return {
-      doc: `A number of up to ${bits} bits: seven in a byte, the lowest first. The highest bit of a byte says that another follows.`,
-      seq: [{ id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size == ${count}` }],
-      instances: isZigzag ? { bits: { value: sum }, value: { value: zigzag } } : { value: { value: sum } },
-    };
-  });
+  return file.type(
+    `${coding} ${bits}${formSuffix(step)}`,
+    `n_${isZigzag ? "z" : "v"}${bits}${formSuffix(step)}`,
+    () => {
+      const groups = Array.from({ length: count }, (_, index) => {
+        const group = `(groups[${index}] & 127)`;
+        return index === 0 ? group : `(groups.size > ${index} ? ${group}.as<u8> * ${2n ** BigInt(index * 7)} : 0)`;
+      });
+      const sum = groups.join(" + ");
+      const zigzag = "bits % 2 == 0 ? bits / 2 : -(bits / 2) - 1";
+      return {
+        doc: `A number of up to ${bits} bits: seven in a byte, the lowest first. The highest bit of a byte says that another follows.`,
+        seq: [
+          { id: "groups", type: "u1", repeat: "until", "repeat-until": `_ < 128 or groups.size == ${count}` },
+          ...overlongRefusal(overlong),
+        ],
+        instances: isZigzag ? { bits: { value: sum }, value: { value: zigzag } } : { value: { value: sum } },
+      };
+    },
+  );
+}
+
+function formSuffix({ bytesMax, isShortest }: NumberStep): string {
+  return `${bytesMax === undefined ? "" : `_max${bytesMax}`}${isShortest ? "_shortest" : ""}`;
+}
+
+function overlongRefusal(conditions: readonly string[]): KsyAttribute[] {
+  const doc = "A number with too many bytes is refused.";
+  return conditions.length === 0 ? [] : [refusal("overlong", doc, conditions.join(" or "))];
 }
 
 /** A number of three to seven bytes, put together from those that Kaitai has. */
@@ -97,7 +118,7 @@ function longerType(file: KsyFile, step: NumberStep): string {
   const { longer = [], ...short } = step;
   const first = 2 ** step.bits - longer.length;
   const types = longer.map((one) => (one === null ? undefined : numberType(file, one)));
-  const name = `n_${numberType(file, short)}_${types.map((type) => type ?? "none").join("_")}`;
+  const name = `n_${numberType(file, short)}_${types.map((type) => type ?? "none").join("_")}${formSuffix(step)}`;
   return file.type(`longer ${name}`, name, () => {
     const others = types.flatMap((type, index) =>
       type === undefined
@@ -111,11 +132,16 @@ function longerType(file: KsyFile, step: NumberStep): string {
         `short == ${announced} ? ${id}${type.startsWith("n_") ? ".value" : ""}.as<s8> : ${rest}`,
       "short.as<s8>",
     );
+    const bounds = [first, ...longer.flatMap((one) => (one === null ? [] : [2 ** one.bits]))];
+    const overlong = others.map(({ id, type, if: condition }, index) => {
+      return `(${condition} and ${id}${type.startsWith("n_") ? ".value" : ""}.as<s8> < ${bounds[index]}.as<s8>)`;
+    });
     return {
       doc: `A number in ${step.bits / 8 === 1 ? "one byte" : `${step.bits / 8} bytes`}. The greatest ones announce a longer one.`,
       seq: [
         { id: "short", type: numberType(file, short), ...valid },
         ...others.map(({ id, type, if: condition }) => ({ id, if: condition, type })),
+        ...overlongRefusal(step.isShortest ? overlong : []),
       ],
       instances: { value: { value } },
     };

@@ -1,6 +1,15 @@
+import { endsAtZero } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, FloatStep, ListStep, ScopeStep, Step } from "../../model/model.ts";
 import { KnownNumbers, scaledText } from "./known-numbers.ts";
-import { docPart, innerMessage, type KsyAttribute, type KsySwitch, type KsyType, withCondition } from "./ksy.ts";
+import {
+  docPart,
+  innerMessage,
+  type KsyAttribute,
+  type KsySwitch,
+  type KsyType,
+  refusal,
+  withCondition,
+} from "./ksy.ts";
 import { type KsyFile, namedKey, type Owner } from "./ksy-file.ts";
 import { fieldId, snakeCase } from "./names.ts";
 import { numberAttribute } from "./number-types.ts";
@@ -58,11 +67,12 @@ export class ValueAttributes {
     }
   }
 
-  #bytes(value: PlacedValue, { form, extent, fill }: BytesStep): KsyAttribute[] {
+  #bytes(value: PlacedValue, step: BytesStep): KsyAttribute[] {
+    const { form, extent, fill } = step;
     const { name, checks, doc, presence } = value;
     const id = fieldId(name);
     const text = form === "utf8" ? ({ type: "str", encoding: "UTF-8" } as const) : {};
-    const pad = fill === undefined ? {} : { "pad-right": fill };
+    const pad = fill === undefined ? {} : { "pad-right": fill, ...(endsAtZero(step) ? { terminator: 0 } : {}) };
     const { sizes, where, condition } = sizeOf(this.#file, this.#known, {
       id: fieldId(name, "len"),
       extent,
@@ -203,8 +213,11 @@ export class ValueAttributes {
     const cases = step.cases.flatMap((one) =>
       one.is.map((is) => [this.#known.literal(part, is), this.#caseType(one.step)] as const),
     );
-    const otherwise = step.otherwise === undefined ? [] : [["_", this.#caseType(step.otherwise)] as const];
-    return { "switch-on": this.#known.number(part), cases: Object.fromEntries([...cases, ...otherwise]) };
+    const otherwise =
+      step.otherwise === undefined
+        ? this.#file.type("no case", "no_case", () => ({ seq: [refusal("refused", "No other number has a case.")] }))
+        : this.#caseType(step.otherwise);
+    return { "switch-on": this.#known.number(part), cases: Object.fromEntries([...cases, ["_", otherwise]]) };
   }
 
   #caseType(step: Step): string {

@@ -12,12 +12,13 @@ export function numberName({ bits, coding, isSigned, value }: NumberStep): strin
 }
 
 /** How many bits a number takes: always the same, or from `least` on. */
-export function sizeOfNumber({ bits, coding, longer = [] }: NumberStep): {
+export function sizeOfNumber({ bits, coding, longer = [], bytesMax }: NumberStep): {
   readonly bits: number | undefined;
   readonly size: string | undefined;
   readonly least: number;
 } {
-  if (coding !== "fixed") return { bits: undefined, size: `1 to ${byteCount(Math.ceil(bits / 7))}`, least: 8 };
+  if (coding !== "fixed")
+    return { bits: undefined, size: `1 to ${byteCount(bytesMax ?? Math.ceil(bits / 7))}`, least: 8 };
   const most = Math.max(0, ...longer.map((next) => next?.bits ?? 0));
   if (most === 0) return { bits, size: undefined, least: bits };
   return { bits: undefined, size: `${bits / 8} to ${byteCount((bits + most) / 8)}`, least: bits };

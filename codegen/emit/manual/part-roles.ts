@@ -1,8 +1,10 @@
-import { baseOf } from "../../model/measure.ts";
-import type { Extent, Part, Plain, Presence, Scale, Step } from "../../model/model.ts";
+import { baseOf, endsAtZero } from "../../model/measure.ts";
+import type { Extent, NumberStep, Part, Plain, Presence, Scale, Step } from "../../model/model.ts";
+import { unusedNumber } from "../../model/unused-lengths.ts";
 import { code, joined, type Lines, type Phrase } from "./block.ts";
 import type { ManualSource } from "./manual-source.ts";
 import { constantText } from "./notation.ts";
+import { byteCount } from "./sizes.ts";
 
 /** What writes a part that is no value, when a value is there, and what else its type does not say. */
 export function roleLines(part: Part, siblings: readonly Part[], source: ManualSource): Lines {
@@ -12,7 +14,17 @@ export function roleLines(part: Part, siblings: readonly Part[], source: ManualS
     ...ownRole(part, siblings, source),
     ...(step.kind === "optional" ? presenceLines(step.by, siblings, source) : []),
     ...(inner.kind === "bytes" && inner.fill !== undefined ? [["filled up with ", code(hexByte(inner.fill))]] : []),
+    ...(inner.kind === "bytes" && endsAtZero(inner) ? [["ends at its first ", code("00")]] : []),
+    ...(inner.kind === "number" ? varintLines(inner) : []),
     ...(inner.kind === "function" ? [["read and written by the function ", code(inner.name)]] : []),
+  ];
+}
+
+/** The forms of a varint that decoders refuse. */
+export function varintLines({ bytesMax, isShortest }: NumberStep): Lines {
+  return [
+    ...(bytesMax === undefined ? [] : [[`takes at most ${byteCount(bytesMax)}`]]),
+    ...(isShortest ? [["only the shortest form of a number is valid"]] : []),
   ];
 }
 
@@ -20,7 +32,7 @@ function hexByte(byte: number): string {
   return byte.toString(16).padStart(2, "0");
 }
 
-function ownRole({ name = "", role }: Part, siblings: readonly Part[], source: ManualSource): Lines {
+function ownRole({ name = "", role, step: own }: Part, siblings: readonly Part[], source: ManualSource): Lines {
   switch (role?.kind) {
     case "constant":
       return [["always ", code(constantText(role.value))]];
@@ -32,8 +44,13 @@ function ownRole({ name = "", role }: Part, siblings: readonly Part[], source: M
           ? [code(role.function), " of all bytes that follow"]
           : [code(role.function), " of the bytes from ", code(role.from), " up to here"],
       ];
-    case "used":
-      return siblings.flatMap((sibling) => useLines(name, sibling, source));
+    case "used": {
+      const isAlways = siblings.some(({ step }) => isCountedBy(name, baseOf(step, source.model.all)));
+      const uses = siblings.flatMap((sibling) => useLines(name, sibling, source));
+      const base = baseOf(own, source.model.all);
+      if (isAlways || (base.kind === "number" && base.value === "boolean")) return uses;
+      return [...uses, [`${unusedNumber(name, siblings, source.model.all)} where it counts nothing`]];
+    }
     default:
       return [];
   }
@@ -53,6 +70,11 @@ function useLines(name: string, { name: user = "", step }: Part, { model }: Manu
   };
   visit(step.kind === "named" ? baseOf(step, model.all) : step, [code(user)]);
   return lines;
+}
+
+function isCountedBy(name: string, step: Step): boolean {
+  const extent = extentOf(step);
+  return extent?.kind === "part" && extent.part === name;
 }
 
 function extentOf(step: Step): Extent | undefined {

@@ -26,8 +26,8 @@ function chosenLines(choice: ChoiceStep, name: string, siblings: readonly Part[]
       ? []
       : [[...plainsPhrase(is, deciding, source), ": ", ...typePhrase(first.step, source)]];
   });
-  const others = otherwise === undefined ? [] : [["others: ", ...typePhrase(otherwise, source)]];
-  return [["by ", code(name)], ...lines, ...others];
+  const others = otherwise === undefined ? ["others are refused"] : ["others: ", ...typePhrase(otherwise, source)];
+  return [["by ", code(name)], ...lines, others];
 }
 
 /** A type in the notation of schemas, with links to named types. */

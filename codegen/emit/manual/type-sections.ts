@@ -34,6 +34,7 @@ import {
 } from "./manual-source.ts";
 import { reservedParagraph } from "./message-sections.ts";
 import { numberName, schemaValueText } from "./notation.ts";
+import { varintLines } from "./part-roles.ts";
 import { proseBlocks, proseLines } from "./prose.ts";
 import { registryTable, reservedNames } from "./registry-table.ts";
 import { caseRuler, structRuler } from "./ruler.ts";
@@ -75,7 +76,7 @@ function aliasBlocks({ unit, as, step, example }: NamedType, source: ManualSourc
   const items: Phrase[] = [
     ["On the wire: ", ...typePhrase(step, source)],
     ...(step.kind === "function" ? [["Read and written by the function ", code(step.name)]] : []),
-    ...(step.kind === "number" ? longerPhrases(step) : []),
+    ...(step.kind === "number" ? [...longerPhrases(step), ...varintLines(step)] : []),
     ...limits.map((line): Phrase => ["Limit: ", ...line]),
     ...(unit === undefined ? [] : [[`Unit: ${unitNames[unit] ?? unit}${meaning}`]]),
     ...(example === undefined ? [] : [["Example: ", code(schemaValueText(example))]]),

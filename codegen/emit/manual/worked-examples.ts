@@ -32,7 +32,7 @@ export class WorkedExamples {
         ({ bytes } = writeFrame(version, family.name, value, functions));
       } catch (error) {
         if (!(error instanceof NotEncodable)) throw error;
-        return paragraph(`${what}: the examples of its fields give no frame, because ${message.name}${error.message}.`);
+        return paragraph(`${what}: the examples of its fields give no frame, because ${error.about(message.name)}.`);
       }
       const caption = `${what}${this.#where(version, alike)} (${byteCount(bytes.length)})`;
       return { kind: "example", caption, frame: bytes, reading: readFrame(bytes, model, family.name, functions) };

@@ -33,6 +33,13 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
         writer.writeLine(`if (!wire.hasV(bytes, ${at}, ${Math.ceil(number.bits / 7)})) return undefined;`);
         writer.writeLine(`const length = ${readVarint(file, number, at, "bytes.length", path)};`);
         content = `wire.afterV(bytes, ${at})`;
+        const refuse = (condition: string, reason: string) =>
+          throwIf(writer, condition, `wire.outOfRange(${path}, ${at}, length, "${reason}")`);
+        const { bytesMax, isShortest } = number;
+        if (bytesMax !== undefined)
+          refuse(`${content} > ${offset + bytesMax}`, `which takes more than ${bytesMax} bytes`);
+        if (isShortest)
+          refuse(`${content} > ${offset + 1} && bytes[${content} - 1] === 0`, "which is not in its shortest form");
       }
       const count = times === 1 ? "length" : `length * ${times}`;
       if (number.isSigned || more > 0) {

@@ -1,7 +1,7 @@
 import { BitWriter } from "../../interpret/bits.ts";
 import type { WrittenPart } from "../../interpret/frame-recorder.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
-import { baseOf, fixedBits, leastBits } from "../../model/measure.ts";
+import { baseOf, fixedBits, leastEntryBits } from "../../model/measure.ts";
 import type { NumberStep, Step, VersionModel } from "../../model/model.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
 import { greatest, unusedTag } from "./unused-tag.ts";
@@ -18,7 +18,7 @@ export interface DamagedFrame {
 
 /** Every fault that a part of a frame can have on its own. */
 export function damagedFrames(frame: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
-  return [...cut(frame, part), ...overwritten(frame, part, version)];
+  return [...cut(frame, part), ...overwritten(frame, part, version), ...overlong(frame, part, version)];
 }
 
 /** The frame without the part's last byte and everything after it. */
@@ -74,8 +74,8 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
     }
     case "length":
     case "count": {
-      const number = part.step && numberBefore(part.step, version);
-      if (number === undefined) return [];
+      const number = part.step && firstNumber(part.step, version);
+      if (number === undefined || !isPlain(number)) return [];
       return sizes(frame, part, number, version).map(({ name, rule, size, note }) => {
         return damage(name, rule, withNumber(frame, part, number, size), note);
       });
@@ -87,21 +87,48 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
     case "constant":
     case "check": {
       const note = part.kind === "constant" ? "Its last bit is another." : "The last bit of the checksum is another.";
-      const isLowFirst = content?.kind === "number" && content.order === "little" && content.bits % 8 !== 0;
-      return [damage(part.kind, part.kind, withLastBit(frame, part, isLowFirst), note)];
+      return [damage(part.kind, part.kind, withLastBit(frame, part, content), note)];
     }
     default:
       return [];
   }
 }
 
-/** The number that stands right before a value, and says its length or count. */
-function numberBefore(step: Step, version: VersionModel): NumberStep | undefined {
+/** The frame with the same number in more bytes than its varint may have. */
+function overlong({ bytes }: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
+  const isNumber = part.kind === "scalar" || part.kind === "length" || part.kind === "count";
+  const step = isNumber ? part.step && firstNumber(part.step, version) : undefined;
+  if (step === undefined || (step.bytesMax === undefined && !step.isShortest)) return [];
+  const [start, end] = [part.bit / 8, (part.bit + part.bitCount) / 8];
+  const form = longerForm(step, [...bytes.subarray(start, end)]);
+  if (form === undefined) return [];
+  const all = Uint8Array.from([...bytes.subarray(0, start), ...form, ...bytes.subarray(end)]);
+  return [
+    { id: `${part.id}/overlong`, rule: "overlong", bytes: all, note: `The same number in ${form.length} bytes.` },
+  ];
+}
+
+function longerForm(step: NumberStep, shortest: readonly number[]): readonly number[] | undefined {
+  const { longer, bits, order, isShortest, bytesMax = 0 } = step;
+  if (longer === undefined) {
+    const size = isShortest ? shortest.length + 1 : bytesMax + 1;
+    return Array.from({ length: size }, (_, index) => (index === size - 1 ? 0 : (shortest[index] ?? 0) | 0x80));
+  }
+  const index = longer.findIndex((one) => one !== null);
+  const [next, [number = 0, ...more]] = [longer[index], shortest];
+  if (!next || more.length > 0) return undefined;
+  const writer = new BitWriter();
+  writer.integer(BigInt(2 ** bits - longer.length + index), bits, order);
+  writer.integer(BigInt(number), next.bits, next.order);
+  return [...writer.bytes()];
+}
+
+/** The number that a value is, or its length prefix. */
+function firstNumber(step: Step, version: VersionModel): NumberStep | undefined {
   const base = baseOf(step, version);
-  if (base.kind === "optional") return numberBefore(base.step, version);
-  if (base.kind === "number") return isPlain(base) ? base : undefined;
-  if (base.kind !== "bytes" && base.kind !== "list" && base.kind !== "scope") return undefined;
-  return base.extent.kind === "prefix" && isPlain(base.extent.number) ? base.extent.number : undefined;
+  if (base.kind === "optional") return firstNumber(base.step, version);
+  if (base.kind === "number") return base;
+  return "extent" in base && base.extent.kind === "prefix" ? base.extent.number : undefined;
 }
 
 /** Whether a number always takes the same bits. */
@@ -138,7 +165,7 @@ function sizes(
 function entrySize({ step }: WrittenPart, version: VersionModel): number {
   const base = step && contentOf(step, version);
   if (base?.kind !== "list") return 1;
-  return (leastBits(base.item, version) + (base.key === undefined ? 0 : leastBits(base.key, version))) / 8;
+  return leastEntryBits(base, version) / 8;
 }
 
 function texts(
@@ -176,7 +203,12 @@ function withBytes(frame: Uint8Array, bit: number, bytes: readonly number[]): Ui
 }
 
 /** A copy in which the last bit of a part is another. */
-function withLastBit({ bytes }: WrittenFrame, { bit, bitCount }: WrittenPart, isLowFirst: boolean): Uint8Array {
+export function withLastBit(
+  { bytes }: WrittenFrame,
+  { bit, bitCount }: WrittenPart,
+  step: Step | undefined,
+): Uint8Array {
+  const isLowFirst = step?.kind === "number" && step.order === "little" && step.bits % 8 !== 0;
   const copy = bytes.slice();
   const last = bit + bitCount - 1;
   copy[last >> 3] = (copy[last >> 3] ?? 0) ^ (isLowFirst ? 1 << (last & 7) : 0x80 >> (last & 7));

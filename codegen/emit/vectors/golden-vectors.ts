@@ -4,9 +4,11 @@ import type { OwnFunctions } from "../../interpret/functions.ts";
 import { readFrame } from "../../interpret/read-frame.ts";
 import { hexOf, jsonOfValue, type ValueRecord } from "../../interpret/value.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
+import { endsAtZero } from "../../model/measure.ts";
 import type { Model, VersionModel } from "../../model/model.ts";
 import { leniencies } from "./broken-values.ts";
 import { withPadding } from "./damaged-frames.ts";
+import { exampleFrame } from "./example-frame.ts";
 import { goldenValues } from "./golden-values.ts";
 import { endsInRest, HeldMessages } from "./held-messages.ts";
 import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
@@ -69,11 +71,9 @@ class GoldenVectors {
   ofMessage(message: VectorMessage): readonly GoldenVector[] {
     const { family } = message;
     const examples = this.#source.examples.ofMessage(family, message.name);
-    const [usual] = examples;
-    const frame = usual && encoded(this.#source, family, usual.value);
-    if (usual === undefined || frame === undefined) return [];
-    // If an example breaks a constraint of its place, the message is not valid and gives no vector.
-    if (!this.#isRead(family, frame.bytes, usual.value)) return [];
+    const example = exampleFrame(this.#source, message);
+    if ("problem" in example) return [];
+    const { frame, ...usual } = example;
     const name = `${family}.${message.name}`;
     const candidates = [
       ...examples.map((example) => ofExample(name, example)),
@@ -93,7 +93,7 @@ class GoldenVectors {
       if (!this.#isRead(family, bytes, candidate.value)) return [];
       return [this.#vector(family, candidate, bytes)];
     });
-    return [...vectors, ...this.#ignored(message, usual.value, frame)];
+    return [...vectors, ...this.#afterZero(message, usual.value, frame), ...this.#ignored(message, usual.value, frame)];
   }
 
   /** The message without optional values, and with one of them alone if there are more than two. */
@@ -110,6 +110,18 @@ class GoldenVectors {
       return { id: `${name}.${field}/alone`, value, note: "The only optional one that is there.", decodeOnly: false };
     });
     return [none, ...alone];
+  }
+
+  /** Messages with old bytes after the zero that ends a `string[n]`, as programs in C leave them. */
+  #afterZero({ family, name }: VectorMessage, value: ValueRecord, frame: WrittenFrame): readonly GoldenVector[] {
+    return frame.parts.flatMap(({ kind, id, step, bit, bitCount }) => {
+      const base = step && contentOf(step, this.#source.version);
+      if (kind !== "content" || base?.kind !== "bytes" || !endsAtZero(base)) return [];
+      const bytes = frame.bytes.with((bit + bitCount) / 8 - 1, 0xff);
+      if (!this.#isRead(family, bytes, value)) return [];
+      const note = "What follows the first zero is ignored.";
+      return [this.#vector(family, { id: `${family}.${name}${id}/after-zero`, value, note, decodeOnly: true }, bytes)];
+    });
   }
 
   /** Messages with extra bytes after the last field, if the frame allows them. */

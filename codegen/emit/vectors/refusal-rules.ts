@@ -19,6 +19,8 @@ export const refusalRules = {
   "count-beyond": "ERR_WIRE_TRUNCATED",
   "count-negative": "ERR_WIRE_OUT_OF_RANGE",
   count: "ERR_WIRE_OUT_OF_RANGE",
+  overlong: "ERR_WIRE_OUT_OF_RANGE",
+  unused: "ERR_WIRE_INVALID_VALUE",
   constant: "ERR_WIRE_INVALID_VALUE",
   check: "ERR_WIRE_INVALID_VALUE",
   "held-tag": "ERR_WIRE_UNKNOWN_DISCRIMINATOR",

@@ -1,18 +1,27 @@
 import type { WrittenPart } from "../../interpret/frame-recorder.ts";
 import type { OwnFunctions } from "../../interpret/functions.ts";
 import { readFrame, wireNumber } from "../../interpret/read-frame.ts";
-import { hexOf } from "../../interpret/value.ts";
+import { hexOf, type ValueRecord } from "../../interpret/value.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
+import { baseOf, fixedBits } from "../../model/measure.ts";
 import type { BytesStep, Model, NumberStep, VersionModel } from "../../model/model.ts";
 import { refusedValues } from "./broken-values.ts";
-import { type DamagedFrame, damagedFrames, withNumber } from "./damaged-frames.ts";
+import { type DamagedFrame, damagedFrames, withLastBit, withNumber } from "./damaged-frames.ts";
 import { HeldMessages, unusedTagBytes } from "./held-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
 import { sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
 import { greatest, unusedTag } from "./unused-tag.ts";
 import { Variations } from "./variations.ts";
-import { byTag, contentOf, encoded, type VectorMessage, type VectorSource, vectorSource } from "./vector-source.ts";
+import {
+  byTag,
+  contentOf,
+  encoded,
+  isField,
+  type VectorMessage,
+  type VectorSource,
+  vectorSource,
+} from "./vector-source.ts";
 
 /** An invalid frame, and the error of a decoder. */
 export interface RefusedVector {
@@ -172,10 +181,58 @@ class RefusedVectors {
       bytes: longer,
       note: "A byte behind the last field.",
     };
-    return [...damaged.filter(isFirst()), ...broken, trailing].map((one) => ({
+    const dependent = [...this.#unused(message, example.value), ...this.#withoutCase(message, frame)];
+    return [...damaged.filter(isFirst()), ...broken, ...dependent, trailing].map((one) => ({
       ...one,
       id: `.${message.name}${one.id}`,
     }));
+  }
+
+  /** Frames in which a length, count or flag is set although nothing uses it. */
+  #unused({ family, parts }: VectorMessage, example: ValueRecord): readonly DamagedFrame[] {
+    const { model, version, functions, examples } = this.#source;
+    const computed = parts.filter(({ role }) => role?.kind === "used");
+    if (computed.length === 0) return [];
+    // An absent field can need another number in the field that decides on it.
+    const without = parts.flatMap(({ name = "", step }) => {
+      if (step.kind !== "optional") return step.kind === "list" && !step.key ? [{ ...example, [name]: [] }] : [];
+      const absent = { ...example, [name]: undefined };
+      const decider = parts.find((one) => step.by.kind === "part" && one.name === step.by.part && isField(one));
+      const base = decider && baseOf(decider.step, version);
+      if (base?.kind !== "number") return [absent];
+      const values = base.names?.map((one) => one.name) ?? [0, 1, 2];
+      return values.map((value) => ({ ...absent, [decider?.name ?? ""]: examples.given(base, value) }));
+    });
+    const frames = [example, ...without].flatMap((value) => encoded(this.#source, family, value) ?? []);
+    return computed.flatMap(({ name, step }) => {
+      const damaged = frames.flatMap((frame) => {
+        const part = frame.parts.find(({ kind, id }) => kind === "used" && id === `.${name}`);
+        const bytes = part && withLastBit(frame, part, baseOf(step, version));
+        const problem = bytes && readFrame(bytes, model, family, functions).problem;
+        return bytes && problem?.path.endsWith(`.${name}`) ? [bytes] : [];
+      });
+      const note = "Nothing uses this number, and it is not the one that encoders write then.";
+      return damaged.slice(0, 1).map((bytes) => ({ id: `.${name}/unused`, rule: "unused" as const, bytes, note }));
+    });
+  }
+
+  /** Frames in which a field has a number for which a later one has no case. */
+  #withoutCase({ parts }: VectorMessage, frame: WrittenFrame): readonly DamagedFrame[] {
+    return parts.flatMap(({ name, step }) => {
+      const choice = step.kind === "optional" ? step.step : step;
+      if (choice.kind !== "choice" || choice.by.kind !== "part" || choice.otherwise !== undefined) return [];
+      const decider = `.${choice.by.part}`;
+      const part = frame.parts.find(({ id }) => id === decider);
+      const number = part?.step && baseOf(part.step, this.#source.version);
+      if (part === undefined || number?.kind !== "number" || fixedBits(number) === undefined) return [];
+      const tag = unusedTag(
+        choice.cases.flatMap(({ is }) => is.map(Number)),
+        number,
+      );
+      if (tag === undefined) return [];
+      const note = `No case has the number ${tag}.`;
+      return [{ id: `.${name}/case`, rule: "case" as const, bytes: withNumber(frame, part, number, tag), note }];
+    });
   }
 
   /** Returns `undefined` if the frame is valid after all, or breaks another rule too. */

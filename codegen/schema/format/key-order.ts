@@ -49,6 +49,7 @@ export function inKeyOrder<Entry>(
 }
 
 const lifetime = ["since", "removed", "deprecated"];
+const varintForm = ["bytesMax", "overlong"];
 const constraints = ["range", "not", "length", "count", "pattern", "check"];
 
 const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
@@ -57,6 +58,7 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   type: [
     "type",
     "longer",
+    ...varintForm,
     ...lifetime,
     "as",
     "unit",
@@ -78,6 +80,8 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "cases",
     "inline",
     "fill",
+    "terminator",
+    ...varintForm,
     "value",
     "when",
     ...lifetime,

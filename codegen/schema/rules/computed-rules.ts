@@ -64,10 +64,14 @@ function elementProblem(context: RuleContext, type: TypeExpression): Problem | u
   let problem: Problem | undefined;
   visitType(type, (outer) => {
     if (outer.kind !== "list" && outer.kind !== "map") return;
-    visitFieldLengths(outer.kind === "list" ? outer.element : outer.value, (part, { name }) => {
-      if (part.kind === "sized" && isFixed(context, part.content, [])) return;
-      problem = [`"${name}" is the length of elements that can differ`, `write sized<${name}, T> with a T of one size`];
-    });
+    for (const inner of outer.kind === "list" ? [outer.element] : [outer.key, outer.value])
+      visitFieldLengths(inner, (part, { name }) => {
+        if (part.kind === "sized" && isFixed(context, part.content, [])) return;
+        problem = [
+          `"${name}" is the length of elements that can differ`,
+          `write sized<${name}, T> with a T of one size`,
+        ];
+      });
   });
   return problem;
 }

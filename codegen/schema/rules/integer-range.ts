@@ -1,6 +1,7 @@
 import { numberStep } from "../../model/integers.ts";
 import { numberRange } from "../../model/measure.ts";
 import type { Length, TypeExpression } from "../../model/type-expression.ts";
+import type { VarintForm } from "../document.ts";
 
 /** The integers from `min` to `max`, both included. */
 export interface IntegerRange {
@@ -20,6 +21,17 @@ export function integerRangeOf(type: TypeExpression, longer: readonly string[] =
   const range = rangeOfNumber(type.name);
   const longest = rangeOfNumber(longer.findLast((name) => name !== "none") ?? type.name);
   return range && longest && { min: range.min, max: longest.max };
+}
+
+/** The part of a varint's range that fits the bytes which its definitions allow. */
+export function withinBytesMax(
+  range: IntegerRange | undefined,
+  forms: readonly VarintForm[],
+): IntegerRange | undefined {
+  const bytesMax = forms.find((form) => form.bytesMax !== undefined)?.bytesMax;
+  if (range === undefined || bytesMax === undefined) return range;
+  const count = 2n ** BigInt(bytesMax * 7);
+  return range.min < 0n ? { min: -count / 2n, max: count / 2n - 1n } : { min: 0n, max: count - 1n };
 }
 
 function rangeOfNumber(name: string): IntegerRange | undefined {

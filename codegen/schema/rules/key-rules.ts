@@ -1,10 +1,10 @@
 import { conditionOf } from "../../model/conditions.ts";
 import type { Length, TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
-import type { TypeDefinition } from "../document.ts";
+import type { AliasDefinition, TypeDefinition, VarintForm } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { headOf, inlinedStruct, tagFieldOf } from "./field-sequences.ts";
-import { type IntegerRange, integerRangeOf } from "./integer-range.ts";
+import { type IntegerRange, integerRangeOf, withinBytesMax } from "./integer-range.ts";
 import { integerOfLength, parseLength } from "./number-rules.ts";
 import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule-context.ts";
 import { isFlag, roles } from "./value-fields.ts";
@@ -17,6 +17,11 @@ export function checkKeys(context: RuleContext): void {
       if (field.definition.inline === true) checkInline(context, group, field);
       if (field.definition.value !== undefined) checkConstant(context, field);
       checkPairs(context, field);
+      checkTerminator(context, field);
+      const { type } = field.site;
+      const isOne = field.definition.by === undefined;
+      const number = type.kind === "length" && typeof type.length === "object" ? type.length.name : typeText(type);
+      checkVarintForm(context, field.pointer, field.definition, isOne ? number : "a field with cases");
     }
   }
   for (const [name, definition] of Object.entries(context.document.types)) checkType(context, name, definition);
@@ -122,7 +127,7 @@ function checkPairs(context: RuleContext, { name, pointer, definition, site, cas
   if (when !== undefined && site.optional) {
     report("when", `"${name}" has a flag of its own (?), and when says the same`, "leave one of them out");
   }
-  for (const one of cases) {
+  for (const one of definition.refusesOthers ? [site, ...cases] : cases) {
     if (!one.optional) continue;
     context.reportType("T001", one, one.type, "only a field can be optional, not a case of it", "leave the ? out");
   }
@@ -140,6 +145,35 @@ function checkPairs(context: RuleContext, { name, pointer, definition, site, cas
   }
 }
 
+/** P008. */
+function checkTerminator(context: RuleContext, { pointer, definition, site }: Field): void {
+  const { terminator, fill = 0, by } = definition;
+  if (terminator === undefined) return;
+  const isFixedString = site.type.kind === "string" && typeof site.type.length === "number" && by === undefined;
+  if (isFixedString && fill === 0) return;
+  const message = "terminator is for a field of the type string[n] that is filled with zeros";
+  context.reportKey("P008", `${pointer}/terminator`, message, "remove it");
+}
+
+/** P008. `type` is the text of the type that has the keys. */
+function checkVarintForm(
+  context: RuleContext,
+  pointer: string,
+  { overlong, bytesMax, longer }: VarintForm & Pick<AliasDefinition, "longer">,
+  type: string,
+): void {
+  const [, bits] = /^[vz](32|64)$/.exec(type) ?? [];
+  const hint = "write it beside type: v32; a length before a value can use such a named type, as in bytes<Size>";
+  if (overlong !== undefined && bits === undefined && longer === undefined)
+    context.reportKey("P008", `${pointer}/overlong`, `overlong is for a varint, not for ${type}`, hint);
+  if (bytesMax === undefined) return;
+  const most = Math.ceil(Number(bits) / 7);
+  if (bits === undefined)
+    context.reportKey("P008", `${pointer}/bytesMax`, `bytesMax is for v32, v64, z32 and z64, not for ${type}`, hint);
+  else if (bytesMax >= most)
+    context.reportValue("P008", `${pointer}/bytesMax`, `${type} has at most ${most} bytes anyway`, "remove it");
+}
+
 /** P008, for types. */
 function checkType(context: RuleContext, name: string, definition: TypeDefinition): void {
   const pointer = child("/types", name);
@@ -151,8 +185,9 @@ function checkType(context: RuleContext, name: string, definition: TypeDefinitio
     if (definition.unknown !== "keep" || definition.size !== undefined) return;
     const message = `nothing says how long a case is that ${name} does not know`;
     context.reportKey("P008", `${pointer}/unknown`, message, "add size: and the type of the length, or reject them");
-  } else if ("type" in definition && definition.longer !== undefined) {
-    checkLonger(context, pointer, definition.type, definition.longer);
+  } else if ("type" in definition) {
+    checkVarintForm(context, pointer, definition, definition.type);
+    if (definition.longer !== undefined) checkLonger(context, pointer, definition.type, definition.longer);
   }
 }
 
@@ -190,9 +225,10 @@ type NullType = Extract<TypeExpression, { readonly kind: "null" }>;
 
 /** T006: why a number cannot stand for null, and what to do. */
 function nullProblem(context: RuleContext, { number, content }: NullType): readonly [string, string] | undefined {
-  const base = context.baseOf(content)?.type;
+  const { type: base, constraints = [] } = context.baseOf(content) ?? {};
   if (base === undefined) return undefined;
-  const range = "length" in base ? prefixRange(context, base.length) : integerRangeOf(base);
+  const range =
+    "length" in base ? prefixRange(context, base.length) : withinBytesMax(integerRangeOf(base), constraints);
   const isInteger = base.kind === "primitive" || base.kind === "simple" || "length" in base;
   if (range === undefined || !isInteger || base.kind === "length") {
     const message = `${typeText(content)} has no number before it that could stand for null`;
@@ -213,6 +249,9 @@ function nullProblem(context: RuleContext, { number, content }: NullType): reado
 function prefixRange(context: RuleContext, length: Length): IntegerRange | undefined {
   const integer = integerOfLength(context, length);
   if (integer === undefined) return undefined;
-  const longer = typeof length === "object" ? context.baseOf({ kind: "named", name: length.name })?.longer : undefined;
-  return integerRangeOf({ kind: "simple", name: integer.name }, longer);
+  const named = typeof length === "object" ? context.baseOf({ kind: "named", name: length.name }) : undefined;
+  return withinBytesMax(
+    integerRangeOf({ kind: "simple", name: integer.name }, named?.longer),
+    named?.constraints ?? [],
+  );
 }

@@ -8,10 +8,13 @@ import { valueFields } from "./value-fields.ts";
 export function checkNames(context: RuleContext): void {
   checkTypeNames(context);
   for (const { pointer, names } of namespacesOf(context)) checkCase(context, pointer, names);
-  for (const group of context.groups) for (const { name, pointer } of group.fields) checkWord(context, name, pointer);
+  for (const group of context.groups) for (const { name, pointer } of group.fields) checkMember(context, name, pointer);
   for (const sequence of fieldSequences(context)) checkSequence(context, sequence);
   for (const family of Object.keys(context.document.messages)) {
-    checkWord(context, family, child("/messages", family));
+    const pointer = child("/messages", family);
+    if (reservedWords.has(family))
+      context.reportKey("N002", pointer, `"${family}" is a reserved word`, "take another name");
+    else checkMember(context, family, pointer);
   }
 }
 
@@ -118,16 +121,14 @@ function checkSequence(context: RuleContext, { owner, entries }: FieldSequence):
   }
 }
 
-function checkWord(context: RuleContext, name: string, pointer: string): void {
-  if (reservedWords.has(name)) {
-    context.reportKey("N002", pointer, `"${name}" is a reserved word`, "take another name");
-  } else if (objectMembers.has(name)) {
-    const message = `every object of JavaScript has a "${name}", or is treated in a special way when it has one`;
-    context.reportKey("N002", pointer, message, "take another name");
-  }
+/** A field can be called `class` or `default`: each language escapes its own reserved words. */
+function checkMember(context: RuleContext, name: string, pointer: string): void {
+  if (!objectMembers.has(name)) return;
+  const message = `every object of JavaScript has a "${name}", or is treated in a special way when it has one`;
+  context.reportKey("N002", pointer, message, "take another name");
 }
 
-/** Words that cannot be the name of a variable in TypeScript. Codecs keep each field in a variable of its name. */
+/** Words that cannot be the name of a variable in TypeScript. */
 export const reservedWords: ReadonlySet<string> = new Set(
   (
     "arguments async await break case catch class const continue debugger default delete do else enum eval export extends " +

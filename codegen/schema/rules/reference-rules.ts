@@ -1,4 +1,4 @@
-import { type Condition, conditionOf, plainsOf } from "../../model/conditions.ts";
+import { type Condition, caseFor, conditionOf, plainsOf } from "../../model/conditions.ts";
 import type { Plain } from "../../model/model.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
@@ -8,7 +8,7 @@ import { type FieldSequence, fieldSequences, type SequenceEntry, visitFieldLengt
 import { foreignTypeHint } from "./foreign-types.ts";
 import { integerRangeOf } from "./integer-range.ts";
 import { integerOf, integerOfLength, tooWide } from "./number-rules.ts";
-import type { RuleContext, TypeSite } from "./rule-context.ts";
+import type { Field, RuleContext, TypeSite } from "./rule-context.ts";
 import { isFlag } from "./value-fields.ts";
 
 /** P001 and P002: lengths, `when`, `by` and `check` refer to fields that can say what they need. */
@@ -108,6 +108,7 @@ class ReferenceRule {
     const earlier = this.#earlier(by, (message, hint) => this.#context.reportValue("P001", pointer, message, hint));
     if (earlier === undefined) return;
     this.#checkPresence(earlier, (message, hint) => this.#context.reportValue("P002", pointer, message, hint));
+    if (field.definition.refusesOthers && earlier.field.site.type.kind === "tag") this.#checkTags(field);
     const seen = new Set<Plain>();
     for (const key of Object.keys(cases ?? {})) {
       const at = child(`${field.pointer}/cases`, key);
@@ -118,6 +119,16 @@ class ReferenceRule {
         this.#context.reportKey("P002", at, `${show(twice)} has a case already`, "write each value once");
       }
       for (const value of is) seen.add(value);
+    }
+  }
+
+  /** Without a case for its tag, no frame of a message would be valid. */
+  #checkTags({ name, pointer, definition: { cases = {} } }: Field): void {
+    const { family = "", name: message } = this.#sequence.owner;
+    const tags = [this.#context.document.messages[family]?.[message]?.tag ?? []].flat();
+    for (const tag of tags.filter((one) => caseFor(cases, one) === undefined)) {
+      const problem = `"${name}" has no type for the tag ${show(tag)} of ${message}`;
+      this.#context.reportKey("P002", `${pointer}/cases`, problem, "add a case, or type: for all other tags");
     }
   }
 

@@ -15,6 +15,7 @@ import {
   type Lifetime,
   type SchemaDocument,
   type TypeDefinition,
+  type VarintForm,
 } from "../document.ts";
 import type { RuleId } from "../rules.ts";
 import { child, type SchemaSource } from "../schema-source.ts";
@@ -75,7 +76,7 @@ export interface ResolvedLifetime {
 export interface BaseType {
   /** A built-in type, or the name of an enum, union or struct. */
   readonly type: TypeExpression;
-  readonly constraints: readonly Constraints[];
+  readonly constraints: readonly (Constraints & VarintForm)[];
   /** The types of longer integers that its greatest numbers announce. */
   readonly longer?: readonly string[] | undefined;
 }
@@ -229,11 +230,14 @@ export class RuleContext {
     return Object.entries(fields).flatMap(([name, written]) => {
       const definition = fieldDefinition(written);
       const at = child(pointer, name);
-      const site = this.#readType(typeof written === "string" ? at : `${at}/type`, definition.type, family);
-      if (site === undefined) return [];
-      const cases = Object.entries(definition.cases ?? {}).flatMap(([is, type]) => {
-        return this.#readType(child(`${at}/cases`, is), type, family) ?? [];
+      const all = Object.entries(definition.cases ?? {}).map(([is, type]) => {
+        return this.#readType(child(`${at}/cases`, is), type, family);
       });
+      const site = definition.refusesOthers
+        ? all.shift()
+        : this.#readType(typeof written === "string" ? at : `${at}/type`, definition.type, family);
+      if (site === undefined) return [];
+      const cases = all.filter((one) => one !== undefined);
       return [{ name, pointer: at, definition, site, cases, lifetime: lifetimeWithin(definition, within) }];
     });
   }

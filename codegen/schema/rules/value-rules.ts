@@ -6,7 +6,7 @@ import type { Constraints, SchemaValue } from "../document.ts";
 import type { RuleId } from "../rules.ts";
 import { child } from "../schema-source.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
-import { type IntegerRange, integerRangeOf, lengthRangeOf, parseRange } from "./integer-range.ts";
+import { type IntegerRange, integerRangeOf, lengthRangeOf, parseRange, withinBytesMax } from "./integer-range.ts";
 import { type BaseType, type Field, type RuleContext, sitesOfField } from "./rule-context.ts";
 import { propertiesOf } from "./value-fields.ts";
 
@@ -103,7 +103,7 @@ function wrongKind(at: ValueSite, expected: string, value: SchemaValue, hint?: s
 }
 
 function primitiveProblems(at: ValueSite, value: SchemaValue): ValueProblem[] {
-  const range = integerRangeOf(at.base.type, at.base.longer);
+  const range = withinBytesMax(integerRangeOf(at.base.type, at.base.longer), at.base.constraints);
   if (range !== undefined) return integerProblems(at, range, value);
   const name = typeText(at.base.type);
   if (name === "bool" || name === "bit")

@@ -7,8 +7,10 @@ import { stepSearch } from "../../../model/step-search.ts";
  */
 export const hasByteConditions: (step: Step, version: VersionModel) => boolean = stepSearch((step) => {
   if (step.kind === "sequence") return step.parts.some(({ role }) => role?.kind === "length" && skipsSizes(role.scale));
+  if (step.kind === "choice" && step.by.kind === "part") return step.otherwise === undefined;
   if (step.kind === "choice") return step.size !== undefined && refusesSizes(step.size);
   if (step.kind === "list" && step.extent.kind === "stop") return true;
+  if (step.kind === "list" && step.item.kind === "scope" && step.item.extent.kind === "part") return true;
   return "extent" in step && refusesSizes(step.extent);
 });
 

@@ -84,13 +84,14 @@ export class DependentParts {
     return by.is === undefined || by.isNot === true ? `!(${is})` : is;
   }
 
-  #chosen({ by, cases }: ChoiceStep, values: string): string {
+  #chosen({ by, cases, otherwise }: ChoiceStep, values: string): string {
     const part = by.kind === "part" ? by.part : "";
     const earlier = this.#parts.find(({ name }) => name === part);
     const choices = cases.map(({ is }, index) => {
       return `${this.#isAmong(earlier?.step, this.#valueOf(part), is)} ? ${values}[${index}] : `;
     });
-    return `(${choices.join("")}${values}[${cases.length}])`;
+    // Without a type for other numbers, the encoder refuses them and the message is drawn again.
+    return `(${choices.join("")}${values}[${otherwise === undefined ? 0 : cases.length}])`;
   }
 
   /** Lists with the same count get the length of the shortest. */

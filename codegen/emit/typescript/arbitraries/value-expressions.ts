@@ -1,5 +1,5 @@
 import { type AcceptedValues, acceptedValues } from "../../../model/accepted-values.ts";
-import { baseOf, numberRange, typeNamed } from "../../../model/measure.ts";
+import { baseOf, endsAtZero, numberRange, typeNamed } from "../../../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -138,8 +138,10 @@ function bytesExpression(base: BytesStep, accepted: AcceptedValues, context: Val
 }
 
 /** A text cannot have the byte behind it at its end, or anywhere if this byte ends it. */
-function textFilter({ extent, fill }: BytesStep): string {
+function textFilter(step: BytesStep): string {
+  const { extent, fill } = step;
   const character = (byte: number) => JSON.stringify(String.fromCharCode(byte));
+  if (endsAtZero(step)) return `.filter((text) => !text.includes(${character(0)}))`;
   if (extent.kind === "stop") return `.filter((text) => !text.includes(${character(extent.byte)}))`;
   return fill === undefined ? "" : `.filter((text) => !text.endsWith(${character(fill)}))`;
 }
