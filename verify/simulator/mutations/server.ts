@@ -19,7 +19,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "ambiguous-means-refused",
-    seed: 26,
+    seed: 41,
     doc: "a client is told that a command is not in the log although this is uncertain",
     file: "server/session-requests.ts",
     original: ' || failure.type === "ambiguous") return;',
@@ -27,7 +27,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-off",
-    seed: 10,
+    seed: 72,
     doc: "a query is answered at once, from the entries that this member has applied",
     file: "server/session-requests.ts",
     original: 'this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt });',
@@ -35,7 +35,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-shared-in-flight",
-    seed: 10,
+    seed: 290,
     doc: "a query uses a read barrier that began before the query arrived",
     file: "server/pending-reads.ts",
     original: "    this.#waiting.push(read);\n",
@@ -44,7 +44,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "denied-without-barrier",
-    seed: 97,
+    seed: 162,
     doc: "a member denies an unknown session without checking that it still leads",
     file: "server/server-handshakes.ts",
     original: '      this.#reads.add({ type: "continue", recipient, sessionId, nonce });',
@@ -61,7 +61,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "continued-while-ending",
-    seed: 196,
+    seed: 139,
     doc: "a session is continued although its end is already proposed",
     file: "server/server-handshakes.ts",
     original: "    } else if (session.ending) {",
@@ -97,7 +97,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "end-in-doubt-forgotten",
-    seed: 97,
+    seed: 436,
     doc: "a session is continued although an earlier proposal of its end may still enter the log",
     file: "server/server-endpoint.ts",
     original: 'else if (failure.type === "ambiguous") this.#live.doubt(session, record, this.#now);',
@@ -150,6 +150,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "rates-begin-anew-with-a-connection",
+    seed: 64,
     doc: "a client's use of its rate is forgotten with its last connection",
     file: "server/client-accounts.ts",
     original: "if (guest.account.connections === 0) this.#rest(guest.account, now);",
@@ -173,6 +174,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "standstill-unnoticed",
+    seed: 62,
     doc: "after a pause, a leader counts the time of the pause against leases",
     file: "server/standstill-watch.ts",
     original: "return isHarmful(unheardMs, this.#leaseMs) ? unheardMs : 0;",
@@ -180,7 +182,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "backlog-unnoticed",
-    seed: 68,
+    seed: 177,
     doc: "a leader ends sessions whose messages have arrived but are not processed yet",
     file: "server/server-endpoint.ts",
     original: "this.#live.looked(event.isBehind ?? false, this.#now);",
