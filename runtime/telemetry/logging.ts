@@ -296,7 +296,7 @@ const serverLines: Lines<ServerReport> = {
   },
 };
 
-const clientLines: Lines<ClientStatus | { readonly type: "sessionRenewing" }> = {
+const clientLines: Lines<ClientStatus> = {
   connecting: {
     level: "debug",
     message: "the client asks a member for a session",
