@@ -82,6 +82,15 @@ test("init says what it has written, and what comes next", () => {
   ]);
 });
 
+test("its copy of hawser has the files of the package, and no script that npm would run", () => {
+  const [{ files }] = JSON.parse(npm(clone, "pack", "--dry-run", "--ignore-scripts", "--json").stdout);
+  const installed = join(service, "node_modules/hawser");
+  const expected = files.map(({ path }: { readonly path: string }) => join(installed, path));
+  const entries = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  expect(entries.map((entry) => join(entry.parentPath, entry.name)).sort()).toEqual(expected.sort());
+  expect(JSON.parse(readFileSync(join(installed, "package.json"), "utf8"))).not.toHaveProperty("scripts");
+});
+
 test("its server runs, its client is served, and SIGTERM ends it in good order", async () => {
   const server = spawn("npm", ["start"], { cwd: service, env: environment, stdio: ["ignore", "pipe", "ignore"] });
   const ended = once(server, "exit");
