@@ -1,10 +1,11 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
+import { testExampleClient } from "./example-clients/cases.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
 
 /** Tests the Go client with a real server. */
@@ -59,4 +60,21 @@ test("a client in Go says in a line that nobody is there", async ({ skip }) => {
   });
   expect(stderr).toMatch(/refused\nexit status 1\n$/);
   expect(status).toBe(1);
+});
+
+describe("a client in Go", () => {
+  testExampleClient(({ skip }, args) => {
+    if (missing) skip("there is no go");
+    const [program, overlay] = [join(folder, "cases"), join(folder, "overlay.json")];
+    if (!existsSync(program)) {
+      const main = join(import.meta.dirname, "example-clients/client.go");
+      writeFileSync(overlay, JSON.stringify({ Replace: { [join(example, "main.go")]: main } }));
+      const build = spawnSync("go", ["build", "-overlay", overlay, "-o", program, "."], {
+        cwd: example,
+        encoding: "utf8",
+      });
+      expect(build.stderr).toBe("");
+    }
+    return spawn(program, args);
+  }, "connects again");
 });

@@ -7,6 +7,7 @@ import { startServer, typed } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterAll, describe, expect, type TestContext, test } from "vitest";
 import { KeyValueStore, storeCodec } from "../examples/key-value/state-machine.ts";
+import { testExampleClient } from "./example-clients/cases.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
 
 /** Tests the Python client with real servers. */
@@ -58,6 +59,12 @@ describe("python3", () => {
     expect(output).toMatch(/^.*refused\n$/i);
     expect(code).toBe(1);
   });
+
+  testExampleClient(({ skip }, args) => {
+    if (missing) skip("there is no python3");
+    const env = { ...process.env, PYTHONDONTWRITEBYTECODE: "1", PYTHONPATH: example };
+    return spawn("python3", [join(import.meta.dirname, "example-clients/client.py"), ...args], { env });
+  }, "ends");
 
   async function run(
     skip: TestContext["skip"],

@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"fmt"
 	"os"
+	"time"
 
 	"example.com/hawser-client/generated/kv"
 )
@@ -55,7 +56,12 @@ func greet(session *Session, news <-chan string, greeting string) error {
 	if err := submit(session, &kv.Set{Key: "greeting", Value: greeting}); err != nil {
 		return err
 	}
-	fmt.Printf("the server says: %s\n", <-news)
+	select {
+	case text := <-news:
+		fmt.Printf("the server says: %s\n", text)
+	case <-time.After(CallTimeout):
+		return ErrTimeout
+	}
 	query, err := kv.AppendQueryMessage(nil, &kv.Get{Key: "greeting"})
 	if err != nil {
 		return err

@@ -14,21 +14,29 @@ import (
 )
 
 // Session outlives its connection: when the server comes back, the session goes on, and requests without an answer are sent again.
+// Any number of goroutines may use it.
 type Session struct {
 	ID string
 
 	address string
-	handle  func(payload []byte)
+	slots   chan struct{} // has an item for each call that waits
+	done    chan struct{} // is closed when the session has ended
 
 	mutex     sync.Mutex
 	socket    *socket // nil while there is no connection
 	version   zraft.ProtocolVersion
-	requests  map[int64]*call
-	queries   map[string]*call
-	lastID    int64
-	lastWork  int64
 	keepAlive time.Duration
 	ended     error
+
+	requests      map[int64]*call
+	queries       map[string]*call
+	lastRequestID int64
+	lastQueryID   int64
+
+	inbox       [][]byte   // server requests that wait for the handler
+	hasNews     *sync.Cond // wakes the handler's goroutine
+	lastArrived int64
+	lastHandled int64
 }
 
 // call waits for an answer.
@@ -40,6 +48,8 @@ type call struct {
 type answer struct {
 	result []byte
 	err    error
+	// Not zero if the server has not taken the call, which may be sent again after this time.
+	retryAfter time.Duration
 }
 
 // rejected is the error for a session that the server does not create or continue.
@@ -47,19 +57,45 @@ type rejected struct{ reason zraft.RejectionReason }
 
 func (r rejected) Error() string { return "the server refuses the session: " + r.reason.String() }
 
-const retryDelay = 200 * time.Millisecond
+// ErrTimeout is the error of a call without an answer after CallTimeout. A command may have been applied or not.
+var ErrTimeout = errors.New("the server has not answered in time")
+
+// CallTimeout is how long Submit and Query wait, over any number of connections.
+var CallTimeout = 20 * time.Second
+
+const (
+	retryDelay  = 200 * time.Millisecond
+	resendDelay = 5 * time.Second
+	// The server ends a session whose request ids run 65,536 ahead of the oldest one without an answer.
+	callsMax = 1000
+)
 
 // Open creates a session. handle gets the server's requests, each once and in their order.
 func Open(address string, handle func(payload []byte)) (*Session, error) {
-	s := &Session{address: address, handle: handle, requests: map[int64]*call{}, queries: map[string]*call{}}
+	return OpenWorker(address, nil, func(_ *Session, payload []byte) { handle(payload) })
+}
+
+// OpenWorker creates a session that gets work for its capabilities. handle runs on a goroutine of its own, so it may take
+// long, and may call the session. A request is acknowledged when handle returns.
+func OpenWorker(address string, capabilities map[string]string, handle func(*Session, []byte)) (*Session, error) {
+	s := &Session{
+		address:  address,
+		slots:    make(chan struct{}, callsMax),
+		done:     make(chan struct{}),
+		requests: map[int64]*call{},
+		queries:  map[string]*call{},
+	}
+	s.hasNews = sync.NewCond(&s.mutex)
 	nonce := rand.Int64N(1<<62) + 1
-	// The capabilities say that the client speaks both versions of the protocol.
-	capabilities := map[string]string{"zraft-versions": "1..2"}
-	if err := s.connect(&zraft.CreateSession{Capabilities: capabilities, Nonce: nonce}, nonce); err != nil {
+	// This capability says that the client speaks both versions of the protocol.
+	announced := map[string]string{"zraft-versions": "1..2"}
+	maps.Copy(announced, capabilities)
+	if err := s.connect(&zraft.CreateSession{Capabilities: announced, Nonce: nonce}, nonce); err != nil {
 		return nil, err
 	}
 	go s.run()
 	go s.stayAlive()
+	go s.work(handle)
 	return s, nil
 }
 
@@ -70,25 +106,36 @@ func (s *Session) Version() zraft.ProtocolVersion {
 	return s.version
 }
 
+// Done is closed when the session has ended. Err then says why.
+func (s *Session) Done() <-chan struct{} { return s.done }
+
+// Err is nil until the session has ended.
+func (s *Session) Err() error {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.ended
+}
+
 // Submit has a command applied once, even if the connection ends before the answer comes.
 func (s *Session) Submit(payload []byte) ([]byte, error) {
-	s.mutex.Lock()
-	s.lastID++
-	id := s.lastID
-	request := &zraft.ClientRequest{RequestID: id, Payload: payload, CreatedAt: time.Now().UnixMilli()}
-	waiting := &call{request, make(chan answer, 1)}
-	s.requests[id] = waiting
-	return s.wait(waiting)
+	return s.call(func(waiting *call) func() {
+		s.lastRequestID++
+		id := s.lastRequestID
+		waiting.message = &zraft.ClientRequest{RequestID: id, Payload: payload, CreatedAt: time.Now().UnixMilli()}
+		s.requests[id] = waiting
+		return func() { delete(s.requests, id) }
+	})
 }
 
 // Query reads without changing anything.
 func (s *Session) Query(payload []byte) ([]byte, error) {
-	s.mutex.Lock()
-	s.lastID++
-	id := strconv.FormatInt(s.lastID, 10)
-	waiting := &call{&zraft.Query{CorrelationID: id, Payload: payload, CreatedAt: time.Now().UnixMilli()}, make(chan answer, 1)}
-	s.queries[id] = waiting
-	return s.wait(waiting)
+	return s.call(func(waiting *call) func() {
+		s.lastQueryID++
+		id := strconv.FormatInt(s.lastQueryID, 10)
+		waiting.message = &zraft.Query{CorrelationID: id, Payload: payload, CreatedAt: time.Now().UnixMilli()}
+		s.queries[id] = waiting
+		return func() { delete(s.queries, id) }
+	})
 }
 
 // Close ends the session for good.
@@ -99,61 +146,78 @@ func (s *Session) Close() {
 	s.end(errors.New("the session is closed"))
 }
 
-// wait sends a call, lets the mutex go, and waits for the answer.
-func (s *Session) wait(waiting *call) ([]byte, error) {
-	if s.ended != nil {
-		s.mutex.Unlock()
-		return nil, s.ended
+// call sends a request until it is answered. register gives the call its message and its place, and returns a function that
+// takes it away again. Both run with the mutex.
+func (s *Session) call(register func(*call) (forget func())) ([]byte, error) {
+	timeout := time.After(CallTimeout)
+	select {
+	case s.slots <- struct{}{}:
+		defer func() { <-s.slots }()
+	case <-timeout:
+		return nil, ErrTimeout
 	}
-	s.send(waiting.message)
+	waiting := &call{answer: make(chan answer, 1)}
+	s.mutex.Lock()
+	forget := register(waiting)
+	err := s.send(waiting.message)
 	s.mutex.Unlock()
-	found := <-waiting.answer
-	return found.result, found.err
+	defer s.locked(forget)
+	resend := time.NewTimer(resendDelay)
+	for err == nil {
+		select {
+		case found := <-waiting.answer:
+			if found.retryAfter == 0 {
+				return found.result, found.err
+			}
+			resend.Reset(found.retryAfter)
+		case <-resend.C:
+			s.locked(func() { err = s.send(waiting.message) })
+			resend.Reset(resendDelay)
+		case <-timeout:
+			err = ErrTimeout
+		case <-s.done:
+			err = s.Err()
+		}
+	}
+	return nil, err
 }
 
-// send needs the mutex. Without a connection nothing is sent: the next one gets every request that has no answer.
-func (s *Session) send(message zraft.ClientMessage) {
-	if s.socket == nil {
-		return
-	}
+func (s *Session) locked(action func()) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	action()
+}
+
+// send needs the mutex. Without a connection nothing is sent: the next one gets every request that has no answer. The error
+// is that of a message that can never be sent.
+func (s *Session) send(message zraft.ClientMessage) error {
 	if request, ok := message.(*zraft.ClientRequest); ok {
 		request.LowestPendingRequestID = slices.Min(slices.Collect(maps.Keys(s.requests)))
 	}
 	frame, err := zraft.AppendClientMessage(nil, message, s.version)
-	if err == nil {
-		err = s.socket.send(frame)
-	}
-	if err != nil {
+	if err == nil && s.socket != nil && s.socket.send(frame) != nil {
 		s.socket.close()
 	}
+	return err
 }
 
 // run reads messages, and continues the session on a new connection when one ends.
 func (s *Session) run() {
-	for {
+	for s.Err() == nil {
 		s.receive()
-		s.mutex.Lock()
+		// Closing comes first, because it frees a sender that has the mutex and waits for a silent server.
 		s.socket.close()
-		s.socket = nil
-		ended := s.ended
-		s.mutex.Unlock()
-		for ended == nil {
+		s.locked(func() { s.socket = nil })
+		for s.Err() == nil {
 			time.Sleep(retryDelay)
 			nonce := rand.Int64N(1<<62) + 1
 			err := s.connect(&zraft.ContinueSession{SessionID: s.ID, Nonce: nonce}, nonce)
 			if err == nil {
 				break
 			}
-			s.mutex.Lock()
-			var refusal rejected
-			if errors.As(err, &refusal) && refusal.reason == zraft.RejectionReasonSessionExpired {
-				s.end(err)
+			if err == (rejected{zraft.RejectionReasonSessionExpired}) || err == (rejected{zraft.RejectionReasonUnauthorized}) {
+				s.locked(func() { s.end(err) })
 			}
-			ended = s.ended
-			s.mutex.Unlock()
-		}
-		if ended != nil {
-			return
 		}
 	}
 }
@@ -206,9 +270,10 @@ func (s *Session) begin(socket *socket, version zraft.ProtocolVersion, timeout z
 		socket.close()
 		return
 	}
-	s.keepAlive = 3 * time.Second
+	// The answers to keep-alives also show that the server is there.
+	s.keepAlive = silenceMax / 3
 	if timeout > 0 {
-		s.keepAlive = time.Duration(timeout) * time.Millisecond / 3
+		s.keepAlive = min(s.keepAlive, time.Duration(timeout)*time.Millisecond/3)
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.requests)) {
 		s.send(s.requests[id].message)
@@ -231,6 +296,26 @@ func (s *Session) stayAlive() {
 	}
 }
 
+// work hands the server's requests to the handler. It hands over none once the session has ended, because the server then gives
+// the work to another session.
+func (s *Session) work(handle func(*Session, []byte)) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	for s.ended == nil {
+		if len(s.inbox) == 0 {
+			s.hasNews.Wait()
+			continue
+		}
+		payload := s.inbox[0]
+		s.inbox = s.inbox[1:]
+		s.mutex.Unlock()
+		handle(s, payload)
+		s.mutex.Lock()
+		s.lastHandled++
+		s.send(&zraft.ServerRequestAck{RequestID: s.lastHandled})
+	}
+}
+
 // receive takes messages until the connection ends.
 func (s *Session) receive() {
 	for {
@@ -242,73 +327,72 @@ func (s *Session) receive() {
 		if err != nil {
 			return
 		}
-		if batch, ok := message.(*zraft.ServerBatch); ok {
-			for _, item := range batch.Items {
-				s.take(item)
-			}
-		} else {
-			s.take(message)
-		}
+		s.locked(func() { s.take(message) })
 	}
 }
 
+// take needs the mutex.
 func (s *Session) take(message zraft.ServerMessage) {
 	switch message := message.(type) {
+	case *zraft.ServerBatch:
+		for _, item := range message.Items {
+			s.take(item)
+		}
 	case *zraft.ClientResponse:
-		s.answer(s.requestCall(message.RequestID), answer{result: message.Result})
+		s.requests[message.RequestID].give(answer{result: message.Result})
 	case *zraft.RequestError:
-		s.answer(s.requestCall(message.RequestID), answer{err: fmt.Errorf("the command is refused: %+v", message.Reason)})
+		s.requests[message.RequestID].give(refusal("command", message.Reason))
 	case *zraft.QueryResponse:
-		s.answer(s.queryCall(message.CorrelationID), answer{result: message.Result})
+		s.queries[message.CorrelationID].give(answer{result: message.Result})
 	case *zraft.QueryError:
-		s.answer(s.queryCall(message.CorrelationID), answer{err: fmt.Errorf("the query is refused: %+v", message.Reason)})
+		s.queries[message.CorrelationID].give(refusal("query", message.Reason))
 	case *zraft.ServerRequest:
 		// The server repeats a request until it is acknowledged.
-		if message.RequestID == s.lastWork+1 {
-			s.lastWork++
-			s.handle(message.Payload)
+		if message.RequestID == s.lastArrived+1 {
+			s.lastArrived++
+			s.inbox = append(s.inbox, message.Payload)
+			s.hasNews.Signal()
+		} else if message.RequestID <= s.lastHandled {
+			s.send(&zraft.ServerRequestAck{RequestID: s.lastHandled})
 		}
-		s.mutex.Lock()
-		s.send(&zraft.ServerRequestAck{RequestID: s.lastWork})
-		s.mutex.Unlock()
+	case *zraft.SessionClosed:
+		// The next connection finds out whether the session goes on.
+		s.socket.close()
 	}
 }
 
-func (s *Session) requestCall(id int64) *call {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	waiting := s.requests[id]
-	delete(s.requests, id)
-	return waiting
-}
-
-func (s *Session) queryCall(id string) *call {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	waiting := s.queries[id]
-	delete(s.queries, id)
-	return waiting
-}
-
-func (s *Session) answer(waiting *call, given answer) {
-	// A request that was sent twice can have two answers.
-	if waiting != nil {
-		waiting.answer <- given
+// refusal turns the reason of a RequestError or QueryError into an answer.
+func refusal(what string, reason any) answer {
+	switch reason := reason.(type) {
+	case *zraft.RequestFailureOverloaded:
+		return answer{retryAfter: max(retryDelay, time.Duration(reason.RetryAfter)*time.Millisecond)}
+	case *zraft.QueryFailureOverloaded:
+		return answer{retryAfter: max(retryDelay, time.Duration(reason.RetryAfter)*time.Millisecond)}
 	}
+	return answer{err: fmt.Errorf("the %s is refused: %T%+v", what, reason, reason)}
+}
+
+// give never waits. A request that was sent twice can have two answers, and its caller may have given up.
+func (c *call) give(given answer) {
+	if c == nil {
+		return
+	}
+	select {
+	case <-c.answer:
+	default:
+	}
+	c.answer <- given
 }
 
 // end needs the mutex. Calls that still wait get the error.
 func (s *Session) end(err error) {
+	if s.ended != nil {
+		return
+	}
 	s.ended = err
+	close(s.done)
+	s.hasNews.Signal()
 	if s.socket != nil {
 		s.socket.close()
 	}
-	for _, waiting := range s.requests {
-		waiting.answer <- answer{err: err}
-	}
-	for _, waiting := range s.queries {
-		waiting.answer <- answer{err: err}
-	}
-	clear(s.requests)
-	clear(s.queries)
 }

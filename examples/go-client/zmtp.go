@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,21 +29,32 @@ const (
 	isCommand = 4
 )
 
-const (
-	handshakeTimeout = 5 * time.Second
-	frameSizeMax     = 64 << 20
-)
+const frameSizeMax = 64 << 20
+
+// silenceMax ends a connection on which nothing arrives, because a machine that has lost its power closes nothing.
+var silenceMax = 10 * time.Second
+
+// impatientReader fails after silenceMax without a byte.
+type impatientReader struct{ net.Conn }
+
+func (r impatientReader) Read(bytes []byte) (int, error) {
+	if err := r.SetReadDeadline(time.Now().Add(silenceMax)); err != nil {
+		return 0, err
+	}
+	return r.Conn.Read(bytes)
+}
 
 // dial connects to a SERVER socket.
 func dial(address string) (*socket, error) {
-	connection, err := net.DialTimeout("tcp", address, handshakeTimeout)
+	connection, err := net.DialTimeout("tcp", address, silenceMax)
 	if err != nil {
 		return nil, err
 	}
-	s := &socket{connection: connection, reader: bufio.NewReader(connection)}
-	// A program that accepts connections but does not speak ZMTP must not hold us up.
-	err = errors.Join(connection.SetDeadline(time.Now().Add(handshakeTimeout)), s.greet(), s.handshake())
-	if err = errors.Join(err, connection.SetDeadline(time.Time{})); err != nil {
+	s := &socket{connection: connection, reader: bufio.NewReader(impatientReader{connection})}
+	if err = s.greet(); err == nil {
+		err = s.handshake()
+	}
+	if err != nil {
 		connection.Close()
 		return nil, err
 	}
@@ -149,8 +161,14 @@ func (s *socket) write(flags byte, body []byte) error {
 	}
 	s.writing.Lock()
 	defer s.writing.Unlock()
-	_, err := s.connection.Write(append(head, body...))
-	return err
+	// A server that reads nothing must not hold up the sender for ever. Each piece that goes out is a sign of life.
+	for piece := range slices.Chunk(append(head, body...), 64<<10) {
+		s.connection.SetWriteDeadline(time.Now().Add(silenceMax))
+		if _, err := s.connection.Write(piece); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *socket) read() (flags byte, body []byte, err error) {

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import selectors
 import socket
 import struct
+import time
 
 
 class ZmtpError(Exception):
@@ -16,8 +18,11 @@ class ZmtpClient:
     MORE, LONG, COMMAND = 1, 2, 4
 
     def __init__(self, host: str, port: int, timeout_seconds: float = 10) -> None:
+        self.timeout_seconds = timeout_seconds
         self._socket = socket.create_connection((host, port), timeout_seconds)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self._selector = selectors.DefaultSelector()
+        self._selector.register(self._socket, selectors.EVENT_READ)
         self._greet()
         self._handshake()
 
@@ -26,7 +31,15 @@ class ZmtpClient:
 
     def receive(self) -> bytes:
         """The next message. Answers heartbeats on the way."""
-        while True:
+        message = self.poll(self.timeout_seconds)
+        if message is None:
+            raise ZmtpError(f"the other side has sent no message for {self.timeout_seconds} s")
+        return message
+
+    def poll(self, seconds: float) -> bytes | None:
+        """The same, but None if no message begins within this time."""
+        deadline = time.monotonic() + seconds
+        while self._selector.select(deadline - time.monotonic()):
             flags, body = self._read()
             if not flags & self.COMMAND:
                 return body
@@ -36,8 +49,10 @@ class ZmtpClient:
                 self._write(self.COMMAND, b"\x04PONG" + data[2:])
             elif name == b"ERROR":
                 raise ZmtpError(f"the server refuses us: {data[1:].decode('utf-8', 'replace')}")
+        return None
 
     def close(self) -> None:
+        self._selector.close()
         self._socket.close()
 
     def _greet(self) -> None:

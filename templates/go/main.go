@@ -41,7 +41,7 @@ func run(item, count string) error {
 	if err != nil {
 		return err
 	}
-	// A service that sends requests to its clients needs a function here that takes them.
+	// A service that sends requests to its clients needs a function here that takes them. A worker uses OpenWorker.
 	session, err := Open(address, func([]byte) {})
 	if err != nil {
 		return err

@@ -1,0 +1,120 @@
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { once } from "node:events";
+import { connect } from "hawser/client";
+import { type ConsensusEngine, startServer, UnavailableError } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { expect, onTestFinished, type TestContext, test } from "vitest";
+import { limits } from "../../runtime/limits.ts";
+import { TcpProxy } from "../support/proxy.ts";
+import { slowed } from "../support/slowed-engine.ts";
+
+/**
+ * Starts a program of this folder with the arguments HOST:PORT TASK NUMBER. It prints "ready" when it has a session, and
+ * an error before it ends with 1. Every time limit that the task does not name is an hour.
+ *
+ * - `count`: submits NUMBER commands.
+ * - `wait`: submits one command, with a time limit of NUMBER ms.
+ * - `work`: answers each piece of work with a command.
+ * - `idle`: waits for work, and bears a silence of NUMBER ms.
+ */
+export type StartClient = (context: TestContext, args: readonly string[]) => ChildProcessWithoutNullStreams;
+
+/** What the example clients in all languages must do. `afterSilence`: what this one does when its server is silent. */
+export function testExampleClient(start: StartClient, afterSilence: "ends" | "connects again"): void {
+  function run(context: TestContext, port: number, task: string, number = 0) {
+    const child = start(context, [`127.0.0.1:${port}`, task, `${number}`]);
+    onTestFinished(() => void child.kill());
+    let output = "";
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output += text));
+    return {
+      ready: () => expect.poll(() => output).toContain("ready\n"),
+      ended: once(child, "close").then(([code]) => `${output}exit ${code}`),
+    };
+  }
+
+  test("submits more commands than the server's window of request ids has", async (context) => {
+    const { requestWindow } = limits;
+    Object.assign(limits, { requestWindow: 2_048 });
+    onTestFinished(() => void Object.assign(limits, { requestWindow }));
+    const { port, commands } = await serve();
+    expect(await run(context, port, "count", 3_000).ended).toBe("ready\nexit 0");
+    expect(commands.length).toBe(3_000);
+  });
+
+  test("is a worker, which submits while it handles a server request", async (context) => {
+    const { server, port, commands } = await serve();
+    await using customer = await connect({ members: { a: server.address } });
+    const pieces = Array.from({ length: 40 }, (_, number) => `piece ${number + 1}`);
+    await Promise.all(pieces.map((piece) => customer.submit(Buffer.from(piece))));
+    run(context, port, "work");
+    await expect.poll(() => commands.slice(40)).toEqual(pieces.map((_, number) => `done ${number + 1}`));
+    await expect
+      .poll(() => server.sessions().map(({ serverRequestsPending }) => serverRequestsPending))
+      .toEqual([0, 0]);
+  });
+
+  test("sends a command again that the server could not take", async (context) => {
+    let proposals = 0;
+    const { port, commands } = await serve(async () => {
+      if (++proposals === 2) throw new UnavailableError("the disk is full");
+    });
+    expect(await run(context, port, "count", 3).ended).toBe("ready\nexit 0");
+    expect(commands.length).toBe(3);
+  });
+
+  test("gives up a call that gets no answer", async (context) => {
+    let release = () => {};
+    const stall = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    let proposals = 0;
+    const { port } = await serve(async () => (++proposals === 2 ? stall : undefined));
+    expect(await run(context, port, "wait", 2_000).ended).toMatch(/^ready\nthe server has not answered .*\nexit 1$/);
+    release();
+  });
+
+  test(`${afterSilence} when its server falls silent`, async (context) => {
+    await using link = await TcpProxy.start((await serve()).port);
+    const client = run(context, link.port, "idle", 2_000);
+    await client.ready();
+    link.set("blackhole");
+    if (afterSilence === "ends") expect(await client.ended).toMatch(/^ready\nthe server has been silent .*\nexit 1$/);
+    else await expect.poll(() => link.connections).toBeGreaterThan(1);
+  });
+
+  test("ends when the server goes away, and the next one does not know the session", async (context) => {
+    const first = await serve();
+    await using link = await TcpProxy.start(first.port);
+    const client = run(context, link.port, "work");
+    await client.ready();
+    link.lead((await serve()).port);
+    await first.server.stop();
+    expect(await client.ended).toMatch(/^ready\n.+\nexit 1$/);
+  });
+}
+
+/** A service that notes its commands. "piece" adds work, and "done ID" completes it. */
+async function serve(beforeProposal: () => Promise<void> = async () => {}) {
+  const commands: string[] = [];
+  const engine: ConsensusEngine = slowed(memoryEngine(), beforeProposal);
+  const server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine,
+    onReport: () => {},
+    stateMachine: {
+      apply(command, { work }) {
+        const text = Buffer.from(command).toString();
+        commands.push(text);
+        if (text.startsWith("piece")) work.add("work", (id) => Buffer.from(`${id}`));
+        if (text.startsWith("done")) work.complete(Number(text.slice(5)));
+        return command;
+      },
+      query: (query) => query,
+      *snapshot() {},
+      async restore() {},
+    },
+  });
+  onTestFinished(() => server.stop());
+  return { server, port: Number(new URL(server.address).port), commands };
+}
