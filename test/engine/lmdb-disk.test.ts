@@ -2,8 +2,10 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, rmSync, statfsSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
+import { connect } from "../../runtime/client/index.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
+import { type ServerReport, startServer } from "../../runtime/server/index.ts";
 import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
 import { copyOf, makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
@@ -105,6 +107,64 @@ describe("a disk that is full", () => {
     const error = await rejectionOf(lmdbEngine({ directory: join(directory, "data") }).start(new Recorder()));
     expect(error).toMatchObject({ code: "ERR_DATA_DIRECTORY_UNUSABLE" });
     expect(error.message).toContain("ENOSPC; the disk is full: free some space");
+  });
+});
+
+describe("a server whose log would fill the disk takes snapshots that are not due", () => {
+  /** The state is the number of commands, and `stateBytes` of ballast. */
+  async function serve(directory: string, stateBytes: number, engine = lmdbEngine({ directory })) {
+    let count = 0;
+    const reports: ServerReport[] = [];
+    const server = await startServer({
+      memberId: "a",
+      address: "tcp://127.0.0.1:0",
+      engine,
+      snapshotBytes: 2 ** 30,
+      onReport: (report) => reports.push(report),
+      stateMachine: {
+        apply: () => bytes(`${++count}`),
+        query: () => bytes(`${count}`),
+        *snapshot() {
+          yield bytes(`${count}`);
+          for (let done = 0; done < stateBytes; done += 500_000) yield new Uint8Array(500_000);
+        },
+        async restore(chunks) {
+          for await (const chunk of chunks) if (chunk.length < 10) count = Number(Buffer.from(chunk).toString());
+        },
+      },
+    });
+    const client = await connect({ members: { a: server.address } });
+    onTestFinished(() => client.disconnect().finally(() => server.stop()));
+    return { server, client, reports };
+  }
+
+  test.for([0, 18_000_000])("in time for a state of %i bytes", async (stateBytes, context) => {
+    const directory = await makeSmallDisk(context, "size=70m");
+    const { client, reports } = await serve(directory, stateBytes);
+    for (let count = 1; count <= 200; count++) {
+      expect(Buffer.from(await client.submit(new Uint8Array(500_000))).toString()).toBe(`${count}`);
+    }
+    expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
+  });
+
+  test("also if the disk is full when it starts", async (context) => {
+    const directory = await makeSmallDisk(context);
+    // This server takes no snapshot at all, like one that is killed before it can.
+    const engine = lmdbEngine({ directory });
+    engine.saveSnapshot = () => Promise.reject(new Error("no snapshot"));
+    const first = await serve(directory, 0, engine);
+    let count = 0;
+    const filling = (async () => {
+      for (; ; count++) await first.client.submit(new Uint8Array(500_000));
+    })().catch(() => {});
+    await expect.poll(() => first.reports.map(({ type }) => type)).toContain("commitFailed");
+    await first.client.disconnect();
+    await filling;
+    await first.server.stop();
+    const { client } = await serve(directory, 0);
+    for (let more = 1; more <= 40; more++) {
+      expect(Buffer.from(await client.submit(new Uint8Array(500_000))).toString()).toBe(`${count + more}`);
+    }
   });
 });
 
