@@ -25,7 +25,9 @@ export type LmdbPackage = typeof import("lmdb");
 /** Loads the package `lmdb`. Throws `InvalidArgumentError` if it is not installed. */
 export async function loadLmdb(directory: string): Promise<LmdbPackage> {
   try {
-    return await import("lmdb");
+    // The package has native code and must stay in node_modules. Bundlers do not follow a name in a variable.
+    const name = "lmdb";
+    return await import(/* webpackIgnore: true */ /* @vite-ignore */ name);
   } catch (cause) {
     // Loaders hide a lack of descriptors behind errors such as "no native build was found".
     assertDescriptors(directory, descriptorsOfLoading);
