@@ -8,7 +8,7 @@ import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
 import { type ServerReport, startServer } from "../../runtime/server/index.ts";
 import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
-import { copyOf, makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
+import { copyOf, makeDirectory, startEngine, useLimits, writeAheadFilesOf } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 // Tests full disks.
@@ -47,6 +47,39 @@ describe("a disk that is full", () => {
     expect((await startEngine(directory)).application.payloads.map(nameOf)).toEqual(["state", "more"]);
   });
 
+  test("has room to take the write-ahead files, even if each entry needs twice its length in the store", async (context) => {
+    useLimits({
+      aheadFileBytes: limits.aheadFileBytes / 8,
+      diskReserveBytes: limits.diskReserveBytes / 8,
+      transferBytesMax: 32_768,
+    });
+    const { engine } = await startEngine(await makeSmallDisk(context, "size=5632k"));
+    while (
+      await engine.propose(new Uint8Array(4_200)).then(
+        () => true,
+        () => false,
+      )
+    );
+    await engine.saveSnapshot((await engine.readBarrier()).index, inTurn([bytes("state")]));
+    await engine.propose(new Uint8Array(4_200));
+  });
+
+  test("becomes usable again and again, although the first snapshot uses up the reserve", async (context) => {
+    const { engine } = await startEngine(await makeSmallDisk(context, "size=64m"));
+    for (let round = 0; round < 3; round++) {
+      const before = engine.committedIndex ?? 0;
+      while (
+        await engine.propose(new Uint8Array(500_000)).then(
+          () => true,
+          () => false,
+        )
+      );
+      const { index } = await engine.readBarrier();
+      expect(index).toBeGreaterThan(before + 10);
+      await engine.saveSnapshot(index, inTurn(Array.from({ length: 9 }, () => new Uint8Array(950_000))));
+    }
+  });
+
   test("makes a snapshot fail and leaves the former one", async (context) => {
     const directory = await makeSmallDisk(context);
     const filler = fill(directory, 4_000_000);
@@ -69,7 +102,7 @@ describe("a disk that is full", () => {
 
   test("lets a killed server start: its write-ahead files are written again where they are", async (context) => {
     const killed = await makeDirectory();
-    await (await startEngine(killed)).engine.propose(payloadOf("a"));
+    await (await startEngine(killed)).engine.propose(bytes(`a ${"x".repeat(1_000_000)}`));
     const directory = await makeSmallDisk(context);
     cpSync(await copyOf(killed), directory, { recursive: true });
     const [path = ""] = writeAheadFilesOf(directory);

@@ -11,7 +11,7 @@ export class LmdbLimits {
    */
   readonly transactionChunkBytes: number = 4 * MiB;
   /**
-   * Disk space that the embedded store leaves free. It may use half of this space for its own deletions, which need
+   * Disk space that the embedded store leaves free. It may use most of this space for snapshots and deletions, which need
    * some pages to free many. The store must never meet a full disk, because the `lmdb` package can crash the process
    * when a write fails.
    */

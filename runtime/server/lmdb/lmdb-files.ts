@@ -157,19 +157,25 @@ export class LmdbFiles {
    * purpose stops at a certain part of the reserve:
    *
    * - entries at the whole reserve, because they only make the file longer;
-   * - upkeep at a quarter, because it makes room inside the file, which never gets shorter;
-   * - deletions at an eighth, because they need only a few pages, and nothing else could make room then;
-   * - if the file is half empty, entries at a quarter and upkeep at an eighth, because the writes then use free pages.
+   * - upkeep at three eighths, because it makes room inside the file, which never gets shorter;
+   * - cleanup at an eighth, because it frees space at once, and nothing else could make room then;
+   * - if the write is likely to use free pages of the file, entries at a quarter and upkeep at an eighth. Entries may use
+   *   only half of the file, so that the other half is left for the snapshot that replaces them.
    */
   assertRoom(purpose: WritePurpose, bytes: number): void {
     const free = this.#asking(() => freeBytes(this.directory));
     const reserve = lmdbLimits.diskReserveBytes;
     const { logBytes, snapshotBytes, unusedBytes } = this.#usage;
-    // A few scattered free pages always exist and do not count.
-    const isHalfEmpty = logBytes + snapshotBytes + 2 * bytes <= unusedBytes;
-    if (free - bytes >= reserve * partsKept[purpose][isHalfEmpty ? "halfEmpty" : "filled"]) return;
+    // Free pages are scattered, so only half of them count.
+    const fits = 2 * bytes + (purpose === "entries" ? logBytes + snapshotBytes : 0) <= unusedBytes;
+    if (free - bytes >= reserve * partsKept[purpose][fits ? "inFreePages" : "growing"]) return;
     const message = `the disk of ${this.directory} is full: ${free} bytes are free, the reserve is ${reserve}; free some space`;
     throw new StoreWriteError("not-written", false, message, { cause: diskFull });
+  }
+
+  /** Bytes of a snapshot for the next transaction. It is short on a full disk, because `assertRoom` expects the worst of it. */
+  pieceBytes(): number {
+    return Math.min(lmdbLimits.transactionChunkBytes, this.#asking(() => freeBytes(this.directory)) / 8);
   }
 
   /** Asks the file system. A failure ends the store unless it can pass. */
@@ -195,8 +201,11 @@ export class LmdbFiles {
   }
 }
 
-/** `entries`: entries of the log. `upkeep`: snapshots and what they need. `deletion`: of data that they replace. */
-export type WritePurpose = "entries" | "upkeep" | "deletion";
+/**
+ * `entries`: entries of the log. `upkeep`: snapshots and what they need. `cleanup`: deletions, and the transfers after which
+ * the write-ahead files are removed.
+ */
+export type WritePurpose = "entries" | "upkeep" | "cleanup";
 
 /** The bytes of a store. */
 export interface Space {
@@ -318,11 +327,11 @@ export function withSystemName(error: unknown): unknown {
   return Object.assign(new Error(error.message, { cause: error }), { code });
 }
 
-/** The part of the disk's reserve that a write must leave, by the state of the data file. */
-const partsKept: Readonly<Record<WritePurpose, Readonly<Record<"filled" | "halfEmpty", number>>>> = {
-  entries: { filled: 1, halfEmpty: 1 / 4 },
-  upkeep: { filled: 1 / 4, halfEmpty: 1 / 8 },
-  deletion: { filled: 1 / 8, halfEmpty: 1 / 8 },
+/** The part of the disk's reserve that a write must leave. */
+const partsKept: Readonly<Record<WritePurpose, Readonly<Record<"growing" | "inFreePages", number>>>> = {
+  entries: { growing: 1, inFreePages: 1 / 4 },
+  upkeep: { growing: 3 / 8, inFreePages: 1 / 8 },
+  cleanup: { growing: 1 / 8, inFreePages: 1 / 8 },
 };
 /** The data file has three, the lock file one, and the directory one while it is flushed. */
 const descriptorsOfOpening = 5;

@@ -178,7 +178,7 @@ export class LmdbStore {
   async nameFiles(ids: readonly string[]): Promise<void> {
     const { member } = this.#opened();
     const record = this.#memberRecord(this.#term, ids);
-    await this.#ready().write("upkeep", record.length, () => void member.put(claimKey, record, this.#term));
+    await this.#ready().write("cleanup", record.length, () => void member.put(claimKey, record, this.#term));
     this.#writeAheadFiles = ids;
   }
 
@@ -200,6 +200,7 @@ export class LmdbStore {
     let chunkCount = 0;
     let waiting: Buffer[] = [];
     let waitingBytes = 0;
+    let pieceBytes = files.pieceBytes();
     const writeWaiting = async () => {
       const first = chunkCount - waiting.length;
       await writer.write("upkeep", waitingBytes, () => {
@@ -207,6 +208,7 @@ export class LmdbStore {
       });
       waiting = [];
       waitingBytes = 0;
+      pieceBytes = files.pieceBytes();
     };
     try {
       for await (const chunk of chunks) {
@@ -214,7 +216,7 @@ export class LmdbStore {
         waiting.push(record);
         waitingBytes += record.length;
         chunkCount++;
-        if (waitingBytes >= lmdbLimits.transactionChunkBytes) await writeWaiting();
+        if (waitingBytes >= pieceBytes) await writeWaiting();
       }
       await writeWaiting();
       header = { index, term: this.#termOf(index), chunkCount };
@@ -331,7 +333,7 @@ export class LmdbStore {
           Math.min(index, this.#lastIndex) + 1,
         );
         const first = this.#firstIndex;
-        await writer.write("deletion", 0, () => {
+        await writer.write("cleanup", 0, () => {
           for (let entry = first; entry < end; entry++) void log.remove(entry);
         });
         this.#firstIndex = end;
@@ -356,7 +358,7 @@ export class LmdbStore {
         ...chunks.getKeys({ start: above, reverse: true, limit: 1 }),
       ]);
       const end = Math.min(number + lmdbLimits.transactionDeletionsMax, last[1] + 1);
-      await writer.write("deletion", 0, () => {
+      await writer.write("cleanup", 0, () => {
         for (let dropped = number; dropped < end; dropped++) void chunks.remove([index, dropped]);
       });
     }

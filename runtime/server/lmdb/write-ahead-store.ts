@@ -115,6 +115,7 @@ export class WriteAheadStore implements LogStore {
   }
 
   confirmClaim(): void {
+    if (this.#failure !== undefined) throw this.#failure;
     this.#disk.queried();
     // A query needs no write-ahead file, so it does not wait for the rescue of one.
     this.#displacedFile();
@@ -210,6 +211,7 @@ export class WriteAheadStore implements LogStore {
     this.#writing = { since: performance.now(), isReported: false };
     try {
       if (this.#rescuing !== undefined) await this.#rescuing;
+      if (this.#failure !== undefined) throw this.#failure;
       // The fence is the look after the write. This one spares the entry an unknown outcome.
       const displaced = this.#displacedFile();
       if (displaced !== undefined) await this.#rescue(displaced).catch(notWritten);
@@ -260,7 +262,6 @@ export class WriteAheadStore implements LogStore {
 
   /** Throws unless the store is in place and belongs to this process. Returns the id of a file that is not in place. */
   #displacedFile(): string | undefined {
-    if (this.#failure !== undefined) throw this.#failure;
     let displaced: string | undefined;
     this.#directory.passes(() => {
       const isLocked = this.#store.confirmClaim();
@@ -301,6 +302,7 @@ export class WriteAheadStore implements LogStore {
   }
 
   async #checkFiles(): Promise<void> {
+    if (this.#failure !== undefined) return;
     // A file that is overwritten in place does not change the directory.
     this.#directory.forget();
     const displaced = this.#displacedFile();
@@ -370,7 +372,8 @@ export class WriteAheadStore implements LogStore {
     await this.#transfer(current?.lastIndexBefore ?? this.#lastIndex, "entries");
     this.#measure();
     const content = new WriteAheadContent(WriteAheadContent.newId());
-    this.#store.assertRoom(lmdbLimits.aheadFileBytes);
+    // Entries can need twice their length in the store, and there must be room for all that the files can hold.
+    this.#store.assertRoom(2 * lmdbLimits.aheadFileBytes);
     this.#spareImage ??= Buffer.allocUnsafeSlow(lmdbLimits.aheadFileBytes);
     const image = content.unwritten(this.#spareImage);
     const file = await this.#disk.create(content.id, image);
@@ -392,7 +395,7 @@ export class WriteAheadStore implements LogStore {
   /** Moves every entry into the store, and removes the files. No record may be written meanwhile. */
   async #giveUpFiles(): Promise<void> {
     await this.#next?.catch(ignore);
-    await this.#transfer(this.#lastIndex, "upkeep");
+    await this.#transfer(this.#lastIndex, "cleanup");
     await this.#nameOnly([]);
     this.#current = undefined;
     this.#next = undefined;
