@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { inspect, parseArgs } from "node:util";
+import { parseArgs } from "node:util";
 import { readKeyPair } from "hawser/keys";
 import type { ConsensusEngine, ServerOptions } from "hawser/server";
 import { type EtcdTls, etcdEngine } from "hawser/server/etcd";
@@ -20,6 +20,8 @@ or, for a member of several: --etcd URL,URL,… --member NAME --members NAME=ADD
   --curve-keys, --curve-clients
               a file with the server's keys, and the public keys of its clients: a file, or a directory of them,
               which is read again at the signal SIGHUP
+  --must-exist
+              end instead of beginning an empty service if there is no store
   --insecure  listen where other machines can connect, although nobody needs a key
   --status    print what the member knows of itself, a line of JSON every half second`;
 
@@ -51,6 +53,7 @@ export function serverCommandLine(): ServerCommandLine {
         user: { type: "string" },
         "curve-keys": { type: "string" },
         "curve-clients": { type: "string" },
+        "must-exist": { type: "boolean", default: false },
         insecure: { type: "boolean", default: false },
         status: { type: "boolean", default: false },
         help: { type: "boolean", short: "h" },
@@ -80,6 +83,7 @@ interface Values {
   readonly user?: string;
   readonly "curve-keys"?: string;
   readonly "curve-clients"?: string;
+  readonly "must-exist": boolean;
   readonly insecure: boolean;
   readonly status: boolean;
 }
@@ -87,11 +91,16 @@ interface Values {
 function alone(values: Values): ServerCommandLine {
   const wrong = ONLY_WITH_ETCD.find((name) => values[name] !== undefined);
   if (wrong !== undefined) throw new Error(`--${wrong} needs --etcd`);
-  const { address = "tcp://127.0.0.1:7000", data = "./data", status } = values;
+  const { address = "tcp://127.0.0.1:7000", data = "./data", "must-exist": mustExist, status } = values;
   return {
     status,
     where: data,
-    membership: () => ({ memberId: "node-1", address, engine: lmdbEngine({ directory: data }), ...access(values) }),
+    membership: () => ({
+      memberId: "node-1",
+      address,
+      engine: lmdbEngine({ directory: data, mustExist }),
+      ...access(values),
+    }),
   };
 }
 
@@ -109,7 +118,7 @@ function oneOfSeveral(values: Values): ServerCommandLine {
       prefix,
       tls: certificates(values),
       ...(user !== undefined && { username: user, password: process.env["ETCD_PASSWORD"] ?? "" }),
-      onReport: (report) => console.error(inspect(report, { breakLength: Number.POSITIVE_INFINITY })),
+      mustExist: values["must-exist"],
     });
   const membership = () => ({ memberId, address, members, engine: engine(), ...access(values) });
   return { status, where: `etcd at ${etcd}`, membership };

@@ -14,7 +14,17 @@ import { tellReady } from "./systemd.ts";
 
 const STATUS_INTERVAL_MS = 500;
 /** Types of reports that an operator should see. */
-const TROUBLE: ReadonlySet<string> = new Set(["ledByStranger", "stateMachineError", "snapshotFailed"]);
+const TROUBLE: ReadonlySet<string> = new Set([
+  "ledByStranger",
+  "nameTaken",
+  "stateMachineError",
+  "snapshotFailed",
+  "storageFillsUp",
+  "storageStalls",
+  "compactionDenied",
+  "cleanupFailed",
+  "engineProblem",
+]);
 
 const { status, membership, where } = serverCommandLine();
 try {

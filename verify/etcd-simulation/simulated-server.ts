@@ -36,6 +36,7 @@ export class SimulatedServer {
   #leadership: Leadership = { role: "follower" };
   /** Given once the member was asked to hand over. `term`: the one in which it led then. */
   #handOver: { readonly term: number | undefined; isOver: boolean } | undefined;
+  #isStopping = false;
   #hasStarted = false;
   #proposals = 0;
   #timerMs: number | undefined;
@@ -161,12 +162,14 @@ export class SimulatedServer {
   }
 
   stop(): void {
-    if (this.#state === "running") this.#step({ type: "stop" });
+    if (this.#state !== "running") return;
+    this.#isStopping = true;
+    this.#step({ type: "stop" });
   }
 
   /** Lets another member lead, and stops some time after that. */
   handOver(): void {
-    if (this.#state !== "running" || this.#handOver !== undefined) return;
+    if (this.#state !== "running" || this.#isStopping || this.#handOver !== undefined) return;
     const handOver = { term: this.#member.authority?.term, isOver: false };
     this.#handOver = handOver;
     this.#step({ type: "handOver", timeoutMs: HAND_OVER_MS });
