@@ -200,13 +200,18 @@ describe("the engine's", () => {
       yield* [];
     };
     const inner = memoryEngine();
-    const server = await start({ stateMachine: Object.assign(stateMachine, { snapshot }) }, inner);
+    const server = await start(
+      { stateMachine: Object.assign(stateMachine, { snapshot }), snapshotAtStop: false },
+      inner,
+    );
     await using client = await connect({ members: { a: server.address } });
     await client.submit(Buffer.from("add one"));
     applicationOf(server).requestSnapshot?.();
     await until(() => goOn !== undefined);
+    const propose = vi.spyOn(inner, "propose");
     const answer = client.submit(Buffer.from("add two"));
-    await until(() => inner.committedIndex === server.appliedIndex + 1);
+    await until(() => propose.mock.calls.some(([payload]) => Buffer.from(payload).includes("add two")));
+    await Promise.all(propose.mock.results.map(({ value }) => value));
     goOn?.();
     await answer;
     expect(seen).toEqual(["one"]);
