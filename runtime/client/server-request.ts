@@ -3,7 +3,7 @@ import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { HandledRequests } from "../protocol/client/handled-requests.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder } from "../protocol/shared/payload-codec.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import type { CheckedConnectOptions } from "./options.ts";
 import { Stream } from "./stream.ts";
 
@@ -41,6 +41,8 @@ export class ServerRequests {
   readonly #step: (event: ClientEvent) => void;
   /** Replaced when the session is over, so that requests of that session can be told from later ones. */
   #handled = new HandledRequests();
+  #pause: Promise<void> | undefined;
+  #pausedAt = 0;
 
   constructor(
     { acknowledge, codec }: Pick<CheckedConnectOptions, "acknowledge" | "codec">,
@@ -51,6 +53,7 @@ export class ServerRequests {
     this.stream = new Stream({
       // The session ensures that no more than `limits.serverRequestsBufferedMax` wait.
       itemsMax: Number.POSITIVE_INFINITY,
+      pause: () => this.#letSocketsBeRead(),
       taken(request) {
         step({ type: "taken" });
         if (acknowledge === "taken") request.ack();
@@ -86,6 +89,20 @@ export class ServerRequests {
   end(error?: Error): void {
     this.drop();
     this.stream.end(error);
+  }
+
+  /**
+   * A loop that only computes would take all waiting requests in one turn of the event loop. The client could then neither
+   * send keep-alives nor learn that its session has ended. Two turns are needed, because the first may begin after the
+   * reading of sockets.
+   */
+  #letSocketsBeRead(): Promise<void> | undefined {
+    if (performance.now() - this.#pausedAt < BUSY_MAX_MS) return undefined;
+    this.#pause ??= new Promise<void>((resolve) => inNextTurn(() => inNextTurn(resolve))).then(() => {
+      this.#pause = undefined;
+      this.#pausedAt = performance.now();
+    });
+    return this.#pause;
   }
 
   #done(handledId: number): void {
@@ -139,3 +156,6 @@ class IncomingServerRequest implements ReceivedServerRequest<unknown> {
     settle?.(verdict);
   }
 }
+
+/** How long a loop may take waiting requests without a turn of the event loop. */
+const BUSY_MAX_MS = 50;

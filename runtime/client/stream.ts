@@ -4,6 +4,8 @@ import { Fifo } from "../protocol/collections/fifo.ts";
 export interface StreamOptions<Item> {
   /** Number of items that may wait for a reader. Beyond it the oldest item is dropped. */
   readonly itemsMax: number;
+  /** Called before a reader gets an item that has waited. If it returns a promise, the reader waits for it first. */
+  readonly pause?: () => Promise<void> | undefined;
   /** Called with each item that a reader gets. */
   readonly taken?: (item: Item) => void;
   /**
@@ -67,7 +69,10 @@ export class Stream<Item> implements AsyncIterable<Item> {
   [Symbol.asyncIterator](): AsyncIterator<Item, undefined> {
     const reader = new Reader();
     return {
-      next: () => this.#next(reader),
+      next: () => {
+        const pause = this.#items.size > 0 ? this.#options.pause?.() : undefined;
+        return pause?.then(() => this.#next(reader)) ?? this.#next(reader);
+      },
       return: () => this.#left(reader),
     };
   }

@@ -66,6 +66,25 @@ describe("no work is yielded once the session is over", () => {
     await expect(take(client)).rejects.toMatchObject({ code: "ERR_SESSION_EXPIRED" });
   });
 
+  test("if the end has arrived while a job kept the process busy", async () => {
+    const inner = createMemoryTransport();
+    await serve({ address, transport: inner });
+    let refuse = () => {};
+    const transport: ConnectOptions["transport"] = {
+      ...inner,
+      connect(to, handlers) {
+        refuse = () => handlers.refused?.("the key was removed");
+        return inner.connect(to, handlers);
+      },
+    };
+    const client = await open(address, { transport, ...worker });
+    await giveWork(client, ["a", "b", "c"]);
+    expect(await take(client)).toMatchObject({ requestId: 1 });
+    setImmediate(refuse);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    await expect(take(client)).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
+  });
+
   test("if the end arrives together with the work", async () => {
     const inner = createMemoryTransport();
     await serve({ address, transport: inner });

@@ -4,7 +4,7 @@ import type { Mutation } from "../mutations.ts";
 export const replicatedMutations: readonly Mutation[] = [
   {
     name: "dedup-off",
-    seed: 53,
+    seed: 37,
     doc: "a command that comes twice is applied twice",
     file: "replicated/session-table.ts",
     original: "const known = session.lookup(requestId);",
@@ -34,7 +34,7 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-without-answers",
-    seed: 26,
+    seed: 12,
     doc: "a member that restarts has forgotten which commands were applied",
     file: "replicated/session-table.ts",
     original: "        session?.remember([{ requestId, index, result, refusal }]);",
@@ -49,7 +49,7 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-without-owners",
-    seed: 85,
+    seed: 190,
     doc: "a member that restarts has forgotten the owners of sessions",
     file: "replicated/table-view.ts",
     original: "      owner: session.owner,\n",
