@@ -95,5 +95,6 @@ export {
   type TypedStateMachine,
   type TypedWork,
   typed,
+  typedByVersion,
   type WithSnapshot,
 } from "./typed-state-machine.ts";

@@ -155,7 +155,11 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
     }
   }
   const chunks = stateChunks();
-  await state.stateMachine.restore(chunks, { version });
+  try {
+    await state.stateMachine.restore(chunks, { version });
+  } catch (error) {
+    throw isWireError(error) ? unreadable(start.appliedIndex, error) : error;
+  }
   // The state machine need not read to the end, but only the end shows whether the snapshot is complete.
   for await (const _ of chunks);
   if (record?.type !== "End") throw corrupt(snapshot, "it has no end");
@@ -197,6 +201,17 @@ class StoredRecords {
   async close(): Promise<void> {
     await this.#chunks.return?.();
   }
+}
+
+/** The application's codec may come from another copy of hawser, so its errors are known by their code. */
+function isWireError(error: unknown): error is Error {
+  return error instanceof Error && "code" in error && String(error.code).startsWith("ERR_WIRE_");
+}
+
+function unreadable(index: number, cause: Error): EngineError {
+  const problem = `the state machine cannot read the snapshot of entry ${index}: ${cause.message}`;
+  const advice = "put the stored messages back as they were, and make changes in a new version of the schema";
+  return new EngineError("ERR_STATE_MACHINE_VERSION", `${problem}; ${advice}`, { cause });
 }
 
 function corrupt(snapshot: SnapshotRef, problem: string): EngineError {

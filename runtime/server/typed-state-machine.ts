@@ -1,3 +1,4 @@
+import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import type {
   ApplyContext,
   CommandContext,
@@ -8,6 +9,7 @@ import type {
   Work,
   WorkId,
 } from "../protocol/replicated/state-machine.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type {
   Decoded,
   Encoded,
@@ -16,7 +18,7 @@ import type {
   PayloadEncoder,
 } from "../protocol/shared/payload-codec.ts";
 import { UnusableResult } from "../protocol/shared/refusal.ts";
-import { checkKeys } from "../shell/check-options.ts";
+import { checkKeys, describe } from "../shell/check-options.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
 
 /**
@@ -89,22 +91,60 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
   machine: TypedStateMachine<Codec> & { snapshot(context?: SnapshotContext): Snapshot },
 ): StateMachine {
   checkKeys(codec, PARTS, "the codec of a state machine");
+  return withCodecs(() => codec, machine);
+}
+
+/**
+ * Like `typed`, with a codec for each version of the state machine: `(version) => serverCodec(version < 3 ? 1 : 2)`. Use it
+ * when a release writes results, server requests or snapshots in a new version of the schema. The bytes then change at the
+ * same entry on every member, and a replay writes what was answered.
+ */
+export function typedByVersion<const Codec extends StateMachineCodec>(
+  codecOf: (version: number) => Codec,
+  machine: TypedStateMachine<Codec>,
+): StateMachine {
+  if (typeof codecOf !== "function") {
+    throw new InvalidArgumentError(`typedByVersion needs a function that returns a codec, not ${describe(codecOf)}`);
+  }
+  return withCodecs((version) => {
+    const codec = codecOf(version);
+    checkKeys(codec, PARTS, `the codec of version ${version}`);
+    return codec;
+  }, machine);
+}
+
+function withCodecs<Codec extends StateMachineCodec>(
+  codecOf: (version: number) => StateMachineCodec,
+  machine: TypedStateMachine<Codec>,
+): StateMachine {
   checkStateMachine("the state machine", machine);
   const { snapshotView } = machine;
-  const { command, result, query, queryResult, serverRequest, snapshot } = codec;
-  const typedContext = <Context extends ApplyContext>(context: Context) => ({
-    ...context,
-    send: (sessionId: string, request: unknown) => context.send(sessionId, encoded(serverRequest, request)),
-    work: {
-      ...context.work,
-      add: (capability: string, requestOf: (workId: WorkId) => unknown) =>
-        context.work.add(capability, (workId) => encoded(serverRequest, requestOf(workId))),
-    },
-  });
+  // A query has no context, so it takes the codec of the last call that had one.
+  let inForce = versionsOf(machine).version;
+  let codec = codecOf(inForce);
+  const codecIn = (context: SnapshotContext | undefined) => {
+    if (context?.version === undefined || context.version === inForce) return codec;
+    codec = codecOf(context.version);
+    inForce = context.version;
+    return codec;
+  };
+  const typedContext = <Context extends ApplyContext>(context: Context) => {
+    const { serverRequest } = codecIn(context);
+    return {
+      ...context,
+      send: (sessionId: string, request: unknown) => context.send(sessionId, encoded(serverRequest, request)),
+      work: {
+        ...context.work,
+        add: (capability: string, requestOf: (workId: WorkId) => unknown) =>
+          context.work.add(capability, (workId) => encoded(serverRequest, requestOf(workId))),
+      },
+    };
+  };
   return {
     version: machine.version,
     oldestVersion: machine.oldestVersion,
     apply(payload, context) {
+      const { command, result } = codecIn(context);
       const answer = machine.apply(decoded(command, payload), typedContext(context));
       try {
         return encoded(result, answer);
@@ -112,14 +152,22 @@ export function typed<const Codec extends StateMachineCodec, Snapshot = Snapshot
         throw new UnusableResult(error);
       }
     },
-    query: (payload) => encoded(queryResult, machine.query(decoded(query, payload))),
-    snapshot: (context) => encodedChunks(snapshot, machine.snapshot(context)),
+    query: (payload) => encoded(codec.queryResult, machine.query(decoded(codec.query, payload))),
+    snapshot: (context) => encodedChunks(codecIn(context).snapshot, machine.snapshot(context)),
     // The view is taken before this call returns, and its chunks are encoded when they are read.
-    ...(snapshotView && { snapshotView: (context) => encodedChunks(snapshot, snapshotView.call(machine, context)) }),
-    restore: (chunks, context) => machine.restore(decodedChunks(snapshot, chunks), context),
-    sessionCreated: (session, context) => machine.sessionCreated?.(session, typedContext(context)),
+    ...(snapshotView && {
+      snapshotView: (context) => encodedChunks(codecIn(context).snapshot, snapshotView.call(machine, context)),
+    }),
+    restore: (chunks, context) => machine.restore(decodedChunks(codecIn(context).snapshot, chunks), context),
+    sessionCreated(session, context) {
+      const own = typedContext(context);
+      return machine.sessionCreated?.(session, own);
+    },
     sessionEnded: (session, reason, context) => machine.sessionEnded?.(session, reason, typedContext(context)),
-    versionChanged: (from, context) => machine.versionChanged?.(from, typedContext(context)),
+    versionChanged(from, context) {
+      const own = typedContext(context);
+      return machine.versionChanged?.(from, own);
+    },
   };
 }
 

@@ -33,11 +33,11 @@ func run(item, count string) error {
 	if given := os.Getenv("ADDRESS"); given != "" {
 		address = strings.TrimPrefix(given, "tcp://")
 	}
-	command, err := stock.AppendCommandMessage(nil, &stock.Add{Item: item, Count: number})
+	command, err := stock.AppendCommandMessage(nil, &stock.Add{Item: item, Count: number}, 1)
 	if err != nil {
 		return err
 	}
-	query, err := stock.AppendQueryMessage(nil, &stock.Read{Item: item})
+	query, err := stock.AppendQueryMessage(nil, &stock.Read{Item: item}, 1)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func run(item, count string) error {
 	if err != nil {
 		return err
 	}
-	found, err := stock.DecodeQueryResultMessage(result)
+	found, _, err := stock.DecodeQueryResultMessage(result)
 	if err != nil {
 		return err
 	}

@@ -14,9 +14,10 @@ def main(item: str = "apples", count: str = "1") -> None:
     host, port = os.environ.get("ADDRESS", "tcp://127.0.0.1:7000").removeprefix("tcp://").rsplit(":", 1)
     connection = ZmtpClient(host, int(port))
     session = Session(connection)
-    session.submit(1, stock.encode_command_message(stock.Add(item, int(count))))
-    response = session.query("read", stock.encode_query_message(stock.Read(item)))
-    print(f"{item}: {stock.decode_query_result_message(response.result).count}")
+    session.submit(1, stock.encode_command_message(stock.Add(item, int(count)), 1))
+    response = session.query("read", stock.encode_query_message(stock.Read(item), 1))
+    found, _version = stock.decode_query_result_message(response.result)
+    print(f"{item}: {found.count}")
     session.close()
     connection.close()
 

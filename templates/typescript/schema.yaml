@@ -8,9 +8,9 @@ protocol: stock
 doc: Commands and queries of a small warehouse.
 
 versions:
-  1: { status: draft, packing: byte, doc: "The only format; the bytes carry no version." }
+  1: { status: draft, packing: byte, doc: "The first release." }
 
-frame: { tag: u8 }
+frame: { version: u8, tag: u8 }
 
 types:
   Item: { type: string<u8>, length: 1.., example: apples, doc: "Names a kind of item." }

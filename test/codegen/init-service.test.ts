@@ -92,11 +92,7 @@ test("its copy of hawser has the files of the package, and no script that npm wo
 });
 
 test("its server runs, its client is served, and SIGTERM ends it in good order", async () => {
-  const server = spawn("npm", ["start"], { cwd: service, env: environment, stdio: ["ignore", "pipe", "ignore"] });
-  const ended = once(server, "exit");
-  for await (const line of createInterface({ input: server.stdout })) {
-    if (line.startsWith("serving at")) break;
-  }
+  const stop = await start();
   expect(npm(service, "run", "--silent", "client", "--", "apples", "5")).toMatchObject({
     stdout: "apples: 5\n",
     status: 0,
@@ -110,9 +106,21 @@ test("its server runs, its client is served, and SIGTERM ends it in good order",
     expect(client).toMatchObject({ stdout: expect.stringMatching(new RegExp(`${stdout}$`)), status: 0 });
   }
   expect(spawnSync("gofmt", ["-l", join(service, "go")], { encoding: "utf8" }).stdout).toBe("");
-  server.kill("SIGTERM");
-  expect(await ended).toEqual([0, null]);
+  expect(await stop()).toEqual([0, null]);
 });
+
+/** Runs `npm start` until it serves. Returns a function that ends it by SIGTERM, and resolves with its exit. */
+async function start(): Promise<() => Promise<unknown>> {
+  const server = spawn("npm", ["start"], { cwd: service, env: environment, stdio: ["ignore", "pipe", "ignore"] });
+  const ended = once(server, "exit");
+  for await (const line of createInterface({ input: server.stdout })) {
+    if (line.startsWith("serving at")) break;
+  }
+  return () => {
+    server.kill("SIGTERM");
+    return ended;
+  };
+}
 
 test("its own test passes", () => {
   const { status, stdout } = npm(service, "test");
@@ -142,6 +150,35 @@ const takes = `  assert.deepEqual(await client.submit({ type: "Take", item: "app
   await assert.rejects(client.submit({ type: "Take", item: "apples", count: 5 }), /there are 1 too few/);
 `;
 
+test("an edit that makes the stored data unreadable is refused at the start", () => {
+  const schema = readFileSync(join(service, "schema.yaml"), "utf8");
+  writeFileSync(join(service, "schema.yaml"), `${schema}        note: Item?\n`);
+  const { status, stdout, stderr } = npm(service, "start");
+  writeFileSync(join(service, "schema.yaml"), schema);
+  expect(stdout).not.toContain("serving at");
+  expect(stderr).toContain("the state machine cannot read the snapshot");
+  expect(status).toBe(1);
+});
+
+test("a release as its README describes it keeps all data, and serves old and new clients", async () => {
+  const [, , version = "", field = "", declaration = "", rule = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
+  const [, freeze = ""] = readme(/```sh\n([\s\S]*?)\n```/g);
+  expect(spawnSync(freeze, { cwd: service, shell: true }).status).toBe(0);
+  edit("schema.yaml", "    Take:\n", "        note: Item?\n    Take:\n");
+  expect(npm(service, "run", "generate").status).not.toBe(0);
+  edit("schema.yaml", "        note: Item?\n", field);
+  insert("schema.yaml", "\nframe:", version);
+  edit("src/state-machine.ts", "  readonly version = 1;\n", declaration);
+  edit("src/state-machine.ts", "        const count = this.#countOf(command.item) + command.count;\n", rule);
+  const stop = await start();
+  const add = (count: string) => npm(service, "run", "--silent", "client", "--", "apples", count).stdout;
+  expect(add("1")).toBe("apples: 11\n");
+  edit("src/client.ts", "clientCodec(1)", "clientCodec(2)");
+  edit("src/client.ts", "count: Number(count)", "count: Number(count), boxes: 3");
+  expect(add("2")).toBe("apples: 17\n");
+  expect(await stop()).toEqual([0, null]);
+});
+
 test("links of its README lead to files", () => {
   const targets = readme(/\]\(([^)#]+)(?:#[^)]*)?\)/g);
   expect(targets.length).toBeGreaterThan(3);
@@ -155,11 +192,15 @@ function readme(pattern: RegExp): readonly string[] {
 
 /** Inserts a text before the first occurrence of another one. */
 function insert(file: string, before: string, text: string): void {
+  edit(file, before, text + before);
+}
+
+function edit(file: string, from: string, to: string): void {
   const path = join(service, file);
   const old = readFileSync(path, "utf8");
-  expect(old).toContain(before);
+  expect(old).toContain(from);
   writeFileSync(
     path,
-    old.replace(before, () => text + before),
+    old.replace(from, () => to),
   );
 }

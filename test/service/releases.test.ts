@@ -2,7 +2,14 @@ import { cpSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
-import { type Server, type ServerOptions, type ServerReport, type StateMachine, startServer } from "hawser/server";
+import {
+  type Server,
+  type ServerOptions,
+  type ServerReport,
+  type StateMachine,
+  startServer,
+  typedByVersion,
+} from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 
@@ -179,6 +186,26 @@ test("a version begins at upgrade, and can be taken back", async () => {
   await server.upgrade({ version: 1 });
   await server.stop();
   expect(await buy(await start(shop(() => -40, { version: 1 })), "back")).toBe("60 old,new,back");
+});
+
+test("the codec of answers changes with the version in force, also in a replay", async () => {
+  const codecOf = (version: number) => {
+    const encoder = { encode: (answer: Uint8Array) => bytes(`v${version} ${text(answer)}`) };
+    return { result: encoder, queryResult: encoder };
+  };
+  const machine = (versions: Partial<StateMachine>) =>
+    typedByVersion(
+      codecOf,
+      shop(() => -40, versions),
+    );
+  const first = await start(machine({ version: 1 }), replayed);
+  expect(await buy(first, "A7")).toBe("v1 90 A7");
+  await first.stop();
+  const second = await start(machine({ version: 2, oldestVersion: 1 }));
+  await using client = await connect({ members: { a: second.address } });
+  expect(text(await client.submit(bytes("A8")))).toBe("v1 A8");
+  await second.upgrade();
+  expect(text(await client.query(bytes("")))).toBe("v2 80 A7,A8");
 });
 
 test("a snapshot on demand has what was answered, and is not repeated", async () => {

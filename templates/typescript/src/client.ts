@@ -7,7 +7,7 @@ const [item = "apples", count = "1"] = process.argv.slice(2);
 
 try {
   const members = { "node-1": ADDRESS };
-  await using client = await connect({ members, codec: clientCodec, connectTimeoutMs: 5_000 });
+  await using client = await connect({ members, codec: clientCodec(1), connectTimeoutMs: 5_000 });
   await client.submit({ type: "Add", item, count: Number(count) });
   const stock = await client.query({ type: "Read", item });
   console.log(`${item}: ${stock.count}`);

@@ -11,7 +11,7 @@ try {
     memberId: "node-1",
     address: ADDRESS,
     engine: lmdbEngine({ directory: DATA }),
-    stateMachine: typed(serverCodec, new Warehouse()),
+    stateMachine: typed(serverCodec(1), new Warehouse()),
     onReport: console.error, // Reports sessions that begin and end, and commands that were refused.
   });
   console.log(`serving at ${server.address}, with its data in ${DATA}`);

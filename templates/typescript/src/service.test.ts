@@ -12,9 +12,9 @@ test("what is added is in stock", async () => {
     memberId: "node-1",
     address: "tcp://127.0.0.1:0",
     engine: memoryEngine(),
-    stateMachine: typed(serverCodec, new Warehouse()),
+    stateMachine: typed(serverCodec(1), new Warehouse()),
   });
-  await using client = await connect({ members: { "node-1": server.address }, codec: clientCodec });
+  await using client = await connect({ members: { "node-1": server.address }, codec: clientCodec(1) });
 
   assert.deepEqual(await client.submit({ type: "Add", item: "apples", count: 5 }), { type: "Done", count: 5 });
   assert.deepEqual(await client.submit({ type: "Add", item: "apples", count: 2 }), { type: "Done", count: 7 });

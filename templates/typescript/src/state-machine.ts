@@ -12,7 +12,9 @@ import type {
  * The state, and how commands change it. Every server applies the same commands in the same order and must reach the
  * same state. So this class must not use the time, random numbers or I/O.
  */
-export class Warehouse implements TypedStateMachine<typeof serverCodec> {
+export class Warehouse implements TypedStateMachine<ReturnType<typeof serverCodec>> {
+  /** Raise this when a release changes what a command does. README.md shows how. */
+  readonly version = 1;
   readonly #counts = new Map<string, number>();
 
   /** Applies a command. To refuse it, throw before you change anything. */
