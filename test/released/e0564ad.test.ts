@@ -41,7 +41,7 @@ describeWithReleasedCode(e0564ad, "the code of e0564ad", (packages) => {
 
   test("it opens the write-ahead files that a kill of today's server leaves", async () => {
     const directory = newDirectory();
-    const { address, child } = await startServerIn(packages().today, { directory });
+    const { address, child } = await startServerIn(packages().today, { directory, logFormatMax: 1 });
     await converse({ members: { a: address } });
     await child.end("SIGKILL");
     expect(readdirSync(directory).join()).toContain(".ahead");
@@ -58,7 +58,16 @@ describeWithReleasedCode(e0564ad, "the code of e0564ad", (packages) => {
       const start = (folder: string, memberId: keyof typeof members) => {
         const snapshots = { directory: newDirectory(), address: "http://127.0.0.1:0", inEtcd: false };
         const address = members[memberId];
-        return startServerIn(folder, { endpoints, members, memberId, address, snapshots, snapshotEntries: 5 });
+        const format = folder === packages().today && ({ logFormatMax: 1 } as const);
+        return startServerIn(folder, {
+          ...format,
+          endpoints,
+          members,
+          memberId,
+          address,
+          snapshots,
+          snapshotEntries: 5,
+        });
       };
       const givers = await Promise.all([start(packages()[giver], "a"), start(packages()[giver], "b")]);
       await using client = await connect({ members });

@@ -6,7 +6,8 @@ import { curveOfServer } from "./key-files.ts";
 import { Ledger } from "./ledger.ts";
 
 /** The options of a server, and the place of its log. */
-export interface Service extends Pick<ServerOptions, "members" | "protocolVersionMax" | "snapshotEntries"> {
+export interface Service
+  extends Pick<ServerOptions, "logFormatMax" | "members" | "protocolVersionMax" | "snapshotEntries"> {
   readonly memberId?: string;
   readonly address?: string;
   /** The directory for LMDB. */
