@@ -4,13 +4,8 @@ import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type PrometheusTelemetry, prometheus } from "hawser/prometheus";
 import { type ConsensusEngine, type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { afterEach } from "vitest";
+import { onTestFinished } from "vitest";
 import { Notebook } from "./notebook.ts";
-
-const cleanups: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
-});
 
 /** A server with an admin endpoint, both stopped after the test. */
 export interface Served {
@@ -61,9 +56,9 @@ export function changed(
   });
 }
 
-/** Registers an action that runs after the test. */
+/** Registers an action that runs after the test, before those that were registered earlier. */
 export function cleanup(action: () => unknown): void {
-  cleanups.push(action);
+  onTestFinished(async () => void (await action()));
 }
 
 /** An answer of the endpoint. */
