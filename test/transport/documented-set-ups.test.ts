@@ -1,6 +1,7 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect as tcpConnect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
@@ -32,6 +33,12 @@ function start(program: string, args: readonly string[]): void {
   });
 }
 
+async function askAndReset(port: number, path: string): Promise<void> {
+  const socket = tcpConnect(port, "127.0.0.1").on("error", () => {});
+  const request = `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n`;
+  await new Promise((resolve) => socket.write(request, () => socket.resetAndDestroy().once("close", resolve)));
+}
+
 describe("frameworks", () => {
   const packages = ["express@5.3.0", "fastify@5.12.10", "@fastify/websocket@11.3.8", "socket.io@4.8.4"];
   let folder = "";
@@ -58,6 +65,7 @@ describe("frameworks", () => {
     const members = { a: `ws://127.0.0.1:${port}/hawser` };
     await using client = await connect({ members, transport: webSocket(), connectTimeoutMs: 120_000 });
     expect(Buffer.from(await client.submit(Buffer.from("hello"))).toString()).toBe("hello");
+    for (const foreign of ["/hawser/", "/chat", "/other"]) await askAndReset(port, foreign);
     const other = new WebSocket(`ws://127.0.0.1:${port}${path}`);
     expect(String((await once(other, "message"))[0])).toContain(word);
     other.terminate();

@@ -151,6 +151,17 @@ describe.each(links)("at 80 kbit/s over $name", ({ client, server, address, tell
     if (tells) expect(longestGapMs([...atClient.signs, atServer.signs.at(-1) ?? 0])).toBeLessThanOrEqual(1_500);
   });
 
+  test("closing takes a second at most, although nothing arrives", async () => {
+    const { listener, routingId, connection } = await slowPair(client, server, address);
+    listener.send(routingId, long);
+    connection.send(long);
+    const closed: string[] = [];
+    void connection.close().then(() => closed.push("client"));
+    void listener.close().then(() => closed.push("server"));
+    await pass(1_250);
+    expect(closed.sort()).toEqual(["client", "server"]);
+  });
+
   test("a link that stops within a frame is cut, and shows no progress", async () => {
     const { listener, routingId, atClient, atServer, carry } = await slowPair(client, server, address);
     listener.send(routingId, long);
@@ -222,8 +233,8 @@ async function slowPair(client: Transport, server: Transport, address: string) {
     failed: (error) => atServer.lost.push(error),
   });
   const directions: { readonly to: Socket; held: Buffer }[] = [];
-  const link = createServer({ noDelay: true }, (near) => {
-    const far = connect({ port: portIn(listener.address), host: "127.0.0.1", noDelay: true });
+  const link = createServer({ noDelay: true, allowHalfOpen: true }, (near) => {
+    const far = connect({ port: portIn(listener.address), host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
     for (const [from, to] of [
       [near, far],
       [far, near],
@@ -233,7 +244,8 @@ async function slowPair(client: Transport, server: Transport, address: string) {
       from.on("data", (bytes) => {
         direction.held = Buffer.concat([direction.held, bytes]);
       });
-      from.on("error", () => {}).on("close", () => to.destroy());
+      from.on("error", () => {});
+      stage.defer(async () => from.destroy());
     }
   });
   await once(link.listen(0, "127.0.0.1"), "listening");
