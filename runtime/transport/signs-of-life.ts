@@ -75,13 +75,14 @@ export class FrameProgress {
 
 /**
  * Tells whether long frames have reached the peer. Kernels and proxies take megabytes at once, so only the answer to a ping
- * that follows those frames shows it.
+ * that follows those frames shows it. On a link that has just proven fast, frames count as arrived, which saves the pings.
  */
 export class Receipts {
   #isDue = false;
   #count = 0;
   /** The data of the newest ping, while it has no answer. A peer may leave out the answers to older ones. */
-  #awaited: { readonly data: Buffer; readonly until: number } | undefined;
+  #awaited: { readonly data: Buffer; readonly askedAt: number } | undefined;
+  #fastUntil = Number.NEGATIVE_INFINITY;
 
   /** Notes that a frame is being sent. */
   sent(frame: Uint8Array): void {
@@ -92,18 +93,24 @@ export class Receipts {
   take(now: number): Buffer | undefined {
     if (!this.#isDue) return undefined;
     this.#isDue = false;
+    if (now < this.#fastUntil) return undefined;
     this.#count += 1;
-    this.#awaited = { data: Buffer.from(String(this.#count)), until: now + limits.receiptTimeoutMs };
+    this.#awaited = { data: Buffer.from(String(this.#count)), askedAt: now };
     return this.#awaited.data;
   }
 
   /** Notes the answer to a ping. */
-  answered(data: Uint8Array): void {
-    if (this.#awaited?.data.equals(data) === true) this.#awaited = undefined;
+  answered(data: Uint8Array, now: number): void {
+    if (this.#awaited?.data.equals(data) !== true) return;
+    if (now - this.#awaited.askedAt < fastMs) this.#fastUntil = now + fastMs;
+    this.#awaited = undefined;
   }
 
   /** Whether a long frame is not known to have arrived. */
   isPending(now: number): boolean {
-    return this.#isDue || (this.#awaited !== undefined && now < this.#awaited.until);
+    return this.#isDue || (this.#awaited !== undefined && now < this.#awaited.askedAt + limits.receiptTimeoutMs);
   }
 }
+
+/** A link that has carried a long frame within this time counts as fast for as long again. */
+const fastMs = 50;

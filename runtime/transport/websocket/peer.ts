@@ -56,7 +56,7 @@ export class Peer {
     tcp.on("drain", () => this.#drained());
     socket.on("message", (frame: Uint8Array, isBinary: boolean) => this.#received(frame, isBinary));
     socket.on("pong", (data) => {
-      this.#receipts.answered(data);
+      this.#receipts.answered(data, this.#turnStartedAt);
       this.#hasCompleted = true;
     });
     socket.on("ping", (data) => {

@@ -232,7 +232,7 @@ export class Peer {
 
   /** Handles a command after the handshake. Unknown commands belong to a later version and are ignored. */
   #obey(command: CommandMessage | undefined, now: number): void {
-    if (command?.type === "Pong") this.#receipts?.answered(command.context);
+    if (command?.type === "Pong") this.#receipts?.answered(command.context, now);
     if (command?.type !== "Ping") return;
     if (command.ttl > 0) this.#lifetimeEndsAt = now + command.ttl * millisecondsPerTick;
     this.#say([encodeCommandMessage({ type: "Pong", context: command.context })]);
