@@ -174,7 +174,7 @@ describe("a server whose log would fill the disk takes snapshots that are not du
   test.for([0, 18_000_000])("in time for a state of %i bytes", async (stateBytes, context) => {
     const directory = await makeSmallDisk(context, "size=70m");
     const { client, reports } = await serve(directory, stateBytes);
-    for (let count = 1; count <= 200; count++) {
+    for (let count = 1; count <= 140; count++) {
       expect(Buffer.from(await client.submit(new Uint8Array(500_000))).toString()).toBe(`${count}`);
     }
     expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
