@@ -11,6 +11,14 @@ export interface AcceptedBySide {
   /** What the type carries without constraints. */
   readonly natural: Bounds | undefined;
   readonly isNumber: boolean;
+  readonly form: AcceptedForm;
+}
+
+/** Which bytes a decoder takes for a value. Each member is absent by default. */
+export interface AcceptedForm {
+  readonly isShortest?: boolean | undefined;
+  readonly bytesMax?: number | undefined;
+  readonly keepsZeros?: boolean | undefined;
 }
 
 /** The values of a type after all constraints: those of the aliases, and its own. */
@@ -24,7 +32,23 @@ export function acceptedBySide(step: Step, { version }: ProjectedVersion): Accep
     return isCounted ? values : { ...values, extent: undefined };
   };
   const decode = left(checks.filter(({ encodeOnly }) => encodeOnly !== true));
-  return { decode, encode: left(checks), natural: left([]).extent, isNumber };
+  return { decode, encode: left(checks), natural: left([]).extent, isNumber, form: formOf(base) };
+}
+
+/** That of a varint, of a length prefix, or of a string of a fixed size. */
+function formOf(base: Step): AcceptedForm {
+  if (base.kind === "number") return { isShortest: base.isShortest, bytesMax: base.bytesMax };
+  if ("extent" in base && base.extent.kind === "prefix") return formOf(base.extent.number);
+  return base.kind === "bytes" ? { keepsZeros: base.keepsZeros } : {};
+}
+
+/** Whether a decoder for `outer` reads everything as one for `inner` does. */
+export function isFormWithin(inner: AcceptedForm, outer: AcceptedForm): boolean {
+  return (
+    (!outer.isShortest || inner.isShortest === true) &&
+    (inner.bytesMax ?? Infinity) <= (outer.bytesMax ?? Infinity) &&
+    (!inner.keepsZeros || outer.keepsZeros === true)
+  );
 }
 
 /**
@@ -46,9 +70,14 @@ export function isWithin(inner: AcceptedValues, outer: AcceptedValues, { isNumbe
 }
 
 /** Describes both sides for people: `1..36`, `1.., not "7"`, `texts like [A-Z]+`, or `any`. */
-export function describeAccepted({ decode, encode, natural }: AcceptedBySide): string {
+export function describeAccepted({ decode, encode, natural, form }: AcceptedBySide): string {
   const [decoded, encoded] = [describeSide(decode, natural), describeSide(encode, natural)];
-  return decoded === encoded ? decoded : `${decoded} (when encoding ${encoded})`;
+  return [
+    decoded === encoded ? decoded : `${decoded} (when encoding ${encoded})`,
+    ...(form.isShortest ? ["in the shortest form"] : []),
+    ...(form.bytesMax === undefined ? [] : [`in at most ${form.bytesMax} bytes`]),
+    ...(form.keepsZeros ? ["with zeros"] : []),
+  ].join(" ");
 }
 
 function describeSide({ extent, not, patterns }: AcceptedValues, natural: Bounds | undefined): string {

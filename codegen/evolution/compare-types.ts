@@ -1,7 +1,7 @@
 import { typeNamed } from "../model/measure.ts";
 import type { Extent, NamedType, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
-import { acceptedBySide, describeAccepted, isWithin } from "./accepted-by-side.ts";
+import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./accepted-by-side.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareMembers, type TaggedMember } from "./compare-members.ts";
@@ -142,9 +142,10 @@ function compareAccepted(comparison: Comparison, before: Step, after: Step, plac
   const { findings } = comparison;
   const from = acceptedBySide(before, comparison.before);
   const to = acceptedBySide(after, comparison.after);
-  const isNarrower = !isWithin(from.decode, to.decode, to) || !isWithin(from.encode, to.encode, to);
-  const isWider = !isWithin(to.encode, from.encode, to);
-  const isLenient = !isWithin(to.decode, from.decode, to);
+  const isNarrower =
+    !isWithin(from.decode, to.decode, to) || !isWithin(from.encode, to.encode, to) || !isFormWithin(from.form, to.form);
+  const isWider = !isWithin(to.encode, from.encode, to) || to.form.keepsZeros !== from.form.keepsZeros;
+  const isLenient = !isWithin(to.decode, from.decode, to) || !isFormWithin(to.form, from.form);
   const change = `took ${describeAccepted(from)} and takes ${describeAccepted(to)}`;
   if (isNarrower) {
     const hint = "older programs send more; put it back, or allow it with --allow C002 --because TEXT";

@@ -65,6 +65,8 @@ export const lockShape: object = {
         cases: mapOf({ type: "string" }),
         inline: { const: true },
         fill: { type: "integer" },
+        terminator: { const: "none" },
+        refusesOthers: { const: true },
       },
     ),
     type: {
@@ -98,6 +100,8 @@ function constraintShapes(): Readonly<Record<string, object>> {
     not: listOf({ type: "string" }),
     pattern: { type: "string" },
     check: { const: "encode" },
+    overlong: { const: "reject" },
+    bytesMax: { type: "integer" },
   };
 }
 

@@ -12,6 +12,7 @@ import {
   fieldDefinition,
   type SchemaDocument,
   type TypeDefinition,
+  type VarintForm,
 } from "../schema/document.ts";
 import { parseRange } from "../schema/rules/integer-range.ts";
 import { visitType } from "../schema/rules/rule-context.ts";
@@ -79,6 +80,8 @@ export interface ConstraintsProjection {
   readonly not?: readonly string[];
   readonly pattern?: string;
   readonly check?: "encode";
+  readonly overlong?: "reject";
+  readonly bytesMax?: number;
 }
 
 /** How readers and writers treat a field that their version lacks. */
@@ -99,6 +102,9 @@ export interface FieldProjection extends LackProjection, ConstraintsProjection {
   readonly cases?: Readonly<Record<string, string>>;
   readonly inline?: true;
   readonly fill?: number;
+  readonly terminator?: "none";
+  /** The field has only `cases`, and `type` repeats the first of them. */
+  readonly refusesOthers?: true;
 }
 
 export type TypeProjection = AliasProjection | EnumProjection | UnionProjection | StructProjection;
@@ -238,7 +244,7 @@ class Projector {
   }
 
   #wireKeys(
-    { value, when, by, cases, inline, fill }: FieldDefinition,
+    { value, when, by, cases, inline, fill, terminator, refusesOthers }: FieldDefinition,
     part: Part | undefined,
   ): Partial<FieldProjection> {
     const constant =
@@ -252,6 +258,8 @@ class Projector {
         : { cases: record(Object.entries(cases).map(([is, type]) => [is.replaceAll(" ", ""), fieldTypeText(type)])) }),
       ...(inline === true ? { inline } : {}),
       ...(fill === undefined || fill === 0 ? {} : { fill }),
+      ...(terminator === "none" ? { terminator } : {}),
+      ...(refusesOthers === true ? { refusesOthers } : {}),
     };
   }
 
@@ -377,7 +385,9 @@ function fieldTypeText(text: string): string {
   return `${typeText(type)}${optional ? "?" : ""}`;
 }
 
-function projectChecks({ range, length, count, not = [], pattern, check }: Constraints): ConstraintsProjection {
+function projectChecks(constraints: Constraints & VarintForm): ConstraintsProjection {
+  const { range, length, count, not = [], pattern, check, overlong, bytesMax } = constraints;
+  const form = { ...(overlong === "reject" ? { overlong } : {}), ...(bytesMax === undefined ? {} : { bytesMax }) };
   const checks = {
     ...(range === undefined ? {} : { range: rangeText(parseRange(range)) }),
     ...(length === undefined ? {} : { length: rangeText(parseRange(length)) }),
@@ -385,7 +395,7 @@ function projectChecks({ range, length, count, not = [], pattern, check }: Const
     ...(not.length === 0 ? {} : { not: not.map(String).toSorted() }),
     ...(pattern === undefined ? {} : { pattern }),
   };
-  return Object.keys(checks).length === 0 || check !== "encode" ? checks : { ...checks, check };
+  return { ...checks, ...(Object.keys(checks).length > 0 && check === "encode" ? { check } : {}), ...form };
 }
 
 /** A range in the notation of schemas. */

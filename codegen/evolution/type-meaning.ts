@@ -20,6 +20,6 @@ export function textOf(step: Step): string {
   if (step.kind === "named") return step.name;
   if (step.kind !== "choice" || step.by.kind !== "part") return step.notation ?? step.kind;
   const cases = step.cases.map((one) => `${one.is.join()}: ${textOf(one.step)}`).join(", ");
-  const otherwise = step.otherwise === undefined ? "" : textOf(step.otherwise);
+  const otherwise = step.otherwise === undefined ? "no other type" : textOf(step.otherwise);
   return `${otherwise} by ${step.by.part} { ${cases} }`;
 }

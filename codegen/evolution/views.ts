@@ -69,13 +69,17 @@ function acceptView(from: ProjectedVersion): JsonValue {
 }
 
 function acceptOfParts(parts: readonly Part[], from: ProjectedVersion): JsonValue[] {
-  return parts.flatMap(({ step }) => acceptOf(step, from));
+  // A constant with a zero in it keeps its zeros without a key in the schema, so locks of format 1 do not say so.
+  return parts.flatMap(({ step, role }) =>
+    acceptOf(role?.kind === "constant" && step.kind === "bytes" ? { ...step, keepsZeros: undefined } : step, from),
+  );
 }
 
 function acceptOf(step: Step, from: ProjectedVersion): JsonValue[] {
   const base = baseOf(step, from.version);
-  const { decode, encode } = acceptedBySide(step, from);
-  const sides = { decode: sideView(decode), encode: sideView(encode) };
+  const { decode, encode, form } = acceptedBySide(step, from);
+  const given = Object.fromEntries(Object.entries(form).filter(([, value]) => value !== undefined));
+  const sides = { decode: sideView(decode), encode: sideView(encode), ...given };
   switch (base.kind) {
     case "optional":
       return [{ optional: acceptOf(base.step, from) }];
