@@ -1,4 +1,4 @@
-import { baseOf, leastBits } from "../../model/measure.ts";
+import { baseOf, endsAtZero, fieldsOf, leastEntryBits } from "../../model/measure.ts";
 import type {
   Case,
   Checks,
@@ -9,15 +9,21 @@ import type {
   Range,
   Role,
   Scale,
+  SequenceStep,
   Step,
   VersionModel,
 } from "../../model/model.ts";
+import { type UnusedField, unusedFields } from "../../plan/unused-fields.ts";
 import { constantBytes } from "../constant-bytes.ts";
 import { type LuaTable, type LuaValue, luaBytes, luaInteger } from "./lua-text.ts";
 
 /** The steps of one version as Lua tables. What is usual is left out: no sign, a fixed number of bits, big-endian. */
 export class StepTables {
   readonly #version: VersionModel;
+  /** The fields before the tag of the frame whose messages are being written. */
+  #header: readonly Part[] = [];
+  /** Those of the message, struct or case that is being written. */
+  #unused: readonly UnusedField[] | undefined;
 
   constructor(version: VersionModel) {
     this.#version = version;
@@ -34,17 +40,19 @@ export class StepTables {
       case "float":
         return { bits: step.bits, is_little: isLittle(step) };
       case "bytes":
-        return { form: step.form, fill: step.fill, extent: this.#extent(step.extent) };
+        return {
+          form: step.form,
+          fill: step.fill,
+          ends_at_zero: endsAtZero(step) || undefined,
+          extent: this.#extent(step.extent),
+        };
       case "list": {
         const { item, key, extent } = step;
-        const least = leastBits(item, this.#version) + (key === undefined ? 0 : leastBits(key, this.#version));
+        const least = leastEntryBits(step, this.#version);
         return { extent: this.#extent(extent), least, key: key && this.step(key), item: this.step(item) };
       }
-      case "sequence": {
-        const { type, parts } = step;
-        const message = type && { name: type.name, filter: type.typeName, doc: firstSentence(type.doc) };
-        return { message, parts: parts.filter((part) => part.step.kind !== "lacking").map((part) => this.#part(part)) };
-      }
+      case "sequence":
+        return this.#sequence(step);
       case "optional":
         return { by: this.#presence(step.by), step: this.step(step.step) };
       case "choice": {
@@ -70,6 +78,30 @@ export class StepTables {
     }
   }
 
+  #sequence(step: SequenceStep): LuaTable {
+    const { type, parts } = step;
+    const outer = { header: this.#header, unused: this.#unused };
+    const isHeader = parts.some(({ name, step: inner }) => name === undefined && inner.kind === "choice");
+    const header = this.#header;
+    // The fields of a struct without a name belong to those around it.
+    if (isHeader) this.#header = parts.filter(({ name }) => name !== undefined);
+    else if (this.#unused === undefined) this.#unused = unusedFields([...header, ...parts], this.#version);
+    const own = fieldsOf(step).map(({ name }) => name);
+    const table = {
+      message: type && { name: type.name, filter: type.typeName, doc: firstSentence(type.doc) },
+      unused: this.#unusedTable(({ name, lastUser }) => outer.unused === undefined && !lastUser && !own.includes(name)),
+      parts: parts.filter((part) => part.step.kind !== "lacking").map((part) => this.#part(part)),
+    };
+    [this.#header, this.#unused] = [outer.header, outer.unused];
+    return table;
+  }
+
+  /** Lengths and flags that must have their idle value if nothing has used them by now. */
+  #unusedTable(isDue: (field: UnusedField) => boolean): readonly LuaTable[] | undefined {
+    const due = (this.#unused ?? []).filter(isDue);
+    return due.length === 0 ? undefined : due.map(({ name, unused }) => ({ name, idle: Number(unused) }));
+  }
+
   #number(step: NumberStep): LuaTable {
     const { bits, coding, isSigned, value, names, keepsUnknown, longer } = step;
     return {
@@ -80,13 +112,17 @@ export class StepTables {
       value,
       names: names && Object.fromEntries(names.map((one) => [one.number, one.name])),
       keeps_unknown: keepsUnknown,
+      is_shortest: step.isShortest,
+      bytes_max: step.bytesMax,
       null: step.null === undefined ? undefined : luaInteger(BigInt(step.null)),
       longer: longer?.map((one) => (one === null ? false : this.#number(one))),
     };
   }
 
-  #part({ name, step, role, unit, doc }: Part): LuaTable {
-    return { name, role: role && this.#role(role, step), unit, doc: firstSentence(doc), step: this.step(step) };
+  #part(part: Part): LuaTable {
+    const { name, step, role, unit, doc } = part;
+    const unused = this.#unusedTable((field) => (field.lastUser ? field.lastUser === part : field.name === name));
+    return { name, role: role && this.#role(role, step), unit, doc: firstSentence(doc), step: this.step(step), unused };
   }
 
   #role(role: Role, step: Step): LuaTable {

@@ -20,7 +20,7 @@ end
 local function compile_message(sequence, parts, family, types)
   local written = sequence.message
   local place = { owner = family .. "/" .. written.name, name = filter_name .. "." .. snake_case(written.filter) }
-  local message = { name = written.name, roles = roles_of(written.name) }
+  local message = { name = written.name, roles = roles_of(written.name), unused = sequence.unused }
   message.field, place.name = field_of(place.owner, place.name, written.name, ftypes.NONE, { doc = written.doc })
   message.parts = compile_parts(parts, place, types)
   for _, part in ipairs(message.parts) do

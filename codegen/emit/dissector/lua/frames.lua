@@ -34,6 +34,7 @@ local function read_message(walk, tree, message, path)
   local item = walk:add(tree, message.field, walk:range(at, walk.last - at))
   walk.owner = item
   item:add(own.message, message.name):set_generated()
+  walk:require_used(message.unused)
   walk:parts(message.parts, item, path)
   walk:finish(item, path, walk.version.trailing == "refuse")
   for _, part in ipairs(message.roles) do

@@ -108,7 +108,7 @@ local function compile_parts(parts, place, types)
     else
       node = { parts = compile_parts(part.step.parts, place, types) }
     end
-    compiled[index] = { name = part.name, role = part.role, node = node }
+    compiled[index] = { name = part.name, role = part.role, node = node, unused = part.unused }
   end
   return compiled
 end

@@ -1,5 +1,6 @@
 -- Takes bytes from a frame, even if they begin within a byte, and adds items to the tree.
 local integers = require("integers")
+local as_number, integer_text = integers.as_number, integers.integer_text
 local integer_of, two_to_32, unsigned = integers.integer_of, integers.two_to_32, integers.unsigned
 local versions = require("families").versions
 
@@ -132,11 +133,23 @@ function Walk:number(step, path)
   local bits = step.coding and (step.bits > 32 and 64 or 32) or step.bits
   local value = integer_of(high, low, bits, step.is_signed)
   local index = step.longer and #step.longer - (2 ^ step.bits - 1 - value)
+  local function refuse(number, reason)
+    problem("ERR_WIRE_OUT_OF_RANGE", path, at, "is " .. integer_text(number, step.is_signed) .. ", which " .. reason)
+  end
+  if step.bytes_max and self.at - at > step.bytes_max then
+    refuse(value, string.format("takes more than %.0f bytes", step.bytes_max))
+  end
+  if step.is_shortest and step.coding and self.at - at > 1 and self:range(self.at - 1, 1):uint() == 0 then
+    refuse(value, "is not in its shortest form")
+  end
   if not index or index < 1 then return value end
   if not step.longer[index] then
     problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("begins with %.0f, which no number does", value))
   end
-  return self:number(step.longer[index], path)
+  local longer, shorter_max = self:number(step.longer[index], path), 2 ^ step.bits - #step.longer - 1
+  for earlier = 1, index - 1 do shorter_max = step.longer[earlier] and 2 ^ step.longer[earlier].bits - 1 or shorter_max end
+  if step.is_shortest and as_number(longer) <= shorter_max then refuse(longer, "is not in its shortest form") end
+  return longer
 end
 
 -- Bytes of the buffer from an offset up to where the walk is.

@@ -144,7 +144,9 @@ local size_form, count_form = "has a length of %.0f bytes, the smallest is 0", "
 -- The number of bytes or entries that a length prefix or an earlier field gives; nil for null.
 local function declared_size(walk, extent, path, at, form)
   local number
-  if extent.kind == "part" then number = as_number(walk.values[extent.part].value)
+  if extent.kind == "part" then
+    walk.values[extent.part].is_used = true
+    number = as_number(walk.values[extent.part].value)
   else number = as_number(walk:number(extent.number, path)) end
   if extent.null and number == extent.null then return nil end
   local count = number * (extent.times or 1) - (extent.more or 0)
@@ -178,7 +180,8 @@ function readers.bytes(walk, node, tree, path)
   end
   local bit = walk.bit
   local bytes, range = walk:take(size, path, at)
-  if node.fill then bytes = without_fill(bytes, node.fill) end
+  if node.ends_at_zero and not node.is_tag then bytes = bytes:sub(1, (bytes:find("\0", 1, true) or #bytes + 1) - 1)
+  elseif node.fill then bytes = without_fill(bytes, node.fill) end
   if node.form == "utf8" then
     local is_valid = is_utf8(bytes)
     walk:add(tree, node.field, walk:covered(at), shown_text(bytes, is_valid))
@@ -221,6 +224,7 @@ end
 local function read_selected(walk, node, tree, path)
   local selected = walk.values[node.by.part]
   local case = node.cases[as_number(selected.value)] or node.cases[selected.text] or node.otherwise
+  if not case then unknown(path, walk.at, selected.value, node.by.part .. " with a case") end
   return read_value(walk, case, tree, path)
 end
 
@@ -272,9 +276,12 @@ function readers.list(walk, node, tree, path)
     local at, index = walk.at, 0
     local count = read_count(walk, node, item, path)
     while count and index < count or not count and goes_on(walk, node.extent, path, at) do
-      local place = string.format("%s[%.0f]", path, index)
+      local place, from, bit = string.format("%s[%.0f]", path, index), walk.at, walk.bit
       if node.key then place = path .. "[" .. quoted(read_value(walk, node.key, item, place)) .. "]" end
       read_value(walk, node.item, item, place)
+      if node.extent.kind ~= "fixed" and walk.at == from and walk.bit == bit then
+        problem("ERR_WIRE_OUT_OF_RANGE", place, from, "has a length of 0 bytes, the smallest is 1")
+      end
       index = index + 1
     end
     if not count then check_size(node, "count", index, path, at) end
@@ -370,15 +377,28 @@ local function check_constant(role, text, value, path, at)
   problem("ERR_WIRE_INVALID_VALUE", path, at, string.format("is %s, expected %s", text, shown))
 end
 
+-- A length or flag that nothing has used must be what encoders write. Otherwise the bytes that it counts are misread.
+function Walk:require_used(fields)
+  for _, field in ipairs(fields or {}) do
+    local found = self.values[field.name]
+    if found and not found.is_used and as_number(found.value) ~= field.idle then
+      local text = found.is_flag and "is true, expected false, because it announces nothing"
+        or string.format("is %s, expected %.0f, because it counts nothing", found.text, field.idle)
+      problem("ERR_WIRE_INVALID_VALUE", found.path, found.at, text)
+    end
+  end
+end
+
 -- Reads a part with a name; gives its value, and keeps it for the parts that use it.
 function Walk:part(part, tree, path)
   local at, bit = self.at, self.bit
   local text, value = read_value(self, part.node, tree, path)
-  self.values[part.name] = { text = text, value = value }
+  self.values[part.name] = { text = text, value = value, path = path, at = at, is_flag = part.node.value == "boolean" }
   if part.role and part.role.kind == "constant" then check_constant(part.role, text, value, path, at) end
   if part.role and part.role.kind == "check" then
     self.item:append_text(" (by the function " .. part.role.name .. ", not checked here)")
   end
+  self:require_used(part.unused)
   if part.matches and value ~= nil and self.bit == bit then
     self.matched[part.name] = { key = self:bytes(at, bit, self.at - at), text = text }
   end
