@@ -5,7 +5,7 @@ import { compareOutput, type OutputChange, writeOutput } from "../codegen/output
 import type { SchemaDocument } from "../codegen/schema/document.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, onlySchema, parseOptions } from "./command.ts";
 import { ownFunctions } from "./own-functions.ts";
-import { loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { loadSchemaFile, printDiagnostics, readTextFile, requirePeers } from "./schema-file.ts";
 
 const outputList = outputNames.map((name) => `  ${name.padEnd(30)}${outputSummaries[name]}`).join("\n");
 
@@ -48,7 +48,7 @@ Editors check and complete a schema that begins with
 };
 
 /** One schema to generate files from, and where they go. */
-export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "functions"> {
+export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "functions" | "python" | "go"> {
   /** Path of the schema. */
   readonly schema: string;
   /** Path of the output directory. */
@@ -70,9 +70,16 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
   const { emit, wireImport, importExtension, typesFrom } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
   const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
+  if (emit.includes("vectors")) {
+    const { exampleWarnings } = await import("../codegen/example-warnings.ts");
+    const warnings = exampleWarnings({ document, text: await readTextFile(task.schema), file: task.schema }, functions);
+    if (warnings.length > 0) await printDiagnostics(warnings, output);
+  }
   const schemaFolder = relative(task.out, dirname(task.schema)).replaceAll(sep, "/");
   const sourceName = basename(task.schema);
-  const options = { emit, wireImport, importExtension, typesFrom, schemaFolder, sourceName, functions };
+  const { packageOptions } = await import("./package-options.ts");
+  const packages = packageOptions(document, task, output.printError);
+  const options = { emit, wireImport, importExtension, typesFrom, schemaFolder, sourceName, functions, ...packages };
   const files = generate(document, options).filter(({ name }) => name !== task.leaveOut);
   if (!task.check) {
     for (const change of await writeOutput(task.out, files)) {

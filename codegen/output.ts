@@ -68,8 +68,8 @@ const generatedNames: readonly RegExp[] = [
   /^[a-z0-9]+\.(?:lua|model\.json)$/,
   /^kaitai\/\w+\.ksy$/,
   /^vectors\/[\w-]+\.json$/,
-  /^[a-z0-9]+\/(?:(?:__init__|messages|codec|wire)\.py|py\.typed)$/,
-  /^[a-z0-9]+\/(?:messages|codec|wire)\.go$/,
+  /^[a-z0-9]+\/(?:(?:__init__|messages|codec|wire|pattern|functions)\.py|py\.typed)$/,
+  /^[a-z0-9]+\/(?:messages|codec|wire|pattern|functions)\.go$/,
 ];
 
 function withPlainLines(text: string): string {

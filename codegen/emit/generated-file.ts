@@ -23,6 +23,16 @@ export interface GenerateOptions {
   readonly sourceName: string;
   /** The schema's own functions. Outputs with examples need them: vectors and the manual. */
   readonly functions?: OwnFunctions;
+  readonly python?: {
+    /** The source of the schema's own functions, which becomes `functions.py`. */
+    readonly functions?: string | undefined;
+    /** The output directory is a package itself. */
+    readonly isSubpackage?: boolean | undefined;
+  };
+  readonly go?: {
+    /** The source of the schema's own functions, which becomes `functions.go`. */
+    readonly functions?: string | undefined;
+  };
 }
 
 export interface GeneratedFile {

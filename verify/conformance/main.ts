@@ -69,7 +69,18 @@ async function runJavaScript(subjects: readonly Subject[]): Promise<Outcome> {
 }
 
 function print(outcomes: readonly Outcome[]): void {
-  const head = ["language", "toolchain", "runtime", "vectors", "rejected", "written", "unwritable", "random", ""];
+  const head = [
+    "language",
+    "toolchain",
+    "runtime",
+    "vectors",
+    "rejected",
+    "written",
+    "unwritable",
+    "random",
+    "skipped",
+    "",
+  ];
   const share = (one?: { readonly passed: number; readonly all: number }) =>
     one === undefined ? "–" : `${one.passed}/${one.all}`;
   const rows = outcomes.map((outcome) => [
@@ -81,6 +92,7 @@ function print(outcomes: readonly Outcome[]): void {
     outcome.written === undefined ? "–" : `${outcome.written.passed}/${outcome.written.frames}`,
     share(outcome.unwritable),
     share(outcome.random),
+    String(outcome.skippedCases ?? "–"),
     outcome.isSkipped ? "SKIPPED" : outcome.failures.length === 0 ? "ok" : `FAILED (${outcome.failures.length})`,
   ]);
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => row[column]?.length ?? 0)));

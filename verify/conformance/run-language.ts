@@ -26,6 +26,8 @@ export interface Outcome {
   /** Messages that a whole codec refuses to write, and random messages that it reads and writes. Readers have neither. */
   readonly unwritable?: Share;
   readonly random?: Share;
+  /** Cases that were drawn and not run. */
+  readonly skippedCases?: number;
   /** The failures; empty if there are none. */
   readonly failures: readonly string[];
 }

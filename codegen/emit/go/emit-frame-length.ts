@@ -13,7 +13,7 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
   const path = quoted(`frame.${field}`);
   file.function(name, () => ({
     doc: [
-      `${name} returns how many bytes the frame has that begins the data, which can be a piece of a stream. It returns 0 while too few bytes are there to say, and a [*WireError] if no frame can have this length.`,
+      `${name} returns how many bytes the frame has that begins the data, which can be a piece of a stream. It returns 0 while too few bytes are there to say, and a [*WireError] if no frame can have this length, or if it does not fit an int.`,
     ],
     parameters: "data []byte",
     returns: "(int, error)",
@@ -24,20 +24,29 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
         const [text, type] = readText(number, { first: `data[${offset}]`, rest: `data[${offset}:]` });
         writer.line(`length := ${lengthText(text, type)}`);
       } else {
-        writer.block(`if !hasV(data, ${offset}, ${Math.ceil(number.bits / 7)})`, () => writer.line("return 0, nil"));
+        writer.block(`if !hasVarintAt(data, ${offset}, ${Math.ceil(number.bits / 7)})`, () =>
+          writer.line("return 0, nil"),
+        );
         const isZigzag = number.coding === "zigzag";
         writer.line(
-          `number, start, err := read${isZigzag ? "Z" : "V"}(data, ${offset}, len(data), ${number.bits}, ${path})`,
+          `number, start, err := ${isZigzag ? "zigzag" : "varint"}At(data, ${offset}, len(data), ${number.bits}, ${path})`,
         );
         writer.block("if err != nil", () => writer.line("return 0, err"));
+        const refuse = (condition: string, reason: string) =>
+          writer.block(`if ${condition}`, () =>
+            writer.line(`return 0, outOfRange(${path}, ${offset}, shown(number), "${reason}")`),
+          );
+        const { bytesMax, isShortest } = number;
+        if (bytesMax !== undefined) refuse(`start > ${offset + bytesMax}`, `which takes more than ${bytesMax} bytes`);
+        if (isShortest) refuse(`start > ${offset + 1} && data[start-1] == 0`, "which is not in its shortest form");
         writer.line(`length := ${lengthText("number", isZigzag ? "int64" : "uint64")}`);
       }
       emitScaled(writer, "length", scale);
       if (number.isSigned || scale.more > 0)
         writer.block("if length < 0", () =>
-          writer.line(`return 0, badLength(${path}, ${offset}, length, "the smallest is 0")`),
+          writer.line(`return 0, lengthOutOfRange(${path}, ${offset}, length, "the smallest is 0")`),
         );
-      writer.line(`return ${number.coding === "fixed" ? start : "start"} + int(length), nil`);
+      writer.line(`return frameSizeOf(${number.coding === "fixed" ? start : "start"}, length, ${path}, ${offset})`);
     },
   }));
 }

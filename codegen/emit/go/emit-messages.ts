@@ -4,30 +4,35 @@ import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from 
 import { frameOwner, isTag } from "../../plan/framed-messages.ts";
 import { partWireLine, wireParts } from "../wire-docs.ts";
 import { GoWriter, quoted } from "./go-text.ts";
+import type { Library } from "./libraries.ts";
 import { fieldNames, type PackageNames } from "./names.ts";
 import { numberType, shapeOf } from "./value-types.ts";
 
-/** Emits the text of `messages.go`: types and constants for everything in the schema, with its docs. */
-export function emitMessages(model: Model, names: PackageNames): string {
-  const file = new MessagesFile(model, names);
+export interface EmittedMessages {
+  readonly text: string;
+  readonly libraries: ReadonlySet<Library>;
+}
+
+/** Emits the declarations of `messages.go`: types and constants for everything in the schema, with its docs. */
+export function emitMessages(model: Model, names: PackageNames): EmittedMessages {
+  const libraries = new Set<Library>();
+  const writer = new GoWriter(libraries);
+  const file = new MessagesFile(model, names, writer);
   file.versions();
   for (const family of model.all.families) file.family(family);
   for (const type of model.all.types) file.type(type);
-  return file.text();
+  return { text: writer.toString(), libraries };
 }
 
 class MessagesFile {
   readonly #model: Model;
   readonly #names: PackageNames;
-  readonly #writer = new GoWriter();
+  readonly #writer: GoWriter;
 
-  constructor(model: Model, names: PackageNames) {
+  constructor(model: Model, names: PackageNames, writer: GoWriter) {
+    this.#writer = writer;
     this.#model = model;
     this.#names = names;
-  }
-
-  text(): string {
-    return this.#writer.toString();
   }
 
   versions(): void {

@@ -1,10 +1,18 @@
+import { type Library, unmarked } from "./libraries.ts";
+
 /** Collects lines of Go. */
 export class GoWriter {
   readonly #lines: string[] = [];
+  readonly #libraries: Set<Library>;
   #depth = 0;
 
+  /** `libraries` gets the packages that the lines use. */
+  constructor(libraries: Set<Library> = new Set()) {
+    this.#libraries = libraries;
+  }
+
   line(text: string): void {
-    this.#lines.push(text === "" ? "" : "\t".repeat(this.#depth) + text);
+    this.#lines.push(text === "" ? "" : "\t".repeat(this.#depth) + unmarked(text, this.#libraries));
   }
 
   /** `head {`, the lines of `body`, `}` */
@@ -48,17 +56,18 @@ export class GoWriter {
   }
 }
 
-/** The lines of a comment. gofmt takes indented text and lists for something else, so every line begins with its text. */
+/** The lines of a comment. gofmt takes indented text and lists for something else, so every line begins with its text. `+build` would be a directive. */
 function commentLines(paragraphs: readonly (string | undefined)[]): string[] {
   const given = paragraphs.filter((paragraph) => paragraph !== undefined && paragraph.trim() !== "");
   return given.flatMap((paragraph, index) => [
     ...(index === 0 ? [] : ["//"]),
-    ...wrapped(paragraph ?? "").map((line) => (line === "" ? "//" : `// ${line}`)),
+    ...wrapped(paragraph ?? "").map((line) => (line === "" ? "//" : `// ${line.replace(/^\+build/, "\\$&")}`)),
   ]);
 }
 
 function wrapped(text: string): string[] {
   return text
+    .replaceAll(/(?![\t-\r])[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069\ufeff]/gu, escaped)
     .trim()
     .replaceAll(/\n{3,}/g, "\n\n")
     .split("\n")
@@ -75,12 +84,17 @@ function wrapped(text: string): string[] {
 
 const commentWidth = 110;
 
-/** A text as a literal. */
+/** A string as a literal. */
 export function quoted(text: string): string {
-  return JSON.stringify(text).replaceAll("\u007f", "\\x7f");
+  return JSON.stringify(text.toWellFormed()).replaceAll(/[\p{Cc}\u2028-\u202e\u2066-\u2069\ufeff]/gu, escaped);
 }
 
-/** Bytes as a text literal. */
+/** For characters that a source file cannot have, or that would hide or reorder the code around them. */
+function escaped(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+}
+
+/** Bytes as a string literal. */
 export function bytesText(bytes: Iterable<number>): string {
   const text = [...bytes].map((byte) =>
     byte >= 0x20 && byte < 0x7f && byte !== 0x22 && byte !== 0x5c
@@ -88,38 +102,4 @@ export function bytesText(bytes: Iterable<number>): string {
       : `\\x${byte.toString(16).padStart(2, "0")}`,
   );
   return `"${text.join("")}"`;
-}
-
-/** Drops the variables of a function that nothing uses. Go refuses them. */
-export function withoutUnused(text: string): string {
-  const counts = new Map<string, number>();
-  for (const word of wordsOf(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
-  const lines = text.split("\n");
-  const settings = new Map<string, number>();
-  for (const line of lines) {
-    const [, declared, assigned] = /^\t+(?:if )?(?:var (\w+) |(\w+)(?:,.*)? :?= )/.exec(line) ?? [];
-    const name = declared ?? assigned;
-    if (name !== undefined) settings.set(name, (settings.get(name) ?? 0) + 1);
-  }
-  const isUnused = (name: string) => (settings.get(name) ?? 0) === counts.get(name);
-  const kept = lines.flatMap((line) => {
-    const [, declared, assigned, read, switched] =
-      /^\t+(?:var (\w+) \S+$|(\w+) :?= |if (\w+), \w+, err = |switch (\w+) := \4\.\(type\))/.exec(line) ?? [];
-    const name = declared ?? assigned;
-    if (name !== undefined && !outer.has(name) && isUnused(name)) return [];
-    // It stands in the parameters and twice in this line.
-    if (switched !== undefined && counts.get(switched) === 3) return [line.replace(`${switched} := `, "")];
-    if (read !== undefined && isUnused(read)) return [line.replace(read, "_")];
-    return [line];
-  });
-  const result = kept.join("\n");
-  return result === text ? text : withoutUnused(result);
-}
-
-/** Variables that are parameters or results. */
-const outer = new Set(["at", "b", "err"]);
-
-/** The names in code, without texts, comments and what stands behind a point. */
-export function wordsOf(code: string): readonly string[] {
-  return code.replaceAll(/"(?:[^"\\]|\\.)*"|\/\/.*|\.\w+/g, "").match(/\w+/g) ?? [];
 }

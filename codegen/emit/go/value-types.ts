@@ -1,9 +1,10 @@
 import { baseOf, typeNamed } from "../../model/measure.ts";
-import type { Extent, Family, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import type { Extent, Family, NumberStep, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 import { bytesOf } from "../../plan/constants.ts";
 import type { SchemaValue } from "../../schema/document.ts";
 import { bytesText, quoted } from "./go-text.ts";
-import { fieldNames, goName, type PackageNames } from "./names.ts";
+import { std } from "./libraries.ts";
+import { customType, fieldNames, type PackageNames } from "./names.ts";
 
 /** What the text of a type depends on. */
 export interface TypeContext {
@@ -61,18 +62,19 @@ export function shapeOf(step: Step, context: TypeContext): Shape {
       if (family === undefined) throw new Error("only a field of a message holds messages");
       return nilable(names.type(family.typeName));
     case "function":
-      return plain(ownType(step.name));
+      return plain(customType(step.name));
     case "padding":
       throw new Error("padding has no value");
   }
 }
 
-const textTypes = { utf8: "string", uuid: "[16]byte", ipv4: "netip.Addr", ipv6: "netip.Addr" } as const;
-
-/** The type that a program declares for a function of its own. */
-export function ownType(name: string): string {
-  return `${goName(name)}Value`;
-}
+const address = `${std.netip}.Addr`;
+const textTypes: Readonly<Record<"utf8" | "uuid" | "ipv4" | "ipv6", string>> = {
+  utf8: "string",
+  uuid: "[16]byte",
+  ipv4: address,
+  ipv6: address,
+};
 
 function plain(text: string): Shape {
   return { text, canBeNil: false, usesNil: false };
@@ -87,7 +89,7 @@ function orNil(shape: Shape, isOptional: boolean): Shape {
   return needsPointer(shape) ? { text: `*${shape.text}`, canBeNil: true, usesNil: true } : { ...shape, usesNil: true };
 }
 
-/** Whether a value that can be absent is behind a pointer. */
+/** Whether a value that can be absent is after a pointer. */
 export function needsPointer({ canBeNil, usesNil }: Shape): boolean {
   return !canBeNil || usesNil;
 }
@@ -144,7 +146,7 @@ export function literalOf(value: SchemaValue, step: Step, context: TypeContext):
     case "bytes":
       if (base.form === "bytes") return `[]byte(${bytesText(bytesOf(value))})`;
       if (base.form === "utf8") return quoted(String(value));
-      if (base.form !== "uuid") return `netip.MustParseAddr(${quoted(String(value))})`;
+      if (base.form !== "uuid") return `${std.netip}.MustParseAddr(${quoted(String(value))})`;
       return `[16]byte([]byte(${bytesText(Buffer.from(String(value).replaceAll("-", ""), "hex"))}))`;
     case "list": {
       const { text } = shapeOf({ ...base, extent: { kind: "end", before: 0 } }, context);
@@ -176,8 +178,13 @@ export function withoutNull(base: Step): Step {
   return base;
 }
 
-/** Writes the condition that an expression has a value of the schema. */
-export function equalText(expression: string, value: SchemaValue, step: Step, context: TypeContext): string {
+/** Writes the condition that an expression does not have a value of the schema. */
+export function differsText(expression: string, value: SchemaValue, step: Step, context: TypeContext): string {
+  const isEqual = equalText(expression, value, step, context);
+  return /^\S+ == [^&]*$/.test(isEqual) ? isEqual.replace("==", "!=") : `!(${isEqual})`;
+}
+
+function equalText(expression: string, value: SchemaValue, step: Step, context: TypeContext): string {
   const { all, names } = context;
   const base = baseOf(step, all);
   if (value === null) return `${expression} == nil`;
@@ -203,9 +210,10 @@ export function equalText(expression: string, value: SchemaValue, step: Step, co
     case "list": {
       const entries = isList(value)
         ? value.map((item, index) => equalText(`${expression}[${index}]`, item, base.item, context))
-        : Object.entries(value).map(([key, item]) =>
+        : Object.entries(value).flatMap(([key, item]) => [
+            `mapHasKey(${expression}, ${quoted(key)})`,
             equalText(`${expression}[${quoted(key)}]`, item, base.item, context),
-          );
+          ]);
       return [`len(${expression}) == ${entries.length}`, ...entries].join(" && ");
     }
     case "sequence":
@@ -215,7 +223,7 @@ export function equalText(expression: string, value: SchemaValue, step: Step, co
         value,
         base.cases.map(({ step: each }) => each),
       );
-      const found = `is[*${names.type(one.type?.typeName ?? "")}](${expression})`;
+      const found = `is[${names.type(one.type?.typeName ?? "")}](${expression})`;
       const fields = recordEqual(`${expression}.(*${names.type(one.type?.typeName ?? "")})`, value, one, context);
       return fields === "true" ? found : `${found} && ${fields}`;
     }
@@ -226,7 +234,7 @@ export function equalText(expression: string, value: SchemaValue, step: Step, co
 
 function recordEqual(expression: string, value: SchemaValue, step: SequenceStep, context: TypeContext): string {
   const conditions = [...fieldNames(step)].flatMap(([part, field]) => {
-    const given = propertyOf(value, part.name);
+    const given = fieldOf(value, part);
     const isNone = given === undefined && baseOf(part.step, context.all).kind === "optional";
     if (given === undefined && !isNone) return [];
     return [equalText(`${expression}.${field}`, given ?? null, part.step, context)];
@@ -236,7 +244,7 @@ function recordEqual(expression: string, value: SchemaValue, step: SequenceStep,
 
 function recordText(value: SchemaValue, step: SequenceStep, name: string, context: TypeContext): string {
   const fields = [...fieldNames(step)].flatMap(([part, field]) => {
-    const given = propertyOf(value, part.name);
+    const given = fieldOf(value, part);
     return given === undefined || given === null ? [] : [`${field}: ${literalOf(given, part.step, context)}`];
   });
   return `${name}{${fields.join(", ")}}`;
@@ -248,6 +256,12 @@ function caseOf(value: SchemaValue, steps: readonly Step[]): SequenceStep {
   throw new Error("a default of a union has a type");
 }
 
+/** A value of the schema can leave out a field that has a default. */
+function fieldOf(value: SchemaValue, part: Part): SchemaValue | undefined {
+  const given = propertyOf(value, part.name);
+  return given === undefined ? part.default : given;
+}
+
 function propertyOf(value: SchemaValue, name: string | undefined): SchemaValue | undefined {
   return Object.entries(value ?? {}).find(([key]) => key === name)?.[1];
 }
@@ -257,7 +271,7 @@ function isList(value: SchemaValue): value is readonly SchemaValue[] {
 }
 
 function floatText(number: number, bits: 32 | 64): string {
-  if (Number.isNaN(number)) return `float${bits}(math.NaN())`;
-  if (!Number.isFinite(number)) return `float${bits}(math.Inf(${Math.sign(number)}))`;
-  return Object.is(number, -0) ? `float${bits}(math.Copysign(0, -1))` : `float${bits}(${number})`;
+  if (Number.isNaN(number)) return `float${bits}(${std.math}.NaN())`;
+  if (!Number.isFinite(number)) return `float${bits}(${std.math}.Inf(${Math.sign(number)}))`;
+  return Object.is(number, -0) ? `float${bits}(${std.math}.Copysign(0, -1))` : `float${bits}(${number})`;
 }

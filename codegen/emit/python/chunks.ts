@@ -1,6 +1,6 @@
 import type { CodecModule } from "./codec-module.ts";
 
-/** A piece of a frame that is written when the values of all pieces are known. */
+/** A part of a frame that is written when the values of all chunks are known. */
 export interface Chunk {
   /** The expression for a number or bytes. */
   text: string;
@@ -11,22 +11,22 @@ export interface Chunk {
   readonly size: number | undefined;
 }
 
-/** The pieces of a frame, message or value in their order. */
+/** The chunks of a frame, message or value in their order. */
 export class Chunks {
   readonly #all: Chunk[] = [];
   readonly #file: CodecModule;
   /** Where they begin in the frame. */
   readonly #start: string;
-  readonly #keep: (place: string, count: number) => string;
-  /** The place behind the pieces that were counted so far. */
-  #place: CountedPlace;
+  readonly #keep: (offset: string, count: number) => string;
+  /** The offset after the chunks that were counted so far. */
+  #offset: CountedOffset;
 
-  /** `keep` emits code that puts the place behind `count` pieces into a variable, and returns its name. */
-  constructor(file: CodecModule, start: string, keep: (place: string, count: number) => string) {
+  /** `keep` emits code that puts the offset after `count` chunks into a variable, and returns its name. */
+  constructor(file: CodecModule, start: string, keep: (offset: string, count: number) => string) {
     this.#file = file;
     this.#start = start;
     this.#keep = keep;
-    this.#place = placeAt(start, 0);
+    this.#offset = offsetAt(start, 0);
   }
 
   get all(): readonly Chunk[] {
@@ -38,33 +38,33 @@ export class Chunks {
     return chunk;
   }
 
-  /** Takes `count` pieces out at an index, and puts others there. */
+  /** Takes `count` chunks out at an index, and puts others there. */
   splice(index: number, count: number, ...chunks: readonly Chunk[]): void {
     this.#all.splice(index, count, ...chunks);
-    if (index < this.#place.count) this.#place = placeAt(this.#start, 0);
+    if (index < this.#offset.count) this.#offset = offsetAt(this.#start, 0);
   }
 
-  /** Where the next piece begins. */
-  get place(): string {
-    return this.placeBehind(0);
+  /** Where the next chunk begins. */
+  get offset(): string {
+    return this.offsetAfter(0);
   }
 
-  /** The place some bytes behind the last piece. */
-  placeBehind(bytes: number): string {
-    const { start, count } = this.#place;
-    const size = grownBy(this.#place.size, this.#all.slice(count));
-    this.#place = { start, count: this.#all.length, size };
+  /** The offset some bytes after the last chunk. */
+  offsetAfter(bytes: number): string {
+    const { start, count } = this.#offset;
+    const size = grownBy(this.#offset.size, this.#all.slice(count));
+    this.#offset = { start, count: this.#all.length, size };
     if (size.lengths.length > LENGTHS_MAX)
-      this.#place = placeAt(this.#keep(positionText(this.#place, 0), this.#all.length), this.#all.length);
-    return positionText(this.#place, bytes);
+      this.#offset = offsetAt(this.#keep(positionText(this.#offset, 0), this.#all.length), this.#all.length);
+    return positionText(this.#offset, bytes);
   }
 
-  /** The expression for the bytes of the pieces from one index on. */
+  /** The expression for the bytes of the chunks from one index on. */
   sizeText(from: number): string {
     return termsOf(grownBy(noSize, this.#all.slice(from)), 0).join(" + ") || "0";
   }
 
-  /** The expression for the bytes of some pieces, behind those of `head`. */
+  /** The expression for the bytes of some chunks, after those of `head`. */
   joinText(from = 0, to: number = this.all.length, head: readonly string[] = []): string {
     const texts = [...head];
     let packed: Chunk[] = [];
@@ -106,8 +106,8 @@ interface Size {
   readonly lengths: readonly string[];
 }
 
-/** The place behind `count` pieces. */
-interface CountedPlace {
+/** The offset after `count` chunks. */
+interface CountedOffset {
   readonly start: string;
   readonly size: Size;
   readonly count: number;
@@ -115,14 +115,14 @@ interface CountedPlace {
 
 const noSize: Size = { fixed: 0, lengths: [] };
 
-/** A place with more lengths gets a variable. Otherwise the code of a message grows with the square of its fields. */
+/** An offset with more lengths gets a variable. Otherwise the code of a message grows with the square of its fields. */
 const LENGTHS_MAX = 8;
 
-function placeAt(start: string, count: number): CountedPlace {
+function offsetAt(start: string, count: number): CountedOffset {
   return { start, size: noSize, count };
 }
 
-function positionText({ start, size }: CountedPlace, more: number): string {
+function positionText({ start, size }: CountedOffset, more: number): string {
   return [start, ...termsOf(size, more)].join(" + ");
 }
 

@@ -3,70 +3,62 @@ import type { Family, Lifetime, Model, NamedType, Part, Plain, SequenceStep } fr
 import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
 import { frameOwner, isTag } from "../../plan/framed-messages.ts";
 import { isYounger, partWireLine, wireParts } from "../wire-docs.ts";
+import { Imports } from "./imports.ts";
 import { className, fieldNames, memberName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
-import { annotation, propertiesOf, type TypeContext, valueText } from "./value-types.ts";
+import { annotation, isComposite, propertiesOf, type TypeContext, valueText } from "./value-types.ts";
 
-/** Emits the text of `messages.py`: dataclasses, enums and names for everything in the schema, with its docs. */
-export function emitMessages(model: Model): string {
+export interface MessagesModule {
+  readonly text: string;
+  readonly declared: ReadonlySet<string>;
+}
+
+/** Emits `messages.py`: dataclasses, enums and names for everything in the schema, with its docs. */
+export function emitMessages(model: Model): MessagesModule {
   const file = new MessagesFile(model);
+  file.versions();
   for (const type of model.all.types) file.enumType(type);
   for (const type of model.all.types) file.recordType(type);
   for (const family of model.all.families) file.messages(family);
   for (const type of model.all.types) file.alias(type);
   for (const family of model.all.families) file.familyAlias(family);
-  return file.text();
+  return file.module();
 }
 
 class MessagesFile {
   readonly #model: Model;
   readonly #writer = new PythonWriter();
-  /** Names that exist when a line is run. Others are quoted. */
+  readonly #imports = new Imports();
+  /** The names that are declared so far. */
   readonly #known = new Set<string>();
-  #isBehindClass = false;
+  readonly #quoted = new Set<string>();
+  #isAfterClass = false;
 
   constructor(model: Model) {
     this.#model = model;
   }
 
-  text(): string {
-    const body = this.#writer.toString();
-    const uses = (name: string) => new RegExp(`\\b${name}\\b`).test(body);
-    const collections = ["Mapping", "Sequence"].filter(uses);
-    const dataclasses = [...(uses("KW_ONLY") ? ["KW_ONLY"] : []), "dataclass", ...(uses("field\\(") ? ["field"] : [])];
-    const shared = ["Null", "UnknownCase"].filter(uses);
-    const versions = isVersioned(this.#model) ? ["Literal"] : [];
-    const lines = [
-      `"""The messages of the protocol ${this.#model.protocol}."""`,
-      "",
-      "from __future__ import annotations",
-      "",
-      ...(collections.length === 0 ? [] : [`from collections.abc import ${collections.join(", ")}`]),
-      `from dataclasses import ${dataclasses.join(", ")}`,
-      ...(uses("IntEnum") ? ["from enum import IntEnum"] : []),
-      `from typing import ${[...versions, "TypeAlias"].join(", ")}`,
-      "",
-      ...(uses("functions\\.") ? ["from . import functions"] : []),
-      ...(shared.length === 0 ? [] : [`from .wire import ${shared.join(", ")}`]),
-    ];
-    return `${[lines.join("\n").trimEnd(), ...this.#versions()].join("\n")}\n${body}\n`;
+  module(): MessagesModule {
+    const lines = [`"""The messages of the protocol ${this.#model.protocol}."""`, "", ...this.#imports.lines()];
+    return { text: `${lines.join("\n")}\n${this.#writer}\n`, declared: this.#known };
   }
 
-  #versions(): string[] {
-    if (!isVersioned(this.#model)) return [];
+  versions(): void {
+    if (!isVersioned(this.#model)) return;
     const numbers = this.#model.versions.map(({ number }) => number).join(", ");
-    return [
-      "",
-      `ProtocolVersion: TypeAlias = Literal[${numbers}]`,
-      '"""Versions of the protocol that this package speaks."""',
-    ];
+    this.#writer.line("");
+    this.#writer.line(
+      `ProtocolVersion: ${this.#imports.use("TypeAlias")} = ${this.#imports.use("Literal")}[${numbers}]`,
+    );
+    this.#docs("Versions of the protocol that this package speaks.");
+    this.#known.add("ProtocolVersion");
   }
 
   enumType(type: NamedType): void {
     const { name, doc, step } = type;
     if (step.kind !== "number" || step.names === undefined) return;
     this.#begin();
-    this.#writer.block(`class ${className(name)}(IntEnum)`, () => {
+    this.#writer.block(`class ${className(name)}(${this.#imports.use("IntEnum")})`, () => {
       this.#docs(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
       this.#writer.line("");
       for (const value of step.names ?? []) {
@@ -102,27 +94,29 @@ class MessagesFile {
   alias({ name, doc, step, kind, unit }: NamedType): void {
     if (kind === "enum" || kind === "struct") return;
     const isUnion = kind === "union" && step.kind === "choice";
-    const unknown = isUnion && step.keepsUnknown ? " | UnknownCase" : "";
-    this.#alias(name, annotation(step, this.#context(undefined)) + unknown, [
-      doc,
-      isUnion ? undefined : wireLine(...wireParts(step, unit)),
-    ]);
+    const unknown = isUnion && step.keepsUnknown ? ` | ${this.#imports.use("UnknownCase")}` : "";
+    let isKnown = true;
+    const use = (inner: string) => {
+      isKnown &&= this.#known.has(className(inner)) && !this.#quoted.has(className(inner));
+      return className(inner);
+    };
+    const type = annotation(step, { ...this.#context(undefined), use }) + unknown;
+    this.#alias(name, type, isKnown, [doc, isUnion ? undefined : wireLine(...wireParts(step, unit))]);
   }
 
   familyAlias(family: Family): void {
     const names = messagesIn(this.#model.all, family).map(({ type }) => className(type.typeName));
-    this.#alias(family.typeName, names.join(" | "), [`Every message of the family ${family.name}.`]);
+    this.#alias(family.typeName, names.join(" | "), true, [`Every message of the family ${family.name}.`]);
   }
 
-  #alias(name: string, type: string, docs: readonly (string | undefined)[]): void {
-    if (this.#isBehindClass) this.#writer.line("");
-    this.#isBehindClass = false;
-    const words = type.replaceAll(/functions\.\w+/g, "").match(/[A-Za-z_]\w*/g) ?? [];
-    const isKnown = words.every(
-      (word) => this.#known.has(word) || /^(?:[a-z]+|None|Mapping|Sequence|UnknownCase)$/.test(word),
-    );
+  /** `isKnown`: all names in the type are declared already. Otherwise the type is quoted. */
+  #alias(name: string, type: string, isKnown: boolean, docs: readonly (string | undefined)[]): void {
+    if (this.#isAfterClass) this.#writer.line("");
+    this.#isAfterClass = false;
     this.#writer.line("");
-    const line = `${className(name)}: TypeAlias = ${isKnown ? type : `"${type}"`}`;
+    const line = `${className(name)}: ${this.#imports.use("TypeAlias")} = ${isKnown ? type : `"${type}"`}`;
+    // A quoted alias is a string when the module runs, and `|` takes no string.
+    if (!isKnown) this.#quoted.add(className(name));
     if (!isKnown || line.length <= 118) this.#writer.line(line);
     else this.#writer.raw([`${className(name)}: TypeAlias = (`, `    ${type.replaceAll(" | ", "\n    | ")}`, ")"]);
     this.#docs(...docs);
@@ -144,14 +138,14 @@ class MessagesFile {
     tags: readonly Plain[],
   ): void {
     this.#begin();
-    this.#writer.line("@dataclass(slots=True)");
+    this.#writer.line(`@${this.#imports.use("dataclass")}(slots=True)`);
     this.#writer.block(`class ${className(name)}`, () => {
       this.#docs(...docs);
       const fields = fieldNames(propertiesOf(step));
       if (fields.size > 0) this.#writer.line("");
       const keywordOnly = keywordOnlyFrom([...fields.keys()]);
       for (const [part, field] of fields) {
-        if (part === keywordOnly) this.#writer.line("_: KW_ONLY");
+        if (part === keywordOnly) this.#writer.line(`_: ${this.#imports.use("KW_ONLY")}`);
         const type = isTag(part) ? "int" : annotation(part.step, this.#context(family));
         const text = isTag(part) && typeof tags[0] === "string" ? "str" : type;
         this.#writer.line(`${field}: ${text}${this.#default(part)}`);
@@ -167,16 +161,18 @@ class MessagesFile {
   #default(part: Part): string {
     if (!hasDefault(part)) return "";
     if (part.default === undefined || part.default === null) return " = None";
-    const text = valueText(part.default, part.step, this.#model.all);
-    return /[[{(]/.test(text) ? ` = field(default_factory=lambda: ${text})` : ` = ${text}`;
+    const text = valueText(part.default, part.step, this.#context(undefined));
+    // Each message needs a list or struct of its own.
+    if (!isComposite(part.step, this.#model.all)) return ` = ${text}`;
+    return ` = ${this.#imports.use("field")}(default_factory=lambda: ${text})`;
   }
 
   #context(family: Family | undefined): TypeContext {
-    return { all: this.#model.all, family, use: className };
+    return { all: this.#model.all, family, use: className, need: (name) => this.#imports.use(name) };
   }
 
   #begin(): void {
-    this.#isBehindClass = true;
+    this.#isAfterClass = true;
     this.#writer.line("");
     this.#writer.line("");
   }

@@ -12,10 +12,10 @@ export class PythonWriter {
 
   /** Lines that must stay as they are, such as docs. */
   raw(lines: readonly string[]): void {
-    this.#lines.push(...lines.map((line) => (line === "" ? "" : "    ".repeat(this.#depth) + line)));
+    for (const line of lines) this.#lines.push(line === "" ? "" : "    ".repeat(this.#depth) + line);
   }
 
-  /** `if count > 0:` with the lines that `body` writes behind it. */
+  /** `if count > 0:` with the lines that `body` writes after it. */
   block(head: string, body: () => void): void {
     this.line(`${head}:`);
     this.#depth++;
@@ -89,9 +89,14 @@ function outermost(text: string): { open: number; close: number; commas: readonl
 
 /** A text as a literal of Python. */
 export function quoted(text: string): string {
-  // Both languages know these escapes. Python writes characters beyond 16 bits without surrogates.
-  return JSON.stringify(text).replaceAll(
-    /[\u007f-\u009f\u2028\u2029]/g,
+  // Both languages know the escapes of JSON.
+  return escaped(JSON.stringify(text));
+}
+
+/** Escapes characters that a source file cannot have, or that would hide or reorder the code around them. */
+function escaped(text: string): string {
+  return text.replaceAll(
+    /[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069\ufeff]/gu,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
 }
@@ -105,12 +110,12 @@ export function bytesLiteral(bytes: Iterable<number>): string {
   return `b"${characters.join("")}"`;
 }
 
-/** A comment for people: a docstring, or the text behind a field. */
+/** A comment for people: a docstring, or the text after a field. */
 export function docstring(...paragraphs: readonly (string | undefined)[]): string[] {
   const lines = paragraphs
-    .flatMap((paragraph) => (paragraph === undefined ? [] : ["", ...paragraph.trim().split("\n").flatMap(wrapped)]))
+    .flatMap((paragraph) => (paragraph === undefined ? [] : ["", ...paragraph.trim().split(/\r?\n/).flatMap(wrapped)]))
     .slice(1)
-    .map((line) => line.replaceAll("\\", "\\\\").replaceAll('"""', '\\"\\"\\"'));
+    .map((line) => escaped(line.replaceAll("\\", "\\\\").replaceAll('"""', '\\"\\"\\"')));
   const [first = "", ...others] = lines;
   if (others.length === 0) return [`"""${first}${first.endsWith('"') ? " " : ""}"""`];
   return [`"""${first}`, ...others, '"""'];

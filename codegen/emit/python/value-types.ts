@@ -1,9 +1,9 @@
 import { baseOf, fieldsOf, isProperty, typeNamed } from "../../model/measure.ts";
 import type { Extent, Family, NumberStep, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
-import { pascalCase } from "../../model/naming.ts";
 import { bytesOf } from "../../plan/constants.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { className, fieldNames, memberName } from "./names.ts";
+import type { Imported } from "./imports.ts";
+import { customTypeName, fieldNames, memberName } from "./names.ts";
 import { bytesLiteral, quoted } from "./python-text.ts";
 
 /** What the text of a type depends on. */
@@ -14,11 +14,15 @@ export interface TypeContext {
   readonly family: Family | undefined;
   /** Is called with every generated type that the text needs, and returns its name. */
   readonly use: (name: string) => string;
+  /** The same for names of other modules. */
+  readonly need: (name: Imported) => string;
 }
+
+type ValueContext = Pick<TypeContext, "all" | "use">;
 
 /** The type of a step's values as an annotation. */
 export function annotation(step: Step, context: TypeContext): string {
-  const { all, family, use } = context;
+  const { all, family, use, need } = context;
   const inner = (one: Step) => annotation(one, context);
   switch (step.kind) {
     case "number":
@@ -29,7 +33,9 @@ export function annotation(step: Step, context: TypeContext): string {
       return orNone(step.form === "bytes" ? "bytes" : "str", hasNull(step.extent));
     case "list":
       return orNone(
-        step.key === undefined ? `Sequence[${inner(step.item)}]` : `Mapping[str, ${inner(step.item)}]`,
+        step.key === undefined
+          ? `${need("Sequence")}[${inner(step.item)}]`
+          : `${need("Mapping")}[str, ${inner(step.item)}]`,
         hasNull(step.extent),
       );
     case "sequence":
@@ -37,7 +43,9 @@ export function annotation(step: Step, context: TypeContext): string {
       return use(step.type.typeName);
     case "optional": {
       const type = inner(step.step);
-      return canBeNull(step.step, all) ? `${type.replace(/ \| None$/, "")} | Null | None` : orNone(type, true);
+      return canBeNull(step.step, all)
+        ? `${type.replace(/ \| None$/, "")} | ${need("Null")} | None`
+        : orNone(type, true);
     }
     case "choice": {
       const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
@@ -55,7 +63,7 @@ export function annotation(step: Step, context: TypeContext): string {
       if (family === undefined) throw new Error("only a field of a message holds messages");
       return use(family.typeName);
     case "function":
-      return `functions.${pascalCase(step.name)}`;
+      return `${need("functions")}.${customTypeName(step.name)}`;
     case "padding":
       throw new Error("padding has no value");
   }
@@ -72,6 +80,14 @@ export function canBeNull(step: Step, version: VersionModel): boolean {
   return (base.kind === "bytes" || base.kind === "list" || base.kind === "scope") && hasNull(base.extent);
 }
 
+/** Whether the values of a step are lists, maps or dataclasses. */
+export function isComposite(step: Step, version: VersionModel): boolean {
+  const base = baseOf(step, version);
+  if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
+    return isComposite(base.step, version);
+  return base.kind !== "number" && base.kind !== "float" && base.kind !== "bytes";
+}
+
 export function hasNull(extent: Extent): boolean {
   return extent.kind === "prefix" && extent.null !== undefined;
 }
@@ -86,41 +102,42 @@ export function propertiesOf(step: SequenceStep): readonly Part[] {
 }
 
 /**
- * Writes a value of a schema, such as a default, as an expression. `all` has the named types. `isRounded`: numbers of single precision are as
+ * Writes a value of a schema, such as a default, as an expression. `isRounded`: numbers of single precision are as
  * a decoder gives them.
  */
-export function valueText(value: SchemaValue, step: Step, all: VersionModel, isRounded = true): string {
+export function valueText(value: SchemaValue, step: Step, context: ValueContext, isRounded = true): string {
+  const { all, use } = context;
   if (value === null) return "None";
   const base = baseOf(step, all);
   switch (base.kind) {
     case "optional":
     case "scope":
     case "lacking":
-      return valueText(value, base.step, all, isRounded);
+      return valueText(value, base.step, context, isRounded);
     case "number": {
       if (base.value === "boolean") return value ? "True" : "False";
       if (base.value !== "name") return String(value);
       if (typeof value === "object" && "unknown" in value) return String(value["unknown"]);
-      return `${className(enumName(step, all))}.${memberName(String(value))}`;
+      return `${use(enumName(step, all))}.${memberName(String(value))}`;
     }
     case "float":
       return floatText(base.bits === 32 && isRounded ? Math.fround(Number(value)) : Number(value));
     case "bytes":
       return base.form === "bytes" ? bytesLiteral(bytesOf(value)) : quoted(String(value));
     case "list": {
-      if (isList(value)) return `[${value.map((item) => valueText(item, base.item, all, isRounded)).join(", ")}]`;
+      if (isList(value)) return `[${value.map((item) => valueText(item, base.item, context, isRounded)).join(", ")}]`;
       const entries = Object.entries(value).map(
-        ([key, item]) => `${quoted(key)}: ${valueText(item, base.item, all, isRounded)}`,
+        ([key, item]) => `${quoted(key)}: ${valueText(item, base.item, context, isRounded)}`,
       );
       return `{${entries.join(", ")}}`;
     }
     case "sequence":
-      return recordText(value, base, nameOf(step, all), all, isRounded);
+      return recordText(value, base, nameOf(step, all), context, isRounded);
     case "choice": {
       const name = typeof value === "object" && "type" in value ? value["type"] : undefined;
       for (const { step: one } of base.cases) {
         if (one.kind === "sequence" && one.type?.name === name)
-          return recordText(value, one, one.type?.typeName ?? "", all, isRounded);
+          return recordText(value, one, one.type?.typeName ?? "", context, isRounded);
       }
       throw new Error("a default of a union has a type");
     }
@@ -144,15 +161,15 @@ function recordText(
   value: SchemaValue,
   step: SequenceStep,
   name: string,
-  all: VersionModel,
+  context: ValueContext,
   isRounded: boolean,
 ): string {
   const names = fieldNames(propertiesOf(step));
   const fields = [...names].flatMap(([part, field]) => {
     const given = Object.entries(value ?? {}).find(([key]) => key === part.name)?.[1];
-    return given === undefined ? [] : [`${field}=${valueText(given, part.step, all, isRounded)}`];
+    return given === undefined ? [] : [`${field}=${valueText(given, part.step, context, isRounded)}`];
   });
-  return `${className(name)}(${fields.join(", ")})`;
+  return `${context.use(name)}(${fields.join(", ")})`;
 }
 
 /** The name of the struct that a step leads to. */

@@ -1,16 +1,22 @@
 import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { GoldenVector } from "../../../codegen/emit/vectors/golden-vectors.ts";
 import type { RefusedVector } from "../../../codegen/emit/vectors/refused-vectors.ts";
 import { generate } from "../../../codegen/generate.ts";
+import type { OwnFunctions } from "../../../codegen/interpret/functions.ts";
 import { loadFunctions } from "../../../codegen/interpret/load-functions.ts";
+import { NotEncodable } from "../../../codegen/interpret/number-form.ts";
+import { readFrame } from "../../../codegen/interpret/read-frame.ts";
 import { isList, isRecord, type Value, type ValueRecord } from "../../../codegen/interpret/value.ts";
-import type { Family } from "../../../codegen/model/model.ts";
+import { writeFrame } from "../../../codegen/interpret/write-frame.ts";
+import type { Family, VersionModel } from "../../../codegen/model/model.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
 import { type BuiltCodec, buildCodec } from "../../../test/support/build-codec.ts";
+import { tries } from "../../../test/support/effort.ts";
 import { otherSteps, protocolFrames, protocolNames } from "../../../test/support/protocol-frames.ts";
 import { RandomMessages } from "../../../test/support/random-message.ts";
-import { parseVectors, type VectorFile } from "../vector-files.ts";
+import { parseVectors, type VectorFile, withDefaults } from "../vector-files.ts";
 import { type CheckedSchema, root } from "./schemas.ts";
 
 /** The columns of the table. */
@@ -30,28 +36,70 @@ export interface Case {
   /** The error of the decoder, or that of the encoder if there is no frame. */
   readonly refusal?: Refusal;
   readonly decodeOnly?: boolean;
+  /** The language also tries the message with values of other types in it. */
+  readonly isVaried?: boolean;
+}
+
+export interface SchemaCases {
+  readonly cases: readonly Case[];
+  readonly codecs: ReadonlyMap<string, BuiltCodec>;
+  /** Random messages that break the schema, as the encoder and the interpreter agree. */
+  readonly skipped: number;
+  /** Random messages about which they disagree. */
+  readonly failures: readonly string[];
 }
 
 type Refusal = Pick<WireError, "code" | "path" | "offset">;
 
 /** Makes the cases of a schema: its vectors, frames from specifications, and what the codec for TypeScript does with random messages. */
-export async function casesOf(
-  schema: CheckedSchema,
-  folder: string,
-  random: () => number,
-  randomCount: number,
-): Promise<{ readonly cases: readonly Case[]; readonly codecs: ReadonlyMap<string, BuiltCodec> }> {
+export async function casesOf(schema: CheckedSchema, folder: string, random: () => number): Promise<SchemaCases> {
   const codecs = await buildCodec(schema.document, folder, join(root, dirname(schema.file)));
-  const cases = [
-    ...(await vectorsOf(schema)),
-    ...(await framesOf(schema)),
-    ...randomCases(schema, codecs, random, randomCount),
-  ];
-  return { cases, codecs };
+  const { file, model } = schema;
+  const functions = model.functions === undefined ? {} : await loadFunctions(join(root, file), model.functions);
+  const { cases: drawn, refused } = randomCases(schema, codecs, random);
+  const failures = refused
+    .filter((one) => isValid(one, schema, functions))
+    .map(
+      ({ family, message, error }) => `${file} ${family.name}: a valid ${message["type"]} is refused: ${error.message}`,
+    );
+  const cases = [...vectorsOf(schema, functions), ...(await framesOf(schema)), ...givenCases(schema, codecs), ...drawn];
+  return { cases, codecs, skipped: refused.length - failures.length, failures };
 }
 
-async function vectorsOf({ file, document, model }: CheckedSchema): Promise<readonly Case[]> {
-  const functions = model.functions === undefined ? {} : await loadFunctions(join(root, file), model.functions);
+/** Whether the interpreter writes a message that the encoder has refused, and reads the same one back. */
+function isValid(
+  { family, version, message, error }: RefusedMessage,
+  { document, model }: CheckedSchema,
+  functions: OwnFunctions,
+): boolean {
+  // The interpreter checks constraints when it reads, so it knows nothing of `check: encode`.
+  const isConstraint = error.code === "ERR_WIRE_OUT_OF_RANGE" || error.message.includes("a string like");
+  if (error.code === "ERR_WIRE_NOT_IN_VERSION" || (isConstraint && hasEncoderChecks(document))) return false;
+  try {
+    const { bytes } = writeFrame(version, family.name, message, functions);
+    const { value } = readFrame(bytes, model, family.name, functions);
+    return (
+      value !== undefined && isDeepStrictEqual(plain(withDefaults(model, version, family.name, value)), plain(message))
+    );
+  } catch (problem) {
+    if (problem instanceof NotEncodable) return false;
+    throw problem;
+  }
+}
+
+/** The messages that come with a schema, each with the verdict of the codec for TypeScript. */
+function givenCases({ model, messages = [] }: CheckedSchema, codecs: ReadonlyMap<string, BuiltCodec>): readonly Case[] {
+  const [family] = model.all.families as [Family];
+  return messages.map((message): Case => {
+    const frame = outcome(() => codecs.get(family.name)?.encode(message, 1).slice() ?? new Uint8Array());
+    const common = { id: JSON.stringify(message), family, version: undefined, message };
+    return frame instanceof WireError
+      ? { ...common, columns: ["unwritable"], refusal: frame }
+      : { ...common, columns: ["written"], frame };
+  });
+}
+
+function vectorsOf({ file, document, model }: CheckedSchema, functions: OwnFunctions): readonly Case[] {
   const options = { emit: ["vectors"], wireImport: "", importExtension: ".ts", sourceName: file, functions } as const;
   return generate(document, options).flatMap(({ text }) => {
     const { vectors } = parseVectors<VectorFile<GoldenVector | RefusedVector>>(text);
@@ -62,7 +110,14 @@ async function vectorsOf({ file, document, model }: CheckedSchema): Promise<read
       if ("code" in vector) return { ...common, columns: ["rejected"], frame, refusal: vector as Refusal };
       const decodeOnly = vector.decodeOnly === true;
       const columns = decodeOnly ? (["vectors"] as const) : (["vectors", "written"] as const);
-      return { ...common, columns, frame, message: vector.message as ValueRecord, decodeOnly };
+      return {
+        ...common,
+        columns,
+        frame,
+        message: vector.message as ValueRecord,
+        decodeOnly,
+        isVaried: !vector.id.includes("/"),
+      };
     });
   });
 }
@@ -79,13 +134,20 @@ async function framesOf({ file, model }: CheckedSchema): Promise<readonly Case[]
   }));
 }
 
+interface RefusedMessage {
+  readonly family: Family;
+  readonly version: VersionModel;
+  readonly message: ValueRecord;
+  readonly error: WireError;
+}
+
 function randomCases(
-  { model }: CheckedSchema,
+  { model, randomMessages: count }: CheckedSchema,
   codecs: ReadonlyMap<string, BuiltCodec>,
   random: () => number,
-  count: number,
-): readonly Case[] {
+): { readonly cases: readonly Case[]; readonly refused: readonly RefusedMessage[] } {
   const cases: Case[] = [];
+  const refused: RefusedMessage[] = [];
   for (const family of model.all.families) {
     const codec = codecs.get(family.name);
     if (codec === undefined) throw new Error(`the codec has no ${family.name}`);
@@ -96,8 +158,11 @@ function randomCases(
         // Long texts and lists would take most of the time.
         const message = (index % 10 === 0 || index < closelyMax ? any : short).message(family.name) as ValueRecord;
         const frame = outcome(() => codec.encode(message, version.number).slice());
-        // Random sizes can be greater than their numbers say.
-        if (frame instanceof WireError) continue;
+        // A random size can be too large for its length prefix, and a random string can break a pattern.
+        if (frame instanceof WireError) {
+          refused.push({ family, version, message, error: frame });
+          continue;
+        }
         const columns = ["random"] as const;
         if (index >= closelyMax) {
           // A spread is slow, and nearly all cases come this way.
@@ -105,7 +170,7 @@ function randomCases(
           continue;
         }
         const read = codec.decode(frame) as ValueRecord;
-        cases.push({ ...common, id: `random ${index}`, columns, frame, message: read });
+        cases.push({ ...common, id: `random ${index}`, columns, frame, message: read, isVaried: index < variedMax });
         const damaged = damage(frame, random);
         const found = outcome(() => codec.decode(damaged) as ValueRecord);
         const isSame = damaged.length === frame.length && common.version === undefined;
@@ -122,13 +187,15 @@ function randomCases(
       }
     }
   }
-  return cases;
+  return { cases, refused };
 }
 
 /** For so many random messages of a family and version all fields are compared. The others are only written again. */
-const closelyMax = 100;
+const closelyMax = tries(30);
 /** So many of them are also written with each field too long. */
-const overfilledMax = 20;
+const overfilledMax = tries(8);
+/** So many are tried with values of other types. */
+const variedMax = tries(2);
 const shortSizes = { bytes: 12, entries: 2 };
 
 function familyOf(families: readonly Family[], name: string): Family {
@@ -208,4 +275,19 @@ function spoil(value: Value, random: () => number): Value {
   if (names.length === 0) return value;
   const name = pick(names);
   return { ...value, [name]: spoil(value[name] ?? null, random) };
+}
+
+function hasEncoderChecks(node: unknown): boolean {
+  if (typeof node !== "object" || node === null) return false;
+  return ("check" in node && node.check === "encode") || Object.values(node).some(hasEncoderChecks);
+}
+
+/** A value without absent fields, and with bytes as arrays. */
+export function plain(value: unknown): unknown {
+  if (value instanceof Uint8Array) return [...value];
+  if (Array.isArray(value)) return value.map(plain);
+  if (typeof value !== "object" || value === null) return typeof value === "bigint" ? `${value}n` : value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, item]) => (item === undefined ? [] : [[key, plain(item)]])),
+  );
 }

@@ -1,35 +1,46 @@
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { packageOptions } from "../../../cli/package-options.ts";
 import { generate } from "../../../codegen/generate.ts";
+import type { Ending } from "../run-command.ts";
 import type { Case } from "./cases.ts";
-import type { CheckedSchema } from "./schemas.ts";
+import { type CheckedSchema, root } from "./schemas.ts";
 
 /** A language in which hawser generates whole codecs. */
 export interface CodecLanguage {
   readonly name: string;
   /** The command that prints the version of the language. */
   readonly version: readonly string[];
-  /** Writes and builds the packages of all schemas into a folder. Returns what the language's own checkers say about them. */
-  readonly build: (folder: string, schemas: readonly CheckedSchema[]) => Promise<readonly string[]>;
-  /** The program that reads cases from the file of its last argument, each a line of JSON. */
-  readonly check: (folder: string, schema: CheckedSchema) => readonly string[];
+  /** Writes and builds the packages of all schemas into a folder. */
+  readonly build: (folder: string, schemas: readonly CheckedSchema[]) => Promise<BuiltPackages>;
   /** What the program needs to find the codec, and the message as it understands it. Throws if the language has no such message. */
   readonly messageOf: (schema: CheckedSchema, given: Case) => object;
 }
 
+export interface BuiltPackages {
+  /** What the language's own checkers say about the packages and about the generator's runtime. */
+  readonly complaints: readonly string[];
+  /** Runs the program that reads cases from a file, each a line of JSON. */
+  readonly check: (schema: CheckedSchema, cases: string) => Promise<Ending>;
+}
+
 /** Writes the package of a schema with its functions, and returns its folder. */
 export function writePackage(language: "go" | "python", folder: string, { file, document }: CheckedSchema): string {
+  const packages = packageOptions(document, { schema: resolve(root, file), out: folder, emit: [language] }, () => {});
   const options = { emit: [language], wireImport: "", importExtension: ".ts", sourceName: basename(file) } as const;
   let target = folder;
-  for (const { name, text } of generate(document, options)) {
+  for (const { name, text } of generate(document, { ...options, ...packages })) {
     target = join(folder, dirname(name));
     mkdirSync(target, { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  const functions = `functions.${language === "go" ? "go" : "py"}`;
-  const own = join(import.meta.dirname, language, "functions", basename(file, ".yaml") + functions.slice(9));
-  if (existsSync(own)) copyFileSync(own, join(target, functions));
   return target;
+}
+
+/** The lines that a checker has printed. */
+export function complaintsOf({ output, errors, status }: Ending): readonly string[] {
+  const lines = (output + errors).split("\n").filter((line) => line !== "");
+  return lines.length === 0 && status !== 0 ? [`a checker ended with ${status}`] : lines;
 }
 
 /** The folder for the package of a schema. Protocols can have the same name. */

@@ -4,15 +4,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { ValueRecord } from "../../../codegen/interpret/value.ts";
+import type { Family } from "../../../codegen/model/model.ts";
+import { isVersioned, messagesIn } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
 import type { BuiltCodec } from "../../../test/support/build-codec.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
-import { run } from "../run-command.ts";
 import type { Outcome } from "../run-language.ts";
 import { withDefaults } from "../vector-files.ts";
-import { type Case, type Column, casesOf, outcome } from "./cases.ts";
+import { type Case, type Column, casesOf, outcome, plain } from "./cases.ts";
 import { go } from "./go/go.ts";
-import type { CodecLanguage } from "./language.ts";
+import type { BuiltPackages, CodecLanguage } from "./language.ts";
 import { python } from "./python/python.ts";
 import type { CheckedSchema } from "./schemas.ts";
 
@@ -33,20 +34,27 @@ export async function runCodecs(
     const others = found.filter(({ tally }) => !tally.isSkipped);
     const builds = others.map(async ({ language, tally }) => {
       mkdirSync(join(folder, language.name));
-      tally.failures.push(...(await language.build(join(folder, language.name), schemas)));
+      const built = await language.build(join(folder, language.name), schemas);
+      tally.failures.push(...built.complaints);
+      return { language, tally, built };
     });
     // The folder is removed only when no build writes to it any more.
     await Promise.allSettled(builds);
-    await Promise.all(builds);
+    const ready = await Promise.all(builds);
+    const tallies = [...(typescript === undefined ? [] : [typescript]), ...found.map(({ tally }) => tally)];
     const random = seededRandom(seed);
     for (const schema of schemas) {
-      const { cases, codecs } = await casesOf(schema, modules, random, schema.randomMessages);
+      const { cases, codecs, skipped, failures } = await casesOf(schema, modules, random);
       if (typescript !== undefined) checkTypeScript(typescript, schema, codecs, cases);
+      typescript?.failures.push(...failures);
       await Promise.all(
-        others.map(({ language, tally }) => checkWith(language, tally, join(folder, language.name), schema, cases)),
+        ready.map((one) => checkWith(one, join(folder, one.language.name, "cases.json"), schema, cases)),
       );
+      for (const tally of tallies.filter(({ isSkipped }) => !isSkipped)) {
+        tally.skippedCases += skipped;
+        tally.requireEveryMessage(schema);
+      }
     }
-    const tallies = [...(typescript === undefined ? [] : [typescript]), ...found.map(({ tally }) => tally)];
     return tallies.map((tally) => tally.outcome(seed));
   } finally {
     for (const one of [folder, modules]) rmSync(one, { recursive: true });
@@ -57,6 +65,9 @@ export async function runCodecs(
 class Tally {
   readonly failures: string[] = [];
   readonly isSkipped: boolean;
+  /** Cases that were drawn and not run: random messages that break the schema, and invalid ones that the language's types rule out. */
+  skippedCases = 0;
+  readonly #tried = new Set<string>();
   readonly #name: string;
   readonly #toolchain: string;
   readonly #counts: Record<Column, { passed: number; all: number }> = {
@@ -73,12 +84,31 @@ class Tally {
     this.isSkipped = isSkipped;
   }
 
-  add({ file }: CheckedSchema, { columns, family, id }: Case, problem: string | undefined): void {
+  add({ file }: CheckedSchema, one: Case, problem: string | undefined): void {
+    const { columns, family, id, version, message, refusal, decodeOnly } = one;
+    if (message !== undefined && refusal === undefined && decodeOnly !== true)
+      this.#tried.add(nameOf(file, family, String(message["type"]), version));
     for (const column of columns) {
       this.#counts[column].all++;
       if (problem === undefined) this.#counts[column].passed++;
     }
     if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${problem.slice(0, 1_000)}`);
+  }
+
+  /** Only a message that nobody may write can be beyond the types of a language. */
+  skip(schema: CheckedSchema, one: Case): void {
+    if (one.columns.includes("unwritable")) this.skippedCases++;
+    else this.add(schema, one, "the types of the language cannot hold it");
+  }
+
+  /** Fails for each message of a schema that was never written and read. */
+  requireEveryMessage({ file, model }: CheckedSchema): void {
+    for (const version of model.versions)
+      for (const family of version.families)
+        for (const { type } of messagesIn(version, family)) {
+          const name = nameOf(file, family, type.name, isVersioned(model) ? version.number : undefined);
+          if (!this.#tried.has(name)) this.failures.push(`${name} was never tried`);
+        }
   }
 
   outcome(seed: number): Outcome {
@@ -90,10 +120,14 @@ class Tally {
       isSkipped: this.isSkipped,
       ...{ passed: vectors.passed, vectors: vectors.all, rejected: rejected.passed, refusals: rejected.all },
       written: { passed: written.passed, frames: written.all },
-      ...{ unwritable, random },
+      ...{ unwritable, random, skippedCases: this.skippedCases },
       failures: this.failures,
     };
   }
+}
+
+function nameOf(file: string, family: Family, message: string, version: number | undefined): string {
+  return `${file} ${family.name}.${message}${version === undefined ? "" : ` in version ${version}`}`;
 }
 
 function tallyOf({ name, version: [command = "", ...args] }: CodecLanguage): Tally {
@@ -102,18 +136,23 @@ function tallyOf({ name, version: [command = "", ...args] }: CodecLanguage): Tal
 }
 
 async function checkWith(
-  language: CodecLanguage,
-  tally: Tally,
-  folder: string,
+  {
+    language,
+    tally,
+    built,
+  }: { readonly language: CodecLanguage; readonly tally: Tally; readonly built: BuiltPackages },
+  file: string,
   schema: CheckedSchema,
   cases: readonly Case[],
 ): Promise<void> {
-  const file = join(folder, "cases.json");
   const lines: string[] = [];
   const written: Case[] = [];
   for (const one of cases) {
     const message = expressed(language, schema, one);
-    if (message === undefined) continue;
+    if (message === undefined) {
+      tally.skip(schema, one);
+      continue;
+    }
     written.push(one);
     const { frame, refusal, decodeOnly } = one;
     const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
@@ -122,9 +161,9 @@ async function checkWith(
     lines.push(JSON.stringify({ hex, decodeOnly, code: refusal?.code, path, offset: refusal?.offset, ...message }));
   }
   writeFileSync(file, lines.map((line) => `${line}\n`).join(""));
-  const { output, errors, status } = await run(folder, [...language.check(folder, schema), file]);
+  const { output, errors, status } = await built.check(schema, file);
   if (status !== 0) {
-    tally.failures.push(`${schema.file}: ${errors.slice(0, 2_000)}`);
+    tally.failures.push(`${schema.file}: ${errors.slice(-2_000)}`);
     return;
   }
   const problems = new Map(
@@ -135,7 +174,8 @@ async function checkWith(
   );
   for (const [index, one] of written.entries()) {
     const problem = problems.get(index);
-    if (problem !== "-") tally.add(schema, one, problem);
+    if (problem === "-") tally.skip(schema, one);
+    else tally.add(schema, one, problem);
   }
 }
 
@@ -181,14 +221,4 @@ function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): stri
   const written = outcome(() => codec.encode(found as ValueRecord, version));
   if (written instanceof WireError) return `is not written: ${written.message}`;
   return Buffer.compare(written, frame) === 0 ? undefined : `is written as ${Buffer.from(written).toString("hex")}`;
-}
-
-/** A value without absent fields, and with bytes as arrays. */
-function plain(value: unknown): unknown {
-  if (value instanceof Uint8Array) return [...value];
-  if (Array.isArray(value)) return value.map(plain);
-  if (typeof value !== "object" || value === null) return typeof value === "bigint" ? `${value}n` : value;
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([key, item]) => (item === undefined ? [] : [[key, plain(item)]])),
-  );
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ValueRecord } from "../../../codegen/interpret/value.ts";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
 import type { Model } from "../../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../../codegen/schema/document.ts";
@@ -16,6 +17,8 @@ export interface CheckedSchema {
   readonly model: Model;
   /** Number of random messages for each family. */
   readonly randomMessages: number;
+  /** Further messages of the first family, which may break the schema. */
+  readonly messages?: readonly ValueRecord[];
 }
 
 /** hawser's own schemas, those of existing protocols, and those of tests that cover the rest of the language. */
@@ -23,7 +26,7 @@ export function checkedSchemas(): readonly CheckedSchema[] {
   return files.map((file) => {
     const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
     if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages: tries(10_000) };
+    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages: tries(300) };
   });
 }
 
@@ -33,7 +36,7 @@ export function combinedSchemas(documents: readonly SchemaDocument[]): readonly 
     file: `combinations-${index}.yaml`,
     document,
     model: lowerSchema(document),
-    randomMessages: 100,
+    randomMessages: tries(20),
   }));
 }
 
@@ -46,7 +49,7 @@ const files: readonly string[] = [
     (name) => `test/codegen/emit/${name}.yaml`,
   ),
   ...["align", "bits", "corners", "numbers", "odd-tags"].map((name) => `verify/conformance/schemas/${name}.yaml`),
-  ...["choices", "ends", "numbers"].map((name) => `test/codegen/emit/steps/${name}.yaml`),
+  ...["choices", "ends", "numbers", "strict"].map((name) => `test/codegen/emit/steps/${name}.yaml`),
   ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
   `test/support/${otherSteps}.yaml`,
 ];

@@ -30,6 +30,7 @@ type testCase struct {
 	Code, Path     string
 	Offset         int
 	DecodeOnly     bool
+	IsVaried       bool
 }
 
 type typed struct {
@@ -103,6 +104,12 @@ func problemOf(one *testCase) (problem string) {
 	if string(written[:5]) != "begin" {
 		return "the frame has replaced what stood before it"
 	}
+	if one.IsVaried {
+		message := wanted.Interface()
+		if problem := codec.problemOfNil(&message, reflect.ValueOf(&message).Elem(), one.Version); problem != "" {
+			return problem
+		}
+	}
 	if bytes.Equal(written[5:], frame) {
 		return ""
 	}
@@ -112,6 +119,37 @@ func problemOf(one *testCase) (problem string) {
 		return ""
 	}
 	return fmt.Sprintf("%s is written as %x, expected %x", shownValue(found), written[5:], frame)
+}
+
+// problemOfNil replaces each pointer to a struct that an interface in a message holds by one that is nil. Encoders must refuse it.
+func (c *codec) problemOfNil(message *any, value reflect.Value, version int) (problem string) {
+	switch value.Kind() {
+	case reflect.Interface:
+		held := value.Elem()
+		if held.Kind() != reflect.Pointer || held.Type().Elem().Kind() != reflect.Struct || held.IsNil() {
+			return ""
+		}
+		value.Set(reflect.Zero(held.Type()))
+		written, err := c.encode(nil, *message, version)
+		value.Set(held)
+		if err == nil && value.NumMethod() > 0 {
+			if usual, _ := c.encode(nil, *message, version); !bytes.Equal(usual, written) || version == 0 {
+				return fmt.Sprintf("a nil %s is written as %x", held.Type(), written)
+			}
+		}
+		return c.problemOfNil(message, held, version)
+	case reflect.Pointer:
+		return c.problemOfNil(message, value.Elem(), version)
+	case reflect.Slice:
+		if value.Len() > 0 {
+			return c.problemOfNil(message, value.Index(0), version)
+		}
+	case reflect.Struct:
+		for index := 0; index < value.NumField() && problem == "" && value.Type() != addressType; index++ {
+			problem = c.problemOfNil(message, value.Field(index), version)
+		}
+	}
+	return problem
 }
 
 func difference(err error, one *testCase) string {

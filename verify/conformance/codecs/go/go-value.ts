@@ -1,3 +1,4 @@
+import { unmarked } from "../../../../codegen/emit/go/libraries.ts";
 import { fieldNames, goName, PackageNames } from "../../../../codegen/emit/go/names.ts";
 import { shapeOf, type TypeContext, targetName } from "../../../../codegen/emit/go/value-types.ts";
 import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
@@ -8,7 +9,7 @@ import type { Family, Model, Part, SequenceStep, Step } from "../../../../codege
 import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
 import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
 
-/** A value as check/main.go reads it. Numbers are texts, bytes hexadecimal, and a value of an interface says its type. */
+/** A value as check.go reads it. Numbers are texts, bytes hexadecimal, and a value of an interface says its type. */
 export type GoValue = null | boolean | string | readonly GoValue[] | { readonly [name: string]: GoValue };
 
 /** Turns messages into the fields that they have in Go. */
@@ -75,7 +76,7 @@ export class GoValues {
       if (chosen === undefined) throw new Error("no case fits");
       const inner = this.#value(value, chosen, known);
       return shapeOf(step, this.#context).text === "any"
-        ? this.#typed(shapeOf(chosen, this.#context).text, inner)
+        ? this.#typed(unmarked(shapeOf(chosen, this.#context).text), inner)
         : inner;
     }
     if (base.kind === "number") {
@@ -124,7 +125,7 @@ export function interfaceTypes(model: Model): ReadonlySet<string> {
     if (step.keepsUnknown) types.add("*UnknownCase");
     const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
     for (const one of steps) {
-      if (step.by.kind === "part") types.add(shapeOf(one, { all, names, family }).text);
+      if (step.by.kind === "part") types.add(unmarked(shapeOf(one, { all, names, family }).text));
       look(one, family);
     }
   };

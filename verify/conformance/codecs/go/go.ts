@@ -1,11 +1,13 @@
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PackageNames } from "../../../../codegen/emit/go/names.ts";
 import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
 import { run, runStep } from "../../run-command.ts";
-import { type CodecLanguage, packageFolder, writePackage } from "../language.ts";
-import type { CheckedSchema } from "../schemas.ts";
+import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
+import { type CheckedSchema, root } from "../schemas.ts";
 import { GoValues, interfaceTypes } from "./go-value.ts";
+
+const runtime = join(root, "codegen/emit/go/runtime");
 
 export const go: CodecLanguage = {
   name: "Go",
@@ -27,17 +29,19 @@ export const go: CodecLanguage = {
     );
     writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
     copyFileSync(join(import.meta.dirname, "check.go"), join(folder, "main.go"));
-    await runStep(folder, ["go", "build", "-o", "check", "."]);
+    cpSync(runtime, join(folder, "runtime"), { recursive: true });
+    await runStep(folder, ["go", "build", "-trimpath", "-gcflags=-dwarf=false", "-o", "check", "."]);
+    const paths = packages.map(({ path }) => `./${path}`);
     const complaints = [
-      await run(folder, ["gofmt", "-l", ...packages.map(({ path }) => path)]),
-      await run(folder, ["go", "vet", "./..."]),
-    ];
-    return complaints.flatMap(({ output, errors }) => (output + errors).split("\n").filter((line) => line !== ""));
+      await run(folder, ["gofmt", "-l", runtime, import.meta.dirname, join(root, "schema/protocols"), ...paths]),
+      // A constant that overflows an int shows only on a 32-bit machine.
+      await run(folder, ["go", "vet", "-trimpath", "./runtime", ...paths], { GOOS: "linux", GOARCH: "386" }),
+    ].flatMap(complaintsOf);
+    return { complaints, check: (_, cases) => run(folder, [join(folder, "check"), cases]) };
   },
 
-  check: (folder) => [join(folder, "check")],
-
-  messageOf: (schema, { family, message, version = 0 }) => ({
+  messageOf: (schema, { family, message, version = 0, isVaried }) => ({
+    isVaried,
     codec: codecName(schema, family.name),
     version,
     message: message === undefined ? undefined : new GoValues(schema.model, family).message(message),

@@ -1,7 +1,7 @@
 """Holds a generated package against frames: python3 check_codec.py FOLDER CASES
 
-Each line of CASES is a case in JSON. `text` is the message as an expression of Python, `code`, `path` and `offset` are those of the
-error. Prints the number of each case that fails, and the reason.
+Each line of CASES is a case in JSON. `text` is the message as an expression of Python, `code`, `path` and
+`offset` are those of the error. Prints the number of each case that fails, and the reason.
 """
 
 from __future__ import annotations
@@ -9,15 +9,22 @@ from __future__ import annotations
 import functools
 import importlib
 import json
+import os
 import sys
+import warnings
 from typing import Any
+
+from variations import buffers, is_equal, variations
 
 
 def main(folder: str, cases: str) -> None:
-    sys.path.insert(0, folder)
+    warnings.simplefilter("error")
+    # As a subpackage, the package hides none of the modules that NumPy needs.
+    sys.path.insert(0, os.path.dirname(folder))
     with open(cases, encoding="utf-8") as lines:
         for number, line in enumerate(lines):
-            problem = problem_of(json.loads(line))
+            case = json.loads(line)
+            problem = problem_of(case | {"package": f"{os.path.basename(folder)}.{case['package']}"})
             if problem is not None:
                 print(number, problem)
 
@@ -32,7 +39,7 @@ def functions_of(name: str, family: str) -> tuple[Any, Any, Any, Any]:
 def problem_of(case: dict[str, Any]) -> str | None:
     package, decode, encode, length_of = functions_of(case["package"], case["functions"])
     versions = case["versions"]
-    message = eval(case["text"], {case["package"]: package}) if "text" in case else None
+    message = eval(case["text"], {"package": package}) if "text" in case else None
     expected = [case.get(name) for name in ("code", "path", "offset")]
     if "hex" not in case:
         try:
@@ -53,8 +60,40 @@ def problem_of(case: dict[str, Any]) -> str | None:
         return None
     if length_of is not None and length_of(frame + frame) != len(frame):
         return f"has {len(frame)} bytes, not {length_of(frame + frame)}"
-    written = encode(found[0] if versions else found, *versions)
-    return None if written == frame else f"{found} is written as {written.hex()}, expected {frame.hex()}"
+    try:
+        written = encode(found[0] if versions else found, *versions)
+    except package.WireError as error:
+        return f"{found} is not written: {error}"
+    if written != frame:
+        return f"{found} is written as {written.hex()}, expected {frame.hex()}"
+    return problem_of_variations(case, frame) if case.get("isVaried") else None
+
+
+def problem_of_variations(case: dict[str, Any], frame: bytes) -> str | None:
+    package, decode, encode, length_of = functions_of(case["package"], case["functions"])
+    versions = case["versions"]
+    for buffer in buffers(frame):
+        if repr(decode(buffer)) != repr(decode(frame)) or (length_of and length_of(buffer) != len(frame)):
+            return f"is read as {decode(buffer)} from {buffer!r}"
+    message = decode(frame)[0] if versions else decode(frame)
+    for changed, new, is_equivalent in variations(message):
+        try:
+            written = encode(changed, *versions)
+        except package.WireError as error:
+            # The schema's own functions decide themselves what they take.
+            if is_equivalent and not hasattr(package, "functions"):
+                return f"is refused with {type(new)} in it: {error}"
+            continue
+        # The same frame comes from a field that the version drops.
+        if written == frame and (is_equivalent or len(versions) > 0 or is_equal(changed, message)):
+            continue
+        try:
+            read = decode(written)[0] if versions else decode(written)
+        except package.WireError as error:
+            return f"is written as {written.hex()} with {type(new)} in it, which the decoder refuses: {error}"
+        if is_equivalent or not is_equal(changed, read):
+            return f"is written as {written.hex()} with {type(new)} in it, and read as {read}"
+    return None
 
 
 def difference(error: Any, expected: list[Any]) -> str | None:

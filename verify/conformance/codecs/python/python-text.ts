@@ -8,7 +8,7 @@ import type { Family, Model, SequenceStep, Step } from "../../../../codegen/mode
 import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
 import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
 
-/** Writes messages as expressions that give the same value with a generated package of Python. */
+/** Writes messages as expressions that give the same value with a generated package of Python, called `package`. */
 export class PythonText {
   readonly #model: Model;
   readonly #family: Family;
@@ -35,7 +35,7 @@ export class PythonText {
       known.set(part.name ?? "", { value: given, number: this.#numberOf(given, part.step) });
       return [`${field}=${this.#value(given, part.step, known)}`];
     });
-    return `${this.#model.protocol}.${className(name)}(${fields.join(", ")})`;
+    return `package.${className(name)}(${fields.join(", ")})`;
   }
 
   #numberOf(value: Value, step: Step): number | bigint | undefined {
@@ -49,7 +49,7 @@ export class PythonText {
 
   #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): string {
     const base = baseOf(step, this.#model.all);
-    if (base.kind === "optional" && value === null) return `${this.#model.protocol}.NULL`;
+    if (base.kind === "optional" && value === null) return `package.NULL`;
     if (value === null) return "None";
     if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
       return this.#value(value, base.step, known);
@@ -65,7 +65,7 @@ export class PythonText {
     if (value instanceof Uint8Array) return bytesLiteral(value);
     if (typeof value === "string" && base.kind === "number") {
       if (this.#numberOf(value, step) === undefined) throw new Error(`there is no ${value}`);
-      return `${this.#model.protocol}.${className(this.#nameOf(step))}.${memberName(value)}`;
+      return `package.${className(this.#nameOf(step))}.${memberName(value)}`;
     }
     if (typeof value === "string") return quoted(value);
     if (typeof value === "number" && base.kind === "float") {
@@ -83,7 +83,7 @@ export class PythonText {
     }
     if (value["unknown"] !== undefined) {
       if (!(value["bytes"] instanceof Uint8Array)) return String(value["unknown"]);
-      return `${this.#model.protocol}.UnknownCase(${String(value["unknown"])}, ${bytesLiteral(value["bytes"])})`;
+      return `package.UnknownCase(${String(value["unknown"])}, ${bytesLiteral(value["bytes"])})`;
     }
     if (base.kind === "sequence") return this.#record(value, base, this.#nameOf(step));
     if (base.kind === "choice") {
@@ -101,7 +101,7 @@ export class PythonText {
     if (value instanceof Uint8Array) return bytesLiteral(value);
     if (!isRecord(value)) return typeof value === "string" ? quoted(value) : String(value);
     const fields = Object.entries(value).map(([field, item]) => `${field}=${this.#own(item ?? null, name)}`);
-    return `${this.#model.protocol}.functions.${ownClasses[name]}(${fields.join(", ")})`;
+    return `package.functions.${ownClasses[name]}(${fields.join(", ")})`;
   }
 
   /** The name of the enum or struct that a step leads to. */
@@ -113,5 +113,5 @@ export class PythonText {
   }
 }
 
-/** The classes in `functions/*.py` for the objects of the schemas' own functions. */
+/** The classes in `*-functions.py` for the objects of the schemas' own functions. */
 const ownClasses: Readonly<Record<string, string>> = { options: "CoapOption", extensionFields: "ExtensionField" };

@@ -1,9 +1,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { snakeCase } from "../../../../codegen/emit/python/names.ts";
-import { run, runStep } from "../../run-command.ts";
-import { type CodecLanguage, packageFolder, writePackage } from "../language.ts";
+import { packageName, snakeCase } from "../../../../codegen/emit/python/names.ts";
+import { run } from "../../run-command.ts";
+import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
+import { type CheckedSchema, root } from "../schemas.ts";
 import { PythonText } from "./python-text.ts";
+import { pythonTools } from "./tools.ts";
+
+const runtime = join(root, "codegen/emit/python/runtime");
 
 export const python: CodecLanguage = {
   name: "Python",
@@ -17,24 +21,50 @@ export const python: CodecLanguage = {
       // mypy then knows each package by the name of its folder too.
       writeFileSync(join(target, "__init__.py"), "");
     }
-    const program = join(folder, "venv/bin/python");
-    await runStep(folder, ["python3", "-m", "venv", "venv"]);
-    await runStep(folder, [program, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "mypy==2.5.0"]);
-    const strict = ["-m", "mypy", "--strict", "--python-version", "3.10"];
-    const { output, errors, status } = await run(folder, [program, ...strict, ...schemas.map(packageFolder)]);
-    return status === 0 ? [] : (output + errors).trim().split("\n");
+    const tools = await pythonTools();
+    const packages = schemas.map(packageFolder);
+    const sources = [runtime, import.meta.dirname, join(root, "schema/protocols")];
+    const ruff = [
+      join(tools, "bin/ruff"),
+      "check",
+      "--quiet",
+      "--no-cache",
+      "--output-format=concise",
+      "--config",
+      join(runtime, "ruff.toml"),
+    ];
+    const mypy = [
+      "python3",
+      "-m",
+      "mypy",
+      "--strict",
+      "--python-version",
+      "3.10",
+      "--no-error-summary",
+      "--cache-dir",
+      join(tools, "cache"),
+    ];
+    const complaints = [
+      await run(folder, [...ruff, ...sources]),
+      // The length of lines and the names come from the schema.
+      await run(folder, [...ruff, "--select=F", ...packages]),
+      await run(folder, [...mypy, runtime, ...packages], { PYTHONPATH: tools }),
+    ].flatMap(complaintsOf);
+    const check = (schema: CheckedSchema, cases: string) => {
+      const program = join(import.meta.dirname, "check_codec.py");
+      return run(folder, ["python3", program, join(folder, packageFolder(schema)), cases], {
+        PYTHONPATH: tools,
+        OPENBLAS_NUM_THREADS: "1",
+      });
+    };
+    return { complaints, check };
   },
 
-  check: (folder, schema) => [
-    "python3",
-    join(import.meta.dirname, "check_codec.py"),
-    join(folder, packageFolder(schema)),
-  ],
-
-  messageOf: ({ model }, { family, message, version }) => ({
-    package: model.protocol,
+  messageOf: ({ model }, { family, message, version, isVaried }) => ({
+    package: packageName(model.protocol),
     functions: snakeCase(family.typeName),
     versions: version === undefined ? [] : [version],
     text: message === undefined ? undefined : new PythonText(model, family).message(message),
+    isVaried,
   }),
 };

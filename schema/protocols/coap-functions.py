@@ -1,7 +1,8 @@
-"""Functions for schema/protocols/coap.yaml."""
+"""Functions for coap.yaml."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from operator import index
 from typing import TypeAlias
 
 
@@ -39,7 +40,7 @@ def read_options(frame: bytes, at: int, end: int) -> tuple[Sequence[CoapOption],
         length_at = at + 1 + _extra(short_step)
         value_at = length_at + _extra(short_length)
         if value_at > end:
-            raise ValueError("ends within the head of an option")
+            raise ValueError("ends within the header of an option")
         number += _extended(frame, at + 1, short_step)
         length = _extended(frame, length_at, short_length)
         if length > end - value_at:
@@ -53,32 +54,39 @@ def write_options(value: Sequence[CoapOption], at: int, memory: dict[str, int]) 
     data = b""
     last = 0
     for option in value:
-        step = option.number - last
+        number, content = index(option.number), _bytes(option.value)
+        step = number - last
         if step < 0:
-            raise ValueError(f"option {option.number} stands behind {last}; they go by rising number")
-        (short_step, more_step), (short_length, more_length) = _shortened(step), _shortened(len(option.value))
-        data += bytes((short_step << 4 | short_length,)) + more_step + more_length + option.value
-        last = option.number
+            raise ValueError(f"option {number} comes after {last}; they go by rising number")
+        (short_step, more_step), (short_length, more_length) = _shortened(step), _shortened(len(content))
+        data += bytes((short_step << 4 | short_length,)) + more_step + more_length + content
+        last = number
     return data
 
 
 def read_payload(frame: bytes, at: int, end: int) -> tuple[bytes, int]:
-    """The payload behind the byte ff. It is never empty."""
+    """The payload after the byte ff. It is never empty."""
     if end - at < 2:
-        raise ValueError("is empty behind its marker")
+        raise ValueError("is empty after its marker")
     return frame[at + 1 : end], end
 
 
 def write_payload(value: bytes, at: int, memory: dict[str, int]) -> bytes:
-    if not value:
+    if not _bytes(value):
         raise ValueError("is empty; leave it out")
     return b"\xff" + value
+
+
+def _bytes(value: bytes) -> bytes:
+    if not isinstance(value, bytes | bytearray):
+        raise TypeError(f"has {type(value).__name__} in place of bytes")
+    return value
 
 
 def _extra(short: int) -> int:
     """How many bytes more a number of four bits announces."""
     if short == 15:
-        raise ValueError("has f in the head of an option, which is reserved")
+        raise ValueError("has f in the header of an option, which is reserved")
     return max(0, short - 12)
 
 

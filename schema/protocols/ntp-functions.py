@@ -1,4 +1,4 @@
-"""Functions for schema/protocols/ntp.yaml."""
+"""Functions for ntp.yaml."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -32,6 +32,8 @@ def read_extension_fields(frame: bytes, at: int, end: int) -> tuple[Sequence[Ext
 def write_extension_fields(value: Sequence[ExtensionField], at: int, memory: dict[str, int]) -> bytes:
     data = b""
     for field in value:
+        if not isinstance(field.value, bytes | bytearray):
+            raise TypeError(f"has {type(field.value).__name__} in place of bytes")
         length = 4 + len(field.value)
         _check(length)
         data += field.type.to_bytes(2, "big") + length.to_bytes(2, "big") + field.value

@@ -1,3 +1,5 @@
+//go:build ignore
+
 package bitcoin
 
 import "crypto/sha256"

@@ -1,4 +1,4 @@
-"""Functions for schema/protocols/bitcoin.yaml."""
+"""Functions for bitcoin.yaml."""
 
 from hashlib import sha256
 

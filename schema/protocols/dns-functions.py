@@ -1,4 +1,4 @@
-"""Functions for schema/protocols/dns.yaml."""
+"""Functions for dns.yaml."""
 
 import re
 from typing import TypeAlias
@@ -13,7 +13,7 @@ LABEL = re.compile(r"((?:[^.\\]|\\[.\\])*)(\.|\Z)")
 
 
 def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
-    """Labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already."""
+    """Labels with their lengths, up to an empty one. The last ones can be a pointer to earlier ones."""
     labels: list[str] = []
     after = None
     while True:
@@ -44,7 +44,7 @@ def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
 
 
 def write_domain_name(value: str, at: int, memory: dict[str, int]) -> bytes:
-    """`memory` has the names that the frame has already, and where they stand."""
+    """`memory` has the names that the frame has already, and their offsets."""
     if len(ESCAPED.sub(r"\1", value)) > 253:
         raise ValueError("has more than 253 characters")
     data = b""

@@ -1,0 +1,23 @@
+import type { Model, Step } from "../model/model.ts";
+import { stepSearch } from "../model/step-search.ts";
+
+/** The names of the schema's own functions that codecs call. */
+export interface CustomFunctions {
+  /** Those of `function<name>`. */
+  readonly values: readonly string[];
+  /** Those of `check<T, name>`, without the built-in `crc32`. */
+  readonly checksums: readonly string[];
+}
+
+export function customFunctions({ all, functions }: Model): CustomFunctions {
+  const [values, checksums] = [new Set<string>(), new Set<string>()];
+  const visit = stepSearch((step) => {
+    if (step.kind === "function") values.add(step.name);
+    for (const { role } of step.kind === "sequence" ? step.parts : [])
+      if (role?.kind === "check" && role.function !== "crc32") checksums.add(role.function);
+    return false;
+  });
+  const steps: readonly Step[] = [...all.families.map(({ frame }) => frame), ...all.types.map(({ step }) => step)];
+  if (functions !== undefined) for (const step of steps) visit(step, all);
+  return { values: [...values], checksums: [...checksums] };
+}

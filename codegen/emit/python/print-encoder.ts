@@ -1,0 +1,342 @@
+import { integerBounds } from "../../model/accepted-values.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { NumberStep, Part } from "../../model/model.ts";
+import { type BitMember, shiftOf } from "../../plan/bit-groups.ts";
+import { bytesOf, numberOf } from "../../plan/constants.ts";
+import type { EncoderPlan, FieldOperation, WriteOperation, WriteOperationOf } from "../../plan/encoder-operations.ts";
+import { type FieldOwner, scalarSize, type WireValue } from "../../plan/fields.ts";
+import { reservedSizeOf } from "../../plan/numbers.ts";
+import { planEncoder } from "../../plan/plan-encoder.ts";
+import { emitChecks, unscaledText } from "./checks.ts";
+import type { Chunk } from "./chunks.ts";
+import type { Context } from "./codec-module.ts";
+import { presenceText } from "./expressions.ts";
+import { LocalNames } from "./names.ts";
+import type { PythonWriter } from "./python-text.ts";
+import { constantChunk, type EarlierFields, ValueWriter } from "./value-writer.ts";
+
+/**
+ * Prints the plan for the fields of a message, struct or case, up to the statement that returns their bytes. `source` is the variable
+ * with the value, and `attributes` has the names of its fields in Python. The bytes begin with those of `header`.
+ */
+export function printEncoder(
+  writer: PythonWriter,
+  context: Context,
+  owner: FieldOwner,
+  source: { readonly name: string; readonly attributes: ReadonlyMap<string, string> },
+  header: readonly string[] = [],
+): void {
+  const attribute = (field: string) => `${source.name}.${source.attributes.get(field) ?? field}`;
+  new Printer(writer, context, planEncoder(owner, context.version), attribute).print(header);
+}
+
+class Printer {
+  readonly #writer: PythonWriter;
+  readonly #context: Context;
+  readonly #plan: EncoderPlan;
+  readonly #attribute: (field: string) => string;
+  readonly #names = new LocalNames();
+  readonly #fields: EarlierFields;
+  readonly #values: ValueWriter;
+  /** The first chunk of each field. */
+  readonly #starts = new Map<string, Chunk>();
+  /** The offsets of the fields that are computed after the others. */
+  readonly #offsets = new Map<string, string>();
+
+  constructor(writer: PythonWriter, context: Context, plan: EncoderPlan, attribute: (field: string) => string) {
+    this.#writer = writer;
+    this.#context = context;
+    this.#plan = plan;
+    this.#attribute = attribute;
+    this.#fields = { sizeFields: plan.sizeFields, locals: new Map() };
+    this.#values = new ValueWriter(writer, context, this.#names, "at", this.#fields);
+  }
+
+  print(header: readonly string[]): void {
+    this.#all(this.#plan.operations);
+    this.#writer.line(`return ${this.#values.chunks.joinText(0, undefined, header)}`);
+  }
+
+  #all(operations: readonly WriteOperation[]): void {
+    const { chunks } = this.#values;
+    for (const one of operations) {
+      const before = chunks.all.length;
+      this.#operation(one);
+      const first = chunks.all[before];
+      const name = one.op === "bitFields" ? one.fields[0]?.value.name : "part" in one ? one.value.name : undefined;
+      if (first !== undefined && name !== undefined && !this.#starts.has(name)) this.#starts.set(name, first);
+    }
+  }
+
+  #operation(one: WriteOperation): unknown {
+    const values = this.#values;
+    const { chunks } = values;
+    switch (one.op) {
+      case "refuseIfSet":
+        return this.#refuseIfSet(one);
+      case "given":
+        return this.#given(one);
+      case "constant":
+        return this.#constant(one);
+      case "flag":
+        return chunks.push(values.numberChunk({ ...one.step, value: "number" }, this.#flag(one), one.value.name));
+      case "reserveSize":
+        return chunks.push(values.numberChunk(one.step, this.#reserveSize(one, chunks.offset), one.value.name));
+      case "reserveLength":
+        return chunks.push({ text: this.#reserve(one.value, chunks.offset), size: reservedSizeOf(one.step) });
+      case "reserveChecksum": {
+        const base = baseOf(one.value.step, this.#context.version);
+        const text = this.#reserve(one.value, chunks.offset);
+        const asBytes = { text, code: `${one.size}s`, size: one.size };
+        return chunks.push(base.kind === "number" ? values.numberChunk(base, text, one.value.name) : asBytes);
+      }
+      case "padding": {
+        const text = this.#names.declare(one.value.name);
+        this.#writer.line(`${text} = bytes(-(${chunks.offset}) % ${one.to})`);
+        return chunks.push({ text, size: undefined });
+      }
+      case "bitFields":
+        return this.#bitFields(one);
+      case "packed":
+        return this.#packed(one);
+      case "scope":
+        return this.#scope(one);
+      case "setSize":
+        return this.#setSize(one);
+      case "setLength":
+        return this.#setLength(one);
+      case "setChecksum":
+        return this.#setChecksum(one);
+      default:
+        return one satisfies never;
+    }
+  }
+
+  // ------------------------------------------------------------- given values
+
+  #refuseIfSet({ part, value }: WriteOperationOf<"refuseIfSet">): void {
+    const { file, version } = this.#context;
+    const local = this.#localOf(part);
+    const { default: given = null } = part;
+    // The schema can have a number that is rounded to single precision on its way.
+    const defaults = new Set([true, false].map((isRounded) => file.value(given, part.step, isRounded)));
+    const isPlain = hasPlainEquality(part, this.#context);
+    const differs = (one: string) => (isPlain ? `${local} != ${one}` : `not wire.is_same(${local}, ${one})`);
+    this.#writer.raiseIf(
+      given === null ? `${local} is not None` : [...defaults].map(differs).join(" and "),
+      `wire.not_in_version(${value.path}, at, ${local}, ${version.number})`,
+    );
+  }
+
+  #given(one: WriteOperationOf<"given">): void {
+    const { part, value, presence } = one;
+    const local = this.#localOf(part);
+    const at = this.#values.chunks.offset;
+    this.#requireTag(one, at);
+    if (presence?.kind === "condition") {
+      const isMet = presenceText(presence.by, this.#fields.locals.get(presence.decider) ?? "");
+      this.#requirePresence(one, `(${local} is not None) != (${isMet})`, presence.decider, at);
+    } else if (presence !== undefined) {
+      const other = this.#localOf(presence.other);
+      const isWrong =
+        presence.kind === "after"
+          ? `${local} is not None and ${other} is None`
+          : `(${local} is None) != (${other} is None)`;
+      this.#requirePresence(one, isWrong, presence.decider, at);
+    }
+    if (part.step.kind === "optional") this.#values.optional(value, part.step, local);
+    else this.#values.value(value, local);
+  }
+
+  #requirePresence(
+    { part, value }: Pick<FieldOperation, "part" | "value">,
+    isWrong: string,
+    decider: string,
+    at: string,
+  ): void {
+    this.#writer.raiseIf(isWrong, `wire.wrong_presence(${value.path}, ${at}, ${this.#localOf(part)}, "${decider}")`);
+  }
+
+  #requireTag({ tags, part, value }: WriteOperationOf<"given">, at: string): void {
+    if (tags === undefined) return;
+    const local = this.#localOf(part);
+    this.#writer.raiseIf(
+      `${local} not in (${tags.values.map((tag) => JSON.stringify(tag)).join(", ")})`,
+      `wire.invalid_value(${value.path}, ${at}, ${local}, "a tag of ${tags.message}")`,
+    );
+  }
+
+  #constant({ value, constant }: WriteOperationOf<"constant">): void {
+    const { file, version } = this.#context;
+    const values = this.#values;
+    const base = baseOf(value.step, version);
+    const size = scalarSize(base, version);
+    if (base.kind === "number") {
+      const number = String(numberOf(constant, value.step, version));
+      values.chunks.push(values.numberChunk({ ...base, value: "number" }, number, value.name));
+    } else if (base.kind === "bytes" && size !== undefined && (base.form === "bytes" || base.form === "utf8")) {
+      const bytes = new Uint8Array(size).fill(base.fill ?? 0);
+      bytes.set(bytesOf(constant));
+      values.chunks.push(constantChunk(bytes));
+    } else {
+      const local = this.#names.declare(value.name);
+      this.#writer.line(`${local}: ${file.annotation(value.step, undefined)} = ${file.value(constant, value.step)}`);
+      values.value(value, local);
+    }
+  }
+
+  #scope({ value, extent, body }: WriteOperationOf<"scope">): void {
+    const { chunks } = this.#values;
+    const at = chunks.offset;
+    const index = chunks.all.length;
+    // The offsets of errors inside count the length prefix, which is known after them.
+    if (extent.kind === "prefix") chunks.push({ text: "", size: reservedSizeOf(extent.number) });
+    this.#all(body);
+    if (extent.kind === "prefix") chunks.splice(index, 1);
+    if (extent.kind === "end") return;
+    const size = this.#names.declare("bodySize");
+    this.#writer.line(`${size} = ${chunks.sizeText(index)}`);
+    this.#values.delimit(value, extent, index, { size, at });
+  }
+
+  // --------------------------------------------------------- computed numbers
+
+  #flag({ source }: WriteOperationOf<"flag">): string {
+    return source === undefined ? "0" : `${this.#localOf(source)} is not None`;
+  }
+
+  /** Declares the variable of a field that is computed later. */
+  #reserve({ name }: WireValue, at: string): string {
+    const local = this.#names.declare(name);
+    this.#fields.locals.set(name, local);
+    this.#offsets.set(name, at);
+    return local;
+  }
+
+  #reserveSize({ value, isSetOnce }: WriteOperationOf<"reserveSize">, at: string): string {
+    const local = this.#reserve(value, at);
+    if (!isSetOnce) this.#writer.line(`${local} = -1`);
+    return local;
+  }
+
+  #reserved({ name, path }: WireValue): { local: string; path: string; at: string; index: number } {
+    const index = this.#values.chunks.all.indexOf(this.#starts.get(name) as Chunk);
+    return { local: this.#fields.locals.get(name) ?? "", path, at: this.#offsets.get(name) ?? "", index };
+  }
+
+  #setSize({ value, isSetOnce, unused, checks, announces }: WriteOperationOf<"setSize">): void {
+    if (isSetOnce) return;
+    const { local, path, at } = this.#reserved(value);
+    this.#writer.block(`if ${local} == -1`, () => this.#writer.line(`${local} = ${unused}`));
+    emitChecks(this.#context.file, this.#writer, checks, { value: local, path, at });
+    for (const one of announces)
+      this.#requirePresence(one, `(${this.#localOf(one.part)} is None) != (${local} == 0)`, value.name, at);
+  }
+
+  #setLength({ value, step, scale, checks }: WriteOperationOf<"setLength">): void {
+    const { chunks } = this.#values;
+    const { local, path, at, index } = this.#reserved(value);
+    this.#writer.line(`${local} = ${chunks.sizeText(index + 1)}`);
+    emitChecks(this.#context.file, this.#writer, checks, { size: local, path, at });
+    const chunk = this.#values.numberChunk(step, unscaledText(local, scale), value.name);
+    chunks.splice(index, 1, chunk);
+    this.#starts.set(value.name, chunk);
+  }
+
+  #setChecksum(one: WriteOperationOf<"setChecksum">): void {
+    const { value, step, function: name, from } = one;
+    const { chunks } = this.#values;
+    const { file, version } = this.#context;
+    const { local, path, at, index } = this.#reserved(value);
+    const first = from === undefined ? undefined : this.#starts.get(from);
+    const [start, end] = first === undefined ? [index + 1, chunks.all.length] : [chunks.all.indexOf(first), index];
+    const covered = this.#names.declare(`${value.name}Covers`);
+    this.#writer.line(`${covered} = ${chunks.joinText(start, end)}`);
+    // The chunks are joined once, unless a later operation must still find them.
+    if (this.#plan.operations.at(-1) === one) chunks.splice(start, end - start, { text: covered, size: undefined });
+    const sum = `wire.checksum(${file.checksum(name)}, ${covered}, ${path}, ${at})`;
+    const { min, max } = step.kind === "number" ? integerBounds(step) : { min: 0, max: 0 };
+    const checked =
+      step.kind === "number" ? `integer(${sum}, ${min}, ${max}` : `sized_bytes(${sum}, ${scalarSize(step, version)}`;
+    this.#writer.line(`${local} = wire.${checked}, ${path}, ${at})`);
+  }
+
+  // --------------------------------------------------------------------- bits
+
+  #bitFields({ group, fields }: WriteOperationOf<"bitFields">): void {
+    const terms = group.members.flatMap((member, index) => {
+      const number = this.#bitValue(fields[index] as FieldOperation, member);
+      const shift = shiftOf(member, group);
+      if (typeof number === "bigint") return number === 0n ? [] : [String(number << BigInt(shift))];
+      return [shift === 0 ? number : `${number} << ${shift}`];
+    });
+    const step: NumberStep = {
+      kind: "number",
+      bits: group.size * 8,
+      coding: "fixed",
+      isSigned: false,
+      order: group.order,
+      value: "number",
+    };
+    this.#values.chunks.push(this.#values.numberChunk(step, terms.join(" | ") || "0", "bits"));
+  }
+
+  #bitValue(one: FieldOperation, { step, offset }: BitMember): bigint | string {
+    const at = this.#values.chunks.offsetAfter(Math.floor(offset / 8));
+    switch (one.op) {
+      case "constant":
+        return BigInt.asUintN(step.bits, BigInt(numberOf(one.constant, one.part.step, this.#context.version)));
+      case "flag":
+        return one.source === undefined ? 0n : `(${this.#flag(one)})`;
+      case "reserveSize":
+        return this.#reserveSize(one, at);
+      case "given": {
+        this.#requireTag(one, at);
+        const number = this.#values.number(one.value, step, this.#localOf(one.part), at);
+        return step.isSigned ? `(${number} & ${2n ** BigInt(step.bits) - 1n})` : number;
+      }
+    }
+  }
+
+  #packed({ fields }: WriteOperationOf<"packed">): void {
+    const writer = this.#writer;
+    const [bits, packed] = [this.#names.declare("bits"), this.#names.declare("packed")];
+    writer.line("# From here on flags are single bits, and what follows them is not aligned to a byte.");
+    writer.line(`${bits} = wire.BitWriter(${this.#values.chunks.offset})`);
+    for (const { part, value } of fields) {
+      const local = this.#localOf(part);
+      const put = (given: string) => {
+        const base = baseOf(value.step, this.#context.version);
+        const inner = new ValueWriter(writer, this.#context, this.#names, `${bits}.at`, this.#fields);
+        if (base.kind === "number" && base.value === "boolean")
+          return writer.line(`${bits}.flag(${inner.number(value, base, given, `${bits}.at`)})`);
+        inner.value(value, given);
+        writer.line(`${bits}.put(${inner.chunks.joinText()})`);
+      };
+      if (part.step.kind === "optional") {
+        writer.line(`${bits}.flag(${local} is not None)`);
+        writer.block(`if ${local} is not None`, () => put(this.#values.present(value, local)));
+      } else put(local);
+    }
+    writer.line(`${packed} = ${bits}.finish()`);
+    this.#values.chunks.push({ text: packed, size: undefined });
+  }
+
+  /** The variable that holds a field of the value. It is declared at its first use. */
+  #localOf({ name = "" }: Part): string {
+    const known = this.#fields.locals.get(name);
+    if (known !== undefined) return known;
+    const local = this.#names.declare(name);
+    this.#writer.line(`${local} = ${this.#attribute(name)}`);
+    this.#fields.locals.set(name, local);
+    return local;
+  }
+}
+
+/** Whether `==` is enough. It takes 0.0 for -0.0, and does not take a tuple for a list. */
+function hasPlainEquality({ step }: Part, { file }: Context): boolean {
+  let base = baseOf(step, file.model.all);
+  while (base.kind === "lacking" || base.kind === "optional" || base.kind === "scope")
+    base = baseOf(base.step, file.model.all);
+  return base.kind === "number" || (base.kind === "bytes" && base.form !== "bytes");
+}

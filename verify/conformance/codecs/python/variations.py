@@ -1,0 +1,107 @@
+"""Messages as programs really pass them: with NumPy's numbers, other collections, and values of the wrong type."""
+
+from __future__ import annotations
+
+import copy
+from array import array
+from collections.abc import Iterator
+from dataclasses import fields, is_dataclass
+from types import MappingProxyType
+from typing import Any
+
+import numpy
+
+
+def equivalents(value: Any) -> list[Any]:
+    """Other objects for the same value. An encoder must write the same bytes for them."""
+    if isinstance(value, bool):
+        return [numpy.bool_(value)]
+    if isinstance(value, int):
+        kinds = (
+            numpy.int8,
+            numpy.uint8,
+            numpy.int16,
+            numpy.uint16,
+            numpy.int32,
+            numpy.uint32,
+            numpy.int64,
+            numpy.uint64,
+        )
+        return [kind(value) for kind in kinds if numpy.iinfo(kind).min <= value <= numpy.iinfo(kind).max][:2]
+    if isinstance(value, float):
+        return [numpy.float64(value)] if value == value else []
+    if isinstance(value, str):
+        return [type("Text", (str,), {})(value)]
+    if isinstance(value, bytes):
+        return buffers(value)
+    if isinstance(value, list):
+        return [tuple(value)]
+    return [MappingProxyType(value)] if isinstance(value, dict) else []
+
+
+def buffers(data: bytes) -> list[Any]:
+    """Buffers of the same bytes: mutable ones, one with gaps, and one of wide items."""
+    spread = bytearray(2 * len(data))
+    spread[::2] = data
+    wide = [memoryview(array("H", data))] if len(data) % 2 == 0 else []
+    return [bytearray(data), memoryview(data), memoryview(spread)[::2], numpy.frombuffer(data, numpy.uint8), *wide]
+
+
+STRANGERS: list[Any] = [
+    *(
+        None,
+        "false",
+        "left",
+        "fe80::1%eth0",
+        "{0123456789abcdef0123456789abcdef}--",
+        b"ab",
+        2,
+        1.5,
+        2**53 + 1,
+        10**5000,
+    ),
+    *(
+        [],
+        [1],
+        {1},
+        {"a": 1},
+        {1: "a"},
+        object(),
+        numpy.uint8(200),
+        numpy.array([1, 2]),
+        numpy.array([None]),
+        array("H", [1]),
+    ),
+]
+"""An encoder must refuse each of these, or write a frame from which its decoder reads an equal value."""
+
+
+def variations(value: Any) -> Iterator[tuple[Any, Any, bool]]:
+    """Copies of a message that differ in one place. Each comes with the new value, and whether it is equivalent."""
+    if is_dataclass(value):
+        places: list[Any] = [field.name for field in fields(value)]
+    elif isinstance(value, list | dict):
+        places = list(value)[:1] if isinstance(value, dict) else [0] if value else []
+    else:
+        return
+    for place in places:
+        old = getattr(value, place) if is_dataclass(value) else value[place]
+        own = [*((new, new, True) for new in equivalents(old)), *((new, new, False) for new in STRANGERS)]
+        for inner, new, is_equivalent in [*own, *variations(old)]:
+            changed = copy.copy(value)
+            if is_dataclass(value):
+                setattr(changed, place, inner)
+            else:
+                changed[place] = inner
+            yield changed, new, is_equivalent
+
+
+def is_equal(given: Any, read: Any) -> bool:
+    """Whether a decoder has read what an encoder was given."""
+    if is_dataclass(read):
+        return all(is_equal(getattr(given, field.name), getattr(read, field.name)) for field in fields(read))
+    if isinstance(read, list):
+        return not isinstance(given, str | dict | set) and len(given) == len(read) and all(map(is_equal, given, read))
+    if isinstance(read, dict):
+        return list(given) == list(read) and all(is_equal(given[key], read[key]) for key in read)
+    return bool(numpy.all(given == read)) or (given != given and read != read)
