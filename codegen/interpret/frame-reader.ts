@@ -333,7 +333,7 @@ export class FrameReader {
 
   /** Begins the fields of a message, struct or case. */
   #watch({ parts }: SequenceStep, names: Names): void {
-    names.unused = new UnusedNumbers(parts, this.#version);
+    names.unused = new UnusedNumbers(parts, this.#family.frame.parts, this.#version);
     const problem = names.unused.after(undefined, names);
     if (problem !== undefined) throw problem;
   }

@@ -88,7 +88,13 @@ export class FrameWriter {
     const { frame } = this.#family;
     if (frame.type !== undefined && frame.type.name !== value["type"])
       throw new NotEncodable(`the family ${this.#family.name} has no ${String(value["type"])}`);
-    this.#sequence(frame, value, new Sources());
+    try {
+      this.#sequence(frame, value, new Sources());
+    } catch (error) {
+      // Numbers do not know their path.
+      if (!(error instanceof NotEncodable) || error.message.startsWith(this.#out.id)) throw error;
+      throw new NotEncodable(`${this.#out.id} cannot be written: ${error.message}`, { cause: error });
+    }
     if (frame.type !== undefined) this.#fillByte();
   }
 

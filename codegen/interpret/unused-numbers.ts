@@ -1,6 +1,6 @@
 import { fieldsOf } from "../model/measure.ts";
 import type { Part, Step, VersionModel } from "../model/model.ts";
-import { unusedNumber } from "../model/unused-lengths.ts";
+import { emptyNumber, unusedNumber } from "../model/unused-lengths.ts";
 import type { Known } from "./names.ts";
 import { invalidValue, type WireProblem } from "./wire-problem.ts";
 
@@ -10,12 +10,14 @@ import { invalidValue, type WireProblem } from "./wire-problem.ts";
  */
 export class UnusedNumbers {
   readonly #parts: readonly Part[];
+  readonly #frame: readonly Part[];
   readonly #version: VersionModel;
   readonly #lastUsers: LastUsers;
   readonly #used = new Set<string>();
 
-  /** `parts` are those after the tag, if the header has been read already. */
-  constructor(parts: readonly Part[], version: VersionModel) {
+  /** `parts` are those after the tag, if the header has been read already. `frame` has the header and all messages. */
+  constructor(parts: readonly Part[], frame: readonly Part[], version: VersionModel) {
+    this.#frame = frame;
     this.#parts = parts;
     this.#version = version;
     this.#lastUsers = lastUsersOf(parts);
@@ -35,7 +37,9 @@ export class UnusedNumbers {
       if (last !== undefined && last !== field) continue;
       if (value === true) return invalidValue(path, at, value, "false, because it announces nothing");
       const expected = unusedNumber(name, this.#parts, this.#version);
-      if (BigInt(number) !== expected) return invalidValue(path, at, number, `${expected}, because it counts nothing`);
+      const empty = emptyNumber(name, path.startsWith("frame.") ? this.#frame : this.#parts);
+      if (BigInt(number) !== expected && BigInt(number) !== empty)
+        return invalidValue(path, at, number, `${expected}, because it counts nothing`);
     }
     return undefined;
   }

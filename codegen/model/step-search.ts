@@ -12,7 +12,8 @@ export function stepSearch(isWanted: (step: BaseStep) => boolean): (step: Step, 
   };
 }
 
-function stepsIn(step: BaseStep): readonly Step[] {
+/** The steps directly inside a step. Names are not followed. */
+export function stepsIn(step: Step): readonly Step[] {
   switch (step.kind) {
     case "list":
       return step.key === undefined ? [step.item] : [step.key, step.item];

@@ -1,5 +1,6 @@
 import { fixedBits } from "./measure.ts";
 import type { Case, Extent, Part, Scale, Step, VersionModel } from "./model.ts";
+import { stepsIn } from "./step-search.ts";
 
 /**
  * A length or count in the head of a frame belongs to all messages of the family, but some have nothing that it could count. It is 0
@@ -49,6 +50,27 @@ export function unusedNumber(name: string, parts: readonly Part[], version: Vers
     if (size !== undefined) return size;
   }
   return 0n;
+}
+
+/**
+ * The number with which a size field says that it counts no bytes, such as 5 for `words*4+20`. Decoders accept it where nothing uses the
+ * field. `undefined` if none of the parts has such a number.
+ */
+export function emptyNumber(name: string, parts: readonly Part[]): bigint | undefined {
+  let scales = scalesByParts.get(parts);
+  if (scales === undefined) {
+    scales = new Map(parts.flatMap(({ step }) => scalesIn(step)).reverse());
+    scalesByParts.set(parts, scales);
+  }
+  const scale = scales.get(name);
+  return scale && unscaledNumber(0, scale);
+}
+
+const scalesByParts = new WeakMap<readonly Part[], ReadonlyMap<string, Scale>>();
+
+function scalesIn(step: Step): (readonly [string, Scale])[] {
+  const own = "extent" in step && step.extent.kind === "part" ? [[step.extent.part, step.extent.scale] as const] : [];
+  return [...own, ...(step.kind === "list" ? [] : stepsIn(step).flatMap(scalesIn))];
 }
 
 function sizeCountedBy(name: string, step: Step, version: VersionModel): bigint | undefined {

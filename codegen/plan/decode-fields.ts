@@ -61,14 +61,14 @@ export class FieldPlanner {
     }
   }
 
-  #requireUsed({ name, isFlag, unused }: UnusedField): void {
+  #requireUsed({ name, isFlag, unused, empty }: UnusedField): void {
     const body = this.#body;
     const [local, isUsed] = [body.earlierField(name), body.watched.get(name)?.isUsed];
-    const isOther: Condition = isFlag ? { kind: "flag", local, is: true } : compare(local, "!=", literal(unused));
+    const accepted = empty === undefined ? [unused] : [unused, empty];
+    const isOther = isFlag ? [flag(local, true)] : accepted.map((number) => compare(local, "!=", literal(number)));
     // A flag that nothing sets is removed with its declaration.
     const isSet = flattened(body.operations).some((one) => one.op === "set" && one.into === isUsed);
-    const condition: Condition =
-      isUsed && isSet ? { kind: "all", of: [{ kind: "flag", local: isUsed, is: false }, isOther] } : isOther;
+    const condition = { kind: "all", of: isUsed && isSet ? [flag(isUsed, false), ...isOther] : isOther } as const;
     const expected = isFlag ? "false, because it announces nothing" : `${unused}, because it counts nothing`;
     const [path = "", at = body.at] = [this.#paths.get(name), this.starts.get(name)];
     body.fail(condition, "invalidValue", path, at, local, literal(expected));
@@ -269,4 +269,8 @@ export class FieldPlanner {
 
 export function unsigned(bits: number, order: "big" | "little" = "big"): NumberStep {
   return { kind: "number", bits, coding: "fixed", isSigned: false, order, value: "number" };
+}
+
+function flag(local: Local, is: boolean): Condition {
+  return { kind: "flag", local, is };
 }

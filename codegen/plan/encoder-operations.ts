@@ -42,6 +42,8 @@ export type FieldOperation = OfField &
         presence: PresenceCheck | undefined;
         /** The field is the tag of a message that has several. Fails for other values. */
         tags: { readonly message: string; readonly values: readonly Plain[] } | undefined;
+        /** The value reaches to the end, and the bytes end before this earlier field if it is absent. Fails then unless it is empty. */
+        emptyWithout: Part | undefined;
         /** A later field depends on its number. */
         isReferenced: boolean;
       }

@@ -1,4 +1,4 @@
-import { baseOf, checksOf, endsAtZero, fieldsOf } from "../model/measure.ts";
+import { baseOf, checksOf, endsAtZero, fieldsOf, leastBits } from "../model/measure.ts";
 import type { BytesStep, NumberStep, Part, Scale, ScopeStep, Step, VersionModel } from "../model/model.ts";
 import { unusedNumber } from "../model/unused-lengths.ts";
 import { bitGroupAt, firstPackedIndex } from "./bit-groups.ts";
@@ -189,7 +189,12 @@ class EncoderPlanner {
     if (role === undefined) {
       const { tag, pathPrefix } = this.#owner;
       const tags = part === tag?.part ? { message: pathPrefix, values: tag.values } : undefined;
-      return { op: "given", ...field, presence: this.#presence(part), tags, isReferenced: this.#referenced.has(name) };
+      const base = baseOf(field.value.step, this.#version);
+      const isRest = (base.kind === "bytes" || base.kind === "list") && base.extent.kind === "end";
+      const emptyWithout = isRest && part.step.kind !== "optional" ? this.#lastOfRest : undefined;
+      const value = { ...field.value, step: this.#withoutEmpty(part, field.value.step) };
+      const isReferenced = this.#referenced.has(name);
+      return { op: "given", part, value, presence: this.#presence(part), tags, emptyWithout, isReferenced };
     }
     if (role.kind === "constant") return { op: "constant", ...field, constant: role.value };
     if (role.kind !== "used") throw new Error(`the field ${name} cannot have the role ${role.kind} here`);
@@ -205,13 +210,24 @@ class EncoderPlanner {
     return { op: "reserveSize", ...field, step, isSetOnce };
   }
 
+  /** An empty value of the last field would be read as absent, if the field is only there when bytes are left. */
+  #withoutEmpty(part: Part, step: Step): Step {
+    if (part.step.kind !== "optional" || part.step.by.kind !== "rest") return step;
+    if (part !== this.#fields.findLast((one) => isInVersion(one) && one.place !== "tail")) return step;
+    const base = baseOf(step, this.#version);
+    if ((base.kind !== "bytes" && base.kind !== "list") || leastBits(base, this.#version) > 0) return step;
+    const check = { [base.kind === "list" ? "count" : "length"]: { min: 1n }, encodeOnly: true };
+    return { ...step, checks: [...(step.checks ?? []), check] };
+  }
+
   #presence(part: Part): PresenceCheck | undefined {
     if (part.step.kind !== "optional") return undefined;
     const { by } = part.step;
     if (by.kind === "prefix") return undefined;
     if (by.kind === "rest") {
       const other = this.#lastOfRest;
-      this.#lastOfRest = part;
+      // A function can read no bytes as an empty value, which says the same as an absent one.
+      if (baseOf(part.step.step, this.#version).kind !== "function") this.#lastOfRest = part;
       return other && { kind: "after", decider: other.name ?? "", other };
     }
     const decider = this.#fields.find(({ name }) => name === by.part);

@@ -1,6 +1,6 @@
 import { baseOf, fieldsOf } from "../model/measure.ts";
 import type { Part, Step, VersionModel } from "../model/model.ts";
-import { unscaledNumber, unusedNumber } from "../model/unused-lengths.ts";
+import { emptyNumber, unscaledNumber, unusedNumber } from "../model/unused-lengths.ts";
 import { elementSizesOf, fieldsWhen, referencesOf, usesOf } from "./references.ts";
 
 /**
@@ -12,12 +12,18 @@ export interface UnusedField {
   readonly isFlag: boolean;
   /** What encoders write if nothing uses the field. */
   readonly unused: bigint;
+  /** Another number that is accepted then, because it says that there are no bytes. */
+  readonly empty: bigint | undefined;
   /** The last field that can use it; `undefined` if none can. */
   readonly lastUser: Part | undefined;
 }
 
-/** The fields among `parts` that decoders must check because they can be unused. */
-export function unusedFields(parts: readonly Part[], version: VersionModel): readonly UnusedField[] {
+/** The fields among `parts` that decoders must check because they can be unused. `frame` has all messages of a family. */
+export function unusedFields(
+  parts: readonly Part[],
+  version: VersionModel,
+  frame: readonly Part[] = [],
+): readonly UnusedField[] {
   const fields = fieldsOf({ kind: "sequence", parts });
   return fields.flatMap(({ name = "", role, step }) => {
     if (role?.kind !== "used") return [];
@@ -26,7 +32,9 @@ export function unusedFields(parts: readonly Part[], version: VersionModel): rea
     const base = baseOf(step, version);
     const isFlag = base.kind === "number" && base.value === "boolean";
     const lastUser = fields.findLast((field) => referencesOf(field.step).has(name));
-    return [{ name, isFlag, unused: unusedNumber(name, parts, version), lastUser }];
+    const unused = unusedNumber(name, parts, version);
+    const empty = emptyNumber(name, frame.some((part) => part.name === name) ? frame : parts);
+    return [{ name, isFlag, unused, empty: empty === unused ? undefined : empty, lastUser }];
   });
 }
 

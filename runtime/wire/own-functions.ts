@@ -1,4 +1,5 @@
 import type { Checksum, WrittenFrame } from "./own-type.ts";
+import type { Target } from "./target.ts";
 import { invalidValue, WireError, wrongBytes } from "./wire-error.ts";
 
 /** Serves codecs whose schema has functions of its own. */
@@ -6,6 +7,12 @@ import { invalidValue, WireError, wrongBytes } from "./wire-error.ts";
 /** What a function throws, as an error of the value. */
 export function refused(error: unknown, path: string, offset: number): WireError {
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, error instanceof Error ? error.message : String(error));
+}
+
+/** Returns the end that a function has given. A value of the wrong type can make it compute nonsense, such as NaN. */
+export function writtenEnd({ bytes }: Target, start: number, end: number): number {
+  if (end >= start && end <= bytes.length) return end;
+  throw new Error(`is not written: its function gives the end ${end} for the start ${start}`);
 }
 
 /** The frame that is being written. Functions remember in it where they have put something. */

@@ -86,6 +86,15 @@ describe("a decoder checks all that it reads", () => {
     expect(strict.decode(hex)).toEqual(message);
   });
 
+  test("an unused length can say that it counts no bytes", async () => {
+    const options = 'options: { type: "bytes<words*4+20>", example: abcd, doc: Options. }';
+    const messages = [`With: { tag: 1, doc: One., fields: { ${options} } }`, "Without: { tag: 2, doc: Two. }"];
+    const head = "head: { words: { type: u8, doc: The size. }, kind: { type: tag<u8>, doc: The tag. } }";
+    const { decode } = await codecOf(schema("", head, messages));
+    expect([decode("0002"), decode("0502")]).toEqual([{ type: "Without" }, { type: "Without" }]);
+    expect(decode("0602")).toBe("INVALID_VALUE 0: frame.words is 6, expected 0, because it counts nothing");
+  });
+
   test("frameLength refuses a varint that a decoder refuses", async () => {
     const { frameLength } = await codecOf(
       schema("", "head: { size: { type: length<v32>, bytesMax: 2, overlong: reject, doc: Size. } }", [
@@ -117,6 +126,7 @@ describe("a decoder checks all that it reads", () => {
 });
 
 describe("an encoder refuses what its decoder would not read back", () => {
+  const ending = { type: "Ending", data: new Uint8Array() };
   const varints = { type: "Varints", brief: 1, least: 1n, compact: 1, text: "" };
   test.each([
     [{ type: "Table", rows: [7], footer: Uint8Array.of(1, 2, 3) }, "Table.footer needs 3 as width, others need 2"],
@@ -124,8 +134,9 @@ describe("an encoder refuses what its decoder would not read back", () => {
     [{ type: "Names", name: "a\0b", parts: "" }, "expected a value without the byte 0, which ends it"],
     [{ ...varints, brief: 16_384 }, "Varints.brief is 16384, the largest is 16383"],
     [{ ...varints, text: "x".repeat(16_384) }, "Varints.text has 16384 bytes, its prefix can say at most 16383"],
-    [{ type: "Ending", text: "" }, 'Ending.text is "", expected no value, as size says'],
-    [{ type: "Ending", other: 2 }, "Ending.other is 2, expected no value, as one says"],
+    [{ ...ending, text: "" }, 'Ending.text is "", expected no value, as size says'],
+    [{ ...ending, one: 1, data: Uint8Array.of(2) }, "expected an empty value, because other is absent"],
+    [{ ...ending, other: 2 }, "Ending.other is 2, expected no value, as one says"],
   ])("%#", (message, error) => {
     expect(strict.encode(message)).toContain(error);
   });

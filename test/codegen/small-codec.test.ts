@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { emitSmallCodec } from "../../codegen/emit/typescript/emit-small-codec.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
 import { generate } from "../../codegen/generate.ts";
@@ -10,6 +11,7 @@ import * as session from "../../generated/web-client-session/codec.ts";
 import * as protocol from "../../generated/web-protocol/codec.ts";
 import { parseVectors } from "../../verify/conformance/vector-files.ts";
 import { root } from "../support/run-program.ts";
+import { minimalSchema } from "./minimal-schema.ts";
 
 /** The codecs of web pages have code of their own for the bytes that all others write and read. */
 describe.each([
@@ -67,7 +69,7 @@ test("schemas with steps that small codecs do not know are refused", () => {
     sourceName: "",
     typesFrom: "./messages.ts",
   } as const;
-  expect(() => generate(documentOf("schema/protocols/mqtt.yaml"), options)).toThrow("small codecs");
+  expect(() => generate(documentOf("schema/protocols/mqtt.yaml"), options)).toThrow("a small codec cannot express");
 });
 
 function documentOf(file: string) {
@@ -89,3 +91,19 @@ function problemOf(run: () => unknown) {
 function bytesOf(hex: string) {
   return Uint8Array.from(Buffer.from(hex, "hex"));
 }
+
+test.each([
+  ['{ type: string<u8>, pattern: "[a-z]+", example: a, doc: A field. }', "a pattern"],
+  ["{ type: bytes<u8+1>, example: a, doc: A field. }", "a scaled length"],
+  ['{ type: "null<0, u8>", example: 1, doc: A field. }', "null"],
+  ["{ type: v32, example: 1, doc: A field. }", "a varint"],
+  ["{ type: u16le, example: 1, doc: A field. }", "u16le"],
+  ["{ type: u8, not: [0], example: 1, doc: A field. }", "not"],
+  ['{ type: "string[4]", example: a, doc: A field. }', "a filled size"],
+])("the emitter throws for %s instead of dropping a part of it", (field, what) => {
+  const text = minimalSchema({ fields: `one: ${field}` }).replace("{ tag: u8 }", "{ version: u8, tag: u8 }");
+  const loaded = loadSchema(text, "small.yaml");
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+  const options = { emit: [], wireImport: "", importExtension: ".ts", sourceName: "small.yaml" } as const;
+  expect(() => emitSmallCodec(lowerSchema(loaded.document), "", options)).toThrow(`cannot express ${what}`);
+});

@@ -48,7 +48,7 @@ function ownRole({ name = "", role, step: own }: Part, siblings: readonly Part[]
       const isAlways = siblings.some(({ step }) => isCountedBy(name, baseOf(step, source.model.all)));
       const uses = siblings.flatMap((sibling) => useLines(name, sibling, source));
       const base = baseOf(own, source.model.all);
-      if (isAlways || (base.kind === "number" && base.value === "boolean")) return uses;
+      if (isAlways || uses.length === 0 || (base.kind === "number" && base.value === "boolean")) return uses;
       return [...uses, [`${unusedNumber(name, siblings, source.model.all)} where it counts nothing`]];
     }
     default:

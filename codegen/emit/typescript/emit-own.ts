@@ -39,7 +39,7 @@ export function ownWriter(file: CodecFile, name: string): string {
       const write = `${file.ownFunction(name)}.write(value, target.bytes, start, ${file.frameMemory()})`;
       writer
         .write("try ")
-        .inlineBlock(() => writer.writeLine(`return ${write};`))
+        .inlineBlock(() => writer.writeLine(`return wire.writtenEnd(target, start, ${write});`))
         .write(" catch (error)")
         .block(() => writer.writeLine("throw wire.refused(error, path, start);"));
     },

@@ -12,9 +12,10 @@ import type {
 } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
 import { headerOf, wireNumberOf } from "../../plan/frame-header.ts";
-import { choiceOf } from "../../plan/frame-parts.ts";
+import { bodyIn, choiceOf } from "../../plan/frame-parts.ts";
+import { isVarint } from "../../plan/numbers.ts";
 import type { GenerateOptions } from "../generated-file.ts";
-import { wireFunction } from "./number-functions.ts";
+import { numberName } from "./number-functions.ts";
 import { printSourceFile } from "./source-file.ts";
 
 /**
@@ -25,6 +26,8 @@ import { printSourceFile } from "./source-file.ts";
 export function emitSmallCodec(model: Model, typesFrom: string, options: GenerateOptions): string {
   const [version, ...others] = model.versions;
   if (version === undefined || others.length > 0) throw new Error("a small codec has one version");
+  if (version.packing === "bit") throw cannotSay("a bit-packed version");
+  if (headerOf(model).version?.bits !== 8) throw cannotSay("a frame without a version of one byte");
   const file = new SmallCodec(version);
   const families = version.families.map((family) => file.family(family));
   const types = version.families.map(({ typeName }) => typeName).join(", ");
@@ -60,6 +63,7 @@ class SmallCodec {
     const { name, typeName, frame, held } = family;
     const choice = choiceOf(frame);
     if (choice === undefined) throw new Error(`a small codec needs a tag before the messages of ${name}`);
+    if (bodyIn(this.#version, family).parts.length > 1) throw cannotSay("a header with fields");
     const inside = this.#cases(held ?? { ...choice, cases: [] }, family);
     this.#constants.set(`${name}MessagesInside: wire.Cases`, objectText(inside));
     const others = this.#cases(choice, family).filter((one) => !inside.includes(one));
@@ -80,6 +84,7 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
 
   /** The form of a step. Only steps of messages have a family. */
   #form(step: Step, family?: Family): string {
+    requireExpressible(step);
     switch (step.kind) {
       case "named":
         return this.#named(step.name);
@@ -110,12 +115,13 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
         return `wire.struct(${this.#fields(step, family)})`;
       default:
     }
-    throw new Error(`small codecs do not know this step: ${step.notation ?? step.kind}`);
+    throw cannotSay(step.notation ?? step.kind);
   }
 
   #named(name: string): string {
     const { step } = typeNamed(name, this.#version);
     const constant = camelCase(name);
+    requireExpressible(step);
     if (step.kind === "choice")
       return this.#constant(constant, `wire.union("${name}", ${objectText(this.#cases(step))})`);
     if (step.kind !== "number" || step.names === undefined) return this.#constant(constant, this.#form(step));
@@ -124,10 +130,12 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
   }
 
   /** The cases of a union. */
-  #cases({ by, cases, keepsUnknown }: ChoiceStep, family?: Family): string[] {
+  #cases({ by, cases, size, keepsUnknown }: ChoiceStep, family?: Family): string[] {
+    if (size !== undefined) throw cannotSay("a union with a size");
     const hasTag = by.kind === "prefix" && by.tag.kind === "number" && by.tag.bits === 8 && keepsUnknown !== true;
     if (!hasTag) throw new Error("small codecs need a byte before each union, and refuse unknown ones");
     return cases.map(({ is, step }) => {
+      if (is.length !== 1) throw cannotSay("a message with several tags");
       if (step.kind !== "sequence" || step.type === undefined)
         throw new Error("small codecs need a name for each case");
       return `${step.type.name}: [${is.join()}, ${this.#fields(step, family)}]`;
@@ -150,6 +158,31 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
   }
 }
 
+/** Throws for what a step says and the forms of `small.ts` would drop. */
+function requireExpressible(step: Step): void {
+  const { checks = [] } = step;
+  const extent = "extent" in step ? step.extent : undefined;
+  const prefix = extent?.kind === "prefix" ? extent : undefined;
+  const number = step.kind === "number" ? step : prefix?.number;
+  const isLong = number?.value === "bigint";
+  const constructs = {
+    "a pattern": checks.some(({ pattern }) => pattern !== undefined),
+    "not, except for a bigint on both sides": checks.some(({ not, encodeOnly }) => not && (!isLong || encodeOnly)),
+    "a constraint on a named type": step.kind === "named" && checks.length > 0,
+    "a scaled length": prefix !== undefined && (prefix.scale.times !== 1 || prefix.scale.more !== 0),
+    null: prefix?.null !== undefined || number?.null !== undefined,
+    "a varint": number !== undefined && isVarint(number),
+    "a filled size": step.kind === "bytes" && step.fill !== undefined,
+    "an enum that keeps unknown values": number?.keepsUnknown === true,
+  };
+  const [found] = Object.entries(constructs).find(([, isUsed]) => isUsed) ?? [];
+  if (found !== undefined) throw cannotSay(`${found}: ${step.notation ?? step.kind}`);
+}
+
+function cannotSay(what: string): Error {
+  return new Error(`a small codec cannot express ${what}`);
+}
+
 function objectText(properties: readonly string[]): string {
   return `{\n${properties.map((each) => `  ${each},\n`).join("")}}`;
 }
@@ -159,10 +192,10 @@ type SizedStep = Extract<Step, { readonly extent: Extent }>;
 /** The number before a value that says its size, with the bounds of the size. */
 function sizeForm({ extent, checks }: SizedStep, bound: "length" | "count"): string {
   if (extent.kind === "fixed") return `wire.always(${extent.count})`;
-  if (extent.kind !== "prefix") throw new Error(`small codecs know no size by ${extent.kind}`);
+  if (extent.kind !== "prefix") throw cannotSay("a size that is neither fixed nor a prefix");
   const { number } = extent;
   const form = numberForm(number);
-  return number.isSigned ? `wire.limited(${form}, 0)` : limitedForm(form, checks, bound);
+  return limitedForm(number.isSigned ? `wire.limited(${form}, 0)` : form, checks, bound);
 }
 
 function limitedForm(form: string, checks: readonly Checks[] = [], bound: "range" | "length" | "count"): string {
@@ -176,5 +209,10 @@ function limitedForm(form: string, checks: readonly Checks[] = [], bound: "range
 
 /** `wire.u16` */
 function numberForm(step: NumberStep): string {
-  return wireFunction("read", step).replace(/read./, (found) => found.charAt(4).toLowerCase());
+  const name = numberName(step).toLowerCase();
+  if (!smallNumbers.has(name)) throw cannotSay(step.notation ?? name);
+  return `wire.${name}`;
 }
+
+/** The numbers that `small.ts` has. */
+const smallNumbers: ReadonlySet<string> = new Set(["u8", "u16", "u32", "i32", "i53", "u53", "i64"]);

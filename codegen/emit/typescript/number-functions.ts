@@ -21,7 +21,7 @@ export function setFunction({ bits, order }: NumberStep): string {
 }
 
 /** `U16Le`, `I53`, `Bool` */
-function numberName(step: NumberStep | FloatStep): string {
+export function numberName(step: NumberStep | FloatStep): string {
   const { bits, order } = step;
   if (step.kind === "float") return `F${bits}${suffixOf(bits, order)}`;
   if (step.value === "boolean") return "Bool";

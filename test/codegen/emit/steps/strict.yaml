@@ -92,3 +92,4 @@ messages:
         text: { type: string<size>, when: size, example: a, doc: "Absent if its size is 0." }
         one: { type: u8, when: rest, example: 1, doc: "The first." }
         other: { type: u8, when: rest, example: 2, doc: "The second." }
+        data: { type: bytes<rest>, example: a, doc: "Empty if the message ends earlier." }
