@@ -46,9 +46,9 @@ test("the presence of numbers that follow one another is checked once", () => {
 
 test.each([
   ["[a-z]+\\\\d", "a1", 'regexp.MustCompile("^(?:[a-z]+\\\\d)$")'],
-  ["\\\\p{Lu}.*", "A1", 'regexp.MustCompile("^(?:\\\\p{Lu}[^\\\\n\\\\r\\\\x{2028}\\\\x{2029}]*)$")'],
-  ["(?!b)[a-z]+", "abc", '!matches("(?!b)[a-z]+", message.Text)'],
-])("the pattern %s is checked by Go, or by a function of the program", (pattern, example, check) => {
+  ["A.*", "A1", 'regexp.MustCompile("^(?:A[^\\\\n\\\\r\\\\x{2028}\\\\x{2029}]*)$")'],
+  ["(?!b)[a-z]+", "abc", "patternProgram{"],
+])("the pattern %s is checked by regexp, or by the package's own matcher", (pattern, example, check) => {
   const texts = filesOf(`text: { type: string<u8>, pattern: "${pattern}", example: ${example}, doc: "A text." }`);
   expect(texts.get(`${folder}/codec.go`)).toContain(check);
 });
