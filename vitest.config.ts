@@ -27,6 +27,7 @@ const slow = [
 const gate = [
   "test/engine/{cluster-conformance,conformance,etcd-*,lmdb-*}.test.ts",
   "test/released/*.test.ts",
+  "test/transport/{conformance,resets,wire}.test.ts",
   "test/docs.test.ts",
   "verify/fuzz/replay.test.ts",
   "verify/runs/*.test.ts",
