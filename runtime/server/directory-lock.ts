@@ -42,6 +42,24 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   return process.platform === "win32" ? lockByPipe(directory) : lockByFlags(directory);
 }
 
+/**
+ * Whether a process may hold the directory. Unlike `lockDirectory` it changes nothing there. Windows always gives true,
+ * because a question would need the pipe.
+ */
+export async function mayBeLocked(directory: string): Promise<boolean> {
+  if (process.platform === "win32") return true;
+  const address = new SocketAddress(directory);
+  try {
+    for (const name of await readdir(directory)) {
+      if (!name.startsWith(flagPrefix) || !name.endsWith(flagSuffix)) continue;
+      if ((await ask(address.of(name)).catch(() => "")) !== "dead") return true;
+    }
+    return false;
+  } finally {
+    address.close();
+  }
+}
+
 async function lockByFlags(directory: string): Promise<DirectoryLock> {
   const address = new SocketAddress(directory);
   let flag: Flag | undefined;

@@ -27,12 +27,12 @@ export interface DataFileFacts {
  * Errors: `ERR_DATA_DIRECTORY_UNUSABLE` for a file of another kind or one that cannot be read and written, `ERR_STORE_CORRUPT` for
  * a store whose beginning is damaged.
  */
-export async function inspectDataFile(directory: string): Promise<DataFileFacts | undefined> {
+export async function inspectDataFile(directory: string, flags: "r" | "r+" = "r+"): Promise<DataFileFacts | undefined> {
   const path = join(directory, dataFile);
   let start: Buffer;
   let size: number;
   try {
-    const file = await open(path, "r+");
+    const file = await open(path, flags);
     try {
       size = (await file.stat()).size;
       const { buffer, bytesRead } = await file.read(Buffer.alloc(startBytes), 0, startBytes, 0);
