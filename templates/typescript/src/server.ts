@@ -4,13 +4,13 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { serverCodec } from "./generated/codec.ts";
 import { Warehouse } from "./state-machine.ts";
 
-const { ADDRESS = "tcp://127.0.0.1:7000", DATA = "data" } = process.env;
+const { ADDRESS = "tcp://127.0.0.1:7000", DATA = "data", MUST_EXIST } = process.env;
 
 try {
   const server = await startServer({
     memberId: "node-1",
     address: ADDRESS,
-    engine: lmdbEngine({ directory: DATA }),
+    engine: lmdbEngine({ directory: DATA, mustExist: MUST_EXIST === "1" }),
     stateMachine: typed(serverCodec(1), new Warehouse()),
     onReport: console.error, // Reports sessions that begin and end, and commands that were refused.
   });
