@@ -25,6 +25,7 @@ const schemas: readonly (readonly [schema: string, out: string, emit: readonly O
   ["schema/log.yaml", "generated/log", ["typescript"]],
   ["schema/write-ahead.yaml", "generated/write-ahead", ["typescript"]],
   ["schema/member-snapshots.yaml", "generated/member-snapshots", ["typescript"]],
+  ["schema/backup.yaml", "generated/backup", ["typescript"]],
   ["schema/client-session.yaml", "generated/client-session", ["typescript"]],
   ["schema/client-session.yaml", "generated/web-client-session", ["typescript"]],
   ["schema/message-head.yaml", "generated/message-head", ["typescript"]],

@@ -233,6 +233,8 @@ export type EngineErrorCode =
   | "ERR_STATE_MACHINE_VERSION"
   | "ERR_MEMBERS_NOT_READY"
   | "ERR_RESTORE_UNFINISHED"
+  | "ERR_STORE_NOT_EMPTY"
+  | "ERR_BACKUP_DAMAGED"
   | "ERR_SNAPSHOT_MISSING";
 
 /** The engine's store cannot be used. The message names the directory or endpoint, the problem and the solution. */
