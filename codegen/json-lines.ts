@@ -1,5 +1,5 @@
 /**
- * JSON that people can compare line by line. An object that contains no list of objects stands on one line if it is not
+ * JSON that people can compare line by line. An object that contains no list of objects is on one line if it is not
  * longer than `lineLengthMax`.
  */
 export function jsonLines(value: unknown, lineLengthMax: number, indent: string = "", nameLength: number = 0): string {

@@ -1,5 +1,5 @@
 /**
- * Decodes a file in UTF-8, or in UTF-16 with its byte-order mark. Carriage returns that stand alone become line feeds,
+ * Decodes a file in UTF-8, or in UTF-16 with its byte-order mark. Carriage returns that are alone become line feeds,
  * because YAML and JSON are read by line feeds. Throws TypeError for other encodings.
  */
 export function decodeText(bytes: Uint8Array): string {

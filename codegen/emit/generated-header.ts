@@ -9,7 +9,7 @@ export function generatedHeader(sourceName: string): string {
 
 /**
  * Reads from a file's header which schema the file was generated from. Returns `undefined` for a file written by hand.
- * The header stands in the comment that begins the file, or after the first line of HTML or JSON. A file that quotes
+ * The header is in the comment that begins the file, or after the first line of HTML or JSON. A file that quotes
  * the header elsewhere is not a generated one.
  */
 export function sourceOfGenerated(text: string): string | undefined {

@@ -6,7 +6,7 @@ export function isYounger(part: Lifetime, owner: Lifetime): boolean {
   return part.since !== owner.since || part.removed !== undefined || part.deprecated !== undefined;
 }
 
-/** The line of a field's docs that says what stands on the wire; `undefined` if the type says it. */
+/** The line of a field's docs that says what is on the wire; `undefined` if the type says it. */
 export function partWireLine(part: Part, owner: Lifetime): string | undefined {
   const step = part.step.kind === "optional" ? part.step.step : part.step;
   const parts = [

@@ -1,4 +1,4 @@
-/** Where a number stands, and how its bits are put together. */
+/** Where a number is, and how its bits are put together. */
 export interface BitField {
   /** Offset in bits from the start of the frame. */
   readonly bit: number;
@@ -14,7 +14,7 @@ export interface NumberOrder {
 
 /**
  * Knows the order of each number of a frame. One that begins within a byte follows the bits before it. In a bit-packed version the
- * values behind a flag also begin within bytes, but keep the order of their bytes.
+ * values after a flag also begin within bytes, but keep the order of their bytes.
  */
 export class NumberOrders {
   isBitPacked = false;

@@ -64,8 +64,8 @@ export class ExampleValues {
     return found?.parts.find((_, index) => isIncomplete(index + 1))?.name;
   }
 
-  /** The messages that can stand in another one of their family, each as its own example, ordered by tag. */
-  heldMessages(family: string): readonly ValueRecord[] {
+  /** The messages that can be in another one of their family, each as its own example, ordered by tag. */
+  nestedMessages(family: string): readonly ValueRecord[] {
     const { held } = familyOf(this.#version, family);
     if (held === undefined) return [];
     const cases = held.cases.toSorted((a, b) => ((a.is[0] ?? 0) < (b.is[0] ?? 0) ? -1 : 1));
@@ -145,7 +145,7 @@ export class ExampleValues {
 
   #fields(
     parts: readonly Part[],
-    around: Around,
+    around: FieldContext,
     given: Readonly<Record<string, SchemaValue>> = {},
   ): ValueRecord | undefined {
     const values: Record<string, Value> = {};
@@ -161,7 +161,7 @@ export class ExampleValues {
     return values;
   }
 
-  #chosen(step: Step, given: SchemaValue, context: Around): Value | undefined {
+  #chosen(step: Step, given: SchemaValue, context: FieldContext): Value | undefined {
     const base = baseOf(step, this.#version);
     if (base.kind === "optional")
       return this.#isPresent(base, context) ? this.#chosen(base.step, given, context) : undefined;
@@ -170,7 +170,7 @@ export class ExampleValues {
     return found === undefined ? undefined : this.given(found, given);
   }
 
-  #value(step: Step, example: SchemaValue | undefined, context: Around): Value | undefined {
+  #value(step: Step, example: SchemaValue | undefined, context: FieldContext): Value | undefined {
     if (step.kind === "optional" && !this.#isPresent(step, context)) return undefined;
     if (example !== undefined) return this.#chosen(step, example, context);
     switch (step.kind) {
@@ -200,14 +200,14 @@ export class ExampleValues {
         return first === undefined ? undefined : this.#example(first, context.family);
       }
       case "held":
-        return this.heldMessages(context.family)[0];
+        return this.nestedMessages(context.family)[0];
       default:
         return undefined;
     }
   }
 
   /** One element, or as many as there must be. */
-  #list(step: Extract<Step, { readonly kind: "list" }>, context: Around): Value {
+  #list(step: Extract<Step, { readonly kind: "list" }>, context: FieldContext): Value {
     const inner = { family: context.family, values: {}, parts: [] };
     const element = this.#value(step.item, undefined, inner);
     if (step.key !== undefined) {
@@ -219,21 +219,21 @@ export class ExampleValues {
     return element === undefined ? [] : Array.from({ length: count }, () => element);
   }
 
-  #isPresent({ by }: OptionalStep, context: Around): boolean {
+  #isPresent({ by }: OptionalStep, context: FieldContext): boolean {
     if (by.kind !== "part") return true;
     const earlier = this.#known(by.part, context);
-    // A number that is no field of the value says what the value has.
+    // A number that is not a field of the value says what the value has.
     if (earlier === undefined) return true;
     const isZero = isAmong(earlier, [0]);
     return by.is === undefined ? !isZero : isAmong(earlier, by.is) !== (by.isNot === true);
   }
 
-  #caseOf({ by, cases, otherwise }: ChoiceStep, context: Around): Step | undefined {
+  #caseOf({ by, cases, otherwise }: ChoiceStep, context: FieldContext): Step | undefined {
     const earlier = by.kind === "part" ? this.#known(by.part, context) : undefined;
     return cases.find(({ is }) => isAmong(earlier, is))?.step ?? otherwise;
   }
 
-  #known(name: string, { values, parts }: Around): Known | undefined {
+  #known(name: string, { values, parts }: FieldContext): Known | undefined {
     const part = parts.find((one) => one.name === name);
     const value = part?.role?.kind === "constant" ? constantOf(part.role.value) : values[name];
     if (value === undefined) return undefined;
@@ -251,7 +251,7 @@ function exampleNamed(step: Step, version: VersionModel): SchemaValue | undefine
 }
 
 /** What a field can depend on. */
-interface Around {
+interface FieldContext {
   readonly family: string;
   /** The fields before it, and the tag. */
   readonly values: ValueRecord;
@@ -318,7 +318,7 @@ function bytesValue(given: SchemaValue): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** A value for a function of the schema's own module. Its bytes are written as `{ hex: "00 ff" }`. */
+/** A value for a function of the schema's custom module. Its bytes are written as `{ hex: "00 ff" }`. */
 function ownValue(given: SchemaValue): Value {
   if (isSequence(given)) return given.map(ownValue);
   if (typeof given !== "object" || given === null) return given;

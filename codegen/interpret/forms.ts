@@ -6,7 +6,7 @@ import type { WireScalar } from "./wire-problem.ts";
 
 type TextForm = Exclude<BytesStep["form"], "bytes">;
 
-/** The text that bytes stand for; `undefined` if they are no UTF-8. */
+/** The text that bytes stand for; `undefined` if they are not UTF-8. */
 export function textOf(bytes: Uint8Array, form: TextForm): string | undefined {
   switch (form) {
     case "utf8":

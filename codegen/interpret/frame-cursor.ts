@@ -1,15 +1,15 @@
 import type { NumberStep } from "../model/model.ts";
 import { bytesAt, NumberOrders, readInteger } from "./bits.ts";
+import type { FixedRun } from "./fixed-runs.ts";
 import { type FramePart, notePart } from "./frame-part.ts";
 import { shortestForm } from "./number-form.ts";
 import { isSafe, unsafe } from "./number-meaning.ts";
-import type { Stretch } from "./stretches.ts";
 import { outOfRange, truncatedValue, type WireProblem } from "./wire-problem.ts";
 
 /** A problem further on, which decoders report before one with the present value. It is worked out only when it is needed. */
 export type PendingProblem = () => WireProblem;
 
-/** The place up to which a frame is read. Everything behind it is still to be read, up to the end of the innermost scope. */
+/** The place up to which a frame is read. Everything after it is still to be read, up to the end of the innermost scope. */
 export class FrameCursor {
   readonly frame: Uint8Array;
   /** The parts in the order in which they were read. */
@@ -36,17 +36,17 @@ export class FrameCursor {
     if (end > this.end) throw truncatedValue(path, at, this.end, end - at);
   }
 
-  /** The problem of the first stretch that is incomplete. It comes before problems of the value in front of the stretches. */
-  missing(first: Stretch | undefined, start: number = this.byte): PendingProblem | undefined {
+  /** The problem of the first run that is incomplete. It comes before problems of the value in front of the fixed-size runs. */
+  missing(first: FixedRun | undefined, start: number = this.byte): PendingProblem | undefined {
     const { end } = this;
     if (first === undefined || first.totalSize <= end - start) return undefined;
     return () => {
-      let [stretch, offset] = [first, start];
-      while (stretch.size <= end - offset && stretch.next !== undefined) {
-        offset += stretch.size;
-        stretch = stretch.next;
+      let [run, offset] = [first, start];
+      while (run.size <= end - offset && run.next !== undefined) {
+        offset += run.size;
+        run = run.next;
       }
-      return truncatedValue(stretch.path, offset, end, stretch.size);
+      return truncatedValue(run.path, offset, end, run.size);
     };
   }
 
@@ -70,7 +70,7 @@ export class FrameCursor {
   }
 
   #anyForm(step: NumberStep, path: string, at: number): bigint {
-    if (step.coding !== "fixed") return this.#sevenBits(step, path, at);
+    if (step.coding !== "fixed") return this.#varintBytes(step, path, at);
     this.require(step.bits, path, at);
     const { bit } = this;
     const order = this.orders.next(bit, step.bits, step.order);
@@ -111,8 +111,8 @@ export class FrameCursor {
     notePart(this.parts, isLowFirst ? { ...part, isLowFirst } : part);
   }
 
-  /** A number with seven bits in each byte. */
-  #sevenBits({ bits, coding }: NumberStep, path: string, at: number): bigint {
+  /** A varint. */
+  #varintBytes({ bits, coding }: NumberStep, path: string, at: number): bigint {
     const limit = 2n ** BigInt(bits);
     let number = 0n;
     for (let shift = 0; ; shift += 7) {

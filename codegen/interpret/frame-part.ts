@@ -1,6 +1,6 @@
 import type { Plain } from "../model/model.ts";
 
-/** A stretch of a frame, and what it means. */
+/** Some bits of a frame, and what they mean. */
 export interface FramePart {
   /** Offset in bits from the start of the frame. The most significant bit of a byte comes first. */
   readonly bit: number;
@@ -20,7 +20,7 @@ export interface FramePart {
   readonly isLowFirst?: boolean;
 }
 
-/** Records the meaning of a stretch. After too many parts, the last one stands for the rest of the frame. */
+/** Records the meaning of a part. After too many parts, the last one stands for the rest of the frame. */
 export function notePart(parts: FramePart[], part: FramePart): void {
   const last = parts.at(-1);
   if (last === undefined || parts.length < partsMax) {

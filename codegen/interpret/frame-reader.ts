@@ -17,16 +17,16 @@ import type {
   VersionModel,
 } from "../model/model.ts";
 import { bytesAt } from "./bits.ts";
+import { type FixedRun, fixedRunsOf, sharesByte } from "./fixed-runs.ts";
 import { constantOf, isSame, scalarOf } from "./forms.ts";
 import type { FrameCursor, PendingProblem } from "./frame-cursor.ts";
 import { bytesText, countText, hexText, quotedText } from "./frame-part.ts";
 import { checksum, type OwnFunctions } from "./functions.ts";
 import { isAmong, type Known, known, type Names } from "./names.ts";
 import { meaningOf } from "./number-meaning.ts";
-import { type Stretch, sharesByte, stretchesOf } from "./stretches.ts";
 import { UnusedNumbers } from "./unused-numbers.ts";
 import type { Value, ValueRecord } from "./value.ts";
-import { checkedBehind, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
+import { checkedAfter, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
 import {
   countOutOfRange,
   invalidValue,
@@ -74,7 +74,7 @@ export class FrameReader {
     return this.#message;
   }
 
-  /** Reads all that stands behind magic and version, up to the end of the frame. */
+  /** Reads all that comes after magic and version, up to the end of the frame. */
   frame({ type, parts }: SequenceStep): ValueRecord {
     const names: Names = new Map();
     if (type !== undefined) return this.#messageFields({ kind: "sequence", type, parts }, type.name, names);
@@ -85,8 +85,8 @@ export class FrameReader {
 
   // ------------------------------------------------------------------- steps
 
-  /** Reads a value. `behind` is the stretch that follows it. */
-  #read(step: Step, place: Place, outer: Names, behind?: Stretch): Known {
+  /** Reads a value. `following` is the run that follows it. */
+  #read(step: Step, place: Place, outer: Names, following?: FixedRun): Known {
     const base = baseOf(step, this.#version);
     // A spread with further properties would take a quarter of the time for a value.
     const { path, doc, unit } = place;
@@ -95,11 +95,11 @@ export class FrameReader {
     const names: Names = step.kind === "named" ? new Map() : outer;
     switch (base.kind) {
       case "number":
-        return this.#values.number(base, typed, behind);
+        return this.#values.number(base, typed, following);
       case "float":
-        return known(this.#values.float(base, typed, behind));
+        return known(this.#values.float(base, typed, following));
       case "bytes":
-        return known(this.#values.bytes(base, typed, names, behind));
+        return known(this.#values.bytes(base, typed, names, following));
       case "list":
         return known(this.#list(base, typed, names));
       case "sequence":
@@ -113,13 +113,13 @@ export class FrameReader {
           ? this.#chosen(base, base.by.part, place, names)
           : known(this.#tagged(base, typed, names));
       case "scope":
-        return known(this.#scope(base, typed, names, behind));
+        return known(this.#scope(base, typed, names, following));
       case "padding":
         return known(this.#values.padding(base.to, place));
       case "lacking":
         return known(undefined);
       case "held":
-        return known(this.#held(path));
+        return known(this.#nested(path));
       case "function":
         return known(this.#values.function(base, typed));
     }
@@ -158,10 +158,10 @@ export class FrameReader {
     return key === undefined ? items.map(([, value]) => value) : Object.fromEntries(items);
   }
 
-  /** Whether a list without a count ends here. Passes over the byte that ends it. */
+  /** Whether a list without a count ends here. Passes over its terminator. */
   #listEnds(extent: Extent, { path, at }: TypedPlace): boolean {
     if (extent.kind === "end") return this.#cursor.byte >= this.#cursor.end - extent.before;
-    if (extent.kind !== "stop") throw new Error("the list has a count");
+    if (extent.kind !== "stop") throw new Error(`expected a list without a count, found ${extent.kind}`);
     this.#cursor.require(8, path, at);
     if (bytesAt(this.#cursor.frame, this.#cursor.bit, 1)[0] !== extent.byte) return false;
     const from = this.#cursor.bit;
@@ -177,9 +177,9 @@ export class FrameReader {
     if (by.kind === "part") {
       const earlier = names.get(by.part);
       if (typeof earlier?.value === "boolean") names.unused?.use(by.part);
-      const isThere =
+      const isPresent =
         by.is === undefined ? Number(earlier?.number ?? 0) !== 0 : isAmong(earlier, by.is) !== (by.isNot === true);
-      return isThere ? this.#read(step, place, names) : known(undefined);
+      return isPresent ? this.#read(step, place, names) : known(undefined);
     }
     const from = this.#cursor.bit;
     const { value, text, problem } = meaningOf(by.number, this.#cursor.integer(by.number, path, at), {
@@ -193,14 +193,19 @@ export class FrameReader {
     return value === true ? this.#read(step, { path, unit }, names) : known(undefined);
   }
 
-  #scope({ extent, step }: ScopeStep, place: TypedPlace, names: Names, behind: Stretch | undefined): Value | undefined {
+  #scope(
+    { extent, step }: ScopeStep,
+    place: TypedPlace,
+    names: Names,
+    following: FixedRun | undefined,
+  ): Value | undefined {
     const { path, at } = place;
     const { count, isBefore } = this.#values.byteCount(extent, place, names);
     if (count === null) return null;
     this.#cursor.require(count * 8, path, at);
     const outerEnd = this.#cursor.end;
     const end = this.#cursor.byte + count;
-    const pending = this.#cursor.missing(checkedBehind(extent, behind), end);
+    const pending = this.#cursor.missing(checkedAfter(extent, following), end);
     this.#cursor.end = end;
     try {
       const { value } = this.#read(step, isBefore ? { path } : place, names);
@@ -223,7 +228,7 @@ export class FrameReader {
     throw unknownDiscriminator(place.path, this.#cursor.byte, found, `${part} with a case`);
   }
 
-  /** A message, or a case of a union, behind its tag. */
+  /** A message, or a case of a union, after its tag. */
   #tagged(choice: ChoiceStep, place: TypedPlace, names: Names): Value {
     if (choice.by.kind === "prefix" && choice.by.name !== undefined) {
       const { value, found } = this.#tag(choice, { path: `frame.${choice.by.name}` }, this.#family.typeName, names);
@@ -267,7 +272,7 @@ export class FrameReader {
   }
 
   /** A message inside another one. */
-  #held(path: string): ValueRecord {
+  #nested(path: string): ValueRecord {
     const { held, typeName } = this.#family;
     if (held?.by.kind !== "prefix") throw new Error(`no message of the family ${this.#family.name} holds others`);
     const names: Names = new Map();
@@ -297,7 +302,8 @@ export class FrameReader {
   }
 
   #findCase(choice: ChoiceStep, path: string): FoundCase {
-    if (choice.by.kind !== "prefix") throw new Error("an earlier part has the tag");
+    if (choice.by.kind !== "prefix")
+      throw new Error(`expected a tag before the case, found the field ${choice.by.part}`);
     const { tag } = choice.by;
     const at = this.#cursor.byte;
     const tagKnown = tag.kind === "number" ? this.#numberTag(tag, path, at) : known(this.#textTag(tag, path, at));
@@ -342,7 +348,7 @@ export class FrameReader {
     const value: Record<string, Value | undefined> = type === undefined ? {} : { type: type.name };
     const present = parts.filter(({ step }) => step.kind !== "lacking");
     const firstShared = present.findIndex(({ step }) => sharesByte(step, this.#version));
-    const stretches = stretchesOf(firstShared === -1 ? present : present.slice(0, firstShared), path, this.#version);
+    const runs = fixedRunsOf(firstShared === -1 ? present : present.slice(0, firstShared), path, this.#version);
     const outerEnd = this.#cursor.end;
     const checks: (() => void)[] = [];
     for (const [index, part] of present.entries()) {
@@ -351,16 +357,16 @@ export class FrameReader {
         continue;
       }
       const at = this.#cursor.byte;
-      const behind = stretches[index + 1];
+      const following = runs[index + 1];
       const place = { path: `${path}.${part.name}`, doc: part.doc, unit: part.unit };
-      const { value: found, number } = this.#read(part.step, place, names, behind);
+      const { value: found, number } = this.#read(part.step, place, names, following);
       const read = { value: found, number, at, computedAs: part.role?.kind === "used" ? place.path : undefined };
       names.set(part.name, read);
       if (isProperty(part)) value[part.name] = found;
-      if (part.role !== undefined) this.#role(part.role, read, place.path, names, checks, behind);
+      if (part.role !== undefined) this.#role(part.role, read, place.path, names, checks, following);
       const unused = names.unused?.after(part, names);
       if (unused !== undefined)
-        throw this.#cursor.missing(part.role?.kind === "used" ? behind : undefined)?.() ?? unused;
+        throw this.#cursor.missing(part.role?.kind === "used" ? following : undefined)?.() ?? unused;
     }
     if (isMessage) this.#fillByte(path);
     if (present.some(({ role }) => role?.kind === "length")) {
@@ -379,12 +385,12 @@ export class FrameReader {
     path: string,
     names: Names,
     checks: (() => void)[],
-    behind: Stretch | undefined,
+    following: FixedRun | undefined,
   ): void {
     const { at, value } = read;
     if (role.kind === "constant") {
       const expected = constantOf(role.value);
-      if (!isSame(value, expected)) throw this.#cursor.missing(behind)?.() ?? otherValue(path, at, value, expected);
+      if (!isSame(value, expected)) throw this.#cursor.missing(following)?.() ?? otherValue(path, at, value, expected);
     }
     if (role.kind === "length") {
       const count = scaled(Number(read.number), role.scale);
@@ -401,7 +407,7 @@ export class FrameReader {
         if (!isSame(value, expected)) throw pending?.() ?? otherValue(path, at, value, expected);
       };
       const from = role.from === undefined ? undefined : (names.get(role.from)?.at ?? 0);
-      if (from !== undefined) verify(from, at, this.#cursor.missing(behind));
+      if (from !== undefined) verify(from, at, this.#cursor.missing(following));
       else checks.push(() => verify(start, this.#cursor.byte));
     }
   }
@@ -422,13 +428,13 @@ export class FrameReader {
     if (this.#version.trailing === "refuse" && rest !== 0) throw trailingBytes(path, at, this.#cursor.end);
   }
 
-  /** Refuses bytes behind a message, or passes over them. */
+  /** Refuses bytes after a message, or passes over them. */
   #endMessage(path: string): void {
     if (this.#version.trailing === "refuse") this.#requireEnd(path);
     if (this.#cursor.byte === this.#cursor.end) return;
     const from = this.#cursor.bit;
     this.#cursor.bit = this.#cursor.end * 8;
-    this.#cursor.note(from, { path, doc: "Behind the last field." }, "ignored");
+    this.#cursor.note(from, { path, doc: "After the last field." }, "ignored");
   }
 }
 
@@ -443,9 +449,9 @@ interface FoundCase {
   readonly is: readonly Plain[];
 }
 
-/** A case behind a tag of its own is a sequence with a name. */
+/** A case after a tag of its own is a sequence with a name. */
 function typedSequence({ step }: Case): TypedSequence {
-  if (step.kind !== "sequence" || step.type === undefined) throw new Error("a case behind its own tag has no name");
+  if (step.kind !== "sequence" || step.type === undefined) throw new Error("a case after its own tag has no name");
   return { ...step, type: step.type };
 }
 

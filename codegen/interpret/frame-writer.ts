@@ -20,7 +20,6 @@ import { bytesOf, recordOf, required } from "./expected-values.ts";
 import { bytesOfText, constantOf } from "./forms.ts";
 import { FrameRecorder, type PartKind, type WrittenPart } from "./frame-recorder.ts";
 import { checksum, type OwnFunctions, ownType } from "./functions.ts";
-import type { Computed } from "./later-numbers.ts";
 import { isAmong, type Known } from "./names.ts";
 import { integerOf, NotEncodable } from "./number-form.ts";
 import { isList, type Value, type ValueRecord, WrittenMessage } from "./value.ts";
@@ -54,7 +53,7 @@ export class FrameWriter {
   readonly #functions: OwnFunctions;
   readonly #known: readonly Computed[];
   readonly #out: FrameRecorder;
-  /** Memory of the schema's own functions. */
+  /** Memory of the schema's custom functions. */
   readonly #memory = new Map<string, number>();
   readonly #computed: (Computed | undefined)[] = [];
   /** Indexes in `#computed` that only flags have said so far. */
@@ -98,7 +97,7 @@ export class FrameWriter {
     if (frame.type !== undefined) this.#fillByte();
   }
 
-  /** Writes a message as it stands inside another one. */
+  /** Writes a message as it is inside another one. */
   held(value: ValueRecord): void {
     const { held } = this.#family;
     if (held === undefined) throw new NotEncodable(`no message of the family ${this.#family.name} holds others`);
@@ -144,7 +143,7 @@ export class FrameWriter {
       case "lacking":
         break;
       case "held":
-        this.#heldMessage(required(value));
+        this.#nestedMessage(required(value));
         break;
       case "function":
         this.#out.part("content", () => this.#function(base, required(value)));
@@ -161,8 +160,8 @@ export class FrameWriter {
     const content = typeof value === "string" ? bytesOfText(value, form) : value;
     if (!(content instanceof Uint8Array)) throw new NotEncodable(`${this.#out.id} is neither a text nor bytes`);
     if (extent.kind === "stop" ? content.includes(extent.byte) : endsAtZero(step) && content.includes(0))
-      throw new NotEncodable(`${this.#out.id} has the byte that ends it`);
-    this.#announce("length", extent, content.length, sources);
+      throw new NotEncodable(`${this.#out.id} has its terminator`);
+    this.#writeSize("length", extent, content.length, sources);
     if (
       extent.kind === "fixed" &&
       content.length !== extent.count &&
@@ -174,7 +173,7 @@ export class FrameWriter {
     this.#out.part(form === "bytes" || form === "utf8" ? "content" : "scalar", () => {
       this.#out.put(content);
       if (isFixed) this.#out.put(new Uint8Array(extent.count - content.length).fill(fill ?? 0));
-      this.#stop(extent);
+      this.#terminator(extent);
     });
   }
 
@@ -184,33 +183,33 @@ export class FrameWriter {
       return;
     }
     if (key === undefined) {
-      if (!isList(value)) throw new NotEncodable(`${this.#out.id} is no list`);
-      this.#announce("count", extent, value.length, sources);
+      if (!isList(value)) throw new NotEncodable(`${this.#out.id} is not a list`);
+      this.#writeSize("count", extent, value.length, sources);
       for (const [index, one] of value.entries()) {
         this.#out.within(`[${index}]`, item, () => this.#write(item, one, sources));
       }
     } else {
       const entries = Object.entries(recordOf(value));
-      this.#announce("count", extent, entries.length, sources);
+      this.#writeSize("count", extent, entries.length, sources);
       for (const [index, [name, one]] of entries.entries()) {
         const number = index === 0 ? "" : `[${index}]`;
         this.#out.within(`${number}.key`, key, () => this.#write(key, name, sources));
         this.#out.within(`${number}.value`, item, () => this.#write(item, one ?? "", sources));
       }
     }
-    if (extent.kind === "stop") this.#out.part("length", () => this.#stop(extent));
+    if (extent.kind === "stop") this.#out.part("length", () => this.#terminator(extent));
   }
 
   #optional({ by, step }: OptionalStep, value: Value | undefined, sources: Sources): void {
-    const isThere = value !== undefined;
-    if (by.kind === "prefix") this.#out.part("presence", () => this.#out.number(by.number, isThere ? 1n : 0n));
-    if (by.kind === "part" && by.is === undefined) this.#say(by.part, isThere ? 1n : 0n, sources, true);
+    const isPresent = value !== undefined;
+    if (by.kind === "prefix") this.#out.part("presence", () => this.#out.number(by.number, isPresent ? 1n : 0n));
+    if (by.kind === "part" && by.is === undefined) this.#setSize(by.part, isPresent ? 1n : 0n, sources, true);
     if (by.kind === "part" && by.is !== undefined) {
       const source = sources.get(by.part);
-      const isSaid = source !== undefined && "value" in source && isAmong(source, by.is) !== (by.isNot === true);
-      if (isSaid !== isThere) throw new NotEncodable(`${this.#out.id} does not fit ${by.part}`);
+      const isExpected = source !== undefined && "value" in source && isAmong(source, by.is) !== (by.isNot === true);
+      if (isExpected !== isPresent) throw new NotEncodable(`${this.#out.id} does not fit ${by.part}`);
     }
-    if (isThere) this.#write(step, value, sources);
+    if (isPresent) this.#write(step, value, sources);
   }
 
   #scope({ extent, step }: ScopeStep, value: Value, sources: Sources): void {
@@ -218,15 +217,15 @@ export class FrameWriter {
       this.#null(extent);
       return;
     }
-    const number = extent.kind === "prefix" ? this.#later("length", extent.number) : undefined;
+    const number = extent.kind === "prefix" ? this.#reserve("length", extent.number) : undefined;
     const start = this.#out.byte;
     this.#write(step, value, sources);
     const count = this.#out.byte - start;
-    if (number !== undefined && extent.kind === "prefix") this.#sayNumber(number, this.#scaled(count, extent.scale));
-    else this.#announce("length", extent, count, sources);
+    if (number !== undefined && extent.kind === "prefix") this.#setNumber(number, this.#scaled(count, extent.scale));
+    else this.#writeSize("length", extent, count, sources);
     if (extent.kind === "fixed" && extent.count !== count)
       throw new NotEncodable(`${this.#out.id} has ${count} bytes, not ${extent.count}`);
-    this.#stop(extent);
+    this.#terminator(extent);
   }
 
   #function({ name }: FunctionStep, value: Value): void {
@@ -287,13 +286,13 @@ export class FrameWriter {
 
   /** Writes what has a length before it. */
   #sized(extent: Extent, write: () => void, sources: Sources): void {
-    const number = extent.kind === "prefix" ? this.#later("length", extent.number) : undefined;
+    const number = extent.kind === "prefix" ? this.#reserve("length", extent.number) : undefined;
     const start = this.#out.byte;
     write();
     const count = this.#out.byte - start;
-    if (number !== undefined && extent.kind === "prefix") this.#sayNumber(number, this.#scaled(count, extent.scale));
-    else this.#announce("length", extent, count, sources);
-    this.#stop(extent);
+    if (number !== undefined && extent.kind === "prefix") this.#setNumber(number, this.#scaled(count, extent.scale));
+    else this.#writeSize("length", extent, count, sources);
+    this.#terminator(extent);
   }
 
   #message(choice: ChoiceStep, value: ValueRecord, sources: Sources): void {
@@ -320,10 +319,10 @@ export class FrameWriter {
     if (extent.kind === "prefix") this.#out.number(extent.number, this.#scaled(bytes.length, extent.scale));
     this.#out.put(bytes);
     if (extent.kind === "fixed") this.#out.put(new Uint8Array(extent.count - bytes.length).fill(fill ?? 0));
-    this.#stop(extent);
+    this.#terminator(extent);
   }
 
-  #heldMessage(value: Value): void {
+  #nestedMessage(value: Value): void {
     if (value instanceof WrittenMessage) {
       this.#out.put(value.bytes);
       return;
@@ -367,7 +366,7 @@ export class FrameWriter {
     this.#write(step, value, sources);
   }
 
-  /** Writes a part that is no property. */
+  /** Writes a part that is not a property. */
   #role({ name = "", role, step }: Part, sources: Sources, atEnd: (() => void)[]): void {
     switch (role?.kind) {
       case "constant":
@@ -380,7 +379,7 @@ export class FrameWriter {
         this.#out.part("version", () => this.#plain(step, role.value));
         break;
       case "used": {
-        const later = this.#later("used", numberOf(baseOf(step, this.#version)));
+        const later = this.#reserve("used", numberOf(baseOf(step, this.#version)));
         sources.set(name, { later });
         this.#unused.push(() => {
           this.#computed[later] ??= unusedNumber(name, sources.parts, this.#version);
@@ -388,9 +387,9 @@ export class FrameWriter {
         break;
       }
       case "length": {
-        const later = this.#later("length", numberOf(baseOf(step, this.#version)));
+        const later = this.#reserve("length", numberOf(baseOf(step, this.#version)));
         const start = this.#out.byte;
-        atEnd.push(() => this.#sayNumber(later, this.#scaled(this.#out.byte - start, role.scale)));
+        atEnd.push(() => this.#setNumber(later, this.#scaled(this.#out.byte - start, role.scale)));
         break;
       }
       case "check": {
@@ -417,7 +416,7 @@ export class FrameWriter {
     const base = baseOf(step, this.#version);
     if (base.kind === "number") this.#out.number(base, integerOf(base, value));
     else if (base.kind === "bytes") this.#whole(base, typeof value === "string" ? Buffer.from(value) : bytesOf(value));
-    else throw new NotEncodable(`a ${base.kind} is no constant`);
+    else throw new NotEncodable(`a ${base.kind} is not a constant`);
   }
 
   /** Leaves the rest of the last byte of a message zero. */
@@ -430,10 +429,10 @@ export class FrameWriter {
   // ----------------------------------------------------------------- lengths
 
   /** Writes or says how many bytes or elements there are. */
-  #announce(kind: "length" | "count", extent: Extent, count: number, sources: Sources): void {
+  #writeSize(kind: "length" | "count", extent: Extent, count: number, sources: Sources): void {
     if (extent.kind === "prefix")
       this.#out.part(kind, () => this.#out.number(extent.number, this.#scaled(count, extent.scale)));
-    if (extent.kind === "part") this.#say(extent.part, this.#scaled(count, extent.scale), sources);
+    if (extent.kind === "part") this.#setSize(extent.part, this.#scaled(count, extent.scale), sources);
     if (extent.kind === "fixed" && kind === "count" && count !== extent.count)
       throw new NotEncodable(`${this.#out.id} has ${count} elements, not ${extent.count}`);
   }
@@ -444,7 +443,7 @@ export class FrameWriter {
     this.#out.part("length", () => this.#out.number(extent.number, number));
   }
 
-  #stop(extent: Extent): void {
+  #terminator(extent: Extent): void {
     if (extent.kind === "stop") this.#out.put(Uint8Array.of(extent.byte));
   }
 
@@ -455,7 +454,7 @@ export class FrameWriter {
   }
 
   /** Writes a number that later bytes say. Returns its index in `#computed`. */
-  #later(kind: PartKind, step: NumberStep): number {
+  #reserve(kind: PartKind, step: NumberStep): number {
     const index = this.#computed.push(undefined) - 1;
     const known = this.#known[index];
     this.#out.part(kind, () => this.#out.number(step, typeof known === "bigint" ? known : 0n));
@@ -463,12 +462,12 @@ export class FrameWriter {
   }
 
   /** Says what an earlier part must be. A flag is any number but 0. */
-  #say(name: string, number: bigint, sources: Sources, isFlag = false): void {
+  #setSize(name: string, number: bigint, sources: Sources, isFlag = false): void {
     const source = sources.get(name);
-    if (source === undefined) throw new NotEncodable(`${this.#out.id} needs ${name}, which does not stand before it`);
+    if (source === undefined) throw new NotEncodable(`${this.#out.id} needs ${name}, which does not come before it`);
     if ("later" in source) {
-      if (isFlag) this.#sayFlag(source.later, number);
-      else this.#sayNumber(source.later, number);
+      if (isFlag) this.#setFlag(source.later, number);
+      else this.#setNumber(source.later, number);
       return;
     }
     const given = BigInt(source.number ?? 0);
@@ -477,17 +476,17 @@ export class FrameWriter {
   }
 
   /** A flag can also be a length or count, which says what number it is. */
-  #sayFlag(later: number, number: bigint): void {
-    this.#sayNumber(later, number);
+  #setFlag(later: number, number: bigint): void {
+    this.#setNumber(later, number);
     this.#flags.add(later);
   }
 
-  #sayNumber(later: number, number: bigint): void {
-    const said = this.#computed[later];
-    const isOnlyFlag = this.#flags.delete(later) && (said !== 0n) === (number !== 0n);
-    if (said !== undefined && said !== number && !isOnlyFlag)
+  #setNumber(later: number, number: bigint): void {
+    const earlier = this.#computed[later];
+    const isOnlyFlag = this.#flags.delete(later) && (earlier !== 0n) === (number !== 0n);
+    if (earlier !== undefined && earlier !== number && !isOnlyFlag)
       throw new NotEncodable(
-        `${this.#out.id} needs the size ${number}, and an earlier field with the same size has ${said}`,
+        `${this.#out.id} needs the size ${number}, and an earlier field with the same size has ${earlier}`,
       );
     this.#computed[later] = number;
   }
@@ -507,3 +506,6 @@ function numberOf(step: Step): NumberStep {
 function typeNameOf(step: Step): string | undefined {
   return step.kind === "named" ? step.name : undefined;
 }
+
+/** What stands for a number that follows from the rest of the frame. */
+export type Computed = bigint | Uint8Array;

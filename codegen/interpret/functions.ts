@@ -1,9 +1,9 @@
 import { crc32 } from "node:zlib";
 
-/** A function of a schema's own module that computes a number or bytes from other bytes. */
+/** A function of a schema's custom module that computes a number or bytes from other bytes. */
 export type Checksum = (bytes: Uint8Array) => number | bigint | Uint8Array;
 
-/** A type of a schema's own module. The runtime has the same interface with its docs: runtime/wire/own-type.ts. */
+/** A type of a schema's custom module. The runtime has the same interface with its docs: runtime/wire/own-type.ts. */
 export interface OwnType {
   read(frame: Uint8Array, start: number, end: number): { readonly value: unknown; readonly end: number };
   sizeMax(value: unknown): number;
@@ -15,7 +15,7 @@ export interface OwnType {
   ): number;
 }
 
-/** What a schema's own module exports. */
+/** What a schema's custom module exports. */
 export type OwnFunctions = Readonly<Record<string, unknown>>;
 
 export function ownType(functions: OwnFunctions, name: string): OwnType {

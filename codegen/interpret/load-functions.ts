@@ -6,9 +6,9 @@ import { ts } from "ts-morph";
 import type { OwnFunctions } from "./functions.ts";
 
 /**
- * Loads the module with a schema's own functions. `module` is its path from the schema's folder.
+ * Loads the module with a schema's custom functions. `module` is its path from the schema's folder.
  *
- * Node 20 runs no TypeScript, so its JavaScript stands beside it while it is loaded. Imports work from there.
+ * Node 20 runs no TypeScript, so its JavaScript is beside it while it is loaded. Imports work from there.
  */
 export async function loadFunctions(schema: string, module: string): Promise<OwnFunctions> {
   const path = resolve(dirname(schema), module);

@@ -21,7 +21,7 @@ interface Watcher {
   readonly after: (field: Part | undefined, names: ReadonlyMap<string, Known>) => Error | undefined;
 }
 
-/** A value that is no number. */
+/** A value that is not a number. */
 export function known(value: Value | undefined): Known {
   return { value, number: undefined };
 }

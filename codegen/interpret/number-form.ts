@@ -21,10 +21,10 @@ export function integerOf(step: NumberStep, value: Value): bigint {
     if (found !== undefined) return BigInt(found.number);
   }
   if (typeof value === "bigint" || Number.isInteger(value)) return BigInt(value as number | bigint);
-  throw new NotEncodable(`${String(value)} is no number of its type`);
+  throw new NotEncodable(`${String(value)} is not a number of its type`);
 }
 
-/** A number as it stands on the wire. */
+/** A number as it is on the wire. */
 export interface WireInteger {
   readonly value: bigint;
   readonly bits: number;
@@ -35,7 +35,7 @@ export interface WireInteger {
 export function shortestForm(step: NumberStep, number: bigint): readonly WireInteger[] {
   const { bits, order, isSigned, coding, longer = [] } = step;
   if (coding !== "fixed") {
-    const bytes = sevenBits(coding === "zigzag" ? (number << 1n) ^ (number >> 63n) : number);
+    const bytes = varintBytes(coding === "zigzag" ? (number << 1n) ^ (number >> 63n) : number);
     if (bytes.length > (step.bytesMax ?? bytes.length))
       throw new NotEncodable(`the number ${number} does not fit into ${step.bytesMax} bytes`);
     return bytes;
@@ -50,7 +50,7 @@ export function shortestForm(step: NumberStep, number: bigint): readonly WireInt
   return [{ value: firstAnnounced + BigInt(index), bits, order }, ...shortestForm(next, number)];
 }
 
-function sevenBits(number: bigint): readonly WireInteger[] {
+function varintBytes(number: bigint): readonly WireInteger[] {
   if (number < 0n) throw new NotEncodable(`${number} is negative`);
   const bytes: WireInteger[] = [];
   let rest = number;

@@ -16,7 +16,7 @@ export interface NumberMeaning {
   readonly problem?: WireProblem;
 }
 
-/** The meaning of a number at `path`, which stands at the byte `at`. `typeName` is the name of its type in errors. */
+/** The meaning of a number at `path`, which is at the byte `at`. `typeName` is the name of its type in errors. */
 export function meaningOf(
   step: NumberStep,
   number: bigint,

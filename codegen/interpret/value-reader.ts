@@ -12,13 +12,13 @@ import type {
 } from "../model/model.ts";
 import { bytesAt } from "./bits.ts";
 import { requireChecks } from "./checks.ts";
+import type { FixedRun } from "./fixed-runs.ts";
 import { shownContent, textOf } from "./forms.ts";
 import type { FrameCursor, PendingProblem } from "./frame-cursor.ts";
 import { lengthText, quotedText } from "./frame-part.ts";
 import { type OwnFunctions, ownType } from "./functions.ts";
 import type { Known, Names } from "./names.ts";
 import { meaningOf, measureOf, measureText } from "./number-meaning.ts";
-import type { Stretch } from "./stretches.ts";
 import type { Value } from "./value.ts";
 import { invalidUtf8, lengthOutOfRange, refusedByFunction, truncatedValue } from "./wire-problem.ts";
 
@@ -43,7 +43,7 @@ export interface TypedPlace extends Place {
 export interface Amount {
   /** `null` if the number stands for null. */
   readonly count: number | null;
-  /** Whether the number stands right before them. */
+  /** Whether the number comes right before them. */
   readonly isBefore: boolean;
 }
 
@@ -59,11 +59,11 @@ export class ValueReader {
     this.#functions = functions;
   }
 
-  number(step: NumberStep, place: TypedPlace, behind: Stretch | undefined): Known {
+  number(step: NumberStep, place: TypedPlace, following: FixedRun | undefined): Known {
     const { path, at } = place;
     const from = this.#cursor.bit;
     const number = this.#cursor.integer(step, path, at);
-    const pending = this.#cursor.missing(behind);
+    const pending = this.#cursor.missing(following);
     const meaning = meaningOf(step, number, { path, at, typeName: this.typeName(place.step) });
     const text =
       meaning.problem === undefined && (typeof meaning.value === "number" || typeof meaning.value === "bigint")
@@ -75,21 +75,21 @@ export class ValueReader {
     return { value: meaning.value, number };
   }
 
-  float({ bits, order }: FloatStep, place: TypedPlace, behind: Stretch | undefined): Value {
+  float({ bits, order }: FloatStep, place: TypedPlace, following: FixedRun | undefined): Value {
     const from = this.#cursor.bit;
     this.#cursor.require(bits, place.path, place.at);
     const bytes = this.#cursor.take(bits / 8);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     const value = bits === 32 ? view.getFloat32(0, order === "little") : view.getFloat64(0, order === "little");
     const text = Object.is(value, -0) ? "-0" : String(value);
-    const pending = this.#cursor.missing(behind);
+    const pending = this.#cursor.missing(following);
     const measured = measureText(text, value, place.unit, measureOf(place.step, this.#version));
     this.#cursor.note(from, { path: place.path, doc: this.docOf(place) }, measured);
     this.check(place, { value, size: undefined }, pending);
     return value;
   }
 
-  bytes(step: BytesStep, place: TypedPlace, names: Names, behind: Stretch | undefined): Value {
+  bytes(step: BytesStep, place: TypedPlace, names: Names, following: FixedRun | undefined): Value {
     const { path, at } = place;
     const { extent, form } = step;
     const { count, isBefore } = this.byteCount(extent, place, names);
@@ -98,7 +98,7 @@ export class ValueReader {
     this.#cursor.require(count * 8, path, at);
     const all = this.#cursor.take(count);
     if (extent.kind === "stop") this.#cursor.take(1);
-    const pending = this.#cursor.missing(checkedBehind(extent, behind));
+    const pending = this.#cursor.missing(checkedAfter(extent, following));
     const content = contentOf(all, step);
     const text = form === "bytes" ? undefined : textOf(content, form);
     if (this.#cursor.bit > from || !isBefore) {
@@ -211,7 +211,7 @@ export function scaled(number: number, { times, more }: Scale): number {
   return number * times - more;
 }
 
-/** The stretches whose presence is checked with a value. Behind one that can be null, or that a byte ends, each is checked on its own. */
-export function checkedBehind(extent: Extent, behind: Stretch | undefined): Stretch | undefined {
-  return extent.kind === "stop" || (extent.kind === "prefix" && extent.null !== undefined) ? undefined : behind;
+/** The fixed-size runs whose presence is checked with a value. After one that can be null, or that a byte ends, each is checked on its own. */
+export function checkedAfter(extent: Extent, following: FixedRun | undefined): FixedRun | undefined {
+  return extent.kind === "stop" || (extent.kind === "prefix" && extent.null !== undefined) ? undefined : following;
 }

@@ -77,7 +77,7 @@ export function wrongBytes(path: string, offset: number, found: string, expected
   return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, `is ${found}, expected ${expected}`);
 }
 
-/** A function of the schema's own module refuses a value. */
+/** A function of the schema's custom module refuses a value. */
 export function refusedByFunction(path: string, offset: number, error: unknown): WireProblem {
   const problem = error instanceof Error ? error.message : String(error);
   return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, problem);

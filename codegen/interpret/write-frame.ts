@@ -1,8 +1,7 @@
 import type { VersionModel } from "../model/model.ts";
 import type { WrittenPart } from "./frame-recorder.ts";
-import { FrameWriter } from "./frame-writer.ts";
+import { type Computed, FrameWriter } from "./frame-writer.ts";
 import type { OwnFunctions } from "./functions.ts";
-import type { Computed } from "./later-numbers.ts";
 import { NotEncodable } from "./number-form.ts";
 import { familyOf } from "./read-frame.ts";
 import type { ValueRecord } from "./value.ts";
@@ -26,7 +25,7 @@ export function writeFrame(
 }
 
 /** The bytes of a message inside another one: its tag and its fields. */
-export function writeHeld(
+export function writeNested(
   version: VersionModel,
   family: string,
   value: ValueRecord,

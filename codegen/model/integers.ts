@@ -1,13 +1,13 @@
 import type { FloatStep, NumberStep } from "./model.ts";
 
 /** How a schema orders the bytes of a number, and the fields that share a byte. */
-export interface Orders {
+export interface Endianness {
   readonly bytes: "big" | "little";
   readonly bits: "big" | "little";
 }
 
 /** The step of a number type: `u8`, `i53`, `u24le`, `u3`, `v32`, `z64`; `undefined` for another name. */
-export function numberStep(name: string, orders: Orders): NumberStep | undefined {
+export function numberStep(name: string, endianness: Endianness): NumberStep | undefined {
   const [, letter, digits, order] = /^([uivz])([0-9]+)(le|be)?$/.exec(name) ?? [];
   if (letter === undefined) return undefined;
   const width = Number(digits);
@@ -19,20 +19,20 @@ export function numberStep(name: string, orders: Orders): NumberStep | undefined
   }
   // 53 bits are the safe integers of JavaScript. They travel in 64.
   const bits = width === 53 ? 64 : width;
-  return { kind: "number", bits, coding: "fixed", isSigned, order: orderOf(bits, order, orders), value };
+  return { kind: "number", bits, coding: "fixed", isSigned, order: orderOf(bits, order, endianness), value };
 }
 
 /** `f32`, `f64le` */
-export function floatStep(name: string, orders: Orders): FloatStep | undefined {
+export function floatStep(name: string, endianness: Endianness): FloatStep | undefined {
   const [, digits, order] = /^f(32|64)(le|be)?$/.exec(name) ?? [];
   if (digits === undefined) return undefined;
   const bits = digits === "32" ? 32 : 64;
-  return { kind: "float", bits, order: orderOf(bits, order, orders) };
+  return { kind: "float", bits, order: orderOf(bits, order, endianness) };
 }
 
 /** A byte has no order of bytes. */
-function orderOf(bits: number, own: string | undefined, orders: Orders): "big" | "little" {
+function orderOf(bits: number, own: string | undefined, endianness: Endianness): "big" | "little" {
   if (bits === 8) return "big";
   if (own !== undefined) return own === "le" ? "little" : "big";
-  return bits % 8 === 0 ? orders.bytes : orders.bits;
+  return bits % 8 === 0 ? endianness.bytes : endianness.bits;
 }

@@ -7,7 +7,7 @@ import {
   type SchemaDocument,
 } from "../schema/document.ts";
 import { type Condition, caseFor, conditionOf, isMet, plainsOf } from "./conditions.ts";
-import { floatStep, numberStep, type Orders } from "./integers.ts";
+import { type Endianness, floatStep, numberStep } from "./integers.ts";
 import {
   unscaled,
   withChecks,
@@ -31,17 +31,17 @@ import type {
   SequenceStep,
   Step,
 } from "./model.ts";
-import { type Length, parseFieldType, stopByteOf, type TypeExpression } from "./type-expression.ts";
+import { type Length, parseFieldType, type TypeExpression, terminatorOf } from "./type-expression.ts";
 import { typeText } from "./type-notation.ts";
 
 /** What all steps of one version share. */
-export interface Surroundings {
+export interface LoweringContext {
   readonly document: SchemaDocument;
   /** 0 has what any version has. */
   readonly version: number;
   /** Whether bools and presence flags take one bit. */
   readonly isBitPacked: boolean;
-  readonly orders: Orders;
+  readonly endianness: Endianness;
 }
 
 /** A part whose role may change when a later part uses it. */
@@ -55,28 +55,28 @@ export interface KnownTag {
 
 /** Makes the parts of a message, struct or case. Later parts can refer to the numbers of earlier ones. */
 export class PartLowering {
-  readonly #surroundings: Surroundings;
+  readonly #context: LoweringContext;
   /** Parts that can be used by name. */
   readonly #earlier: Map<string, Draft>;
   /** The tag that tells this message apart, which decides for other fields too. */
   readonly #tag: KnownTag | undefined;
 
-  constructor(surroundings: Surroundings, earlier: ReadonlyMap<string, Draft> = new Map(), tag?: KnownTag) {
-    this.#surroundings = surroundings;
+  constructor(context: LoweringContext, earlier: ReadonlyMap<string, Draft> = new Map(), tag?: KnownTag) {
+    this.#context = context;
     this.#earlier = new Map(earlier);
     this.#tag = tag;
   }
 
   /** For the parts of one message, which are not known to others. */
   inner(tag: KnownTag | undefined): PartLowering {
-    return new PartLowering(this.#surroundings, this.#earlier, tag);
+    return new PartLowering(this.#context, this.#earlier, tag);
   }
 
   fields(definitions: FieldDefinitions, containerSince: number): Part[] {
     return Object.entries(definitions).flatMap(([name, written]) => {
       const definition = this.#decided(fieldDefinition(written));
       if (definition === undefined) return [];
-      const { isPresent, lifetime } = lifetimeOf(definition, containerSince, this.#surroundings.version);
+      const { isPresent, lifetime } = lifetimeOf(definition, containerSince, this.#context.version);
       const { type, optional } = parseFieldType(definition.type);
       const notes = {
         ...lifetime,
@@ -162,14 +162,14 @@ export class PartLowering {
   }
 
   #simple(name: string): Step {
-    const { orders, isBitPacked } = this.#surroundings;
-    const number = numberStep(name, orders) ?? floatStep(name, orders);
+    const { endianness, isBitPacked } = this.#context;
+    const number = numberStep(name, endianness) ?? floatStep(name, endianness);
     if (number !== undefined) return number;
     switch (name) {
       case "bool":
         return flag(isBitPacked ? 1 : 8, "big");
       case "bit":
-        return flag(1, orders.bits);
+        return flag(1, endianness.bits);
       case "uuid":
         return fixedText(name, 16);
       case "ipv4":
@@ -177,14 +177,14 @@ export class PartLowering {
       case "ipv6":
         return fixedText(name, 16);
     }
-    throw new Error(`${name} is no type`);
+    throw new Error(`${name} is not a type`);
   }
 
   /** The step that a type stands for if it is only another name, with all constraints. */
   #withoutAlias(type: TypeExpression): Step {
-    const definition = type.kind === "named" ? this.#surroundings.document.types[type.name] : undefined;
+    const definition = type.kind === "named" ? this.#context.document.types[type.name] : undefined;
     if (definition === undefined || !("type" in definition)) return this.type(type);
-    return withAlias(this.#withoutAlias(parseFieldType(definition.type).type), definition, this.#surroundings);
+    return withAlias(this.#withoutAlias(parseFieldType(definition.type).type), definition, this.#context);
   }
 
   // ------------------------------------------------------------------ fields
@@ -195,7 +195,7 @@ export class PartLowering {
     const step = withChecks(withVarintForm(withFill(own, definition), definition), definition);
     if (when !== undefined) return { kind: "optional", by: this.#presence(when), step, ...notationOf(step) };
     if (!isOptional) return step;
-    const number = flag(this.#surroundings.isBitPacked ? 1 : 8, "big");
+    const number = flag(this.#context.isBitPacked ? 1 : 8, "big");
     return { kind: "optional", by: { kind: "prefix", number }, step, notation: `${typeText(type)}?` };
   }
 
@@ -224,7 +224,7 @@ export class PartLowering {
   /** Replaces the names of an enum's values by their numbers. */
   #numbers(part: string, values: readonly Plain[]): readonly Plain[] {
     const step = this.#earlier.get(part)?.step;
-    const definition = step?.kind === "named" ? this.#surroundings.document.types[step.name] : undefined;
+    const definition = step?.kind === "named" ? this.#context.document.types[step.name] : undefined;
     if (definition === undefined || !("enum" in definition)) return values;
     return values.map((value) => definition.values[value]?.tag ?? value);
   }
@@ -246,8 +246,8 @@ export class PartLowering {
   }
 
   #struct(type: TypeExpression): SequenceStep {
-    const definition = type.kind === "named" ? this.#surroundings.document.types[type.name] : undefined;
-    if (definition === undefined || !("struct" in definition)) throw new Error(`${typeText(type)} is no struct`);
+    const definition = type.kind === "named" ? this.#context.document.types[type.name] : undefined;
+    if (definition === undefined || !("struct" in definition)) throw new Error(`${typeText(type)} is not a struct`);
     return { kind: "sequence", parts: this.fields(definition.struct, definition.since ?? 1) };
   }
 
@@ -255,12 +255,12 @@ export class PartLowering {
 
   #extent(length: Length): Extent {
     if (length === "rest") return { kind: "end", before: 0 };
-    const byte = stopByteOf(length);
+    const byte = terminatorOf(length);
     if (byte !== undefined) return { kind: "stop", byte };
     if (typeof length === "number") return { kind: "fixed", count: length };
     const { name, scale } = scaled(length);
     // A field can have the name of an integer type, which means the type.
-    const isType = numberStep(name, this.#surroundings.orders) !== undefined;
+    const isType = numberStep(name, this.#context.endianness) !== undefined;
     const earlier = isType ? undefined : this.#earlier.get(name);
     if (earlier === undefined) return { kind: "prefix", ...this.#lengthNumber(length) };
     earlier.role ??= { kind: "used" };
@@ -275,22 +275,22 @@ export class PartLowering {
     return { ...base, checks: [...(base.checks ?? []), ...(step.checks ?? [])] };
   }
 
-  /** A number that stands right before what it counts. */
+  /** A length prefix. */
   #lengthNumber(length: Length): { readonly number: NumberStep; readonly scale: Scale } {
     const { name, scale } = scaled(length);
-    const { document, orders } = this.#surroundings;
+    const { document, endianness } = this.#context;
     const named = document.types[name] === undefined ? undefined : this.#withoutAlias({ kind: "named", name });
-    const number = named ?? numberStep(name, orders);
+    const number = named ?? numberStep(name, endianness);
     if (number?.kind !== "number") throw new Error(`${name} is neither an integer type nor an earlier field`);
     return { number, scale };
   }
 }
 
 /** Adds what another name for a type says about it: constraints, and the longer numbers that the greatest ones announce. */
-export function withAlias(step: Step, definition: AliasDefinition, { orders }: Surroundings): Step {
+export function withAlias(step: Step, definition: AliasDefinition, { endianness }: LoweringContext): Step {
   const formed = withVarintForm(step, definition);
   if (definition.longer === undefined || formed.kind !== "number") return withChecks(formed, definition);
-  const longer = definition.longer.map((name) => (name === "none" ? null : (numberStep(name, orders) ?? null)));
+  const longer = definition.longer.map((name) => (name === "none" ? null : (numberStep(name, endianness) ?? null)));
   return withChecks({ ...formed, longer }, definition);
 }
 

@@ -7,22 +7,22 @@ import type {
   UnionDefinition,
 } from "../schema/document.ts";
 import { numberStep } from "./integers.ts";
-import { lifetimeOf, PartLowering, type Surroundings, withAlias } from "./lower-parts.ts";
+import { type LoweringContext, lifetimeOf, PartLowering, withAlias } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import type { Case, ChoiceStep, NamedType, NumberStep, SequenceStep, Step } from "./model.ts";
 import { parseFieldType } from "./type-expression.ts";
 
 /** The named types of a version, in the order of the schema. */
-export function lowerNamedTypes(surroundings: Surroundings): NamedType[] {
-  const definitions: SchemaDocument["types"] = surroundings.document.types;
+export function lowerNamedTypes(context: LoweringContext): NamedType[] {
+  const definitions: SchemaDocument["types"] = context.document.types;
   return Object.entries(definitions).flatMap(([name, definition]) => {
-    const { isPresent, lifetime } = lifetimeOf(definition, 1, surroundings.version);
+    const { isPresent, lifetime } = lifetimeOf(definition, 1, context.version);
     if (!isPresent) return [];
     const type = withoutUndefined<NamedType>({
       name,
       doc: definition.doc.trim(),
       ...lifetime,
-      ...lowerDefinition(surroundings, name, definition),
+      ...lowerDefinition(context, name, definition),
       example: definition.example,
       unit: "unit" in definition ? definition.unit : undefined,
       as: "as" in definition ? definition.as : undefined,
@@ -33,28 +33,28 @@ export function lowerNamedTypes(surroundings: Surroundings): NamedType[] {
 }
 
 function lowerDefinition(
-  surroundings: Surroundings,
+  context: LoweringContext,
   name: string,
   definition: TypeDefinition,
 ): Pick<NamedType, "kind" | "step"> {
-  if ("enum" in definition) return { kind: "enum", step: enumStep(surroundings, definition) };
-  if ("union" in definition) return { kind: "union", step: unionStep(surroundings, name, definition) };
-  if ("struct" in definition) return { kind: "struct", step: structStep(surroundings, definition) };
-  return { kind: "alias", step: aliasStep(surroundings, definition) };
+  if ("enum" in definition) return { kind: "enum", step: enumStep(context, definition) };
+  if ("union" in definition) return { kind: "union", step: unionStep(context, name, definition) };
+  if ("struct" in definition) return { kind: "struct", step: structStep(context, definition) };
+  return { kind: "alias", step: aliasStep(context, definition) };
 }
 
-function aliasStep(surroundings: Surroundings, definition: AliasDefinition): Step {
-  return withAlias(new PartLowering(surroundings).type(parseFieldType(definition.type).type), definition, surroundings);
+function aliasStep(context: LoweringContext, definition: AliasDefinition): Step {
+  return withAlias(new PartLowering(context).type(parseFieldType(definition.type).type), definition, context);
 }
 
-function enumStep(surroundings: Surroundings, definition: EnumDefinition): NumberStep {
+function enumStep(context: LoweringContext, definition: EnumDefinition): NumberStep {
   const values = Object.entries(definition.values).map(([name, { tag, doc, ...written }]) => {
-    const { isPresent, lifetime } = lifetimeOf(written, definition.since ?? 1, surroundings.version);
+    const { isPresent, lifetime } = lifetimeOf(written, definition.since ?? 1, context.version);
     return { isPresent, name: { number: tag, name, doc: doc.trim(), ...lifetime } };
   });
   const lacking = values.filter(({ isPresent }) => !isPresent).map(({ name }) => name.name);
   return withoutUndefined<NumberStep>({
-    ...integer(surroundings, definition.enum),
+    ...integer(context, definition.enum),
     notation: definition.enum,
     value: "name",
     names: values.filter(({ isPresent }) => isPresent).map(({ name }) => name),
@@ -63,11 +63,11 @@ function enumStep(surroundings: Surroundings, definition: EnumDefinition): Numbe
   });
 }
 
-function unionStep(surroundings: Surroundings, name: string, definition: UnionDefinition): ChoiceStep {
+function unionStep(context: LoweringContext, name: string, definition: UnionDefinition): ChoiceStep {
   const cases = Object.entries(definition.cases).map(([caseName, { tag, doc, fields, ...written }]) => {
-    const { isPresent, lifetime } = lifetimeOf(written, definition.since ?? 1, surroundings.version);
+    const { isPresent, lifetime } = lifetimeOf(written, definition.since ?? 1, context.version);
     const type = { name: caseName, typeName: name + caseName, doc: doc.trim(), ...lifetime };
-    const parts = isPresent ? new PartLowering(surroundings).fields(fields ?? {}, lifetime.since) : [];
+    const parts = isPresent ? new PartLowering(context).fields(fields ?? {}, lifetime.since) : [];
     const one: Case = { is: [tag], step: { kind: "sequence", type, parts } };
     return { isPresent, caseName, one };
   });
@@ -75,27 +75,27 @@ function unionStep(surroundings: Surroundings, name: string, definition: UnionDe
   const { size } = definition;
   return withoutUndefined<ChoiceStep>({
     kind: "choice",
-    by: { kind: "prefix", tag: { ...integer(surroundings, definition.union), notation: definition.union } },
+    by: { kind: "prefix", tag: { ...integer(context, definition.union), notation: definition.union } },
     cases: cases.filter(({ isPresent }) => isPresent).map(({ one }) => one),
     lacking: lacking.length === 0 ? undefined : lacking,
-    size: size === undefined ? undefined : sizeExtent(surroundings, size),
+    size: size === undefined ? undefined : sizeExtent(context, size),
     keepsUnknown: definition.unknown === "keep" ? true : undefined,
   });
 }
 
 /** The length between the tag of a union and its case. */
-function sizeExtent(surroundings: Surroundings, size: string): NonNullable<ChoiceStep["size"]> {
-  const step = new PartLowering(surroundings).type(parseFieldType(`bytes<${size}>`).type);
-  if (step.kind !== "bytes") throw new Error(`${size} is no length`);
+function sizeExtent(context: LoweringContext, size: string): NonNullable<ChoiceStep["size"]> {
+  const step = new PartLowering(context).type(parseFieldType(`bytes<${size}>`).type);
+  if (step.kind !== "bytes") throw new Error(`${size} is not a length`);
   return step.extent;
 }
 
-function structStep(surroundings: Surroundings, definition: StructDefinition): SequenceStep {
-  return { kind: "sequence", parts: new PartLowering(surroundings).fields(definition.struct, definition.since ?? 1) };
+function structStep(context: LoweringContext, definition: StructDefinition): SequenceStep {
+  return { kind: "sequence", parts: new PartLowering(context).fields(definition.struct, definition.since ?? 1) };
 }
 
-function integer({ orders }: Surroundings, name: string): NumberStep {
-  const step = numberStep(name, orders);
-  if (step === undefined) throw new Error(`${name} is no integer type`);
+function integer({ endianness }: LoweringContext, name: string): NumberStep {
+  const step = numberStep(name, endianness);
+  if (step === undefined) throw new Error(`${name} is not an integer type`);
   return step;
 }

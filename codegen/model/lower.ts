@@ -8,7 +8,7 @@ import {
   type VersionDefinition,
 } from "../schema/document.ts";
 import { numberStep } from "./integers.ts";
-import { lifetimeOf, PartLowering, type Surroundings } from "./lower-parts.ts";
+import { type LoweringContext, lifetimeOf, PartLowering } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import { lowerNamedTypes } from "./lower-types.ts";
 import { fixedBits } from "./measure.ts";
@@ -53,32 +53,32 @@ interface Version extends Pick<VersionModel, "number" | "packing" | "doc"> {
 /** The bytes of one version, which need not be one that programs still speak. */
 export function lowerVersion(document: SchemaDocument, version: Version): VersionModel {
   const { frame } = document;
-  const surroundings: Surroundings = {
+  const context: LoweringContext = {
     document,
     version: version.number,
     isBitPacked: version.packing === "bit",
-    orders: { bytes: frame.byteOrder ?? "big", bits: frame.bitOrder ?? "big" },
+    endianness: { bytes: frame.byteOrder ?? "big", bits: frame.bitOrder ?? "big" },
   };
   const lowered: VersionModel = {
     number: version.number,
     doc: version.doc,
     ...(version.status === "draft" ? { isDraft: true } : {}),
     packing: version.packing,
-    byteOrder: surroundings.orders.bytes,
+    byteOrder: context.endianness.bytes,
     trailing: frame.trailing === "ignore" ? "skip" : "refuse",
     families: [],
-    types: lowerNamedTypes(surroundings),
+    types: lowerNamedTypes(context),
   };
   const wireNumber = version.wire ?? version.number;
   const families = Object.entries(document.messages).map(([name, messages]) =>
-    new FamilyLowering(surroundings, lowered, wireNumber, name, messages).family(),
+    new FamilyLowering(context, lowered, wireNumber, name, messages).family(),
   );
   return { ...lowered, families };
 }
 
 /** Makes the steps of the frames that can arrive at one place. */
 class FamilyLowering {
-  readonly #surroundings: Surroundings;
+  readonly #context: LoweringContext;
   /** The version without its families, for the sizes of named types. */
   readonly #version: VersionModel;
   readonly #wireNumber: number;
@@ -89,27 +89,27 @@ class FamilyLowering {
   readonly #lacking: readonly string[];
 
   constructor(
-    surroundings: Surroundings,
+    context: LoweringContext,
     version: VersionModel,
     wireNumber: number,
     name: string,
     messages: FamilyDefinition,
   ) {
-    this.#surroundings = surroundings;
+    this.#context = context;
     this.#version = version;
     this.#wireNumber = wireNumber;
-    this.#frame = surroundings.document.frame;
+    this.#frame = context.document.frame;
     this.#name = name;
     const all = Object.entries(messages);
     const isThere = ([, message]: readonly [string, MessageDefinition]) =>
-      lifetimeOf(message, 1, surroundings.version).isPresent;
+      lifetimeOf(message, 1, context.version).isPresent;
     this.#messages = all.filter(isThere);
     this.#lacking = all.filter((entry) => !isThere(entry)).map(([message]) => message);
   }
 
   family(): Family {
     const head = this.#frame.heads?.[this.#name] ?? this.#frame.head;
-    const frame = head === undefined ? this.#classicFrame() : this.#headedFrame(head);
+    const frame = head === undefined ? this.#classicFrame() : this.#frameWithHeader(head);
     const typeName = `${pascalCase(this.#name)}Message`;
     const holds = this.#messages.some(([, message]) => holdsMessages(message));
     const held = this.#messages.filter(([, message]) => !holdsMessages(message));
@@ -117,8 +117,8 @@ class FamilyLowering {
       name: this.#name,
       typeName,
       frame,
-      held: holds ? this.#heldChoice(held) : undefined,
-      reserved: this.#surroundings.document.reserved?.[this.#name],
+      held: holds ? this.#nestedChoice(held) : undefined,
+      reserved: this.#context.document.reserved?.[this.#name],
     });
   }
 
@@ -136,25 +136,25 @@ class FamilyLowering {
       opening.push({ name: "version", step: this.#number(version), role, ...lifetime });
     }
     const { tag } = this.#frame;
-    if (tag === undefined) return this.#onlyMessage(new PartLowering(this.#surroundings), opening, []);
+    if (tag === undefined) return this.#onlyMessage(new PartLowering(this.#context), opening, []);
     const choice = this.#choice("tag", tag, this.#messages, (message) =>
-      this.#inHead(new PartLowering(this.#surroundings), [], message),
+      this.#inFrame(new PartLowering(this.#context), [], message),
     );
     return { kind: "sequence", parts: [...opening, { step: choice, ...lifetime }] };
   }
 
-  /** The fields of the head, with the tag among them, then those of the message and of the tail. */
-  #headedFrame(head: FieldDefinitions): SequenceStep {
+  /** The fields of the header, with the tag among them, then those of the message and of the trailer. */
+  #frameWithHeader(head: FieldDefinitions): SequenceStep {
     const fields = Object.entries(head);
     const tagAt = fields.findIndex(([, field]) => typeOf(field).kind === "tag");
-    const before = new PartLowering(this.#surroundings);
+    const before = new PartLowering(this.#context);
     if (tagAt === -1) return this.#onlyMessage(before, [], fields);
     const [tagName, tagField] = fields[tagAt] ?? ["tag", "u8"];
     const opening = before.fields(Object.fromEntries(fields.slice(0, tagAt)), 1);
     const tag = typeOf(tagField);
     const tagType = tag.kind === "tag" ? tag.content : tag;
     const choice = this.#choice(tagName, before.type(tagType), this.#messages, (message) =>
-      this.#inHead(this.#afterTag(before, tagName, message), fields.slice(tagAt + 1), message),
+      this.#inFrame(this.#afterTag(before, tagName, message), fields.slice(tagAt + 1), message),
     );
     const step = {
       ...choice,
@@ -178,12 +178,12 @@ class FamilyLowering {
     return {
       kind: "sequence",
       type: this.#typeOf(name, message),
-      parts: [...opening, ...this.#inHead(lowering, head, message)],
+      parts: [...opening, ...this.#inFrame(lowering, head, message)],
     };
   }
 
-  /** The parts of the head that stand behind the tag, those of the message, and those of the tail. */
-  #inHead(lowering: PartLowering, head: FieldDefinitionEntries, message: MessageDefinition): Part[] {
+  /** The parts of the header that come after the tag, those of the message, and those of the trailer. */
+  #inFrame(lowering: PartLowering, head: FieldDefinitionEntries, message: MessageDefinition): Part[] {
     const opening = lowering.fields(Object.fromEntries(head), 1);
     const fields = lowering.fields(message.fields ?? {}, message.since ?? 1);
     const tail = lowering.fields(this.#frame.tail ?? {}, 1);
@@ -197,10 +197,10 @@ class FamilyLowering {
     return [...inPlace("head", opening), { step, since: 1 }, ...inPlace("tail", tail)];
   }
 
-  /** Only frames without a head of their own can hold messages: with one, it is not clear which parts of it these have. */
-  #heldChoice(messages: MessageEntries): ChoiceStep {
+  /** Only frames without a header of their own can hold messages: with one, it is not clear which parts of it these have. */
+  #nestedChoice(messages: MessageEntries): ChoiceStep {
     return this.#choice("tag", this.#frame.tag ?? "u8", messages, (message) =>
-      new PartLowering(this.#surroundings).fields(message.fields ?? {}, message.since ?? 1),
+      new PartLowering(this.#context).fields(message.fields ?? {}, message.since ?? 1),
     );
   }
 
@@ -226,23 +226,23 @@ class FamilyLowering {
   }
 
   #tag(type: string): ReturnType<PartLowering["type"]> {
-    return new PartLowering(this.#surroundings).type(parseFieldType(type).type);
+    return new PartLowering(this.#context).type(parseFieldType(type).type);
   }
 
   #number(type: string): NumberStep {
-    const step = numberStep(type, this.#surroundings.orders);
-    if (step === undefined) throw new Error(`${type} is no integer type`);
+    const step = numberStep(type, this.#context.endianness);
+    if (step === undefined) throw new Error(`${type} is not an integer type`);
     return step;
   }
 
   #typeOf(name: string, message: MessageDefinition): SequenceType {
-    const families = Object.values(this.#surroundings.document.messages);
+    const families = Object.values(this.#context.document.messages);
     const isShared = families.filter((family) => Object.hasOwn(family, name)).length > 1;
     return withoutUndefined({
       name,
       typeName: isShared ? pascalCase(this.#name) + name : name,
       doc: message.doc.trim(),
-      ...lifetimeOf(message, 1, this.#surroundings.version).lifetime,
+      ...lifetimeOf(message, 1, this.#context.version).lifetime,
       examples: message.examples,
     });
   }

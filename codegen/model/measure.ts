@@ -15,7 +15,7 @@ import type {
   VersionModel,
 } from "./model.ts";
 
-/** A step that is no reference to a named type. */
+/** A step that is not a reference to a named type. */
 export type BaseStep = Exclude<Step, NamedStep>;
 
 /** The named type that a step refers to. */

@@ -1,10 +1,10 @@
 import type { SchemaValue } from "../schema/document.ts";
 
 /**
- * A schema as bytes: what stands on the wire, step by step, with names, docs, constraints and examples. `lowerSchema` makes it from
+ * A schema as bytes: what is on the wire, step by step, with names, docs, constraints and examples. `lowerSchema` makes it from
  * the schema, and everything that knows bytes is made from it.
  *
- * One rule holds it together. A number on the wire has two ends: the place where it stands, and the places that use it, as a
+ * One rule holds it together. A number on the wire has two ends: the place where it is, and the places that use it, as a
  * length, a count, a tag or a flag. Reading carries it from the first to the second, writing carries it back.
  *
  * A model is plain data. As JSON it has the shape of schema/model-schema.json.
@@ -14,7 +14,7 @@ export interface Model {
   readonly doc: string;
   /** The default of a local limit on the size of a message, as the schema writes it: `64MiB`. */
   readonly maxSize?: string | undefined;
-  /** The module with the schema's own functions, as a path from the schema's folder. */
+  /** The module with the schema's custom functions, as a path from the schema's folder. */
   readonly functions?: string | undefined;
   /** The versions that programs still speak, oldest first. */
   readonly versions: readonly VersionModel[];
@@ -44,7 +44,7 @@ export interface VersionModel {
   readonly packing: "bit" | "byte";
   /** The order of the bytes of numbers whose types do not say theirs. Each step says its own too. */
   readonly byteOrder: "big" | "little";
-  /** What a decoder does with bytes behind the last field of a message. */
+  /** What a decoder does with bytes after the last field of a message. */
   readonly trailing: "refuse" | "skip";
   readonly families: readonly Family[];
   /** The named types in the order of the schema, without those that the version lacks. */
@@ -106,7 +106,7 @@ export type Step =
   | PaddingStep
   | LackingStep
   | NamedStep
-  | HeldStep
+  | NestedStep
   | FunctionStep;
 
 /** What every step can carry. */
@@ -143,7 +143,7 @@ export interface NumberStep extends Checked {
   /** 1 to 64. Numbers that do not fill whole bytes follow one another without a gap. */
   readonly bits: number;
   /**
-   * `fixed` takes all bits. `base128` takes seven bits in a byte, the lowest first; the highest bit says that another byte follows.
+   * `fixed` takes all bits. `base128` is a varint: it takes seven bits in a byte, the lowest first; the highest bit says that another byte follows.
    * `zigzag` does the same with the sign in the lowest bit. Both are written in the shortest form.
    */
   readonly coding: "fixed" | "base128" | "zigzag";
@@ -206,7 +206,7 @@ export interface ListStep extends Checked {
   readonly kind: "list";
   readonly extent: Extent;
   readonly item: Step;
-  /** Each entry begins with this key, and `item` is the value behind it. The list is an object then. */
+  /** Each entry begins with this key, and `item` is the value after it. The list is an object then. */
   readonly key?: Step | undefined;
 }
 
@@ -237,9 +237,9 @@ export interface Part extends Lifetime {
   readonly name?: string | undefined;
   readonly step: Step;
   readonly doc?: string | undefined;
-  /** What writes the part if the value does not. Such a part is no property. */
+  /** What writes the part if the value does not. Such a part is not a property. */
   readonly role?: Role | undefined;
-  /** The schema has the part once for all frames: before the fields of the message, or behind them. */
+  /** The schema has the part once for all frames: before the fields of the message, or after them. */
   readonly place?: "head" | "tail" | undefined;
   /** What readers see in a version that lacks the part; no value without it. */
   readonly default?: SchemaValue | undefined;
@@ -261,7 +261,7 @@ export type Role =
   /** The length in bytes of all that follows in the sequence. */
   | { readonly kind: "length"; readonly scale: Scale }
   /**
-   * A function of other bytes of the sequence: of all that follow, or with `from` of those from the part of this name up to here.
+   * A checksum of other bytes of the sequence: of all that follow, or with `from` of those from the part of this name up to here.
    */
   | { readonly kind: "check"; readonly function: string; readonly from?: string | undefined };
 
@@ -274,11 +274,11 @@ export interface Scale {
 /** Where bytes or elements end. */
 export type Extent =
   | { readonly kind: "fixed"; readonly count: number }
-  /** The number stands right before them. `null` is the number that stands for null. */
+  /** A length prefix: the number comes right before them. `null` is the number that stands for null. */
   | { readonly kind: "prefix"; readonly number: NumberStep; readonly scale: Scale; readonly null?: number | undefined }
   /** An earlier part of this name has the number. */
   | { readonly kind: "part"; readonly part: string; readonly scale: Scale }
-  /** This byte follows them. No element begins with it, and no text has it. */
+  /** A terminator: this byte follows them. No element begins with it, and no text has it. */
   | { readonly kind: "stop"; readonly byte: number }
   /** The end of the frame, or of the scope around them, without the last `before` bytes. */
   | { readonly kind: "end"; readonly before: number };
@@ -291,7 +291,7 @@ export interface OptionalStep extends Checked {
 }
 
 export type Presence =
-  /** A flag of its own stands before the value, 0 or 1. */
+  /** A flag of its own comes before the value, 0 or 1. */
   | { readonly kind: "prefix"; readonly number: NumberStep }
   /**
    * An earlier part says it: by any number but 0, by one of `is`, or by one that is not among them.
@@ -324,7 +324,7 @@ export interface ChoiceStep extends Checked {
 }
 
 export type Tag =
-  /** The tag stands before the case: a number, or a text. `name` is that of the tag in errors. */
+  /** The tag comes before the case: a number, or a text. `name` is that of the tag in errors. */
   | {
       readonly kind: "prefix";
       readonly name?: string | undefined;
@@ -337,11 +337,11 @@ export type Tag =
 export interface Case {
   /** With more than one, the value has the tag as a property, under the name of the tag. */
   readonly is: readonly Plain[];
-  /** Behind a tag of its own this is a sequence with a `type`. */
+  /** After a tag of its own this is a sequence with a `type`. */
   readonly step: Step;
 }
 
-/** A stretch of bytes with an end of its own. What is in it must fill it. */
+/** Bytes with an end of its own. What is in it must fill it. */
 export interface ScopeStep extends Checked {
   readonly kind: "scope";
   readonly extent: Extent;
@@ -367,11 +367,11 @@ export interface NamedStep extends Checked {
 }
 
 /** A message of the same family that holds none itself: `Family.held`. */
-export interface HeldStep extends Checked {
+export interface NestedStep extends Checked {
   readonly kind: "held";
 }
 
-/** A function of the schema's own module reads and writes the value. */
+/** A function of the schema's custom module reads and writes the value. */
 export interface FunctionStep extends Checked {
   readonly kind: "function";
   readonly name: string;

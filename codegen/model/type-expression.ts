@@ -33,11 +33,11 @@ export interface CountedLength {
   readonly more: number;
 }
 
-/** A byte behind a value that ends it: `until 0xff`. The byte 00 has the name `zero`. */
-export type Stop = "zero" | `until 0x${string}`;
+/** The terminator of a value: `until 0xff`. The byte 00 has the name `zero`. */
+export type Terminator = "zero" | `until 0x${string}`;
 
 /** How the end of a value is found. A number is a fixed length or count. */
-export type Length = Extent | Stop | number | CountedLength;
+export type Length = Extent | Terminator | number | CountedLength;
 
 /** A parsed type expression. */
 export type TypeExpression =
@@ -178,12 +178,12 @@ export function parseFieldType(text: string, spans?: Map<TypeExpression, TextSpa
   return new TypeParser(text, spans).fieldType();
 }
 
-function stopOf(byte: number): Stop {
+function terminatorText(byte: number): Terminator {
   return byte === 0 ? "zero" : `until 0x${byte.toString(16).padStart(2, "0")}`;
 }
 
-/** The byte that ends a value; `undefined` for other lengths. */
-export function stopByteOf(length: Length): number | undefined {
+/** The terminator of a value; `undefined` for other lengths. */
+export function terminatorOf(length: Length): number | undefined {
   if (length === "zero") return 0;
   return typeof length === "string" && length.startsWith("until ") ? Number(length.slice("until ".length)) : undefined;
 }
@@ -307,7 +307,7 @@ class TypeParser {
     return { kind: simpleType.test(name) ? "simple" : "named", name };
   }
 
-  /** Parses the types whose first argument is no length. */
+  /** Parses the types whose first argument is not a length. */
   #special(name: "null" | "function" | "tag" | "check" | "align", start: number, depth: number): TypeExpression {
     this.#openBracket(name, start);
     const type = this.#specialArguments(name, depth);
@@ -353,7 +353,7 @@ class TypeParser {
   #open(name: Sized, start: number): Length {
     this.#openBracket(name, start);
     const argument = this.#name();
-    if (argument.name === "until" && /[0-9]/.test(this.#peek())) return this.#stop(name, argument.start);
+    if (argument.name === "until" && /[0-9]/.test(this.#peek())) return this.#terminator(name, argument.start);
     const { times, more } = this.#scale(name);
     const plain = extents.find((known) => known === argument.name);
     const isZero = argument.name === "zero";
@@ -371,22 +371,22 @@ class TypeParser {
     return isZero ? "zero" : { name: argument.name, times, more };
   }
 
-  /** Parses the byte behind `until`. In a text it is ASCII, because other bytes are parts of characters. */
-  #stop(name: Sized, start: number): Stop {
-    const byte = Number(this.#word(/^(?:0x[0-9a-fA-F]+|[0-9]+)/, "the byte that ends it", name));
+  /** Parses the byte after `until`. In a text it is ASCII, because other bytes are parts of characters. */
+  #terminator(name: Sized, start: number): Terminator {
+    const byte = Number(this.#word(/^(?:0x[0-9a-fA-F]+|[0-9]+)/, "its terminator", name));
     const span = { offset: start, length: this.#at - start };
     if (name !== "string" && name !== "bytes" && name !== "list")
       throw new TypeSyntaxError(`no byte can end a ${name}`, span, `write ${parameterizedTypes[name]}`);
     const most = name === "string" ? 0x7f : 0xff;
     if (byte > most) throw new TypeSyntaxError(`the byte that ends this ${name} is at most ${most}`, span);
-    return stopOf(byte);
+    return terminatorText(byte);
   }
 
-  /** Parses `*4+20` behind the name of a length. */
+  /** Parses `*4+20` after the name of a length. */
   #scale(name: Sized): { readonly times: number; readonly more: number } {
-    const times = this.#take("*") ? Number(this.#word(/^[1-9][0-9]{0,3}/, "a number behind *", name)) : 1;
+    const times = this.#take("*") ? Number(this.#word(/^[1-9][0-9]{0,3}/, "a number after *", name)) : 1;
     const sign = this.#take("+") ? 1 : this.#take("-") ? -1 : 0;
-    const more = sign === 0 ? 0 : sign * Number(this.#word(/^[0-9]{1,5}/, "a number behind + or -", name));
+    const more = sign === 0 ? 0 : sign * Number(this.#word(/^[0-9]{1,5}/, "a number after + or -", name));
     return { times, more };
   }
 

@@ -3,7 +3,7 @@ import type { Case, Extent, Part, Scale, Step, VersionModel } from "./model.ts";
 import { stepsIn } from "./step-search.ts";
 
 /**
- * A length or count in the head of a frame belongs to all messages of the family, but some have nothing that it could count. It is 0
+ * A length or count in the header of a frame belongs to all messages of the family, but some have nothing that it could count. It is 0
  * there, as the length of a key in memcached's messages without one.
  */
 export function withoutUnusedLengths(cases: readonly Case[], head: ReadonlySet<string>): Case[] {

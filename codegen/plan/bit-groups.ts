@@ -46,7 +46,7 @@ export function bitGroupAt(
 }
 
 /**
- * The index of the first flag of a bit-packed message behind which values do not begin at whole bytes; -1 without one. Flags before a
+ * The index of the first flag of a bit-packed message after which values do not begin at whole bytes; -1 without one. Flags before a
  * structure fill their bytes, as numbers that share a byte do.
  */
 export function firstPackedIndex(parts: readonly Part[], version: VersionModel): number {

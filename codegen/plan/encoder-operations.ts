@@ -101,7 +101,7 @@ export type WriteOperationOf<Name extends WriteOperation["op"]> = Extract<WriteO
 export type ValueOperation =
   | EncoderCheck
   | Readonly<
-      /** Fails if the content has the byte that ends it. */
+      /** Fails if the content has its terminator. */
       | { kind: "noTerminator"; byte: number }
       /** Sets or verifies a size field, as `(size + more) / times`. Another number fails with `otherNumber`. */
       | { kind: "setSize"; field: string; scale: Scale; isSetOnce: boolean }

@@ -23,9 +23,9 @@ export interface FieldOwner {
   /** `Query` or `LogRecordCommand`, with the suffix of the layout. */
   readonly functionName: string;
   readonly parts: readonly Part[];
-  /** Decoders can pass over bytes behind the fields of a message. */
+  /** Decoders can pass over bytes after the fields of a message. */
   readonly isMessage?: boolean;
-  /** Parts of the head of the frame, if they are written with the fields. */
+  /** Parts of the header of the frame, if they are written with the fields. */
   readonly head?: ReadonlySet<Part>;
   /** The tag among the parts of the header, and the values that the message can have there. */
   readonly tag?: { readonly part: Part; readonly values: readonly Plain[] };

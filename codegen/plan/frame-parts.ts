@@ -10,7 +10,7 @@ import type {
   VersionModel,
 } from "../model/model.ts";
 
-/** A message, with the parts that stand behind its tag. */
+/** A message, with the parts that come after its tag. */
 export type MessageStep = SequenceStep & { readonly type: SequenceType };
 
 /** The messages of a family in one version. */

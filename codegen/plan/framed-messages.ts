@@ -3,7 +3,7 @@ import type { ChoiceStep, Family, Part, Plain, VersionModel } from "../model/mod
 import type { FieldOwner } from "./fields.ts";
 import { bodyIn, choiceOf, messageIn } from "./frame-parts.ts";
 
-/** A message with the parts of the head before it. */
+/** A message with the parts of the header before it. */
 export function frameOwner(version: VersionModel, family: Family, name: string, functionName: string): FieldOwner {
   const body = bodyIn(version, family);
   const { parts } = messageIn(version, family, name);

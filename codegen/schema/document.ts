@@ -36,13 +36,13 @@ export interface FrameDefinition {
   readonly magic?: string;
   /** Integer type of the version on the wire. Without it the schema has exactly one version. */
   readonly version?: "u8" | "u16";
-  /** Type of message tags. With `string<u8>` they are texts. It is missing if the frame has a head of its own. */
+  /** Type of message tags. With `string<u8>` they are texts. It is missing if the frame has a header of its own. */
   readonly tag?: "u8" | "u16" | "u32" | "string<u8>";
   /** The fields before those of the message, in place of magic, version and tag. */
   readonly head?: FieldDefinitions;
-  /** The heads of families that have another one. */
+  /** The headers of families that have another one. */
   readonly heads?: Readonly<Record<string, FieldDefinitions>>;
-  /** The fields behind those of the message. */
+  /** The fields after those of the message. */
   readonly tail?: FieldDefinitions;
   /** Default: big. */
   readonly byteOrder?: "big" | "little";
@@ -169,7 +169,7 @@ export interface FieldDefinition extends Constraints, VarintForm, Lifetime {
   readonly type: string;
   /** The schema has only `cases`, so other numbers are refused. `type` repeats the first case. */
   readonly refusesOthers?: boolean;
-  /** A value that never changes. Encoders write it, decoders refuse others, and it is no part of the message. */
+  /** A value that never changes. Encoders write it, decoders refuse others, and it is not part of the message. */
   readonly value?: SchemaValue;
   /**
    * The field is there if an earlier one says so: `flag`, `status=0` or `kind!=1,2`. `rest`: it is there if any bytes are left.
@@ -180,7 +180,7 @@ export interface FieldDefinition extends Constraints, VarintForm, Lifetime {
   readonly cases?: Readonly<Record<string, string>>;
   /** The fields of this struct belong to the message or struct around it. */
   readonly inline?: boolean;
-  /** The byte behind a text or bytes of a fixed size. Default: 0. */
+  /** The byte after a text or bytes of a fixed size. Default: 0. */
   readonly fill?: number;
   /** Whether a `string[n]` that is filled with zeros ends at its first zero (default), or can contain zeros. */
   readonly terminator?: "zero" | "none";

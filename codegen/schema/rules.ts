@@ -136,7 +136,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   T005: {
     topic: "rest",
     summary:
-      "A value of length `rest` comes last in its message, struct or length, is not optional, and is no element.",
+      "A value of length `rest` comes last in its message, struct or length, is not optional, and is not an element.",
   },
   T006: {
     topic: "null",
@@ -153,11 +153,11 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   P003: {
     topic: "part of a frame",
-    summary: "`tag<T>`, `length<L>`, `check<T, name>` and `align<n>` are fields; the head has the tag, and only one.",
+    summary: "`tag<T>`, `length<L>`, `check<T, name>` and `align<n>` are fields; the header has the tag, and only one.",
   },
   P004: {
     topic: "frame",
-    summary: "A head takes the place of magic, version and tag, and a tail has a fixed size.",
+    summary: "A header takes the place of magic, version and tag, and a trailer has a fixed size.",
   },
   P005: {
     topic: "function",

@@ -149,6 +149,13 @@ export function readSchemaSource(text: string, sink: DiagnosticSink): SchemaSour
   return undefined;
 }
 
+/** The usual words for keys of `frame`, which mean the same as the shorter ones. */
+const frameAliases: ReadonlyMap<string, string> = new Map([
+  ["header", "head"],
+  ["headers", "heads"],
+  ["trailer", "tail"],
+]);
+
 /** Converts YAML nodes to plain data, and records their positions. */
 class Converter {
   readonly #text: string;
@@ -202,12 +209,13 @@ class Converter {
         this.#refuse(span ?? { start: 0, end: 1 }, "a key is a plain name", hint);
         continue;
       }
-      const name = typeof key.value === "string" ? key.value : (key.source ?? String(key.value));
+      const written = typeof key.value === "string" ? key.value : (key.source ?? String(key.value));
+      const name = (pointer === "/frame" ? frameAliases.get(written) : undefined) ?? written;
       const span = spanOf(key);
       const first = this.#places.get(child(pointer, name));
       if (first !== undefined) {
         const line = this.#sink.lineOf(first.key.start);
-        this.#sink.report("S003", span, `"${name}" is here for the second time`, `the first is on line ${line}`);
+        this.#sink.report("S003", span, `"${written}" is here for the second time`, `the first is on line ${line}`);
         continue;
       }
       entries.set(name, this.#value(value, child(pointer, name), span));

@@ -542,7 +542,7 @@ function writeRequestTrace(target: wire.Target, start: number, message: RequestT
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
- * Throws WireError where the message breaks the schema or the frame does not fit; what stands in `target` from
+ * Throws WireError where the message breaks the schema or the frame does not fit; what is in `target` from
  * `offset` on is undefined then.
  */
 export function encodeClientMessageInto(
@@ -577,7 +577,7 @@ export function byteLengthOfClientMessage(message: ClientMessage, version: Proto
 
 /**
  * The message of a frame, and the version in which it was written.
- * Throws WireError, and nothing else, for bytes that are no message. Payloads are views of the frame, without
+ * Throws WireError, and nothing else, for bytes that are not a message. Payloads are views of the frame, without
  * copying: they live as long as it does and change with it.
  */
 export function decodeClientMessage(frame: Uint8Array): DecodedClientMessage {
@@ -1859,7 +1859,7 @@ function writeInnerServerMessageV2(target: wire.Target, start: number, message: 
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
- * Throws WireError where the message breaks the schema or the frame does not fit; what stands in `target` from
+ * Throws WireError where the message breaks the schema or the frame does not fit; what is in `target` from
  * `offset` on is undefined then.
  */
 export function encodeServerMessageInto(
@@ -1894,7 +1894,7 @@ export function byteLengthOfServerMessage(message: ServerMessage, version: Proto
 
 /**
  * The message of a frame, and the version in which it was written.
- * Throws WireError, and nothing else, for bytes that are no message. Payloads are views of the frame, without
+ * Throws WireError, and nothing else, for bytes that are not a message. Payloads are views of the frame, without
  * copying: they live as long as it does and change with it.
  */
 export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {

@@ -160,7 +160,7 @@ describe("constructs that meet", () => {
     const types =
       "types: { Kind: { enum: u8, doc: A size., values: { Short: { tag: 1, doc: One. }, Long: { tag: 2, doc: Two. } } } }";
     const fields = "kind: Kind, n: { type: u8, by: kind, cases: { Long: u16 }, example: 7, doc: A number. }";
-    const frame = "tag: u8, tail: { end: { type: u8, value: 255, doc: The end. } }";
+    const frame = "tag: u8, trailer: { end: { type: u8, value: 255, doc: The end. } }";
     const codec = await codecOf(schema(types, frame, [`Only: { tag: 1, doc: One., fields: { ${fields} } }`]));
     const message = { type: "Only", kind: "Long", n: 7 };
     expect(codec.encode(message)).toBe("01020007ff");

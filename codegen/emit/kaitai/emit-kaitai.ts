@@ -55,7 +55,7 @@ function attributesOf(file: KsyFile, { parts, known, owner, isMessage }: Content
   return (isMessage ? sequence.fillByte() : sequence).seq;
 }
 
-/** What stands before the message, and the message. */
+/** What comes before the message, and the message. */
 function frameAttributes(file: KsyFile): readonly KsyAttribute[] {
   const { frame } = file.family;
   const frames = new Sequence(file, KnownNumbers.ofFrame(), { key: "frame", name: "frame" });

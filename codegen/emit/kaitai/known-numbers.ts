@@ -26,7 +26,7 @@ export class KnownNumbers {
     return new KnownNumbers(undefined, "0");
   }
 
-  /** For types that know nothing of what is around them. */
+  /** For named types, which cannot refer to the fields around them. */
   static apart(): KnownNumbers {
     return new KnownNumbers(undefined, undefined);
   }
@@ -35,7 +35,7 @@ export class KnownNumbers {
   inner(hasSize = false): KnownNumbers {
     const outer = this.#start?.replaceAll(/(?<![.\w])_(?=io|parent)/g, "_parent._");
     if (outer === undefined || !hasSize) return new KnownNumbers(this, outer);
-    // By the time that the type is read, the type around it stands behind its bytes.
+    // By the time that the type is read, the type around it comes after its bytes.
     return new KnownNumbers(this, `${outer} + _parent._io.pos - _io.size`);
   }
 

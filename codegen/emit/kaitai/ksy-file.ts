@@ -46,7 +46,7 @@ export class KsyFile {
     return this.#attributesOf(this, content);
   }
 
-  /** Types in the order in which they were first needed, so a message stands before its parts. */
+  /** Types in the order in which they were first needed, so a message comes before its parts. */
   get types(): Readonly<Record<string, KsyType>> {
     return this.#inOrder(this.#types);
   }

@@ -63,7 +63,7 @@ export const nothing: KsyValid = { min: 1, max: 0 };
 /** Refuses the frame if there is a byte after a message that should fill its container. */
 export const surplus: KsyAttribute = {
   id: "surplus",
-  doc: "The first byte behind the last field; a frame that has one is refused.",
+  doc: "The first byte after the last field; a frame that has one is refused.",
   if: "not _io.eof",
   type: "u1",
   valid: nothing,

@@ -6,10 +6,10 @@ import type { KsyFile } from "./ksy-file.ts";
 import { snakeCase, UniqueNames, valueId } from "./names.ts";
 import { enumTagMax, numberType, oneOf } from "./number-types.ts";
 
-/** Where a message stands in its frame. */
+/** Where a message is in its frame. */
 export interface MessagePlace {
   readonly known: KnownNumbers;
-  /** Parts that share a byte with the tag, and stand before it. */
+  /** Parts that share a byte with the tag, and come before it. */
   readonly beforeTag: readonly Part[];
   /** Whether the message must end where a length says. */
   readonly isSized: boolean;

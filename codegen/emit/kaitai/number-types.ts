@@ -32,7 +32,7 @@ export function numberAttribute(file: KsyFile, step: NumberStep, place: NumberPl
 
 /** `u2` for `u16`, `b4` for `u4`. A number that Kaitai does not have gets a type of its own. */
 export function numberType(file: KsyFile, step: NumberStep): string {
-  if (step.coding !== "fixed") return sevenBitType(file, step);
+  if (step.coding !== "fixed") return varintType(file, step);
   if (step.longer !== undefined) return longerType(file, step);
   if (isInPieces(step)) return piecesType(file, step);
   const { bits, order } = step;
@@ -43,7 +43,7 @@ export function numberType(file: KsyFile, step: NumberStep): string {
   return `${isSigned ? "s" : "u"}${bits / 8}${suffix}`;
 }
 
-function sevenBitType(file: KsyFile, step: NumberStep): string {
+function varintType(file: KsyFile, step: NumberStep): string {
   const { bits, coding, bytesMax, isShortest } = step;
   const count = Math.ceil(bits / 7);
   const overlong = [

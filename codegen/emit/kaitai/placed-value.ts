@@ -47,8 +47,8 @@ function compositeOf(step: Step, version: VersionModel): NamedType | undefined {
 }
 
 /**
- * Why readers cannot know where a value ends; `undefined` if they do. Kaitai Struct cannot go on behind it, except in a scope around it.
- * `isApart`: the value is in a named type, which can stand anywhere.
+ * Why readers cannot know where a value ends; `undefined` if they do. Kaitai Struct cannot go on after it, except in a scope around it.
+ * `isApart`: the value is in a named type, which can be anywhere.
  */
 export function whyEndless(step: Step, version: VersionModel, isApart = false): string | undefined {
   const inner = (one: Step) => whyEndless(one, version, isApart);
@@ -83,7 +83,7 @@ function firstOf(steps: readonly Step[], why: (step: Step) => string | undefined
   return steps.map(why).find((reason) => reason !== undefined);
 }
 
-/** Whether a step uses numbers that stand before it. Named types do not know the parts around them. */
+/** Whether a step uses numbers that come before it. Named types do not know the parts around them. */
 export function usesEarlier(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   if ("kind" in value && value.kind === "part") return true;

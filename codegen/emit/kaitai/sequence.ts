@@ -44,7 +44,7 @@ export class Sequence {
       }
       this.#named(part);
       if (part.role?.kind === "length") {
-        this.#behindLength(part.name, part.role.scale, parts.slice(index + 1));
+        this.#afterLength(part.name, part.role.scale, parts.slice(index + 1));
         return this;
       }
     }
@@ -57,7 +57,7 @@ export class Sequence {
     return this;
   }
 
-  /** Refuses bytes behind the last part. */
+  /** Refuses bytes after the last part. */
   end(): this {
     if (!this.#isClosed && this.#file.version.trailing === "refuse") this.seq.push(surplus);
     return this;
@@ -131,7 +131,7 @@ export class Sequence {
   }
 
   /** What a length counts is a type of its own: so no reader goes beyond its end. */
-  #behindLength(name: string, scale: Scale, rest: readonly Part[]): void {
+  #afterLength(name: string, scale: Scale, rest: readonly Part[]): void {
     const present = rest.filter((part) => part.step.kind !== "lacking");
     if (present.length === 0) {
       const last = this.seq.pop();

@@ -109,7 +109,7 @@ export class ValueAttributes {
     const { extent } = step;
     const named = { id: fieldId(name), ...docPart(doc) };
     if (extent.kind === "stop") {
-      const type = this.#stopType(value, step, extent.byte);
+      const type = this.#terminatedType(value, step, extent.byte);
       return [{ ...named, type, repeat: "until", "repeat-until": "_.is_end" }];
     }
     const entry = step.key === undefined ? this.#element(step.item) : { type: this.#entryType(value, step, step.key) };
@@ -132,7 +132,7 @@ export class ValueAttributes {
   }
 
   /** An entry of a list that a byte ends. The last one has only that byte. */
-  #stopType(value: PlacedValue, { item, key }: ListStep, byte: number): string {
+  #terminatedType(value: PlacedValue, { item, key }: ListStep, byte: number): string {
     const { key: typeKey, name } = this.#partName(value.notation, value.type, item);
     return this.#file.type(`${typeKey} until`, `${name}_until`, () => {
       return {
@@ -191,7 +191,7 @@ export class ValueAttributes {
   }
 
   #structType({ composite, notation, step }: PlacedValue): string {
-    if (step.kind !== "sequence") throw new Error(`a ${step.kind} is no struct`);
+    if (step.kind !== "sequence") throw new Error(`a ${step.kind} is not a struct`);
     const name = composite?.name ?? notation;
     const owner = { key: namedKey({ kind: "struct", name }), name: `s_${snakeCase(name)}` };
     return this.#file.type(

@@ -18,7 +18,7 @@ import { WorkedExamples } from "./worked-examples.ts";
 
 /**
  * Emits the manual of a schema for people, in Markdown and as an HTML page that loads nothing. It reads the file of the output `model`,
- * and nothing else of the schema. Examples also need the schema's own functions.
+ * and nothing else of the schema. Examples also need the schema's custom functions.
  */
 export function emitManual(
   modelFile: string,

@@ -13,7 +13,7 @@ import {
   section,
 } from "./block.ts";
 import { fieldRow } from "./field-table.ts";
-import { type FrameHead, headOf } from "./frame-head.ts";
+import { type FrameHead, headerOf } from "./frame-header.ts";
 import { groupBy } from "./group-by.ts";
 import { isVersioned, type ManualSource } from "./manual-source.ts";
 import { numberName } from "./notation.ts";
@@ -25,12 +25,12 @@ export function frameSection(source: ManualSource): Section {
   const { families, trailing } = source.model.all;
   const after =
     trailing === "skip" ? "a decoder ignores what is there" : "nothing: a decoder refuses a frame that goes on";
-  const heads = headGroups(source);
+  const heads = headerGroups(source);
   const blocks =
     heads.length > 0
       ? heads.flatMap((group) => headBlocks(group, group.length < families.length, after, source))
       : classicBlocks(families[0], after, source);
-  const isCounted = heads.some(([family]) => family !== undefined && headOf(family).shared.some(isLength));
+  const isCounted = heads.some(([family]) => family !== undefined && headerOf(family).shared.some(isLength));
   const extent = isCounted
     ? "A message says its own length, so that the next one can follow it at once."
     : "A message is one frame of the transport, from its first byte to its last.";
@@ -38,10 +38,10 @@ export function frameSection(source: ManualSource): Section {
 }
 
 /** Families with the same head, if the schema has heads. Each group has one table, with the ids of its first family. */
-export function headGroups({ model }: ManualSource): readonly (readonly Family[])[] {
-  const headed = model.all.families.filter((family) => !isClassic(headOf(family)));
+export function headerGroups({ model }: ManualSource): readonly (readonly Family[])[] {
+  const headed = model.all.families.filter((family) => !isClassic(headerOf(family)));
   const keyOf = (family: Family) => {
-    const { opening, choice, following, tail } = headOf(family);
+    const { opening, choice, following, tail } = headerOf(family);
     const parts = [...opening, ...following, ...tail].map((part) => [part?.name, part?.doc, part?.step.notation]);
     return JSON.stringify([parts, choice?.by.kind === "prefix" ? [choice.by.name, choice.by.tag.notation] : []]);
   };
@@ -60,7 +60,7 @@ function isLength({ role }: Part): boolean {
 function headBlocks(families: readonly Family[], isNamed: boolean, after: string, source: ManualSource): Block[] {
   const [family] = families;
   if (family === undefined) throw new Error("a group has at least one family");
-  const { opening, choice, following, tail, shared } = headOf(family);
+  const { opening, choice, following, tail, shared } = headerOf(family);
   const anchor = anchorOfHead(family.name);
   const rowOf = (part: Part): Row => fieldRow(anchor, part, { since: 1, fields: shared }, source);
   const by = choice?.by;
@@ -111,7 +111,7 @@ function classicBlocks(family: Family | undefined, after: string, source: Manual
     );
     return [row([["version"]], [[byteCount(step.bits / 8)]], [[code(numberName(step)), ": ", ...numbers]])];
   });
-  const by = family === undefined ? undefined : headOf(family).choice?.by;
+  const by = family === undefined ? undefined : headerOf(family).choice?.by;
   if (by?.kind === "prefix") {
     const { tag } = by;
     const size = tag.kind === "number" ? byteCount(tag.bits / 8) : "1 byte, then as many as it says";

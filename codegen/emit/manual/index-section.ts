@@ -2,8 +2,8 @@ import { fieldsOf } from "../../model/measure.ts";
 import type { Family, NamedType, Part } from "../../model/model.ts";
 import { anchorOfFamily, anchorOfFlow, anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
 import { type IndexPlace, type Section, section } from "./block.ts";
-import { headOf } from "./frame-head.ts";
-import { headGroups } from "./frame-section.ts";
+import { headerOf } from "./frame-header.ts";
+import { headerGroups } from "./frame-section.ts";
 import { describedIn, type ManualSource, messagesOf, messageTitle } from "./manual-source.ts";
 
 /** Lists every name of the schema, and where it is explained. */
@@ -19,14 +19,14 @@ export function indexSection(source: ManualSource): Section {
       index.addFields(message.fields, anchor, messageTitle(family, message, source));
     }
   }
-  for (const [family] of headGroups(source)) if (family !== undefined) indexHead(family, index);
+  for (const [family] of headerGroups(source)) if (family !== undefined) indexHead(family, index);
   for (const type of all.types) indexType(type, index);
   for (const name of Object.keys(flows)) index.add(name, anchorOfFlow(name), "flow");
   return section("index", "Index", [{ kind: "index", entries: index.entries() }]);
 }
 
 function indexHead(family: Family, index: NameIndex): void {
-  const { shared, choice } = headOf(family);
+  const { shared, choice } = headerOf(family);
   const anchor = anchorOfHead(family.name);
   const tag = choice?.by.kind === "prefix" ? [{ name: choice.by.name ?? "tag" }] : [];
   index.addFields([...shared, ...tag], anchor, "every frame");

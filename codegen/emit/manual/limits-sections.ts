@@ -2,8 +2,8 @@ import { fieldsOf } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Role, Step } from "../../model/model.ts";
 import { anchorOfHead, anchorOfMessage, anchorOfType, anchorWithin } from "./anchors.ts";
 import { code, codeLink, type Inline, type Lines, paragraph, type Row, row, type Section, section } from "./block.ts";
-import { headOf } from "./frame-head.ts";
-import { headGroups } from "./frame-section.ts";
+import { headerOf } from "./frame-header.ts";
+import { headerGroups } from "./frame-section.ts";
 import { describedIn, isVersioned, type ManualSource, messagesOf, messageTitle } from "./manual-source.ts";
 import { allFields } from "./notation-section.ts";
 import { limitLines, withoutOptional } from "./type-facts.ts";
@@ -18,7 +18,7 @@ export function limitsSection(source: ManualSource): Section {
   const size =
     maxSize === undefined
       ? "The schema sets no limit for the size of a frame."
-      : `A frame has up to ${maxSize} unless a program sets another limit. That is no part of the format, and no codec enforces it.`;
+      : `A frame has up to ${maxSize} unless a program sets another limit. That is not part of the format, and no codec enforces it.`;
   const columns = ["Of", "Limit", "A decoder says"];
   const none = paragraph("No value has a limit beyond its type.");
   return section("limits", "Limits", [
@@ -34,8 +34,8 @@ interface Limited {
 
 function limitedThings(source: ManualSource): Limited[] {
   const { families, types } = source.model.all;
-  const heads = headGroups(source).flatMap(([family]) =>
-    family === undefined ? [] : limitedFields("frame", anchorOfHead(family.name), headOf(family).shared),
+  const heads = headerGroups(source).flatMap(([family]) =>
+    family === undefined ? [] : limitedFields("frame", anchorOfHead(family.name), headerOf(family).shared),
   );
   const messages = families.flatMap((family) =>
     messagesOf(family).flatMap((message) =>
@@ -74,10 +74,10 @@ function codeLines({ range, length, count, not, pattern, encodeOnly }: Checks): 
 /** Lists the error codes of this schema's decoder and encoder. */
 export function errorsSection(source: ManualSource): Section {
   const columns = ["Code", "When decoding", "Place"];
-  const isHeaded = headGroups(source).length > 0;
+  const hasHeader = headerGroups(source).length > 0;
   return section("errors", "Errors", [
     paragraph(
-      `A decoder looks at ${isHeaded ? "the parts of a frame" : "the magic, the version, the tag, and then at the fields"} in their order. Bytes that are no message give one error: its code, the path of the value, and the byte at which that begins.`,
+      `A decoder looks at ${hasHeader ? "the parts of a frame" : "the magic, the version, the tag, and then at the fields"} in their order. Bytes that are not a message give one error: its code, the path of the value, and the byte at which that begins.`,
     ),
     { kind: "table", caption: "Errors of decoding", columns, rows: decodingRows(source), layout: "definitions" },
     {
@@ -109,7 +109,7 @@ function decodingRows(source: ManualSource): Row[] {
     error(
       "UNKNOWN_DISCRIMINATOR",
       "the version has no such tag: of a message, an enum that is closed, or a union",
-      `${headGroups(source).length > 0 ? "the tag" : "frame.tag"}, or the field`,
+      `${headerGroups(source).length > 0 ? "the tag" : "frame.tag"}, or the field`,
     ),
     error(
       "TRUNCATED",
@@ -118,10 +118,10 @@ function decodingRows(source: ManualSource): Row[] {
     ),
     error(
       "OUT_OF_RANGE",
-      "a number, length or count outside its limits; a negative length; a flag other than 0 or 1; a number that is no safe integer",
-      "the value, where its length or count stands",
+      "a number, length or count outside its limits; a negative length; a flag other than 0 or 1; a number that is not a safe integer",
+      "the value, at its length or count",
     ),
-    ...(hasText ? [error("INVALID_UTF8", "a text is not UTF-8", "the text, where its length stands")] : []),
+    ...(hasText ? [error("INVALID_UTF8", "a text is not UTF-8", "the text, at its length")] : []),
     ...(invalid === undefined ? [] : [invalid]),
     ...(all.trailing === "refuse"
       ? [
@@ -145,7 +145,7 @@ function invalidValues(source: ManualSource): Row | undefined {
     ...(roles.has("check") ? ["a checksum does not fit its bytes"] : []),
   ];
   if (reasons.length === 0) return undefined;
-  const place = reasons.length === 1 && hasPattern ? "the text, where its length stands" : "the value";
+  const place = reasons.length === 1 && hasPattern ? "the text, at its length" : "the value";
   return row([[code("ERR_WIRE_INVALID_VALUE")]], [[reasons.join("; ")]], [[place]]);
 }
 

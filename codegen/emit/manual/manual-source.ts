@@ -14,10 +14,10 @@ import type {
 } from "../../model/model.ts";
 import { anchorOfMessage } from "./anchors.ts";
 import { type BadgeInline, badge, codeLink, type LinkInline } from "./block.ts";
-import { headOf } from "./frame-head.ts";
+import { headerOf } from "./frame-header.ts";
 import { groupBy } from "./group-by.ts";
 
-/** The input of a manual: the model as its file has it, and the schema's own functions, which make examples. */
+/** The input of a manual: the model as its file has it, and the schema's custom functions, which make examples. */
 export interface ManualSource {
   readonly model: Model;
   readonly functions: OwnFunctions;
@@ -40,7 +40,7 @@ export interface FamilyMessage {
 export function messagesOf(family: Family): readonly Described[] {
   let messages = messagesByFamily.get(family);
   if (messages === undefined) {
-    const shared = new Set(headOf(family).shared.map(({ name }) => name));
+    const shared = new Set(headerOf(family).shared.map(({ name }) => name));
     const isOwn = ({ name, place, role }: Part) =>
       role?.kind !== "magic" && role?.kind !== "version" && (place === undefined || !shared.has(name));
     messages = describedIn(family.frame).map((message) => ({ ...message, fields: message.fields.filter(isOwn) }));

@@ -14,7 +14,7 @@ import {
   section,
 } from "./block.ts";
 import { fieldTable } from "./field-table.ts";
-import { headOf } from "./frame-head.ts";
+import { headerOf } from "./frame-header.ts";
 import {
   type Described,
   hasVersions,
@@ -50,7 +50,7 @@ function familySection(family: Family, source: ManualSource, examples: WorkedExa
 
 /** The tags of a family, if it has any. */
 function tagBlocks(family: Family, source: ManualSource): Block[] {
-  const { choice } = headOf(family);
+  const { choice } = headerOf(family);
   const { reserved = [] } = family;
   if (choice?.by.kind !== "prefix") return [];
   const { tag } = choice.by;
@@ -90,7 +90,7 @@ function messageSection(family: Family, message: Described, source: ManualSource
   const holds =
     "It holds messages of its family: each its tag and its fields, without magic and version. A message that holds others cannot be one of them.";
   const isHolding = fields.some(({ step }) => holdsMessages(step, source.model.all));
-  const owner = { ...message, around: [...headOf(family).shared, ...fields] };
+  const owner = { ...message, around: [...headerOf(family).shared, ...fields] };
   return namedSection(anchor, message.name, badges, [
     ...proseBlocks(doc),
     ...(isHolding ? [paragraph(holds)] : []),

@@ -1,7 +1,7 @@
 import { fieldsOf } from "../../model/measure.ts";
 import type { Extent, NumberStep, Part, Step } from "../../model/model.ts";
 import { type Block, code, paragraph, type Row, row, type Section, section } from "./block.ts";
-import { headOf } from "./frame-head.ts";
+import { headerOf } from "./frame-header.ts";
 import { describedIn, type ManualSource, messagesOf } from "./manual-source.ts";
 import { numberName, numberText } from "./notation.ts";
 import { hasBits } from "./overview-sections.ts";
@@ -41,7 +41,7 @@ function rulerNotes(source: ManualSource): Block[] {
 export function allFields({ model }: ManualSource): readonly Part[] {
   const { families, types } = model.all;
   const ofMessages = families.flatMap((family) => [
-    ...headOf(family).shared.filter(({ role }) => role?.kind !== "magic" && role?.kind !== "version"),
+    ...headerOf(family).shared.filter(({ role }) => role?.kind !== "magic" && role?.kind !== "version"),
     ...messagesOf(family).flatMap(({ fields }) => fields),
   ]);
   const ofTypes = types.flatMap(({ step }) => {

@@ -11,7 +11,7 @@ import {
   type Section,
   section,
 } from "./block.ts";
-import { headOf } from "./frame-head.ts";
+import { headerOf } from "./frame-header.ts";
 import { type ManualSource, messagesOf } from "./manual-source.ts";
 import { proseLines } from "./prose.ts";
 import { changesSection } from "./version-changes.ts";
@@ -26,7 +26,7 @@ export function overviewBlocks({ model }: ManualSource): Block[] {
     );
     return row([[link(anchorOfFamily(name), name)]], [joined(links, ", ")]);
   });
-  const tags = families.some((family) => headOf(family).choice !== undefined)
+  const tags = families.some((family) => headerOf(family).choice !== undefined)
     ? ["Messages of one family are told apart by their tags; two families can use the same ones."]
     : [];
   const size =

@@ -6,7 +6,7 @@ import type { ManualSource } from "./manual-source.ts";
 import { constantText } from "./notation.ts";
 import { byteCount } from "./sizes.ts";
 
-/** What writes a part that is no value, when a value is there, and what else its type does not say. */
+/** What writes a part that is not a value, when a value is there, and what else its type does not say. */
 export function roleLines(part: Part, siblings: readonly Part[], source: ManualSource): Lines {
   const { step } = part;
   const inner = baseOf(step.kind === "optional" ? step.step : step, source.model.all);

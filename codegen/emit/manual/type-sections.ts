@@ -15,8 +15,8 @@ import {
   section,
 } from "./block.ts";
 import { fieldTable, unitNames } from "./field-table.ts";
-import { headOf } from "./frame-head.ts";
-import { headGroups } from "./frame-section.ts";
+import { headerOf } from "./frame-header.ts";
+import { headerGroups } from "./frame-section.ts";
 import { groupBy } from "./group-by.ts";
 import {
   type Described,
@@ -128,7 +128,7 @@ function unionBlocks(type: NamedType, step: ChoiceStep, anchor: string, source: 
   const tag = step.by.kind === "prefix" && step.by.tag.kind === "number" ? step.by.tag : undefined;
   const size = step.size?.kind === "prefix" ? [", its length as ", code(numberName(step.size.number))] : [];
   const unknown = step.keepsUnknown
-    ? "A decoder keeps a tag that is not listed, and the bytes behind it."
+    ? "A decoder keeps a tag that is not listed, and the bytes after it."
     : "A decoder refuses a tag that is not listed for its version.";
   return [
     paragraph(
@@ -201,8 +201,8 @@ function allUses(source: ManualSource): Use[] {
   const usesBy = (step: Step, user: LinkInline) => [...namedIn(step)].map((used) => ({ used, user }));
   const usesByFields = (fields: readonly Part[], owner: string, anchor: string) =>
     fields.flatMap(({ name = "", step }) => usesBy(step, codeLink(anchorWithin(anchor, name), `${owner}.${name}`)));
-  const heads = headGroups(source).flatMap(([family]) =>
-    family === undefined ? [] : usesByFields(headOf(family).shared, "frame", anchorOfHead(family.name)),
+  const heads = headerGroups(source).flatMap(([family]) =>
+    family === undefined ? [] : usesByFields(headerOf(family).shared, "frame", anchorOfHead(family.name)),
   );
   const messages = families.flatMap((family) =>
     messagesOf(family).flatMap((message) =>

@@ -79,6 +79,6 @@ function enumWriter(file: CodecFile, name: string, version: VersionModel): Codec
 
 function enumStep(name: string, version: VersionModel): NumberStep {
   const { step } = typeNamed(name, version);
-  if (step.kind !== "number") throw new Error(`${name} is no enum`);
+  if (step.kind !== "number") throw new Error(`${name} is not an enum`);
   return step;
 }

@@ -44,7 +44,7 @@ export function emitMessages(model: Model, options: GenerateOptions): string {
   return printSourceFile([...imports(model, options), ...statements], options);
 }
 
-/** What the values of the schema's own functions need. */
+/** What the values of the schema's custom functions need. */
 function imports(model: Model, options: GenerateOptions): readonly string[] {
   if (!usesFunctions(model)) return [];
   return [

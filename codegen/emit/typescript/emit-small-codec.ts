@@ -151,7 +151,7 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
     return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
   }
 
-  /** A constant stands behind those that its form uses. */
+  /** A constant comes after those that its form uses. */
   #constant(name: string, form: string): string {
     this.#constants.set(name, form);
     return name;
@@ -189,7 +189,7 @@ function objectText(properties: readonly string[]): string {
 
 type SizedStep = Extract<Step, { readonly extent: Extent }>;
 
-/** The number before a value that says its size, with the bounds of the size. */
+/** A length prefix, with the bounds of the size. */
 function sizeForm({ extent, checks }: SizedStep, bound: "length" | "count"): string {
   if (extent.kind === "fixed") return `wire.always(${extent.count})`;
   if (extent.kind !== "prefix") throw cannotSay("a size that is neither fixed nor a prefix");

@@ -3,26 +3,26 @@ import { type CodecFile, throwIf } from "./codec-file.ts";
 import { catchBeginning } from "./emit-try.ts";
 import { numberRead, numberSize, setFunction, wireFunction } from "./number-functions.ts";
 
-/** The expression that reads such a number. It checks that the bytes are there. */
+/** The expression that reads a varint. It checks that the bytes are there. */
 export function readVarint(file: CodecFile, number: NumberStep, at: string, end: string, path: string): string {
   const name = number.longer === undefined ? `wire.read${codingName(number)}` : longerReader(file, number);
   return `${name}(bytes, ${at}, ${end}, ${path})`;
 }
 
-/** The expression for the end of a number that was read. */
+/** The expression for the end of a varint that was read. */
 export function afterVarint(file: CodecFile, number: NumberStep, at: string): string {
   return number.longer === undefined ? `wire.afterV(bytes, ${at})` : `${longerEnd(file, number)}(bytes, ${at})`;
 }
 
-/** The expression that writes such a number and returns its end. */
+/** The expression that writes a varint and returns its end. */
 export function writeVarint(file: CodecFile, number: NumberStep, at: string, value: string, path: string): string {
   const name = number.longer === undefined ? `wire.write${codingName(number)}` : longerWriter(file, number);
   return `${name}(target, ${at}, ${value}, ${path})`;
 }
 
 /**
- * The expression that writes the length of the bytes that stand from one byte, or the shortest form of the number, behind `at` up to
- * `end`. It moves them if the number needs more room, and returns where they end.
+ * The expression that writes a varint at `at` as the length prefix of the bytes up to `end`. They begin after its shortest form, and
+ * move if it needs more room. The expression gives their new end.
  */
 export function setVarintLength(file: CodecFile, number: NumberStep, at: string, end: string, scale: Scale): string {
   const name = number.longer === undefined ? `wire.setLength${codingName(number)}` : longerLength(file, number);
@@ -56,7 +56,7 @@ function announced(number: NumberStep): readonly { readonly first: number; reado
 function longerReader(file: CodecFile, number: NumberStep): string {
   const size = numberSize(number);
   return file.function(`read${longerName(file, number)}`, () => ({
-    doc: ["Reads a number. The greatest ones do not mean themselves, but say how long the number behind them is."],
+    doc: ["Reads a number. The greatest ones do not mean themselves, but say how long the number after them is."],
     parameters: ["bytes: Uint8Array", "start: number", "end: number", "path: string"],
     returns: "number",
     body: (writer) => {

@@ -19,8 +19,8 @@ import { after, operand, type Position, positionText } from "../arithmetic-text.
 import { type Context, type NameScope, throwIf } from "./codec-file.ts";
 import type { EarlierPart } from "./earlier-parts.ts";
 import { type CheckedValue, emitChecks, unscaledText } from "./emit-checks.ts";
+import { customWriter } from "./emit-custom-codecs.ts";
 import { tagOfEnumName } from "./emit-enums.ts";
-import { ownWriter } from "./emit-own.ts";
 import { scalarWrite } from "./emit-scalars.ts";
 import { setVarintLength, writeVarint } from "./emit-varints.ts";
 import { setFunction } from "./number-functions.ts";
@@ -204,7 +204,7 @@ export class ValueWriter {
     this.#bounded(value, base.extent, at, start, end, local);
   }
 
-  /** A text and the byte that ends it. */
+  /** A text and its terminator. */
   #terminatedString(value: WireValue, stop: number, local: string): void {
     const at = positionText(this.#position);
     const end = this.#scope.declare(`${value.name}End`);
@@ -291,7 +291,7 @@ export class ValueWriter {
   }
 
   #custom(value: WireValue, { name }: FunctionStep, local: string): void {
-    const write = ownWriter(this.#context.file, name);
+    const write = customWriter(this.#context.file, name);
     this.advance(`${value.name}End`, `${write}(target, ${positionText(this.#position)}, ${local}, ${value.path})`);
   }
 

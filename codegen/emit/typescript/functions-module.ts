@@ -1,7 +1,7 @@
 import type { Model } from "../../model/model.ts";
 import type { GenerateOptions } from "../generated-file.ts";
 
-/** The module with the schema's own functions, as generated code imports it. */
+/** The module with the schema's custom functions, as generated code imports it. */
 export function functionsModule(
   { functions }: Model,
   { schemaFolder = ".", importExtension }: GenerateOptions,

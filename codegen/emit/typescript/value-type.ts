@@ -4,17 +4,17 @@ import type { Context } from "./codec-file.ts";
 
 /** The TypeScript type of a value in the codec, which imports what the type needs. */
 export function typeText(step: Step, { file, family }: Context): string {
-  const ownType = (name: string) => `wire.OwnValue<typeof ${file.ownFunction(name)}>`;
+  const ownType = (name: string) => `wire.OwnValue<typeof ${file.customFunction(name)}>`;
   return valueType(step, { family, use: (name) => file.type(name), ownType });
 }
 
 /** What the text of a type depends on. */
 export interface TypeContext {
-  /** The family whose messages a held message can be. */
+  /** The family whose messages a nested message can be. */
   readonly family: Family | undefined;
   /** Is called with every generated type that the text needs, and returns its name. */
   readonly use: (name: string) => string;
-  /** The type of the values of one of the schema's own functions. */
+  /** The type of the values of one of the schema's custom functions. */
   readonly ownType?: (name: string) => string;
 }
 

@@ -61,7 +61,7 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
   }
   switch (part.kind) {
     case "padding":
-      return [damage("padding", "padding", withPadding(frame, part), "A bit behind the last field is set.")];
+      return [damage("padding", "padding", withPadding(frame, part), "A bit after the last field is set.")];
     case "case": {
       const number = content?.kind === "choice" && content.by.kind === "prefix" ? content.by.tag : undefined;
       if (content?.kind !== "choice" || number?.kind !== "number") return [];

@@ -58,7 +58,7 @@ class GoldenValues {
       case "list":
         return base.key === undefined ? this.#lists(base, site) : this.#maps(base.key, site);
       case "held":
-        return this.#source.examples.heldMessages(site.message.family).map((message) => {
+        return this.#source.examples.nestedMessages(site.message.family).map((message) => {
           return golden(String(message["type"]), message, `${String(message["type"])} inside.`);
         });
       default:
@@ -152,7 +152,7 @@ class GoldenValues {
   /** Different elements for a list. The first one is that of the example. */
   #elements(step: Step, list: ValueSite): readonly Value[] {
     const base = contentOf(step, this.#source.version);
-    if (base.kind === "held") return this.#source.examples.heldMessages(list.message.family);
+    if (base.kind === "held") return this.#source.examples.nestedMessages(list.message.family);
     const given = isList(list.value) ? list.value : [];
     const first = given[0] ?? this.#source.examples.ofStep(step, list.message.family);
     if (first === undefined) return [];
@@ -209,7 +209,7 @@ function written(zeros: string, ones: string, order: string): readonly Golden[] 
   return [
     golden("zeros", zeros, "Every bit is clear."),
     golden("ones", ones, "Every bit is set."),
-    golden("order", order, "The bytes stand as they are written."),
+    golden("order", order, "The bytes are as they are written."),
   ];
 }
 

@@ -10,7 +10,7 @@ import { leniencies } from "./broken-values.ts";
 import { withPadding } from "./damaged-frames.ts";
 import { exampleFrame } from "./example-frame.ts";
 import { goldenValues } from "./golden-values.ts";
-import { endsInRest, HeldMessages } from "./held-messages.ts";
+import { endsInRest, NestedMessages } from "./nested-messages.ts";
 import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
 import { type ValueSite, Variations } from "./variations.ts";
@@ -56,7 +56,7 @@ class GoldenVectors {
   constructor(source: VectorSource) {
     this.#source = source;
     const homes = new TypeHomes(source);
-    const held = new HeldMessages(source);
+    const held = new NestedMessages(source);
     this.#golden = new Variations(source, homes, goldenValues(source));
     this.#lenient = new Variations(source, homes, (site) => [
       ...leniencies(site, source).map((one) => ({
@@ -129,11 +129,11 @@ class GoldenVectors {
     const { family } = message;
     const name = `${family}.${message.name}`;
     if (this.#source.version.trailing === "refuse") return [];
-    const note = "What stands behind the last field is ignored.";
+    const note = "What comes after the last field is ignored.";
     const longer = Uint8Array.from([...frame.bytes, 0x00, 0xff]);
     const trailing = { id: `${name}/trailing`, value, note, decodeOnly: true };
     const padding = frame.parts.findLast(({ kind, id }) => kind === "padding" && id === "");
-    const packed = { ...trailing, id: `${name}/padding`, note: "Bits behind the last field are ignored." };
+    const packed = { ...trailing, id: `${name}/padding`, note: "Bits after the last field are ignored." };
     return [
       // If the last field is a `rest`, the extra bytes belong to it and make another message.
       ...(endsInRest(message, this.#source.version) ? [] : [this.#vector(family, trailing, longer)]),

@@ -7,7 +7,7 @@ import { baseOf, fixedBits } from "../../model/measure.ts";
 import type { BytesStep, Model, NumberStep, VersionModel } from "../../model/model.ts";
 import { refusedValues } from "./broken-values.ts";
 import { type DamagedFrame, damagedFrames, withLastBit, withNumber } from "./damaged-frames.ts";
-import { HeldMessages, unusedTagBytes } from "./held-messages.ts";
+import { NestedMessages, unusedTagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
 import { sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
@@ -57,7 +57,7 @@ class RefusedVectors {
   constructor(source: VectorSource) {
     this.#source = source;
     this.#homes = new TypeHomes(source);
-    const held = new HeldMessages(source);
+    const held = new NestedMessages(source);
     this.#broken = new Variations<RefusalRule>(source, this.#homes, (site) => [
       ...refusedValues(site, source),
       ...held.refused(site),
@@ -179,7 +179,7 @@ class RefusedVectors {
       id: "/trailing",
       rule: "trailing" as const,
       bytes: longer,
-      note: "A byte behind the last field.",
+      note: "A byte after the last field.",
     };
     const dependent = [...this.#unused(message, example.value), ...this.#withoutCase(message, frame)];
     return [...damaged.filter(isFirst()), ...broken, ...dependent, trailing].map((one) => ({

@@ -10,7 +10,7 @@ export function definitionAt(path: SchemaPath): DefinitionKind | undefined {
   switch (section) {
     case "frame":
       if (path.length === 1) return "frame";
-      return path.length === (path[1] === "heads" ? 4 : 3) ? "field" : undefined;
+      return path.length === (path[1] === "heads" || path[1] === "headers" ? 4 : 3) ? "field" : undefined;
     case "versions":
       return path.length === 2 ? "version" : undefined;
     case "flows":
@@ -54,7 +54,21 @@ const constraints = ["range", "not", "length", "count", "pattern", "check"];
 
 const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   version: ["status", "packing", "wire", "doc"],
-  frame: ["magic", "version", "tag", "byteOrder", "bitOrder", "maxSize", "trailing", "head", "heads", "tail"],
+  frame: [
+    "magic",
+    "version",
+    "tag",
+    "byteOrder",
+    "bitOrder",
+    "maxSize",
+    "trailing",
+    "header",
+    "head",
+    "headers",
+    "heads",
+    "trailer",
+    "tail",
+  ],
   type: [
     "type",
     "longer",

@@ -43,7 +43,7 @@ export function keyText(key: SourceScalar): string {
   return readsBack(key.text, `{ key: ${key.text} }`) && !/:$/.test(key.text) ? key.text : quoted(key.text);
 }
 
-/** Whether a text can stand in a line of YAML without quotes as the value of `key`. */
+/** Whether a text can be in a line of YAML without quotes as the value of `key`. */
 function readsBack(text: string, line: string): boolean {
   // Some parsers refuse a tab without quotes.
   if (text === "" || /[\r\n\t]/.test(text)) return false;

@@ -7,7 +7,7 @@ import { type LintId, lints } from "./lints.ts";
 
 /**
  * Removes the findings that a comment allows: `# lint: allow L012`. The comment can list more ids and a reason. It
- * stands above or beside a definition and applies to all of it. A comment that allows nothing becomes a finding itself.
+ * comes above or beside a definition and applies to all of it. A comment that allows nothing becomes a finding itself.
  */
 export function withoutAllowed(findings: readonly Finding[], text: string, source: SchemaSource): Finding[] {
   const allowances = commentsOf(text).flatMap((comment) => allowanceOf(comment, text, source));

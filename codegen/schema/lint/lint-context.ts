@@ -100,7 +100,7 @@ export function* documentedThings(context: LintContext): Generator<DocumentedThi
   }
 }
 
-/** Docs stand in mappings whose keys are names. Examples and defaults contain no docs. */
+/** Docs are in mappings whose keys are names. Examples and defaults contain no docs. */
 function* docsWithin(value: unknown, pointer: string, names: readonly string[]): Generator<DocumentedThing> {
   if (value === null || typeof value !== "object" || Array.isArray(value)) return;
   for (const [key, entry] of Object.entries(value)) {

@@ -20,7 +20,7 @@ class BitRule {
   readonly #version: number;
   readonly #isPacked: boolean;
   readonly #sequence: FieldSequence;
-  /** The bits behind the last whole byte, and the first field of the bits that do not fill it. */
+  /** The bits after the last whole byte, and the first field of the bits that do not fill it. */
   #bits = 0;
   #first: Field | undefined;
   /** Whether something else than a number has begun inside a byte. No later bits fill the byte of the first ones then. */
@@ -35,9 +35,9 @@ class BitRule {
 
   check(): void {
     const { entries, owner } = this.#sequence;
-    const isThere = ({ field: { lifetime } }: SequenceEntry) =>
+    const isPresent = ({ field: { lifetime } }: SequenceEntry) =>
       lifetime.since <= this.#version && this.#version < lifetime.removed;
-    for (const entry of entries.filter((one) => !one.isScoped && isThere(one))) this.#checkEntry(entry);
+    for (const entry of entries.filter((one) => !one.isScoped && isPresent(one))) this.#checkEntry(entry);
     // A bit-packed message ends with zeros up to a whole byte.
     if (this.#first === undefined || (this.#isPacked && owner.kind === "message")) return;
     const message = `${owner.name} ends inside a byte: ${this.#bits} of 8 bits are used from "${this.#first.name}" on`;
@@ -80,7 +80,7 @@ class BitRule {
     if (first === undefined || (first === field && isRest(this.#context, field.site.type))) return;
     const type = typeText(field.site.type);
     const where = first === field ? "its own presence bit" : `"${first.name}"`;
-    const message = `"${field.name}" (${type}) starts inside a byte in version ${this.#version}, behind ${where}`;
+    const message = `"${field.name}" (${type}) starts inside a byte in version ${this.#version}, after ${where}`;
     this.#report(field, message, this.#startHint(field, first));
     if (this.#isPacked) return;
     this.#bits = 0;

@@ -5,7 +5,7 @@ import { hasFixedSize } from "./frame-rules.ts";
 import { integerOf, integerOfLength, type Problem } from "./number-rules.ts";
 import { type Field, type RuleContext, visitType } from "./rule-context.ts";
 
-/** P010: an encoder can work out each number that is no part of the message, and nothing that it writes before depends on it. */
+/** P010: an encoder can work out each number that is not part of the message, and nothing that it writes before depends on it. */
 export function checkComputed(context: RuleContext): void {
   for (const { entries } of fieldSequences(context)) {
     const lengths = new Set(entries.flatMap(({ sites }) => sites.flatMap(({ type }) => lengthsIn(type))));
@@ -51,7 +51,7 @@ function decisionProblem(
     if (decider === undefined) continue;
     const cannot = `so it cannot decide on "${field.name}"`;
     if (isComputed(decider) || lengths.has(decider.name))
-      return [`"${name}" is no part of the message, ${cannot}`, "refer to a plain field, or use function<name>"];
+      return [`"${name}" is not part of the message, ${cannot}`, "refer to a plain field, or use function<name>"];
     if (isNullable(context, decider)) return [`"${name}" can be null, ${cannot}`, "write a plain integer there"];
     if (decider.definition.when === when && isConditional(decider, earlier))
       return [`"${name}" can be absent, ${cannot}`, inStruct];
@@ -83,7 +83,7 @@ function placeProblem(context: RuleContext, entries: readonly SequenceEntry[], i
   const isAboutRest = type?.kind === "length" || (type?.kind === "check" && type.from === undefined);
   if (isAboutRest && (entry?.isScoped || (entry?.place === "own" && entries.at(-1)?.place === "tail"))) {
     const message = `it is not clear whether "${entry.field.name}" reaches beyond the fields beside it`;
-    return [message, "write it in the head of the frame, or in a struct without inline"];
+    return [message, "write it in the header of the frame, or in a struct without inline"];
   }
   if (type?.kind === "length" && integerOfLength(context, type.length)?.varies === true) {
     const outer = entries.slice(0, index).find(({ field }) => field.site.type.kind === "length");

@@ -12,7 +12,7 @@ import {
   visitType,
 } from "./rule-context.ts";
 
-/** Fields that follow one another on the wire: those of a struct or case, or those of a message between head and tail. */
+/** Fields that follow one another on the wire: those of a struct or case, or those of a message between head and trailer. */
 export interface FieldSequence {
   readonly owner: FieldGroup;
   readonly entries: readonly SequenceEntry[];
@@ -52,18 +52,18 @@ function readSequences(context: RuleContext): readonly FieldSequence[] {
 }
 
 /** The fields before those of a family's messages; `undefined` if its frames have magic, version and tag. */
-export function headOf(groups: readonly FieldGroup[], family: string | undefined): FieldGroup | undefined {
+export function headerOf(groups: readonly FieldGroup[], family: string | undefined): FieldGroup | undefined {
   const heads = groups.filter(({ kind }) => kind === "head");
   return heads.find((head) => head.family === family) ?? heads.find((head) => head.family === undefined);
 }
 
-/** The field of a head that tells messages apart. */
+/** The field of a header that tells messages apart. */
 export function tagFieldOf(head: FieldGroup | undefined): Field | undefined {
   return head?.fields.find(({ site }) => site.type.kind === "tag");
 }
 
 function messageSequence(context: RuleContext, message: FieldGroup, frame: readonly FieldGroup[]): FieldSequence {
-  const head = headOf(frame, message.family);
+  const head = headerOf(frame, message.family);
   const tail = frame.find(({ kind }) => kind === "tail");
   const tagField = tagFieldOf(head);
   const [value, ...others] = [context.document.messages[message.family ?? ""]?.[message.name]?.tag ?? []].flat();

@@ -3,18 +3,18 @@ import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import { child } from "../schema-source.ts";
-import { headOf, tagFieldOf } from "./field-sequences.ts";
+import { headerOf, tagFieldOf } from "./field-sequences.ts";
 import { integerRangeOf } from "./integer-range.ts";
 import { integerOf } from "./number-rules.ts";
 import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule-context.ts";
 import { roles } from "./value-fields.ts";
 
-/** P003 to P005: the fields around messages stand where they can be read, and functions exist. */
+/** P003 to P005: the fields around messages are where they can be read, and functions exist. */
 export function checkFrame(context: RuleContext): void {
   checkRoles(context);
   checkKeys(context);
   for (const group of context.groups) {
-    if (group.kind === "tail") for (const field of group.fields) checkTail(context, field);
+    if (group.kind === "tail") for (const field of group.fields) checkTrailer(context, field);
     if (group.kind === "head") checkDecisions(context, group);
   }
   checkFunctions(context);
@@ -51,14 +51,11 @@ function checkRole(context: RuleContext, group: FieldGroup, field: Field, tag: F
   const report = (message: string, hint: string) => context.reportType("P003", site, type, message, hint);
   if (site.optional) report(`"${name}" is always there`, "leave the ? out");
   if (type.kind === "length" && group.kind === "tail") {
-    report(`nothing follows "${name}" that it could count`, "write it in the head");
+    report(`nothing follows "${name}" that it could count`, "write it in the header");
   }
   if (type.kind !== "tag") return;
   if (group.kind !== "head") {
-    report(
-      "a tag tells messages apart, so it stands in the head of the frame",
-      "write it in frame.head, or use a union",
-    );
+    report("a tag tells messages apart, so it is in the header of the frame", "write it in frame.head, or use a union");
   } else if (field !== tag) {
     report(`the tag is "${tag?.name}" already`, "one tag tells messages apart; give this field its own type");
   } else if (!canBeTag(type.content)) {
@@ -76,9 +73,9 @@ function checkKeys(context: RuleContext): void {
   const { frame, messages } = context.document;
   for (const key of ["magic", "version", "tag"] as const) {
     if (frame.head === undefined || frame[key] === undefined) continue;
-    const message = `the head has the place of ${key}`;
+    const message = `the header has the place of ${key}`;
     const field = key === "tag" ? "tag<u8>" : key === "magic" ? "value:" : "a number with value:";
-    context.reportKey("P004", `/frame/${key}`, message, `write it as a field of the head, with ${field}`);
+    context.reportKey("P004", `/frame/${key}`, message, `write it as a field of the header, with ${field}`);
   }
   const families = Object.keys(messages);
   for (const family of Object.keys(frame.heads ?? {})) {
@@ -88,14 +85,14 @@ function checkKeys(context: RuleContext): void {
   }
 }
 
-function checkTail(context: RuleContext, field: Field): void {
+function checkTrailer(context: RuleContext, field: Field): void {
   const { site, name } = field;
   const base = context.baseOf(site.type)?.type;
   const type = base?.kind === "check" ? context.baseOf(base.content)?.type : base;
   if (type === undefined || type.kind === "length") return;
   const isFixed = !site.optional && field.definition.when === undefined && field.cases.length === 0;
   if (isFixed && hasFixedSize(type) && integerOf(context, site.type)?.varies !== true) return;
-  const message = `"${name}" has no fixed size, so a reader cannot tell where the tail begins`;
+  const message = `"${name}" has no fixed size, so a reader cannot tell where the trailer begins`;
   context.reportKey("P004", field.pointer, message, "use a number, or bytes[n]");
 }
 
@@ -110,7 +107,7 @@ function checkDecisions(context: RuleContext, head: FieldGroup): void {
   const tag = tagFieldOf(head);
   if (tag === undefined) return;
   const tags = Object.entries(context.document.messages)
-    .filter(([family]) => headOf(context.groups, family) === head)
+    .filter(([family]) => headerOf(context.groups, family) === head)
     .flatMap(([, messages]) => Object.values(messages).flatMap((message) => [message.tag ?? []].flat()));
   for (const { pointer, definition } of head.fields) {
     const { when, by, cases = {} } = definition;

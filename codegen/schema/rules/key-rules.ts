@@ -3,7 +3,7 @@ import type { Length, TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import type { AliasDefinition, TypeDefinition, VarintForm } from "../document.ts";
 import { child } from "../schema-source.ts";
-import { headOf, inlinedStruct, tagFieldOf } from "./field-sequences.ts";
+import { headerOf, inlinedStruct, tagFieldOf } from "./field-sequences.ts";
 import { type IntegerRange, integerRangeOf, withinBytesMax } from "./integer-range.ts";
 import { integerOfLength, parseLength } from "./number-rules.ts";
 import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule-context.ts";
@@ -53,13 +53,13 @@ function checkInline(context: RuleContext, group: FieldGroup, { name, pointer, d
   for (const key of ["by", "when"] as const) {
     if (decided[key] === undefined || (decided[key] === tag?.name && hasSingleTags(context, group))) continue;
     const message = `"${name}" is inlined, so its fields are known before a message is read`;
-    const hint = "only the tag of the head can decide on them, where each message has one tag; or leave inline out";
+    const hint = "only the tag of the header can decide on them, where each message has one tag; or leave inline out";
     context.reportKey("P006", `${pointer}/${key}`, message, hint);
   }
 }
 
 function hasSingleTags({ document, groups }: RuleContext, head: FieldGroup): boolean {
-  const families = Object.entries(document.messages).filter(([family]) => headOf(groups, family) === head);
+  const families = Object.entries(document.messages).filter(([family]) => headerOf(groups, family) === head);
   return families.every(([, messages]) => Object.values(messages).every(({ tag }) => typeof tag !== "object"));
 }
 
@@ -83,7 +83,7 @@ function checkConstant(context: RuleContext, { name, pointer, definition, site }
   const at = `${pointer}/value`;
   const condition = definition.when === undefined ? undefined : conditionOf(definition.when);
   if (!isPlain(context, base)) {
-    const message = `${typeText(site.type)} has no value that could stand in a schema as a constant`;
+    const message = `${typeText(site.type)} has no value that could be in a schema as a constant`;
     context.reportKey(
       "P007",
       at,
@@ -179,7 +179,7 @@ function checkType(context: RuleContext, name: string, definition: TypeDefinitio
   const pointer = child("/types", name);
   if ("union" in definition) {
     if (definition.size !== undefined && !isPlainLength(definition.size)) {
-      const message = `"${definition.size}" is no length that could stand between the tag and the case`;
+      const message = `"${definition.size}" is not a length that could come between the tag and the case`;
       context.reportValue("P008", `${pointer}/size`, message, "write an integer type: u8, u16+4");
     }
     if (definition.unknown !== "keep" || definition.size !== undefined) return;

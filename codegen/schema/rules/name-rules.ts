@@ -98,7 +98,7 @@ function checkCase(context: RuleContext, pointer: string, names: readonly string
   }
 }
 
-/** Fields of a head, a tail and inlined structs are properties of the same value as those of the message. */
+/** Fields of a header, a trailer and inlined structs are properties of the same value as those of the message. */
 function checkSequence(context: RuleContext, { owner, entries }: FieldSequence): void {
   const seen = new Map<string, Field>();
   for (const { field, isScoped } of entries) {
@@ -115,7 +115,7 @@ function checkSequence(context: RuleContext, { owner, entries }: FieldSequence):
     const where = `"${other.name}" (line ${context.lineOf(other.pointer)})`;
     const message =
       other.name === name
-        ? `${owner.name} has the field ${where} already, which stands in another place of the schema`
+        ? `${owner.name} has the field ${where} already, which is in another place of the schema`
         : `"${name}" and ${where} differ only in case`;
     context.reportKey("N003", pointer, message, "rename one of them");
   }

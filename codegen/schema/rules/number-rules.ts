@@ -53,7 +53,7 @@ export function integerOf(context: RuleContext, type: TypeExpression): Integer |
   return step && { name, step, varies: step.coding !== "fixed" || base.longer !== undefined };
 }
 
-/** The integer that stands right before what it counts; `undefined` for other lengths. */
+/** The integer of a length prefix; `undefined` for other lengths. */
 export function integerOfLength(context: RuleContext, length: Length): Integer | undefined {
   return integerNamed(context, typeof length === "object" ? length.name : String(length));
 }

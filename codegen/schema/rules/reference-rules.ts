@@ -27,7 +27,7 @@ export function checkReferences(context: RuleContext): void {
 /** A named type is used in many places, and each has other fields before it. */
 function checkAlias(context: RuleContext, site: TypeSite): void {
   visitFieldLengths(site.type, (part, { name }) => {
-    const message = `"${name}" is no integer type, and a named type has no fields before it`;
+    const message = `"${name}" is not an integer type, and a named type has no fields before it`;
     const hint = foreignTypeHint(name) ?? "write u16 or another integer type, or write the whole type where it is used";
     context.reportType("P001", site, part, message, hint);
   });
@@ -78,13 +78,13 @@ class ReferenceRule {
     const first = from === undefined ? undefined : this.#earlier(from, report("P001"));
     if (from !== undefined && first === undefined) return;
     const covered = first ? entries.slice(entries.indexOf(first), this.#index) : entries.slice(this.#index + 1);
-    const moving = covered.find(({ field }) => this.#isSpreadLength(field.site.type));
+    const moving = covered.find(({ field }) => this.#isVarintLength(field.site.type));
     if (moving === undefined) return;
     const message = `it covers "${moving.field.name}", which takes more bytes for a greater number and is written last`;
     report("P002")(message, "give the length a fixed size, such as length<u32>");
   }
 
-  #isSpreadLength(type: TypeExpression): boolean {
+  #isVarintLength(type: TypeExpression): boolean {
     return type.kind === "length" && integerOfLength(this.#context, type.length)?.varies === true;
   }
 

@@ -11,7 +11,7 @@ export function checkRests(context: RuleContext): void {
   for (const site of context.sites) checkParts(context, site);
   for (const sequence of fieldSequences(context)) {
     for (const [index, entry] of sequence.entries.entries()) {
-      checkBehindLeft(context, sequence, index);
+      checkAfterRest(context, sequence, index);
       if (!entry.sites.some(({ type }) => isRest(context, type))) continue;
       if (checkPresence(context, entry.field)) checkFollowers(context, sequence, index);
     }
@@ -63,7 +63,7 @@ function checkPresence(context: RuleContext, { name, site }: Field): boolean {
   return false;
 }
 
-/** Only fields that share a version with the `rest` can follow it on the wire. The size of a tail is known. */
+/** Only fields that share a version with the `rest` can follow it on the wire. The size of a trailer is known. */
 function checkFollowers(context: RuleContext, { entries }: FieldSequence, index: number): void {
   const entry = entries[index];
   if (entry === undefined) return;
@@ -82,12 +82,12 @@ function checkFollowers(context: RuleContext, { entries }: FieldSequence, index:
   const last = behind.findLast(({ lifetime }) => lifetime.since <= field.lifetime.since);
   if (last === undefined) return;
   const message = `"${field.name}" reaches to the end of the frame, and "${last.name}" comes after it`;
-  const hint = `move it behind "${last.name}", or give it a length: ${parameterizedTypes.sized}`;
+  const hint = `move it after "${last.name}", or give it a length: ${parameterizedTypes.sized}`;
   context.reportType("T005", field.site, field.site.type, message, hint);
 }
 
-/** `when: rest` says that the message can end here, so nothing behind it can be required. */
-function checkBehindLeft(context: RuleContext, { entries }: FieldSequence, index: number): void {
+/** `when: rest` says that the message can end here, so nothing after it can be required. */
+function checkAfterRest(context: RuleContext, { entries }: FieldSequence, index: number): void {
   const [entry, next] = entries.slice(index);
   if (entry?.field.definition.when !== "rest" || next === undefined || next.place === "tail") return;
   if (next.field.definition.when === "rest" || next.sites.every(({ type }) => isRest(context, type))) return;

@@ -206,11 +206,11 @@ export class RuleContext {
     }
     const { head, heads = {}, tail } = this.document.frame;
     const frame = { pointer: "/frame", family: undefined, typeName: undefined, lifetime: always } as const;
-    if (head !== undefined) add({ ...frame, kind: "head", name: "the head" }, "/frame/head", head);
+    if (head !== undefined) add({ ...frame, kind: "head", name: "the header" }, "/frame/head", head);
     for (const [family, fields] of Object.entries(heads)) {
-      add({ ...frame, kind: "head", name: `the head of ${family}`, family }, child("/frame/heads", family), fields);
+      add({ ...frame, kind: "head", name: `the header of ${family}`, family }, child("/frame/heads", family), fields);
     }
-    if (tail !== undefined) add({ ...frame, kind: "tail", name: "the tail" }, "/frame/tail", tail);
+    if (tail !== undefined) add({ ...frame, kind: "tail", name: "the trailer" }, "/frame/tail", tail);
     for (const [family, messages] of Object.entries(this.document.messages)) {
       for (const [name, definition] of Object.entries(messages)) {
         const pointer = child(child("/messages", family), name);

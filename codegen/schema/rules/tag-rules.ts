@@ -2,7 +2,7 @@ import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import type { MessageDefinition, ReservedEntry } from "../document.ts";
 import { child } from "../schema-source.ts";
-import { headOf, tagFieldOf } from "./field-sequences.ts";
+import { headerOf, tagFieldOf } from "./field-sequences.ts";
 import { integerRangeOf } from "./integer-range.ts";
 import type { RuleContext } from "./rule-context.ts";
 
@@ -82,7 +82,7 @@ function* tagGroupsOf(context: RuleContext): Generator<TagGroup> {
 
 /** The type of a family's tags; `undefined` if its frames have none. */
 function tagTypeOf({ document, groups }: RuleContext, family: string): string | undefined {
-  const head = headOf(groups, family);
+  const head = headerOf(groups, family);
   const type = tagFieldOf(head)?.site.type;
   return type?.kind === "tag" ? typeText(type.content) : head === undefined ? document.frame.tag : undefined;
 }

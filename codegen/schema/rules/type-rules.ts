@@ -2,7 +2,7 @@ import { type Length, parameterizedTypes, primitiveTypes, type TypeExpression } 
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean, nearestName } from "../../nearest-name.ts";
 import { child } from "../schema-source.ts";
-import { headOf } from "./field-sequences.ts";
+import { headerOf } from "./field-sequences.ts";
 import { foreignTypeHint } from "./foreign-types.ts";
 import { integerRangeOf } from "./integer-range.ts";
 import { type RuleContext, sitesOfField, type TypeSite, visitType } from "./rule-context.ts";
@@ -47,7 +47,7 @@ function checkNamedLength(
   if (typeof part.length !== "object" || context.typeNamed(part.length.name) === undefined) return;
   const base = context.baseOf({ kind: "named", name: part.length.name });
   if (base === undefined || integerRangeOf(base.type) !== undefined) return;
-  const message = `${part.length.name} is no integer, so it cannot say how long something is`;
+  const message = `${part.length.name} is not an integer, so it cannot say how long something is`;
   context.reportType("T001", site, part, message, "write an integer type, such as u16");
 }
 
@@ -57,8 +57,8 @@ function checkMessagePart(context: RuleContext, site: TypeSite, part: TypeExpres
     context.reportType("T004", site, part, message, `write ${typeText(part)} in the field of a message`);
     return;
   }
-  if (headOf(context.groups, site.family) !== undefined) {
-    const message = "frames have a head, and it is not clear what a message inside another one has of it";
+  if (headerOf(context.groups, site.family) !== undefined) {
+    const message = "frames have a header, and it is not clear what a message inside another one has of it";
     context.reportType("T004", site, part, message, "use sized<u32, T> with a union, or bytes<u32>");
     return;
   }

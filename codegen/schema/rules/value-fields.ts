@@ -24,17 +24,17 @@ const known = new WeakMap<RuleContext, ReadonlySet<Field>>();
 
 function readValueFields(context: RuleContext): ReadonlySet<Field> {
   const properties = new Set<Field>();
-  const usedInHeads = new Set<Field>();
+  const usedInHeaders = new Set<Field>();
   for (const sequence of fieldSequences(context)) {
     const used = usedNames(context, sequence);
     for (const { field } of sequence.entries) {
       const isUsed = used.has(field.name);
-      // A number of the head that some message uses as a length says nothing else in the others.
-      if (isUsed && field.pointer.startsWith("/frame/")) usedInHeads.add(field);
+      // A number of the header that some message uses as a length says nothing else in the others.
+      if (isUsed && field.pointer.startsWith("/frame/")) usedInHeaders.add(field);
       if (!isUsed && field.definition.value === undefined && !roles.has(field.site.type.kind)) properties.add(field);
     }
   }
-  return new Set([...properties].filter((field) => !usedInHeads.has(field)));
+  return new Set([...properties].filter((field) => !usedInHeaders.has(field)));
 }
 
 /** The properties of a value, without those of structs in it. */

@@ -35,7 +35,7 @@ function checkVersionList(context: RuleContext): void {
   const { version: type, head } = document.frame;
   if (type === undefined && second !== undefined) {
     const message = "there is more than one version, and the frame does not carry it";
-    const way = head === undefined ? "add version: u8 to the frame" : "write version: and tag: in place of the head";
+    const way = head === undefined ? "add version: u8 to the frame" : "write version: and tag: in place of the header";
     context.reportKey("V007", `/versions/${second}`, message, `${way}, or keep one version`);
   }
   checkWireNumbers(context);

@@ -8,17 +8,17 @@
 # 48 |         flags: { type: "list<u8, Flag>", doc: "Flags." }
 #    |         ^^^^^ use u8 elements
 #
-# bit-packing.yaml:51:9 K020 bits: "both" (Both) starts inside a byte in version 1, behind "flag"
+# bit-packing.yaml:51:9 K020 bits: "both" (Both) starts inside a byte in version 1, after "flag"
 #    |
 # 51 |         both: Both
 #    |         ^^^^ move it before "flag"
 #
-# bit-packing.yaml:52:9 K020 bits: "ids" (list<u8, Id>) starts inside a byte in version 1, behind "flag"
+# bit-packing.yaml:52:9 K020 bits: "ids" (list<u8, Id>) starts inside a byte in version 1, after "flag"
 #    |
 # 52 |         ids: { type: "list<u8, Id>", doc: "Numbers." }
 #    |         ^^^ move it before "flag"
 #
-# bit-packing.yaml:53:9 K020 bits: "maybe" (Both) starts inside a byte in version 1, behind "flag"
+# bit-packing.yaml:53:9 K020 bits: "maybe" (Both) starts inside a byte in version 1, after "flag"
 #    |
 # 53 |         maybe: Both?
 #    |         ^^^^^ move it before "flag"

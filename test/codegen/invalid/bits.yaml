@@ -3,12 +3,12 @@
 # 24 |   Half: { doc: "Half a byte.", struct: { x: { type: u4, example: 1, doc: "Across." } } }
 #    |                                          ^ 4 more bits fill the byte: reserved: { type: u4, value: 0, doc: ... }
 #
-# bits.yaml:33:9 K020 bits: "c" (string<u8>) starts inside a byte in version 1, behind "a"
+# bits.yaml:33:9 K020 bits: "c" (string<u8>) starts inside a byte in version 1, after "a"
 #    |
 # 33 |         c: { type: string<u8>, example: a, doc: "A text." }
 #    |         ^ 3 more bits fill the byte: reserved: { type: u3, value: 0, doc: ... }
 #
-# bits.yaml:35:9 K020 bits: "e" (bool) starts inside a byte in version 1, behind "d"
+# bits.yaml:35:9 K020 bits: "e" (bool) starts inside a byte in version 1, after "d"
 #    |
 # 35 |         e: { type: bool, doc: "A flag." }
 #    |         ^ a bool takes a byte here; a flag of one bit is a bit

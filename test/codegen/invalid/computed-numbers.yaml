@@ -1,4 +1,4 @@
-# computed-numbers.yaml:21:9 P010 computed number: "size" is no part of the message, so it cannot decide on "more"
+# computed-numbers.yaml:21:9 P010 computed number: "size" is not part of the message, so it cannot decide on "more"
 #    |
 # 21 |         more: { type: u8, when: size=4, example: 1, doc: "A number." }
 #    |         ^^^^ refer to a plain field, or use function<name>

@@ -8,7 +8,7 @@
 # 47 |         b: { type: u8, value: one, doc: "A text." }
 #    |                               ^^^
 #
-# constant-values.yaml:48:27 P007 constant: Point has no value that could stand in a schema as a constant
+# constant-values.yaml:48:27 P007 constant: Point has no value that could be in a schema as a constant
 #    |
 # 48 |         c: { type: Point, value: { x: 1 }, doc: "A struct." }
 #    |                           ^^^^^ a constant is an integer, a text or bytes[n]; give the parts of a struct theirs

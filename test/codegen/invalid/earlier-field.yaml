@@ -1,4 +1,4 @@
-# earlier-field.yaml:107:17 P001 earlier field: "size" is no integer type, and a named type has no fields before it
+# earlier-field.yaml:107:17 P001 earlier field: "size" is not an integer type, and a named type has no fields before it
 #     |
 # 107 |   Text: { type: string<size>, example: a, doc: "A text whose size is elsewhere." }
 #     |                 ^^^^^^^^^^^^ write u16 or another integer type, or write the whole type where it is used
@@ -38,7 +38,7 @@
 # 131 |         e: { type: u8, when: flag=1, example: 1, doc: "A number." }
 #     |                              ^^^^^^ write when: flag
 #
-# earlier-field.yaml:132:9 P010 computed number: "maybe" is no part of the message, so it cannot decide on "f"
+# earlier-field.yaml:132:9 P010 computed number: "maybe" is not part of the message, so it cannot decide on "f"
 #     |
 # 132 |         f: { type: u8, when: maybe, example: 1, doc: "A number." }
 #     |         ^ refer to a plain field, or use function<name>

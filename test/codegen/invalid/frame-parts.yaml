@@ -1,7 +1,7 @@
-# frame-parts.yaml:64:3 P004 frame: the head has the place of tag
+# frame-parts.yaml:64:3 P004 frame: the header has the place of tag
 #    |
 # 64 |   tag: u8
-#    |   ^^^ write it as a field of the head, with tag<u8>
+#    |   ^^^ write it as a field of the header, with tag<u8>
 #
 # frame-parts.yaml:66:19 P003 part of a frame: Kind cannot tell messages apart
 #    |
@@ -31,9 +31,9 @@
 # frame-parts.yaml:73:13 P003 part of a frame: nothing follows "length" that it could count
 #    |
 # 73 |     length: length<u16>
-#    |             ^^^^^^^^^^^ write it in the head
+#    |             ^^^^^^^^^^^ write it in the header
 #
-# frame-parts.yaml:74:5 P004 frame: "note" has no fixed size, so a reader cannot tell where the tail begins
+# frame-parts.yaml:74:5 P004 frame: "note" has no fixed size, so a reader cannot tell where the trailer begins
 #    |
 # 74 |     note: { type: string<u8>, example: a, doc: "A note." }
 #    |     ^^^^ use a number, or bytes[n]
@@ -53,7 +53,7 @@
 # 87 |         maybe: { type: align<4>?, doc: "Padding." }
 #    |                        ^^^^^^^^ leave the ? out
 #
-# frame-parts.yaml:88:24 P003 part of a frame: a tag tells messages apart, so it stands in the head of the frame
+# frame-parts.yaml:88:24 P003 part of a frame: a tag tells messages apart, so it is in the header of the frame
 #    |
 # 88 |         kind2: { type: tag<u8>, doc: "Which." }
 #    |                        ^^^^^^^ write it in frame.head, or use a union

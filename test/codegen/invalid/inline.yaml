@@ -1,4 +1,4 @@
-# inline.yaml:39:39 N003 name case: Move has the field "x" (line 39) already, which stands in another place of the schema
+# inline.yaml:39:39 N003 name case: Move has the field "x" (line 39) already, which is in another place of the schema
 #    |
 # 39 |   Point: { doc: "A place.", struct: { x: { type: u8, example: 1, doc: "Across." }, type: { type: u8, example: 1, doc: "Which." } } }
 #    |                                       ^ rename one of them
@@ -21,14 +21,14 @@
 # inline.yaml:51:42 P006 inline: "to" is inlined, so its fields are known before a message is read
 #    |
 # 51 |         to: { type: Point, inline: true, when: flag, example: { x: 1, type: 1 } }
-#    |                                          ^^^^ only the tag of the head can decide on them, where each message has one tag; or leave inline out
+#    |                                          ^^^^ only the tag of the header can decide on them, where each message has one tag; or leave inline out
 #
 # inline.yaml:51:54 P006 inline: "to" is inlined, so example belongs to the fields of the struct
 #    |
 # 51 |         to: { type: Point, inline: true, when: flag, example: { x: 1, type: 1 } }
 #    |                                                      ^^^^^^^ write it there
 #
-# inline.yaml:52:9 N003 name case: Move has the field "x" (line 39) already, which stands in another place of the schema
+# inline.yaml:52:9 N003 name case: Move has the field "x" (line 39) already, which is in another place of the schema
 #    |
 # 52 |         x: { type: u8, example: 1, doc: "Across." }
 #    |         ^ rename one of them

@@ -3,7 +3,7 @@
 # 59 |   Sized: { doc: "Keeps all.", union: u8, unknown: keep, cases: { One: { tag: 1, doc: "1." } } }
 #    |                                          ^^^^^^^ add size: and the type of the length, or reject them
 #
-# missing-parts.yaml:60:51 P008 missing part: "rest" is no length that could stand between the tag and the case
+# missing-parts.yaml:60:51 P008 missing part: "rest" is not a length that could come between the tag and the case
 #    |
 # 60 |   Measured: { doc: "Keeps all.", union: u8, size: rest, unknown: keep, cases: { One: { tag: 1, doc: "1." } } }
 #    |                                                   ^^^^ write an integer type: u8, u16+4

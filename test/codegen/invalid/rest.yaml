@@ -1,7 +1,7 @@
 # rest.yaml:69:28 T005 rest: "first" reaches to the end of the frame, and "second" comes after it
 #    |
 # 69 |   Pair: { struct: { first: Tail, second: Tail }, doc: "Two of them." }
-#    |                            ^^^^ move it behind "second", or give it a length: sized<u16, T>
+#    |                            ^^^^ move it after "second", or give it a length: sized<u16, T>
 #
 # rest.yaml:74:79 T005 rest: Pair reaches to the end of the frame, so it cannot be a part of another type
 #    |
@@ -26,7 +26,7 @@
 # rest.yaml:87:15 T005 rest: "tail" reaches to the end of the frame, and "number" comes after it
 #    |
 # 87 |         tail: Tail
-#    |               ^^^^ move it behind "number", or give it a length: sized<u16, T>
+#    |               ^^^^ move it after "number", or give it a length: sized<u16, T>
 #
 # rest.yaml:89:32 T001 type: list takes a count and an element, with commas between
 #    |

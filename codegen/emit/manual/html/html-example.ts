@@ -39,7 +39,7 @@ function pathHtml(path: string): string {
  * of their own.
  */
 function dumpHtml(parts: readonly FramePart[], frame: Uint8Array): string {
-  const stretches = stretchesOf(parts);
+  const stretches = fixedRunsOf(parts);
   let html = "";
   let count = 0;
   for (const [index, stretch] of stretches.entries()) {
@@ -58,7 +58,7 @@ function partHtml({ bit, bitCount }: FramePart, stretch: readonly FramePart[], f
 }
 
 /** Puts parts together that share bytes. */
-function stretchesOf(parts: readonly FramePart[]): readonly (readonly FramePart[])[] {
+function fixedRunsOf(parts: readonly FramePart[]): readonly (readonly FramePart[])[] {
   const stretches: FramePart[][] = [];
   let end = 0;
   for (const part of parts.filter(({ bitCount }) => bitCount > 0)) {

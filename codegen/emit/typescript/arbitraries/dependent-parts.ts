@@ -105,7 +105,7 @@ export class DependentParts {
     return `${value}.slice(0, Math.min(${sharing.map(({ name }) => `more.${name}.length`).join(", ")}))`;
   }
 
-  /** Where the value of an earlier property stands. Dependent ones are adapted first. */
+  /** Where the value of an earlier property is. Dependent ones are adapted first. */
   #valueOf(name: string): string {
     const part = this.#parts.find((one) => one.name === name);
     const dependent = part === undefined ? undefined : this.#dependent(part);

@@ -110,7 +110,7 @@ class ArbitrariesFile {
   #held(family: Family, held: ChoiceStep): string {
     const doc = `A message of the family \`${family.name}\` that another can hold.`;
     return this.#function(
-      heldName(family),
+      nestedName(family),
       family.typeName,
       this.#versionParameter,
       [doc],
@@ -256,7 +256,7 @@ class ArbitrariesFile {
         const { step, ...type } = typeNamed(name, all);
         return `${functionName(name)}(${this.#conditions.differ(step, type) ? this.#versionArgument() : ""})`;
       },
-      callHeld: (extent) => this.#callHeld(extent, family),
+      callNested: (extent) => this.#callNested(extent, family),
       record: (step) => this.#record({ parts: fieldsOf(step) }, { since: 1 }, family),
       use: (name) => {
         this.#sharedFunctions.add(name);
@@ -274,10 +274,10 @@ class ArbitrariesFile {
    * Calls the function for messages inside another message. Generated messages never reach the limit of a longer length
    * type.
    */
-  #callHeld(extent: Extent, family: Family | undefined): string {
+  #callNested(extent: Extent, family: Family | undefined): string {
     if (family === undefined) throw new Error("only fields of messages hold messages");
     const version = this.#versionArgument();
-    const call = `${heldName(family)}(${version})`;
+    const call = `${nestedName(family)}(${version})`;
     if (extent.kind !== "prefix" || extent.number.bits > 8) return call;
     const header = family.frame.parts.filter(({ role }) => role !== undefined);
     const headerBits = header.reduce((sum, { step }) => sum + (fixedBits(step, this.#model.all) ?? 0), 0);
@@ -345,7 +345,7 @@ function ownersOf({ by, cases }: ChoiceStep): readonly Owner[] {
   });
 }
 
-function heldName({ typeName }: Family): string {
+function nestedName({ typeName }: Family): string {
   return `$held${typeName.replace(/Message$/, "")}`;
 }
 

@@ -20,19 +20,19 @@ import { beginsWithZero } from "./first-byte.ts";
 export interface ValueContext {
   /** The model of all versions. */
   readonly all: VersionModel;
-  /** The family whose messages a held message can be. */
+  /** The family whose messages a nested message can be. */
   readonly family: Family | undefined;
   /** Returns a call of the function for a named type. */
   readonly call: (name: string) => string;
-  /** Returns a call of the function for messages that can stand in another one, with a length before them. */
-  readonly callHeld: (extent: Extent) => string;
+  /** Returns a call of the function for messages that can be in another one, with a length before them. */
+  readonly callNested: (extent: Extent) => string;
   /** Returns an object without a name of its own. */
   readonly record: (step: Extract<Step, { readonly kind: "sequence" }>) => string;
   /** Marks a shared function as needed, and returns its name. */
   readonly use: (name: SharedFunction) => string;
   /** The earlier part that has a length or count. */
   readonly numberNamed: (name: string) => NumberStep | undefined;
-  /** The example of the field. Functions of the schema's own module accept at least this value. */
+  /** The example of the field. Functions of the schema's custom module accept at least this value. */
   readonly example?: SchemaValue | undefined;
 }
 
@@ -137,7 +137,7 @@ function bytesExpression(base: BytesStep, accepted: AcceptedValues, context: Val
   }
 }
 
-/** A text cannot have the byte behind it at its end, or anywhere if this byte ends it. */
+/** A text cannot have the byte after it at its end, or anywhere if this byte ends it. */
 function textFilter(step: BytesStep): string {
   const { extent, fill } = step;
   const character = (byte: number) => JSON.stringify(String.fromCharCode(byte));
@@ -161,7 +161,7 @@ function listExpression(base: ListStep, accepted: AcceptedValues, context: Value
 }
 
 function scopeExpression({ extent, step }: ScopeStep, context: ValueContext): string {
-  return step.kind === "held" ? context.callHeld(extent) : valueExpression(step, context);
+  return step.kind === "held" ? context.callNested(extent) : valueExpression(step, context);
 }
 
 /** Some numbers count several bytes or elements at once. */

@@ -2,7 +2,7 @@ protocol: strict
 doc: Numbers that can be unused, varints with limits, and other bytes that a decoder must check.
 
 frame:
-  head:
+  header:
     keyLength: { type: u8, doc: "Only some messages have a key." }
     hasNote: { type: bit, doc: "Only some messages have a note." }
     kind: { type: tag<u7>, doc: "The message." }

@@ -7,15 +7,15 @@ export interface FrameHead {
   readonly opening: readonly Part[];
   /** The choice between the messages, with their tags; `undefined` for a family with one message. */
   readonly choice: ChoiceStep | undefined;
-  /** The parts between the tag and the fields of the message. `undefined` stands where these differ between messages. */
+  /** The parts between the tag and the fields of the message. It has `undefined` where these differ between messages. */
   readonly following: readonly (Part | undefined)[];
-  /** The parts behind the fields of the message. */
+  /** The parts after the fields of the message. */
   readonly tail: readonly Part[];
-  /** All parts of the head and the tail. */
+  /** All parts of the header and the trailer. */
   readonly shared: readonly Part[];
 }
 
-export function headOf(family: Family): FrameHead {
+export function headerOf(family: Family): FrameHead {
   let head = heads.get(family);
   if (head === undefined) {
     head = findHead(family);

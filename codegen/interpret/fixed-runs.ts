@@ -1,31 +1,31 @@
 import { baseOf, fixedBits } from "../model/measure.ts";
 import type { Part, Step, VersionModel } from "../model/model.ts";
 
-/** Bytes whose presence a decoder checks before it reads them. Adjacent stretches share one check. */
-export interface Stretch {
+/** Bytes whose presence a decoder checks before it reads them. Adjacent fixed-size runs share one check. */
+export interface FixedRun {
   readonly path: string;
   readonly size: number;
-  /** The adjacent stretch behind this one. */
-  readonly next: Stretch | undefined;
-  /** The size of this stretch and of all that follow by `next`. */
+  /** The adjacent run after this one. */
+  readonly next: FixedRun | undefined;
+  /** The size of this run and of all that follow by `next`. */
   readonly totalSize: number;
 }
 
-/** The stretch with which each part begins. The parts share their chains, so the work is linear in their number. */
-export function stretchesOf(
+/** The run with which each part begins. The parts share their chains, so the work is linear in their number. */
+export function fixedRunsOf(
   parts: readonly Part[],
   owner: string,
   version: VersionModel,
-): readonly (Stretch | undefined)[] {
-  let following: Stretch | undefined;
-  const stretches = parts.toReversed().map((part) => {
-    following = stretchOf(part, owner, version, following);
+): readonly (FixedRun | undefined)[] {
+  let following: FixedRun | undefined;
+  const runs = parts.toReversed().map((part) => {
+    following = fixedRunOf(part, owner, version, following);
     return following;
   });
-  return stretches.reverse();
+  return runs.reverse();
 }
 
-function stretchOf(part: Part, owner: string, version: VersionModel, following?: Stretch): Stretch | undefined {
+function fixedRunOf(part: Part, owner: string, version: VersionModel, following?: FixedRun): FixedRun | undefined {
   if (part.name === undefined) return undefined;
   const base = baseOf(part.step, version);
   const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
@@ -37,7 +37,7 @@ function stretchOf(part: Part, owner: string, version: VersionModel, following?:
   return { path: `${owner}.${part.name}`, size: bits / 8, next, totalSize: bits / 8 + (next?.totalSize ?? 0) };
 }
 
-/** The size of the number or flag that stands right before a value. */
+/** The size of the number or flag that comes right before a value. */
 function announcedBits(step: Step): number | undefined {
   if (step.kind === "optional") return step.by.kind === "prefix" ? fixedBits(step.by.number) : undefined;
   if (step.kind !== "bytes" && step.kind !== "scope") return undefined;

@@ -1,6 +1,6 @@
 import { BitWriter } from "../../interpret/bits.ts";
 import { isRecord, type ValueRecord, WrittenMessage } from "../../interpret/value.ts";
-import { writeHeld } from "../../interpret/write-frame.ts";
+import { writeNested } from "../../interpret/write-frame.ts";
 import type { BytesStep, NumberStep, Step, VersionModel } from "../../model/model.ts";
 import { type BrokenValue, brokenValue } from "./broken-values.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
@@ -9,7 +9,7 @@ import type { ValueSite } from "./variations.ts";
 import { contentOf, encoded, isField, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
 /** Messages inside a message, each with one fault, as bytes. */
-export class HeldMessages {
+export class NestedMessages {
   readonly #source: VectorSource;
 
   constructor(source: VectorSource) {
@@ -22,9 +22,7 @@ export class HeldMessages {
     return [
       ...this.#wrongTags(message.family, value, bytes),
       broken("held-truncated", value, bytes.slice(0, -1), "The message inside lacks its last byte."),
-      ...(this.#source.version.trailing === "skip"
-        ? []
-        : [followed(value, bytes, "A byte behind the message inside.")]),
+      ...(this.#source.version.trailing === "skip" ? [] : [followed(value, bytes, "A byte after the message inside.")]),
     ];
   }
 
@@ -36,14 +34,14 @@ export class HeldMessages {
     const inner = families.get(message.family)?.find(({ name }) => name === value["type"]);
     // If the last field is a `rest`, the extra bytes belong to it and make another message.
     if (inner !== undefined && endsInRest(inner, version)) return [];
-    return [followed(value, bytes, "A byte behind the message inside is ignored.")];
+    return [followed(value, bytes, "A byte after the message inside is ignored.")];
   }
 
   #written(family: string, value: ValueRecord): Uint8Array {
-    return writeHeld(this.#source.version, family, value, this.#source.functions);
+    return writeNested(this.#source.version, family, value, this.#source.functions);
   }
 
-  /** A message as it would stand inside another one, even if it cannot. */
+  /** A message as it would be inside another one, even if it cannot. */
   #asHeld(family: string, value: ValueRecord): Uint8Array | undefined {
     const frame = encoded(this.#source, family, value);
     const tag = frame?.parts.find(({ kind }) => kind === "tag");

@@ -2,20 +2,20 @@ import { pascalCase } from "../../model/naming.ts";
 import type { CodecFile } from "./codec-file.ts";
 
 /**
- * Functions that call one of the schema's own functions and turn what it throws into a `WireError`. Each calls only one,
+ * Functions that call one of the schema's custom functions and turn what it throws into a `WireError`. Each calls only one,
  * so that the engine can inline it.
  */
 
 /** The name of the function that reads a value and stores its end in `readEnd`. */
-export function ownReader(file: CodecFile, name: string): string {
+export function customReader(file: CodecFile, name: string): string {
   return file.function(`read${baseName(file, name)}`, () => ({
     parameters: ["bytes: Uint8Array", "start: number", "end: number", "path: string"],
-    returns: `wire.OwnValue<typeof ${file.ownFunction(name)}>`,
+    returns: `wire.OwnValue<typeof ${file.customFunction(name)}>`,
     body(writer) {
       writer
         .write("try ")
         .inlineBlock(() => {
-          writer.writeLine(`const read = ${file.ownFunction(name)}.read(bytes, start, end);`);
+          writer.writeLine(`const read = ${file.customFunction(name)}.read(bytes, start, end);`);
           writer.writeLine(`${file.readEnd()} = read.end;`);
           writer.writeLine("return read.value;");
         })
@@ -26,17 +26,17 @@ export function ownReader(file: CodecFile, name: string): string {
 }
 
 /** The name of the function that writes a value and returns where it ends. */
-export function ownWriter(file: CodecFile, name: string): string {
+export function customWriter(file: CodecFile, name: string): string {
   return file.function(`write${baseName(file, name)}`, () => ({
     parameters: [
       "target: wire.Target",
       "start: number",
-      `value: wire.OwnValue<typeof ${file.ownFunction(name)}>`,
+      `value: wire.OwnValue<typeof ${file.customFunction(name)}>`,
       "path: string",
     ],
     returns: "number",
     body(writer) {
-      const write = `${file.ownFunction(name)}.write(value, target.bytes, start, ${file.frameMemory()})`;
+      const write = `${file.customFunction(name)}.write(value, target.bytes, start, ${file.frameMemory()})`;
       writer
         .write("try ")
         .inlineBlock(() => writer.writeLine(`return wire.writtenEnd(target, start, ${write});`))
@@ -47,14 +47,14 @@ export function ownWriter(file: CodecFile, name: string): string {
 }
 
 /** The name of the function that gives an upper bound for the bytes of a value; 0 for one that is refused when it is written. */
-export function ownSizer(file: CodecFile, name: string): string {
+export function customSizer(file: CodecFile, name: string): string {
   return file.function(`sizeMax${baseName(file, name)}`, () => ({
-    parameters: [`value: wire.OwnValue<typeof ${file.ownFunction(name)}>`],
+    parameters: [`value: wire.OwnValue<typeof ${file.customFunction(name)}>`],
     returns: "number",
     body(writer) {
       writer
         .write("try ")
-        .inlineBlock(() => writer.writeLine(`return ${file.ownFunction(name)}.sizeMax(value);`))
+        .inlineBlock(() => writer.writeLine(`return ${file.customFunction(name)}.sizeMax(value);`))
         .write(" catch")
         .block(() => writer.writeLine("return 0;"));
     },
