@@ -65,6 +65,7 @@ describe("a decoder checks all that it reads", () => {
     ["00 06 01 01 03 0007", "INVALID_VALUE 4: Cells.cells[0].size is 3, expected 0, because it counts nothing"],
     ["00 06 01 09 00 0102", "UNKNOWN_DISCRIMINATOR 5: Cells.cells[0].value is 9, which is no form with a case"],
     ["00 08 818000 01 01 00", "OUT_OF_RANGE 2: Varints.brief is 1, which takes more than 2 bytes"],
+    ["00 08 01 ff00 01 00", "OUT_OF_RANGE 3: Varints.least is -64, which is not in its shortest form"],
     ["00 08 01 8100 01 00", "OUT_OF_RANGE 3: Varints.least is -1, which is not in its shortest form"],
     ["00 08 01 01 fe00fd 00", "OUT_OF_RANGE 4: Varints.compact is 253, which is not in its shortest form"],
     ["00 08 01 01 ff0000ffff 00", "OUT_OF_RANGE 4: Varints.compact is 65535, which is not in its shortest form"],
@@ -81,6 +82,7 @@ describe("a decoder checks all that it reads", () => {
     ["00 06 01 02 01 61", { type: "Cells", cells: [{ form: 2, value: "a" }] }],
     ["00 07 6100ffcc 61006200", { type: "Names", name: "a", parts: "a\0b" }],
     ["00 07 61626364 00000000", { type: "Names", name: "abcd", parts: "" }],
+    ["00 08 01 808001 01 00", { type: "Varints", brief: 1, least: 8192n, compact: 1, text: "" }],
     ["00 08 8100 00 fe00fe 00", { type: "Varints", brief: 1, least: 0n, compact: 254, text: "" }],
   ])("%s is read", (hex, message) => {
     expect(strict.decode(hex)).toEqual(message);
@@ -171,6 +173,17 @@ describe("constructs that meet", () => {
     const frame = 'head: { kind: { type: "tag<string[1]>", doc: The tag. } }';
     const codec = await codecOf(schema("", frame, ["Only: { tag: [A, B], doc: One. }"]));
     expect(codec.decode("41")).toEqual({ type: "Only", kind: "A" });
+  });
+
+  test("types can have the names of the codec's own functions", async () => {
+    const struct = (name: string) =>
+      `${name}: { doc: A struct., struct: { n: { type: u8, example: 1, doc: A number. } } }`;
+    const types = `types: { ${struct("Version")}, ${struct("AnyFrame")} }`;
+    const only = "Only: { tag: 1, doc: One., fields: { a: Version, b: AnyFrame } }";
+    const codec = await codecOf(schema(types, "version: u8, tag: u8", [only]));
+    const message = { type: "Only", a: { n: 7 }, b: { n: 8 } };
+    expect(codec.encode(message)).toBe("01010708");
+    expect(codec.decode("01010708")).toEqual(message);
   });
 
   test("a nested message can be null", async () => {
