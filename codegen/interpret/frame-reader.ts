@@ -457,10 +457,12 @@ function typedSequence({ step }: Case): TypedSequence {
 
 /** The problem with a value that follows from something else, and is another. */
 function otherValue(path: string, at: number, value: Value | undefined, expected: Value): WireProblem {
-  const text = String(scalarOf(expected));
-  return value instanceof Uint8Array
-    ? wrongBytes(path, at, hexText(value), text)
-    : invalidValue(path, at, scalarOf(value), text);
+  if (value instanceof Uint8Array) {
+    const bytes = typeof expected === "string" ? Buffer.from(expected) : expected;
+    return wrongBytes(path, at, hexText(value), String(scalarOf(bytes)));
+  }
+  const text = typeof expected === "string" ? JSON.stringify(expected) : String(scalarOf(expected));
+  return invalidValue(path, at, scalarOf(value), text);
 }
 
 /** A tag as errors show it. */

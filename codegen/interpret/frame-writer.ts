@@ -194,7 +194,7 @@ export class FrameWriter {
       for (const [index, [name, one]] of entries.entries()) {
         const number = index === 0 ? "" : `[${index}]`;
         this.#out.within(`${number}.key`, key, () => this.#write(key, name, sources));
-        this.#out.within(`${number}.value`, item, () => this.#write(item, one ?? "", sources));
+        this.#out.within(`${number}.value`, item, () => this.#write(item, one, sources));
       }
     }
     if (extent.kind === "stop") this.#out.part("length", () => this.#terminator(extent));

@@ -407,7 +407,7 @@ function $writable<Message>(encode: (message: Message) => unknown): (message: Me
 }`,
   $matching: `
 /** Texts like a pattern, of a length in UTF-8. */
-function $matching(pattern: RegExp, min: number, max: number): fc.Arbitrary<string> {
+function $matching(pattern: globalThis.RegExp, min: number, max: number): fc.Arbitrary<string> {
   const bytes = (character: string) => (character < "\u0080" ? 1 : character < "\u0800" ? 2 : character.length === 1 ? 3 : 4);
   return fc.stringMatching(pattern).filter((text) => {
     const length = Array.from(text).reduce((sum, character) => sum + bytes(character), 0);
