@@ -182,6 +182,7 @@ const layers: readonly Layer[] = [
       "runtime/protocol/client/limits.ts",
       "runtime/protocol/shared/errors.ts",
       "runtime/security",
+      "runtime/server",
       "node:",
     ],
     why: "the command line joins the halves, and loads nothing that is generated before a command needs it",

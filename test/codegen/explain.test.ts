@@ -280,7 +280,7 @@ describe("tables", () => {
             67  41 41 41 41 41 41 41 41
             75  41 41 41 41 41 41 41 41
                 … 36 bytes more
-           119  01 02                    ClientResponse            ignored                                      Behind the last field.
+           119  01 02                    ClientResponse            ignored                                      After the last field.
       "
     `);
   });
