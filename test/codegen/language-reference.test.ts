@@ -78,7 +78,7 @@ describe("schema/README.md", () => {
   });
 
   test("shows a function for a type of its own that works", async () => {
-    const [, source = ""] = /```ts\n(import type \{ OwnType[\s\S]*?)```/.exec(reference) ?? [];
+    const [, source = ""] = /```ts\n(import type \{ CustomCodec[\s\S]*?)```/.exec(reference) ?? [];
     writeFileSync(join(folder, "functions.ts"), source);
     const { netstring }: { readonly netstring: OwnType<string> } = await import(join(folder, "functions.ts"));
     const target = new Uint8Array(netstring.sizeMax("héllo"));
