@@ -20,8 +20,8 @@ import { type LuaTable, type LuaValue, luaBytes, luaInteger } from "./lua-text.t
 /** The steps of one version as Lua tables. What is usual is left out: no sign, a fixed number of bits, big-endian. */
 export class StepTables {
   readonly #version: VersionModel;
-  /** The fields before the tag of the frame whose messages are being written. */
-  #header: readonly Part[] = [];
+  /** The header and the messages of the family that is being written. */
+  #frame: readonly Part[] = [];
   /** Those of the message, struct or case that is being written. */
   #unused: readonly UnusedField[] | undefined;
 
@@ -80,26 +80,29 @@ export class StepTables {
 
   #sequence(step: SequenceStep): LuaTable {
     const { type, parts } = step;
-    const outer = { header: this.#header, unused: this.#unused };
+    const outer = { frame: this.#frame, unused: this.#unused };
     const isHeader = parts.some(({ name, step: inner }) => name === undefined && inner.kind === "choice");
-    const header = this.#header;
+    const frame = this.#frame;
+    const header = frame.filter(({ name }) => name !== undefined);
     // The fields of a struct without a name belong to those around it.
-    if (isHeader) this.#header = parts.filter(({ name }) => name !== undefined);
-    else if (this.#unused === undefined) this.#unused = unusedFields([...header, ...parts], this.#version);
+    if (isHeader) this.#frame = parts;
+    else if (this.#unused === undefined) this.#unused = unusedFields([...header, ...parts], this.#version, frame);
     const own = fieldsOf(step).map(({ name }) => name);
     const table = {
       message: type && { name: type.name, filter: type.typeName, doc: firstSentence(type.doc) },
       unused: this.#unusedTable(({ name, lastUser }) => outer.unused === undefined && !lastUser && !own.includes(name)),
       parts: parts.filter((part) => part.step.kind !== "lacking").map((part) => this.#part(part)),
     };
-    [this.#header, this.#unused] = [outer.header, outer.unused];
+    [this.#frame, this.#unused] = [outer.frame, outer.unused];
     return table;
   }
 
   /** Lengths and flags that must have their idle value if nothing has used them by now. */
   #unusedTable(isDue: (field: UnusedField) => boolean): readonly LuaTable[] | undefined {
     const due = (this.#unused ?? []).filter(isDue);
-    return due.length === 0 ? undefined : due.map(({ name, unused }) => ({ name, idle: Number(unused) }));
+    return due.length === 0
+      ? undefined
+      : due.map(({ name, unused, empty = unused }) => ({ name, idle: Number(unused), empty: Number(empty) }));
   }
 
   #number(step: NumberStep): LuaTable {

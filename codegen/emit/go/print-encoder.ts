@@ -108,7 +108,7 @@ class Printer {
   }
 
   #given(one: WriteOperationOf<"given">): void {
-    const { part, value, presence, tags } = one;
+    const { part, value, presence, tags, emptyWithout } = one;
     const source = this.#fieldOf(part);
     const base = baseOf(value.step, this.#context.version);
     this.#requireTag(one);
@@ -126,7 +126,15 @@ class Printer {
     const step = tags !== undefined && base.kind === "bytes" ? ({ ...base, form: "utf8" } as const) : value.step;
     this.#remember({ ...value, step }, source);
     if (part.step.kind === "optional") this.#values.optional(value, part.step.by, source);
-    else this.#values.write({ ...value, step }, source);
+    else if (emptyWithout === undefined) this.#values.write({ ...value, step }, source);
+    else {
+      const at = this.#offsetOf(value);
+      this.#values.write({ ...value, step }, source);
+      this.#values.refuse(
+        `${this.#fieldOf(emptyWithout)} == nil && len(${source}) > 0`,
+        `invalidValue(${value.path}, ${at}, "not empty", "an empty value, because ${emptyWithout.name} is absent")`,
+      );
+    }
   }
 
   #remember({ name, step }: WireValue, text: string): void {

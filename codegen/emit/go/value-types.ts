@@ -214,7 +214,7 @@ function equalText(expression: string, value: SchemaValue, step: Step, context: 
             `mapHasKey(${expression}, ${quoted(key)})`,
             equalText(`${expression}[${quoted(key)}]`, item, base.item, context),
           ]);
-      return [`len(${expression}) == ${entries.length}`, ...entries].join(" && ");
+      return [`len(${expression}) == ${Object.keys(value).length}`, ...entries].join(" && ");
     }
     case "sequence":
       return recordEqual(expression, value, base, context);

@@ -1,5 +1,7 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
-import type { Family, Lifetime, Model, NamedType, Part, Plain, SequenceStep } from "../../model/model.ts";
+import { typeNamed } from "../../model/measure.ts";
+import type { Family, Lifetime, Model, NamedType, Part, Plain, SequenceStep, Step } from "../../model/model.ts";
+import { stepsIn } from "../../model/step-search.ts";
 import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
 import { frameOwner, isTag } from "../../plan/framed-messages.ts";
 import { isYounger, partWireLine, wireParts } from "../wire-docs.ts";
@@ -17,10 +19,8 @@ export interface MessagesModule {
 export function emitMessages(model: Model): MessagesModule {
   const file = new MessagesFile(model);
   file.versions();
-  for (const type of model.all.types) file.enumType(type);
-  for (const type of model.all.types) file.recordType(type);
+  for (const type of model.all.types) file.type(type);
   for (const family of model.all.families) file.messages(family);
-  for (const type of model.all.types) file.alias(type);
   for (const family of model.all.families) file.familyAlias(family);
   return file.module();
 }
@@ -31,7 +31,6 @@ class MessagesFile {
   readonly #imports = new Imports();
   /** The names that are declared so far. */
   readonly #known = new Set<string>();
-  readonly #quoted = new Set<string>();
   #isAfterClass = false;
 
   constructor(model: Model) {
@@ -54,7 +53,20 @@ class MessagesFile {
     this.#known.add("ProtocolVersion");
   }
 
-  enumType(type: NamedType): void {
+  /** Declares a type after those that it uses. A type checker would take a later `KeyError` for that of Python. */
+  type(type: NamedType): void {
+    if (this.#known.has(className(type.name))) return;
+    const declareUsed = (step: Step): void => {
+      if (step.kind === "named") this.type(typeNamed(step.name, this.#model.all));
+      else for (const inner of stepsIn(step)) declareUsed(inner);
+    };
+    declareUsed(type.step);
+    this.#enumType(type);
+    this.#recordType(type);
+    this.#aliasType(type);
+  }
+
+  #enumType(type: NamedType): void {
     const { name, doc, step } = type;
     if (step.kind !== "number" || step.names === undefined) return;
     this.#begin();
@@ -70,7 +82,7 @@ class MessagesFile {
   }
 
   /** A struct, or the cases of a union. */
-  recordType(type: NamedType): void {
+  #recordType(type: NamedType): void {
     const { step } = type;
     if (type.kind === "struct" && step.kind === "sequence") {
       this.#record(type.name, [type.doc], step, type, undefined, []);
@@ -91,34 +103,26 @@ class MessagesFile {
   }
 
   /** Another name for a type. */
-  alias({ name, doc, step, kind, unit }: NamedType): void {
+  #aliasType({ name, doc, step, kind, unit }: NamedType): void {
     if (kind === "enum" || kind === "struct") return;
     const isUnion = kind === "union" && step.kind === "choice";
     const unknown = isUnion && step.keepsUnknown ? ` | ${this.#imports.use("UnknownCase")}` : "";
-    let isKnown = true;
-    const use = (inner: string) => {
-      isKnown &&= this.#known.has(className(inner)) && !this.#quoted.has(className(inner));
-      return className(inner);
-    };
-    const type = annotation(step, { ...this.#context(undefined), use }) + unknown;
-    this.#alias(name, type, isKnown, [doc, isUnion ? undefined : wireLine(...wireParts(step, unit))]);
+    const type = annotation(step, this.#context(undefined)) + unknown;
+    this.#alias(name, type, [doc, isUnion ? undefined : wireLine(...wireParts(step, unit))]);
   }
 
   familyAlias(family: Family): void {
     const names = messagesIn(this.#model.all, family).map(({ type }) => className(type.typeName));
-    this.#alias(family.typeName, names.join(" | "), true, [`Every message of the family ${family.name}.`]);
+    this.#alias(family.typeName, names.join(" | "), [`Every message of the family ${family.name}.`]);
   }
 
-  /** `isKnown`: all names in the type are declared already. Otherwise the type is quoted. */
-  #alias(name: string, type: string, isKnown: boolean, docs: readonly (string | undefined)[]): void {
+  #alias(name: string, type: string, docs: readonly (string | undefined)[]): void {
     if (this.#isAfterClass) this.#writer.line("");
     this.#isAfterClass = false;
     this.#writer.line("");
-    const line = `${className(name)}: ${this.#imports.use("TypeAlias")} = ${isKnown ? type : `"${type}"`}`;
-    // A quoted alias is a string when the module runs, and `|` takes no string.
-    if (!isKnown) this.#quoted.add(className(name));
-    if (!isKnown || line.length <= 118) this.#writer.line(line);
-    else this.#writer.raw([`${className(name)}: TypeAlias = (`, `    ${type.replaceAll(" | ", "\n    | ")}`, ")"]);
+    const target = `${className(name)}: ${this.#imports.use("TypeAlias")} =`;
+    if (target.length + type.length < 118) this.#writer.line(`${target} ${type}`);
+    else this.#writer.raw([`${target} (`, `    ${type.replaceAll(" | ", "\n    | ")}`, ")"]);
     this.#docs(...docs);
     this.#known.add(className(name));
   }

@@ -129,7 +129,7 @@ class Printer {
   }
 
   #given(one: WriteOperationOf<"given">): void {
-    const { part, value, presence } = one;
+    const { part, value, presence, emptyWithout } = one;
     const local = this.#localOf(part);
     const at = this.#values.chunks.offset;
     this.#requireTag(one, at);
@@ -146,6 +146,11 @@ class Printer {
     }
     if (part.step.kind === "optional") this.#values.optional(value, part.step, local);
     else this.#values.value(value, local);
+    if (emptyWithout === undefined) return;
+    this.#writer.raiseIf(
+      `${this.#localOf(emptyWithout)} is None and len(${local}) > 0`,
+      `wire.invalid_value(${value.path}, ${at}, ${local}, "an empty value, because ${emptyWithout.name} is absent")`,
+    );
   }
 
   #requirePresence(

@@ -135,12 +135,13 @@ export function patternSchema(random: Random, count: number): CheckedSchema {
       return matching.length === 0 ? [] : [{ pattern, matching }];
     },
   );
+  // The length keeps the vectors short, and with them the time that backtracking takes.
   const definitions = patterns.map(({ pattern, matching }, tag) => [
     `Match${tag}`,
     {
       tag,
       doc: "Has a pattern.",
-      fields: { text: { type: "string<u8>", pattern, example: matching[0], doc: "Must match." } },
+      fields: { text: { type: "string<u8>", length: "..16", pattern, example: matching[0], doc: "Must match." } },
     },
   ]);
   const loaded = load({
@@ -163,6 +164,7 @@ export function patternSchema(random: Random, count: number): CheckedSchema {
   };
 }
 
+/** Only the innermost groups repeat, because backtracking through more repetitions takes minutes. */
 function drawPattern(random: Random, depth: number): string {
   const term = () => {
     const quantifier = pick(random, ["", "", "", "*", "+", "?", "*?", "+?", "{2}", "{0,2}", "{1,1001}"]);
@@ -171,7 +173,7 @@ function drawPattern(random: Random, depth: number): string {
     if (kind < 0.6 || depth === 0) return pick(random, atoms) + quantifier;
     const inner = drawPattern(random, depth - 1);
     return kind < 0.85
-      ? `(${pick(random, ["", "?:"])}${inner})${quantifier}`
+      ? `(${pick(random, ["", "?:"])}${inner})${depth === 1 ? quantifier : ""}`
       : `(?${pick(random, ["=", "!", "<=", "<!"])}${inner})`;
   };
   const sequence = () => Array.from({ length: 1 + Math.floor(random() * 3) }, term).join("");

@@ -46,6 +46,7 @@ function schemaWith(protocol: string, fields: string, more = "frame: { tag: u8 }
   return `protocol: ${protocol}\ndoc: A test.\n${more}\ntypes: {}\nmessages: { client: { Ping: { tag: 1, doc: "Asks.", fields: { ${fields} } } } }\n`;
 }
 
+const byte = `size: { type: u8, example: 1, doc: "Size." }`;
 const dns = "schema/protocols/dns.yaml";
 const has = (...command: string[]) =>
   process.env["CI"] !== undefined || spawnSync(command[0] ?? "", command.slice(1)).status === 0;
@@ -60,15 +61,15 @@ describe.runIf(has("python3", "--version"))("Python", () => {
   });
 
   test.each(["time", "types", "import"])("the protocol %s gets a name that can be imported", async (protocol) => {
-    const [out, warnings] = await generated("s.yaml", { "s.yaml": schemaWith(protocol, "") });
+    const [out, warnings] = await generated("s.yaml", { "s.yaml": schemaWith(protocol, byte) });
     expect(warnings).toContain(`Python cannot import a package called ${protocol}, so its name is ${protocol}wire`);
     expect(
-      outputOf(out, ["python3", "-c", `import ${protocol}wire as p; print(p.encode_client_message(p.Ping()).hex())`]),
-    ).toBe("01");
+      outputOf(out, ["python3", "-c", `import ${protocol}wire as p; print(p.encode_client_message(p.Ping(7)).hex())`]),
+    ).toBe("0107");
   });
 
   test("a subpackage hides no module, and keeps its name", async () => {
-    const [out, warnings] = await generated("s.yaml", { "s.yaml": schemaWith("time", ""), "__init__.py": "" });
+    const [out, warnings] = await generated("s.yaml", { "s.yaml": schemaWith("time", byte), "__init__.py": "" });
     expect([warnings, existsSync(join(out, "time/codec.py"))]).toEqual(["", true]);
   });
 });

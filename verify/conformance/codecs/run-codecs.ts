@@ -92,7 +92,7 @@ class Tally {
       this.#counts[column].all++;
       if (problem === undefined) this.#counts[column].passed++;
     }
-    if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${problem.slice(0, 1_000)}`);
+    if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${shortened(problem)}`);
   }
 
   /** Only a message that nobody may write can be beyond the types of a language. */
@@ -221,4 +221,9 @@ function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): stri
   const written = outcome(() => codec.encode(found as ValueRecord, version));
   if (written instanceof WireError) return `is not written: ${written.message}`;
   return Buffer.compare(written, frame) === 0 ? undefined : `is written as ${Buffer.from(written).toString("hex")}`;
+}
+
+/** The reason often follows a long message. */
+function shortened(problem: string): string {
+  return problem.length <= 1_000 ? problem : `${problem.slice(0, 500)} … ${problem.slice(-500)}`;
 }

@@ -381,7 +381,8 @@ end
 function Walk:require_used(fields)
   for _, field in ipairs(fields or {}) do
     local found = self.values[field.name]
-    if found and not found.is_used and as_number(found.value) ~= field.idle then
+    local number = found and not found.is_used and as_number(found.value)
+    if number and number ~= field.idle and number ~= field.empty then
       local text = found.is_flag and "is true, expected false, because it announces nothing"
         or string.format("is %s, expected %.0f, because it counts nothing", found.text, field.idle)
       problem("ERR_WIRE_INVALID_VALUE", found.path, found.at, text)

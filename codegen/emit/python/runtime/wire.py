@@ -202,7 +202,7 @@ def is_same(one: object, other: object) -> bool:
 
 
 def _comparable(value: object) -> object:
-    if hasattr(value, "tolist") and not isinstance(value, memoryview):
+    if hasattr(value, "tolist") and not isinstance(value, memoryview) and not is_dataclass(value):
         value = value.tolist()
     if isinstance(value, float):
         return repr(float(value)) if value != value or value == 0 else value
