@@ -82,6 +82,19 @@ export function packageTests(packages: () => Packages): void {
     expect(await notesAt(after)).toHaveLength(6);
   });
 
+  test.each([
+    ["entries", false],
+    ["a snapshot", true],
+  ])("it refuses a data directory with %s in format 2, which stays whole", async (_what, snapshotAtStop) => {
+    const directory = mkdtempSync(join(packages().today, "data-"));
+    const server = await serve({ directory, snapshotAtStop });
+    await converse({ members: { a: server.address } });
+    await server.stop();
+    await expect(startReleased({ directory })).rejects.toThrow(/newer hawser[\s\S]*ERR_STORE_VERSION/);
+    await using again = await serve({ directory });
+    expect(await notesAt(again)).toHaveLength(3);
+  });
+
   describeWithEtcd("its members and today's", () => {
     test("lead the same cluster in turns", async () => {
       const { endpoints } = await startEtcd(1);

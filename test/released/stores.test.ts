@@ -4,6 +4,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { copyKeys } from "./keys.ts";
 import { contentOf, expectEverything, unpack } from "./open-store.ts";
+import { serve } from "./programs/serving.ts";
 
 /** Data directories of the released code can be opened completely, as docs/compatibility.md promises. */
 test.each([
@@ -19,6 +20,18 @@ test.each([
   await expectEverything(lmdbEngine({ directory }), content, keys);
   expect(content.notes.length).toBeGreaterThan(10);
 });
+
+test.each(["fcb8afe/lmdb-killed", "e0564ad/lmdb-write-ahead"])(
+  "%s has everything after its change to format 2",
+  async (store) => {
+    const directory = unpack(store);
+    const server = await serve({ directory });
+    await server.upgrade();
+    expect(server.status().logFormat).toBe(2);
+    await server.stop();
+    await expectEverything(lmdbEngine({ directory }), contentOf(store));
+  },
+);
 
 test("the last command of e0564ad/lmdb-write-ahead is only in a write-ahead file", () => {
   const directory = unpack("e0564ad/lmdb-write-ahead");

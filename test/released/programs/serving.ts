@@ -7,7 +7,10 @@ import { Ledger } from "./ledger.ts";
 
 /** The options of a server, and the place of its log. */
 export interface Service
-  extends Pick<ServerOptions, "logFormatMax" | "members" | "protocolVersionMax" | "snapshotEntries"> {
+  extends Pick<
+    ServerOptions,
+    "logFormatMax" | "snapshotAtStop" | "members" | "protocolVersionMax" | "snapshotEntries"
+  > {
   readonly memberId?: string;
   readonly address?: string;
   /** The directory for LMDB. */
