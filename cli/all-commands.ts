@@ -9,6 +9,7 @@ import { generateCommand } from "./generate.ts";
 import { initCommand } from "./init.ts";
 import { keygenCommand } from "./keygen.ts";
 import { lintCommand } from "./lint.ts";
+import { logCommand } from "./log.ts";
 import { tryCommand } from "./try.ts";
 import { watchCommand } from "./watch.ts";
 
@@ -26,4 +27,5 @@ export const allCommands: readonly Command[] = [
   tryCommand,
   keygenCommand,
   doctorCommand,
+  logCommand,
 ];

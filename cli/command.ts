@@ -32,6 +32,8 @@ export interface CommandOutput {
   readonly paint: Paint;
   /** Colours a text for `printError`. */
   readonly paintError: Paint;
+  /** For long outputs: waits until the reader has taken what was printed. Resolves with false if the reader is gone. */
+  readonly drained?: () => Promise<boolean>;
 }
 
 /** The reason why a command could not do its work, in one line that also says what would help. */

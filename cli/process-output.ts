@@ -10,8 +10,14 @@ export const processOutput: CommandOutput = {
   printError: (line) => process.stderr.write(`${line}\n`),
   paint: paintFor(process.stdout),
   paintError: paintFor(process.stderr),
+  // The callback of an empty write comes after all earlier writes, and gets the error of a closed pipe.
+  drained: () => new Promise((resolve) => process.stdout.write("", (error) => resolve(!error && !isPipeClosed))),
 };
 
+let isPipeClosed = false;
+process.stdout.once("error", () => {
+  isPipeClosed = true;
+});
 for (const stream of [process.stdout, process.stderr]) stream.on("error", outputFailed);
 
 /**

@@ -222,6 +222,7 @@ describe("hawser", () => {
       "try",
       "keygen",
       "doctor",
+      "log",
     ]);
     expect(status).toBe(0);
   });

@@ -1,0 +1,99 @@
+import { isUtf8 } from "node:buffer";
+import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../codegen/interpret/value.ts";
+import type { LogItem, SnapshotRecord } from "../runtime/server/inspection/index.ts";
+
+/** One line of `hawser log`: where a record stands, and what it says. */
+export interface LogLine {
+  readonly place: ValueRecord;
+  readonly type: string;
+  readonly fields: ValueRecord;
+}
+
+/** The kinds of payloads, by the names of their families in a service's schema. */
+export type PayloadKind = "command" | "result" | "serverRequest" | "snapshot";
+
+/** Decodes a payload by the user's schema. Returns `undefined` if the schema does not describe this kind. */
+export type PayloadReader = (
+  payload: Uint8Array,
+  kind: PayloadKind,
+) => { readonly message: ValueRecord } | { readonly problem: string } | undefined;
+
+/** A line for each command and each other record of an entry, and at least one for the entry. */
+export function linesOfItem(item: LogItem, read: PayloadReader): readonly LogLine[] {
+  if (item.type === "gone") return [{ place: {}, type: "Gone", fields: { from: item.from, to: item.to } }];
+  const { index, proposedAt, service = [], records, check } = item.entry;
+  const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
+  const lines = [...service, ...records].flatMap((record): readonly LogLine[] => {
+    if (record.type !== "Commands") return [lineOf(place, { ...record })];
+    return record.payloads.map((payload, position) => ({
+      place,
+      type: "Command",
+      fields: {
+        sessionId: record.sessionId,
+        requestId: record.firstRequestId + position,
+        ...payloadFields(payload, "command", read),
+      },
+    }));
+  });
+  return lines.length > 0 ? lines : [{ place, type: "Empty", fields: { checkedIndex: check?.index } }];
+}
+
+export function lineOfSnapshot(record: SnapshotRecord, read: PayloadReader): LogLine {
+  const withPayload = (fields: object, payload: Uint8Array | undefined, kind: PayloadKind) =>
+    lineOf({}, { ...fields, type: record.type, ...(payload && payloadFields(payload, kind, read)) });
+  switch (record.type) {
+    case "State":
+      return withPayload({}, record.chunk, "snapshot");
+    case "Response":
+      return withPayload({ ...record, result: undefined }, record.result, "result");
+    case "ServerRequest":
+    case "Work":
+      return withPayload({ ...record, payload: undefined }, record.payload, "serverRequest");
+    case "Service":
+      return lineOf({}, { ...record, unchecked: undefined });
+    default:
+      return lineOf({}, { ...record } as ValueRecord & { readonly type: string });
+  }
+}
+
+export function jsonText({ place, type, fields }: LogLine): string {
+  return escaped(JSON.stringify(jsonOfValue({ ...place, type, ...fields })));
+}
+
+export function plainText({ place: { entry, at }, type, fields }: LogLine): string {
+  const { message, text, payload, ...others } = fields;
+  const parts = Object.entries({ ...others, ...(text === undefined ? { payload } : { text }) })
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${valueText(value)}`);
+  const words = [entry, at, type, ...parts, message && valueText(message)];
+  return escaped(words.filter((word) => word !== undefined).join(" "));
+}
+
+function lineOf(place: ValueRecord, { type, ...fields }: ValueRecord & { readonly type: string }): LogLine {
+  return { place, type, fields };
+}
+
+/** The decoded message. Without one: the bytes, their text if they are one, and why the schema refuses them. */
+function payloadFields(payload: Uint8Array, kind: PayloadKind, read: PayloadReader): ValueRecord {
+  const reading = read(payload, kind);
+  if (reading !== undefined && "message" in reading) return reading;
+  const text = isUtf8(payload) ? Buffer.from(payload).toString() : undefined;
+  return { ...reading, payload, text: text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? undefined : text };
+}
+
+/** A value much as a program writes it. Every text is in quotes, so that none can pass for another field or line. */
+function valueText(value: Value | undefined): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (value instanceof Uint8Array) return `0x${hexOf(value)}`;
+  if (isList(value)) return `[${value.map(valueText).join(", ")}]`;
+  if (!isRecord(value)) return String(value);
+  const fields = Object.entries(value).filter(([, item]) => item !== undefined);
+  return `{${fields.map(([name, item]) => `${/^\w+$/.test(name) ? name : JSON.stringify(name)}: ${valueText(item)}`).join(", ")}}`;
+}
+
+/** Writes characters that a terminal would obey, or that reverse a line, as escapes of JSON. They occur only in quotes. */
+function escaped(line: string): string {
+  return line.replace(obeyed, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+const obeyed = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/gu;

@@ -1,0 +1,120 @@
+import { EngineError } from "../consensus.ts";
+import type { Transaction, TransactionResult } from "../etcd/client/etcd-api.ts";
+import { EtcdClient } from "../etcd/client/etcd-client.ts";
+import { EtcdRequestError } from "../etcd/client/etcd-failure.ts";
+import { limits } from "../etcd/limits.ts";
+import { checkEtcdEngineOptions, type EtcdEngineOptions } from "../etcd/options.ts";
+import { StoreKeys } from "../etcd/store/store-keys.ts";
+import { entryOf, goneIndexOf, pageOf, StoreTransactions, viewOf } from "../etcd/store/store-transactions.ts";
+import { type ClusterSnapshot, DamagedRecordError, decodeChunk } from "../stored-records.ts";
+import type { LogSource } from "./log-source.ts";
+
+/**
+ * Opens the log in etcd for reading. It sends only reads, so a user who may not write is enough. Throws `InvalidArgumentError` and
+ * `EngineError`.
+ */
+export async function openEtcdSource(options: Omit<EtcdEngineOptions, "memberId">): Promise<LogSource> {
+  const { client, prefix } = checkEtcdEngineOptions({ ...options, memberId: "reader" });
+  const reader = new Reader(new EtcdClient(client), client.endpoints.length, prefix);
+  try {
+    return await reader.open();
+  } catch (error) {
+    reader.close();
+    throw error;
+  }
+}
+
+class Reader {
+  readonly #client: EtcdClient;
+  readonly #endpointCount: number;
+  readonly #prefix: string;
+  readonly #transactions: StoreTransactions;
+
+  constructor(client: EtcdClient, endpointCount: number, prefix: string) {
+    this.#client = client;
+    this.#endpointCount = endpointCount;
+    this.#prefix = prefix;
+    this.#transactions = new StoreTransactions(new StoreKeys(prefix));
+  }
+
+  async open(attempt = 1): Promise<LogSource> {
+    // No store has this id, and a page of another store is answered by a view.
+    const view = viewOf(await this.#ask(this.#transactions.page(noStoreId, 1, 1)));
+    const { storeId, head = 0, snapshot } = view;
+    if (storeId === undefined) {
+      throw new EngineError(
+        "ERR_STORE_REPLACED",
+        `etcd has no store under the prefix ${this.#prefix}; check the prefix`,
+      );
+    }
+    const first = snapshot && (await this.#chunk(storeId, snapshot, 0));
+    if (snapshot !== undefined && first === undefined && attempt < attemptsMax) return this.open(attempt + 1);
+    const index = goneIndexOf(view);
+    return {
+      snapshot: index === 0 ? undefined : { index, chunks: snapshot && (() => this.#chunks(storeId, snapshot, first)) },
+      lastIndex: head,
+      entriesFrom: async (from) => {
+        const page = pageOf(await this.#askOfStore(this.#transactions.page(storeId, from, entriesPerRequest)));
+        return page.flatMap((stored) => {
+          const index = this.#transactions.keys.indexOf(stored.key);
+          return index === undefined ? [] : entryOf(stored, index);
+        });
+      },
+      close: async () => this.close(),
+    };
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  async *#chunks(storeId: string, snapshot: ClusterSnapshot, first: Uint8Array | undefined): AsyncIterable<Uint8Array> {
+    for (let position = 0; position < snapshot.chunkCount; position++) {
+      const chunk = position === 0 ? first : await this.#chunk(storeId, snapshot, position);
+      if (chunk === undefined) {
+        const message = `chunk ${position} of the snapshot is not in etcd; if a server has just replaced it, read it again`;
+        throw new EngineError("ERR_STORE_FAILED", message);
+      }
+      yield chunk;
+    }
+  }
+
+  async #chunk(storeId: string, { number }: ClusterSnapshot, position: number): Promise<Uint8Array | undefined> {
+    const [stored] = pageOf(await this.#askOfStore(this.#transactions.readChunk(storeId, number, position)));
+    try {
+      return stored && decodeChunk(stored.value, number, position);
+    } catch (error) {
+      if (!(error instanceof DamagedRecordError)) throw error;
+      throw new EngineError("ERR_STORE_CORRUPT", `the key ${stored?.key} in etcd is damaged: ${error.message}`);
+    }
+  }
+
+  async #askOfStore(transaction: Transaction): Promise<TransactionResult> {
+    const result = await this.#ask(transaction);
+    if (!result.succeeded)
+      throw new EngineError("ERR_STORE_REPLACED", "the store in etcd was replaced while it was read");
+    return result;
+  }
+
+  /** Asks each endpoint once. */
+  async #ask(transaction: Transaction): Promise<TransactionResult> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#client.transact(transaction, limits.etcdRequestTimeoutMs);
+      } catch (cause) {
+        if (!(cause instanceof EtcdRequestError)) throw cause;
+        const isUnavailable = cause.failure.reason === "unavailable";
+        if (!isUnavailable || attempt === this.#endpointCount) {
+          const code = isUnavailable ? "ERR_STORE_UNAVAILABLE" : "ERR_STORE_DENIED";
+          throw new EngineError(code, `cannot read etcd: ${cause.message}`, { cause });
+        }
+        this.#client.rotate("calls");
+      }
+    }
+  }
+}
+
+const noStoreId = "00000000-0000-0000-0000-000000000000";
+/** So many entries of the greatest length fit into one answer. */
+const entriesPerRequest = 32;
+const attemptsMax = 5;

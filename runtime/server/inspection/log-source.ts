@@ -1,0 +1,21 @@
+import type { Entry } from "../consensus.ts";
+
+/** A stored log that is only read, whether a server uses it or not. All indexes are the engine's. */
+export interface LogSource {
+  readonly snapshot: SourceSnapshot | undefined;
+  /** The newest entry when the source was opened. */
+  readonly lastIndex: number;
+  /** The next few entries that are stored, from this index on. A running server may have deleted the first ones. */
+  entriesFrom(index: number): Promise<readonly Entry[]>;
+  close(): Promise<void>;
+}
+
+export interface SourceSnapshot {
+  /** The last entry that the snapshot contains. */
+  readonly index: number;
+  /**
+   * Reads the chunks. A running server may replace them meanwhile, so the first one is read at the opening. `undefined`
+   * if the snapshot is on the disks of a cluster's members.
+   */
+  readonly chunks: (() => AsyncIterable<Uint8Array>) | undefined;
+}

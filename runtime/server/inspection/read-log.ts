@@ -1,0 +1,49 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { AppliedEntry } from "../../protocol/replicated/session-table.ts";
+import { readLogEntry, readSnapshotChunk } from "../log-reading.ts";
+import type { LogSource } from "./log-source.ts";
+
+export type { SnapshotRecord };
+
+/** One thing that a store has. Indexes are those that the state machine and the reports use. */
+export type LogItem =
+  | { readonly type: "entry"; readonly term: number; readonly entry: AppliedEntry }
+  /** The store lacks these entries, because a snapshot has replaced them. */
+  | { readonly type: "gone"; readonly from: number; readonly to: number };
+
+/** Yields the entries from `from` to `to`, up to the newest one at the time of opening. Throws `EngineError`. */
+export async function* readLog(source: LogSource, from: number, to: number): AsyncIterable<LogItem> {
+  const base = await indexBaseOf(source);
+  const last = Math.min(source.lastIndex, to - base);
+  let next = from;
+  while (next <= base + last) {
+    const entries = (await source.entriesFrom(Math.max(next - base, 1))).filter(({ index }) => index <= last);
+    if (entries.length === 0) break;
+    for (const stored of entries) {
+      const entry = readLogEntry(stored, base);
+      if (entry.index > next) yield { type: "gone", from: next, to: entry.index - 1 };
+      yield { type: "entry", term: stored.term, entry };
+      next = entry.index + 1;
+    }
+  }
+  if (next <= base + last) yield { type: "gone", from: next, to: base + last };
+}
+
+/** Yields the records of the snapshot's chunks. Throws `EngineError`. */
+export async function* readSnapshot(chunks: AsyncIterable<Uint8Array>, index: number): AsyncIterable<SnapshotRecord> {
+  for await (const chunk of chunks) yield* readSnapshotChunk(chunk, index).records;
+}
+
+/** A restored store continues the indexes of its backup, while its engine counts from 1. */
+async function indexBaseOf(source: LogSource): Promise<number> {
+  const { snapshot } = source;
+  if (snapshot === undefined) return 0;
+  if (snapshot.chunks !== undefined) {
+    for await (const start of readSnapshot(snapshot.chunks(), snapshot.index)) {
+      if (start.type === "Start") return start.appliedIndex - snapshot.index;
+    }
+  }
+  // Without the snapshot the checks tell the base, because a leader checks up to the entry before the one that it proposes.
+  const entries = await source.entriesFrom(snapshot.index + 1);
+  return Math.max(0, ...entries.map((entry) => (readLogEntry(entry).check?.index ?? 0) + 1 - entry.index));
+}
