@@ -47,6 +47,9 @@ export function brokenExports({ released, today }: Packages): readonly string[] 
   }
   for (const folder of [released, today]) showWhatIsPublic(folder);
   bringUpToDate(exported);
+  // `SessionTable.snapshot` yields this union, which the releases do not export.
+  const log = "node_modules/hawser/dist/generated/log/messages";
+  allowNewMembers(join(released, `${log}.d.ts`), "SnapshotRecord", join(today, `${log}.js`));
   allowNewMetrics(released, today);
   shareSnapshotCondition(released, today);
   return complaintsAbout([...imports, ...exported.map(checkOf), HELPERS].join("\n"), today).map(({ line, reason }) => {
@@ -120,12 +123,17 @@ function bringUpToDate(exported: readonly ReleasedExport[]): void {
       const renamed = text.replace(`export declare class ${name}`, `export declare class Released${name}`);
       writeFileSync(path, `${renamed}\nimport type { ${name} } from "${todayModule}";\nexport type { ${name} };`);
     } else if (Node.isTypeAliasDeclaration(declaration) && Node.isUnionTypeNode(declaration.getTypeNode())) {
-      const renamed = text.replace(`export type ${name} =`, `type Released${name} =`);
-      const known = `Released${name} | { readonly type: Extract<Released${name}, { readonly type: unknown }>["type"] }`;
-      const added = `Exclude<import("${todayModule}").${name}, ${known}>`;
-      writeFileSync(path, `${renamed}\nexport type ${name} = Released${name} | ${added};`);
+      allowNewMembers(path, name, todayModule);
     }
   }
+}
+
+/** Adds those members of today's union to the released one whose `type` is new. */
+function allowNewMembers(path: string, name: string, todayModule: string): void {
+  const renamed = readFileSync(path, "utf8").replace(`export type ${name} =`, `type Released${name} =`);
+  const known = `Released${name} | { readonly type: Extract<Released${name}, { readonly type: unknown }>["type"] }`;
+  const added = `Exclude<import("${todayModule}").${name}, ${known}>`;
+  writeFileSync(path, `${renamed}\nexport type ${name} = Released${name} | ${added};`);
 }
 
 /** `figures()` returns a map by the names of metrics. docs/compatibility.md allows new ones. */

@@ -16,7 +16,7 @@ import { describeWithReleasedCode, e0564ad } from "./released-code.ts";
 import { surfaceTests } from "./surface-tests.ts";
 
 describeWithReleasedCode(e0564ad, "the code of e0564ad", (packages) => {
-  packageTests(packages);
+  packageTests(e0564ad, packages);
   surfaceTests(e0564ad, () => packages().sources);
   generatorTests(e0564ad, () => packages().sources);
 

@@ -62,7 +62,13 @@ function declarationsIn(folder: string): readonly string[] {
   return readdirSync(folder).flatMap((file) => {
     const text = readFileSync(join(folder, file), "utf8");
     const lines = text.match(PUBLIC_LINES[file] ?? /(?!)/g) ?? [];
-    return lines.map((line) => line.replace(/ (\{|\/\/|#).*/, "").replace(/\s+/g, " "));
+    // A parameter may take more than it did: `wire.Buffer` includes `bytes`.
+    return lines.map((line) =>
+      line
+        .replace(": wire.Buffer", ": bytes")
+        .replace(/ (\{|\/\/|#).*/, "")
+        .replace(/\s+/g, " "),
+    );
   });
 }
 

@@ -12,10 +12,10 @@ import { inVersion1, inVersion2, notesAt, startServerIn } from "./peers.ts";
 import { converse, type Talk } from "./programs/conversation.ts";
 import { bytesOf } from "./programs/ledger.ts";
 import { type Service, serve } from "./programs/serving.ts";
-import type { Packages } from "./released-code.ts";
+import type { Packages, Release } from "./released-code.ts";
 
 /** Defines the tests that the programs, peers and stores of every release must pass with today's package. */
-export function packageTests(packages: () => Packages): void {
+export function packageTests({ newerLogError }: Release, packages: () => Packages): void {
   const startReleased = (service: Service) => startServerIn(packages().released, service);
 
   test("every export of the package is there, and programs can use it as they did", () => {
@@ -90,7 +90,7 @@ export function packageTests(packages: () => Packages): void {
     const server = await serve({ directory, snapshotAtStop });
     await converse({ members: { a: server.address } });
     await server.stop();
-    await expect(startReleased({ directory })).rejects.toThrow(/newer hawser[\s\S]*ERR_STORE_VERSION/);
+    await expect(startReleased({ directory })).rejects.toThrow(newerLogError);
     await using again = await serve({ directory });
     expect(await notesAt(again)).toHaveLength(3);
   });

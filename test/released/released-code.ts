@@ -12,13 +12,20 @@ export interface Release {
   readonly command: string;
   /** The program that writes the generated files, if they are not under version control. */
   readonly generator?: string;
+  /** How its server refuses a log in a newer format. */
+  readonly newerLogError: RegExp;
 }
 
-export const fcb8afe: Release = { commit: "fcb8afe1ac111d8a5728241b00fa4fd5b75839cd", command: "codegen/cli.ts" };
+export const fcb8afe: Release = {
+  commit: "fcb8afe1ac111d8a5728241b00fa4fd5b75839cd",
+  command: "codegen/cli.ts",
+  newerLogError: /frame\.version is 2, expected 1[\s\S]*ERR_WIRE_UNSUPPORTED_VERSION/,
+};
 export const e0564ad: Release = {
   commit: "e0564ad3c129d5c0ab2f352951c9b0b71f41cf01",
   command: "cli/main.ts",
   generator: "cli/project/generate.ts",
+  newerLogError: /written by a newer hawser[\s\S]*ERR_STORE_VERSION/,
 };
 
 const root = join(import.meta.dirname, "../..");
