@@ -204,6 +204,8 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ from, to }) => ({ from, to }),
   },
   logUnchecked: { level: "warn", message: "the log is in format 1, whose outcomes are not checked" },
+  backupTaken: { level: "info", message: "a backup was given out", fields: ({ index }) => ({ index }) },
+  retired: { level: "warn", message: "the service has moved, and this store serves no client" },
   versionChanged: {
     level: "info",
     message: "a version of the state machine begins",

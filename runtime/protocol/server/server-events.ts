@@ -236,6 +236,10 @@ export type ServerReport =
   | { readonly type: "entriesUnchecked"; readonly from: number; readonly to: number }
   /** This leader's log is still in format 1, so no outcome is checked. `Server.upgrade` changes that. */
   | { readonly type: "logUnchecked" }
+  /** This leader has given out a whole backup, which ends with this entry. */
+  | { readonly type: "backupTaken"; readonly index: number }
+  /** The service has moved, so this store serves no client. Each member reports it once, also at every start. */
+  | { readonly type: "retired" }
   /** This leader has put a version of the state machine in force. */
   | { readonly type: "versionChanged"; readonly index: number; readonly version: number }
   /** A peer sent a frame that is not a message of the protocol. Its connection is closed. */
