@@ -180,7 +180,11 @@ const serverLines: Lines<ServerReport> = {
   stateMachineError: {
     level: "error",
     message: "the state machine has a mistake",
-    fields: ({ call, index, error }) => ({ call, index, error: { ...classOf(error), ...placeOf(error) } }),
+    fields: ({ call, event, index, error }) => ({
+      call: call ?? event,
+      index,
+      error: { ...classOf(error), ...placeOf(error) },
+    }),
     isFrequent: true,
   },
   diverged: {

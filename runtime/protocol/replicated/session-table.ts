@@ -379,7 +379,8 @@ export class SessionTable {
     try {
       refusePromise(notify(this.#calls.beginEvent(index, this.#atUnixMs)), call);
     } catch (error) {
-      effects.push({ type: "stateMachineError", call, index, sessionId, error: legible(error) });
+      const where = call === "versionChanged" ? { event: call } : { call };
+      effects.push({ type: "stateMachineError", ...where, index, sessionId, error: legible(error) });
     }
     this.#calls.commit();
   }

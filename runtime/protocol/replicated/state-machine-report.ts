@@ -15,8 +15,10 @@ export type StateMachineReport =
    */
   | {
       readonly type: "stateMachineError";
-      /** Reports of a server always contain `call` and `index`. */
-      readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded" | "versionChanged";
+      /** Reports of a server always contain `index`, and `call` or `event`. */
+      readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded";
+      /** In place of `call`, whose values released programs may list. */
+      readonly event?: "versionChanged";
       /** Index of the log entry that was being applied; `undefined` for a query. */
       readonly index?: number | undefined;
       readonly sessionId: SessionId | undefined;
