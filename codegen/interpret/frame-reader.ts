@@ -1,4 +1,4 @@
-import { baseOf, caseTagged, checksOf, isProperty, leastEntryBits } from "../model/measure.ts";
+import { baseOf, caseTagged, checksOf, fixedBits, isProperty, leastEntryBits } from "../model/measure.ts";
 import type {
   BytesStep,
   Case,
@@ -357,7 +357,9 @@ export class FrameReader {
         continue;
       }
       const at = this.#cursor.byte;
-      const following = runs[index + 1];
+      const base = baseOf(part.step, this.#version);
+      // Decoders check a varint before they look for the fields after it.
+      const following = base.kind === "number" && fixedBits(base) === undefined ? undefined : runs[index + 1];
       const place = { path: `${path}.${part.name}`, doc: part.doc, unit: part.unit };
       const { value: found, number } = this.#read(part.step, place, names, following);
       const read = { value: found, number, at, computedAs: part.role?.kind === "used" ? place.path : undefined };

@@ -213,7 +213,8 @@ export class FrameWriter {
   }
 
   #scope({ extent, step }: ScopeStep, value: Value, sources: Sources): void {
-    if (value === null) {
+    // Otherwise the value inside can be null.
+    if (value === null && extent.kind === "prefix" && extent.null !== undefined) {
       this.#null(extent);
       return;
     }

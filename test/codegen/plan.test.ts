@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
+import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { planDecoder } from "../../codegen/plan/plan-decoder.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
@@ -184,6 +185,20 @@ describe("constructs that meet", () => {
     const message = { type: "Only", a: { n: 7 }, b: { n: 8 } };
     expect(codec.encode(message)).toBe("01010708");
     expect(codec.decode("01010708")).toEqual(message);
+  });
+
+  test("a varint is checked before the bytes after it", async () => {
+    const fields = "n: { type: v32, range: ..9, example: 1, doc: One. }, last: { type: u16, example: 1, doc: Two. }";
+    const { decode } = await codecOf(schema("", "", [`Only: { doc: One., fields: { ${fields} } }`]));
+    expect(decode("0c00")).toBe("OUT_OF_RANGE 0: Only.n is 12, the largest is 9");
+  });
+
+  test("the interpreter writes null within a length and in a map", () => {
+    const fields = `one: { type: "sized<u8, null<-1, i8>>", example: 1, doc: One. },
+      all: { type: "map<u8, string<u8>, null<-1, string<i8>>>", example: { a: b }, doc: All. }`;
+    const [version] = lowerSchema(documentOf(schema("", "", [`Only: { doc: One., fields: { ${fields} } }`]))).versions;
+    const { bytes } = writeFrame(version!, "any", { type: "Only", one: null, all: { a: null } });
+    expect(Buffer.from(bytes).toString("hex")).toBe("01ff010161ff");
   });
 
   test("a nested message can be null", async () => {
