@@ -8,6 +8,7 @@ doc: >
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
+  2: { status: draft, packing: byte, doc: "Adds the newest entry of the log that the client has seen." }
 
 frame:
   version: u8
@@ -27,6 +28,13 @@ types:
   RequestId: { type: u53, range: 1.., example: 10001, doc: "Numbers the commands of a session." }
   Millis: { type: u32, as: duration, unit: ms, example: 90000, doc: "How long something lasts, in milliseconds." }
   Checksum: { type: u32, example: 3735928559, doc: "CRC-32 (IEEE 802.3)." }
+
+  Position:
+    since: 2
+    doc: One entry of the log, as the protocol names it.
+    struct:
+      epoch: { type: u53, example: 81985529216486, doc: "The random number of the leadership that wrote the entry." }
+      index: { type: u53, example: 7, doc: "The entry's position in the log." }
 
 messages:
   clientSession:
@@ -49,3 +57,4 @@ messages:
         sessionTimeout:
           type: Millis
           doc: How long the session outlives the client's last sign of life. 0 means unknown.
+        seen: { type: Position?, since: 2, doc: "The newest entry that the client had seen when it made the token." }

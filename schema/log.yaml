@@ -10,7 +10,7 @@ doc: >
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
-  2: { status: draft, packing: byte, doc: "Adds digests of outcomes, and versions of the state machine." }
+  2: { status: draft, packing: byte, doc: "Adds digests of outcomes, epochs, and versions of the state machine." }
 
 frame:
   version: u8
@@ -65,6 +65,18 @@ types:
 
   MachineVersion: { type: u32, since: 2, example: 2, doc: "Numbers the behaviours of a state machine, from 1." }
 
+  Epoch:
+    type: u53
+    since: 2
+    range: 1..
+    example: 81985529216486
+    doc: The random number that one leadership gives to its entries. Unlike a term, a restored store does not repeat it.
+
+  EpochStart:
+    since: 2
+    doc: The first entry of an epoch.
+    struct: { epoch: Epoch, index: LogIndex }
+
   EntryOutcome:
     since: 2
     doc: What a member has decided for one entry.
@@ -73,10 +85,11 @@ types:
       digest:
         type: Checksum
         doc: >-
-          Covers the entry's results, refusals, server requests and changes of work, in their order. Each is a byte for its
-          kind and four big-endian bytes: 1 a result and its length, then its bytes; 2 a refusal and 0; 3 a command without a
-          result and 0; 4 a server request and the checksum of its session's id, then 4 and the payload like a result; 5 new
-          work, with its capability and then its payload like a result; 6 the end of work and the low bits of its id.
+          Covers the entry's results, refusals, server requests and changes of work, in their order. Each is a byte for
+          its kind and four big-endian bytes: 1 a result and its length, then its bytes; 2 a refusal and 0; 3 a command
+          without a result and 0; 4 a server request and the checksum of its session's id, then 4 and the payload like a
+          result; 5 new work, with its capability and then its payload like a result; 6 the end of work and the low bits
+          of its id.
 
   OutcomeCheck:
     since: 2
@@ -170,6 +183,8 @@ types:
           unchecked: { type: "list<u32, EntryOutcome>", doc: "The outcomes of later entries, oldest first." }
           isRetired: { type: bool, doc: "Whether the service has moved to another store." }
           owedGap: { type: u53?, example: 1000, doc: "Present from a restore until EndSessions, which gets this gap." }
+          epochs: { type: "list<u16, EpochStart>?", doc: "The newest epochs, oldest first." }
+          restoredAt: { type: LogIndex?, doc: "The last entry with EndSessions." }
       Session:
         tag: 2
         doc: One session; its answers and server requests follow.
@@ -251,6 +266,7 @@ messages:
         records: { type: "list<u32, LogRecord>", doc: "The records, applied in this order." }
         check: { type: OutcomeCheck?, since: 2, doc: "Compared before anything of this entry is applied." }
         service: { type: "list<u16, ServiceRecord>?", since: 2, doc: "Applied before the records." }
+        epoch: { type: Epoch?, since: 2, doc: "If absent, the entry belongs to the epoch of the one before it." }
 
   snapshot:
     SnapshotChunk:

@@ -6,18 +6,22 @@
 # A connection, as a grammar ("->" client to server, "<-" server to client, "*" any number):
 #
 #   -> (CreateSession | ContinueSession), *(request | Batch), CloseSession?
-#   <- (SessionCreated | SessionContinued | SessionRejected), *(answer | Batch | ClusterChanged), SessionClosed?
+#   <- (SessionCreated | SessionContinued | SessionRejected), *(answer | Batch | news), SessionClosed?
 #
 #   request = KeepAlive | ClientRequest | Query | ServerRequestAck | RequestTrace
 #   answer = KeepAliveResponse | ClientResponse | RequestError | QueryResponse | QueryError | ServerRequest
+#   news = ClusterChanged | EpochBegan
 #
 # Versions. A client opens in version 1, because an older server may have taken over the address. The capability
 # `zraft-versions` of its session says which versions it speaks, such as `1..2`. The server answers the handshake in the
 # highest version that both speak, and every later frame of the connection, both ways, is in that version. Parts marked
-# `since: 2` exist only in version 2. Capabilities whose names begin with `zraft-` belong to the protocol:
+# `since: 2` exist from version 2 on. Capabilities whose names begin with `zraft-` belong to the protocol:
 #
 #   zraft-versions             first and last version that the client speaks, as `1..2`
 #   zraft-session-timeout-ms   the session timeout that it asks for: version 1 has no CreateSession.sessionTimeout
+#
+# A server cannot look up the versions of a session that it does not have. So a ContinueSession whose nonce begins with the
+# bytes 7a 72 00 03 says that its client speaks version 3, and such a session is refused in that version.
 
 protocol: zraft
 doc: >
@@ -28,6 +32,7 @@ doc: >
 versions:
   1: { status: frozen, packing: bit, doc: "As spoken by zio-raft 0.x." }
   2: { status: frozen, packing: byte, doc: "Adds reasons, session timeouts, members of the cluster and batches." }
+  3: { status: draft, packing: byte, doc: "Lets a client notice a store that is older than what it has seen." }
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -98,6 +103,28 @@ types:
     since: 2
     example: 7
     doc: A position in the replicated log, from 1. 0 means unknown.
+
+  Epoch:
+    type: u53
+    since: 3
+    example: 81985529216486
+    doc: The random number that one leadership gives to its entries. 0 in a log of format 1, which has none.
+
+  Position:
+    since: 3
+    doc: One entry of the log. Stores with the same epoch at an index have the same entries up to there.
+    struct: { epoch: Epoch, index: LogIndex }
+
+  History:
+    since: 3
+    doc: What a store contains, so that a client can tell whether it has everything that the client has seen.
+    struct:
+      index: { type: LogIndex, doc: "The last entry that the server has applied." }
+      epochs:
+        type: "list<u16, Position>"
+        count: ..64
+        doc: The first entry of each epoch, oldest first. A list of 64 may lack older ones.
+      restoredAt: { type: LogIndex, doc: "The last entry that ended all sessions after a restore; 0 if there is none." }
 
   Detail:
     type: string<u16>
@@ -228,6 +255,13 @@ messages:
       fields:
         sessionId: SessionId
         nonce: Nonce
+        seen:
+          type: Position?
+          since: 3
+          doc: >-
+            The newest entry that the client has seen, if the history in SessionContinued lacks it. The client then
+            repeats its handshake over the same connection. The server makes sure that it still leads, and ends the
+            session if the entry is still missing.
 
     KeepAlive:
       tag: 3
@@ -309,6 +343,7 @@ messages:
         members: { type: Members, since: 2, default: [], ignorable: true }
         leaderId: { type: MemberId?, since: 2, ignorable: true, doc: "The leader of the cluster, if known." }
         serverTime: { type: Timestamp?, since: 2, ignorable: true, doc: "The server's clock when it answered." }
+        history: { type: History?, since: 3, ignorable: true, doc: "What the store contains." }
 
     SessionContinued:
       tag: 2
@@ -324,6 +359,7 @@ messages:
         members: { type: Members, since: 2, default: [], ignorable: true }
         leaderId: { type: MemberId?, since: 2, ignorable: true, doc: "The leader of the cluster, if known." }
         serverTime: { type: Timestamp?, since: 2, ignorable: true, doc: "The server's clock when it answered." }
+        history: { type: History?, since: 3, ignorable: true, doc: "What the store contains." }
 
     SessionRejected:
       tag: 3
@@ -345,6 +381,11 @@ messages:
           ignorable: true
           example: "this key may only read"
           doc: Explains the reason to people. If the application decided, it is the application's text.
+        history:
+          type: History?
+          since: 3
+          ignorable: true
+          doc: With SessionExpired, what the store contains. It tells the client whether the store was restored.
       examples:
         SessionRejectedNoLeader: { reason: InvalidCapabilities, leaderId: null }
 
@@ -383,6 +424,7 @@ messages:
         requestId: RequestId
         payload: Payload
         createdAt: Timestamp
+        logIndex: { type: LogIndex?, since: 3, ignorable: true, doc: "The last entry that the server had applied." }
 
     RequestError:
       tag: 8
@@ -397,6 +439,7 @@ messages:
       fields:
         correlationId: CorrelationId
         result: Payload
+        logIndex: { type: LogIndex?, since: 3, ignorable: true, doc: "The last entry that the server had applied." }
 
     QueryError:
       tag: 10
@@ -422,6 +465,13 @@ messages:
         handshake.
       fields:
         items: { type: "list<u16, message<u32>>", count: 1.., doc: "The messages, in this order." }
+
+    EpochBegan:
+      tag: 13
+      since: 3
+      doc: A new epoch has begun. Higher indexes in later messages belong to it.
+      fields:
+        first: { type: Position, doc: "The first entry of the epoch." }
 
 # ----------------------------------------------------------------- conversation
 

@@ -4,10 +4,12 @@ type Output = GenerateTask["emit"][number];
 
 const wireImport = "../../runtime/wire/small.ts";
 
-/** The codecs of web pages are small instead of fast. Pages reach no server of version 1. */
+/** The codecs of web pages are small instead of fast, and have one version each. Pages reach no server of version 1. */
 const forPages: Readonly<Record<string, Pick<GenerateTask, "wireImport" | "typesFrom" | "withoutVersions">>> = {
-  "generated/web-protocol": { wireImport, typesFrom: "../protocol/messages.ts", withoutVersions: [1] },
-  "generated/web-client-session": { wireImport, typesFrom: "../client-session/messages.ts" },
+  "generated/web-protocol": { wireImport, typesFrom: "../protocol/messages.ts", withoutVersions: [1, 3] },
+  "generated/web-protocol-3": { wireImport, typesFrom: "../protocol/messages.ts", withoutVersions: [1, 2] },
+  "generated/web-client-session": { wireImport, typesFrom: "../client-session/messages.ts", withoutVersions: [2] },
+  "generated/web-client-session-2": { wireImport, typesFrom: "../client-session/messages.ts", withoutVersions: [1] },
 };
 
 /**
@@ -22,12 +24,14 @@ const schemas: readonly (readonly [schema: string, out: string, emit: readonly O
     ["typescript", "kaitai", "dissector", "vectors", "arbitraries", "manual"],
   ],
   ["schema/messages.yaml", "generated/web-protocol", ["typescript"]],
+  ["schema/messages.yaml", "generated/web-protocol-3", ["typescript"]],
   ["schema/log.yaml", "generated/log", ["typescript"]],
   ["schema/write-ahead.yaml", "generated/write-ahead", ["typescript"]],
   ["schema/member-snapshots.yaml", "generated/member-snapshots", ["typescript"]],
   ["schema/backup.yaml", "generated/backup", ["typescript"]],
   ["schema/client-session.yaml", "generated/client-session", ["typescript"]],
   ["schema/client-session.yaml", "generated/web-client-session", ["typescript"]],
+  ["schema/client-session.yaml", "generated/web-client-session-2", ["typescript"]],
   ["schema/message-head.yaml", "generated/message-head", ["typescript"]],
   ["schema/zmtp-greeting.yaml", "generated/zmtp-greeting", ["typescript"]],
   ["schema/zmtp-command.yaml", "generated/zmtp-command", ["typescript"]],

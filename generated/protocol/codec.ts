@@ -12,12 +12,16 @@ import type {
   ContinueSession,
   CreateSession,
   Detail,
+  EpochBegan,
+  History,
   KeepAlive,
   KeepAliveResponse,
+  LogIndex,
   Member,
   MemberId,
   Members,
   Millis,
+  Position,
   Query,
   QueryError,
   QueryFailure,
@@ -45,7 +49,7 @@ import type {
 } from "./messages.ts";
 
 /** Versions of the protocol that this codec speaks. */
-export type ProtocolVersion = 1 | 2;
+export type ProtocolVersion = 1 | 2 | 3;
 
 /** A message, and the version in which it was written. */
 export interface DecodedClientMessage {
@@ -111,6 +115,8 @@ function sizeMaxClientFrame(message: ClientMessage, version: ProtocolVersion): n
       return 6 + sizeMaxClientMessageV1(message);
     case 2:
       return 6 + sizeMaxClientMessageV2(message);
+    case 3:
+      return 6 + sizeMaxClientMessageV3(message);
     default:
       return 6;
   }
@@ -169,7 +175,7 @@ function sizeMaxClientMessageV2(message: ClientMessage): number {
     case "Query":
       return 15 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.payload);
     case "Batch":
-      return 1 + sizeMaxClientBatchItems(message.items);
+      return 1 + sizeMaxClientBatchV2Items(message.items);
     case "RequestTrace":
       return 34;
     default:
@@ -177,7 +183,7 @@ function sizeMaxClientMessageV2(message: ClientMessage): number {
   }
 }
 
-function sizeMaxClientBatchItems(value: ReadonlyArray<ClientMessage>): number {
+function sizeMaxClientBatchV2Items(value: ReadonlyArray<ClientMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
   for (const item of value) size += sizeMaxInnerClientMessageV2(item);
@@ -192,6 +198,82 @@ function sizeMaxInnerClientMessageV2(message: ClientMessage): number {
       return 14 + sizeMaxCapabilities(message.capabilities);
     case "ContinueSession":
       return 10 + wire.stringSizeMax(message.sessionId);
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return 29 + wire.bytesSize(message.payload);
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return 15 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.payload);
+    case "RequestTrace":
+      return 34;
+    default:
+      return 0;
+  }
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxClientMessageV3(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return 29 + wire.bytesSize(message.payload);
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return 15 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.payload);
+    case "Batch":
+      return 1 + sizeMaxClientBatchV3Items(message.items);
+    case "RequestTrace":
+      return 34;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxPosition(value: Position): number {
+  if (!wire.isObject(value)) return 0;
+  return 16;
+}
+
+function sizeMaxClientBatchV3Items(value: ReadonlyArray<ClientMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerClientMessageV3(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerClientMessageV3(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
     case "KeepAlive":
       return 9;
     case "ClientRequest":
@@ -226,8 +308,11 @@ function writeClientFrame(
     case 2:
       wire.setU8(target, start + 5, 2);
       return writeClientMessageV2(target, start + 6, message);
+    case 3:
+      wire.setU8(target, start + 5, 3);
+      return writeClientMessageV3(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3");
   }
 }
 
@@ -240,7 +325,7 @@ function writeClientMessageV1(target: wire.Target, start: number, message: Clien
       return writeCreateSessionV1(target, start + 1, message);
     case "ContinueSession":
       wire.setU8(target, start, 2);
-      return writeContinueSession(target, start + 1, message);
+      return writeContinueSessionV1(target, start + 1, message);
     case "KeepAlive":
       wire.setU8(target, start, 3);
       return writeKeepAlive(target, start + 1, message);
@@ -310,7 +395,8 @@ function writeCapabilities(target: wire.Target, start: number, value: Capabiliti
   return offset;
 }
 
-function writeContinueSession(target: wire.Target, start: number, message: ContinueSession): number {
+function writeContinueSessionV1(target: wire.Target, start: number, message: ContinueSession): number {
+  if (message.seen !== undefined) throw wire.notInVersion("ContinueSession.seen", start, message.seen, 1);
   const sessionId = message.sessionId;
   const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
   const sessionIdLength = sessionIdEnd - (start + 1);
@@ -406,7 +492,7 @@ function writeClientMessageV2(target: wire.Target, start: number, message: Clien
       return writeCreateSessionV2(target, start + 1, message);
     case "ContinueSession":
       wire.setU8(target, start, 2);
-      return writeContinueSession(target, start + 1, message);
+      return writeContinueSessionV1(target, start + 1, message);
     case "KeepAlive":
       wire.setU8(target, start, 3);
       return writeKeepAlive(target, start + 1, message);
@@ -427,7 +513,7 @@ function writeClientMessageV2(target: wire.Target, start: number, message: Clien
       return writeQuery(target, start + 1, message);
     case "Batch":
       wire.setU8(target, start, 9);
-      return writeClientBatch(target, start + 1, message);
+      return writeClientBatchV2(target, start + 1, message);
     case "RequestTrace":
       wire.setU8(target, start, 10);
       return writeRequestTrace(target, start + 1, message);
@@ -452,13 +538,13 @@ function writeCreateSessionV2(target: wire.Target, start: number, message: Creat
   return sessionTimeoutEnd;
 }
 
-function writeClientBatch(target: wire.Target, start: number, message: ClientBatch): number {
+function writeClientBatchV2(target: wire.Target, start: number, message: ClientBatch): number {
   const itemsField = message.items;
-  const itemsEnd = writeClientBatchItems(target, start, itemsField, "Batch.items");
+  const itemsEnd = writeClientBatchV2Items(target, start, itemsField, "Batch.items");
   return itemsEnd;
 }
 
-function writeClientBatchItems(
+function writeClientBatchV2Items(
   target: wire.Target,
   start: number,
   value: ReadonlyArray<ClientMessage>,
@@ -496,7 +582,7 @@ function writeInnerClientMessageV2(target: wire.Target, start: number, message: 
         return writeCreateSessionV2(target, start + 1, message);
       case "ContinueSession":
         wire.setU8(target, start, 2);
-        return writeContinueSession(target, start + 1, message);
+        return writeContinueSessionV1(target, start + 1, message);
       case "KeepAlive":
         wire.setU8(target, start, 3);
         return writeKeepAlive(target, start + 1, message);
@@ -537,6 +623,154 @@ function writeRequestTrace(target: wire.Target, start: number, message: RequestT
   const flags = message.flags;
   wire.writeU8(target, start + 32, flags, "RequestTrace.flags");
   return start + 33;
+}
+
+/** Writes a message from its tag on, and returns where it ends. */
+function writeClientMessageV3(target: wire.Target, start: number, message: ClientMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
+  switch (message.type) {
+    case "CreateSession":
+      wire.setU8(target, start, 1);
+      return writeCreateSessionV2(target, start + 1, message);
+    case "ContinueSession":
+      wire.setU8(target, start, 2);
+      return writeContinueSessionV3(target, start + 1, message);
+    case "KeepAlive":
+      wire.setU8(target, start, 3);
+      return writeKeepAlive(target, start + 1, message);
+    case "ClientRequest":
+      wire.setU8(target, start, 4);
+      return writeClientRequest(target, start + 1, message);
+    case "ServerRequestAck":
+      wire.setU8(target, start, 5);
+      return writeServerRequestAck(target, start + 1, message);
+    case "CloseSession":
+      wire.setU8(target, start, 6);
+      return writeCloseSession(target, start + 1, message);
+    case "ConnectionClosed":
+      wire.setU8(target, start, 7);
+      return start + 1;
+    case "Query":
+      wire.setU8(target, start, 8);
+      return writeQuery(target, start + 1, message);
+    case "Batch":
+      wire.setU8(target, start, 9);
+      return writeClientBatchV3(target, start + 1, message);
+    case "RequestTrace":
+      wire.setU8(target, start, 10);
+      return writeRequestTrace(target, start + 1, message);
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
+  }
+}
+
+function writeContinueSessionV3(target: wire.Target, start: number, message: ContinueSession): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("ContinueSession.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  wire.setU8(target, start, sessionIdLength);
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
+  if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const seen = message.seen;
+  wire.setU8(target, sessionIdEnd + 8, seen === undefined ? 0 : 1);
+  let seenEnd = sessionIdEnd + 9;
+  if (seen !== undefined) {
+    const seenEndField = writePosition(target, sessionIdEnd + 9, seen, "ContinueSession.seen");
+    seenEnd = seenEndField;
+  }
+  return seenEnd;
+}
+
+function writePosition(target: wire.Target, start: number, value: Position, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Position");
+  try {
+    const epoch = value.epoch;
+    wire.writeU53(target, start, epoch, ".epoch");
+    const indexField = value.index;
+    wire.writeU53(target, start + 8, indexField, ".index");
+    return start + 16;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeClientBatchV3(target: wire.Target, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV3Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV3Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV3(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+function writeInnerClientMessageV3(target: wire.Target, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        wire.setU8(target, start, 1);
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        wire.setU8(target, start, 2);
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        wire.setU8(target, start, 3);
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        wire.setU8(target, start, 4);
+        return writeClientRequest(target, start + 1, message);
+      case "ServerRequestAck":
+        wire.setU8(target, start, 5);
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        wire.setU8(target, start, 6);
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        wire.setU8(target, start, 7);
+        return start + 1;
+      case "Query":
+        wire.setU8(target, start, 8);
+        return writeQuery(target, start + 1, message);
+      case "RequestTrace":
+        wire.setU8(target, start, 10);
+        return writeRequestTrace(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
 }
 
 /**
@@ -587,8 +821,10 @@ export function decodeClientMessage(frame: Uint8Array): DecodedClientMessage {
       return { version: 1, message: readClientMessageV1(frame, 6, frame.length) };
     case 2:
       return { version: 2, message: readClientMessageV2(frame, 6, frame.length) };
+    case 3:
+      return { version: 3, message: readClientMessageV3(frame, 6, frame.length) };
     default:
-      throw wire.unsupportedVersion("frame.version", 5, version, "1, 2");
+      throw wire.unsupportedVersion("frame.version", 5, version, "1, 2, 3");
   }
 }
 
@@ -611,7 +847,7 @@ function readClientMessageV1(bytes: Uint8Array, start: number, end: number): Cli
     case 1:
       return readCreateSessionV1(bytes, start + 1, end);
     case 2:
-      return readContinueSession(bytes, start + 1, end);
+      return readContinueSessionV1(bytes, start + 1, end);
     case 3:
       return readKeepAlive(bytes, start + 1, end);
     case 4:
@@ -672,7 +908,7 @@ function readCapabilities(bytes: Uint8Array, start: number, end: number, path: s
   return entries;
 }
 
-function readContinueSession(bytes: Uint8Array, start: number, end: number): ContinueSession {
+function readContinueSessionV1(bytes: Uint8Array, start: number, end: number): ContinueSession {
   if (end - start < 1) throw wire.truncatedValue("ContinueSession.sessionId", start, end, 1);
   const sessionIdLength = wire.readU8(bytes, start);
   const sessionIdEnd = start + 1 + sessionIdLength;
@@ -682,7 +918,7 @@ function readContinueSession(bytes: Uint8Array, start: number, end: number): Con
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "ContinueSession.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
   if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
-  return { type: "ContinueSession", sessionId, nonce };
+  return { type: "ContinueSession", sessionId, nonce, seen: undefined };
 }
 
 function readKeepAlive(bytes: Uint8Array, start: number, end: number): KeepAlive {
@@ -763,7 +999,7 @@ function readClientMessageV2(bytes: Uint8Array, start: number, end: number): Cli
     case 1:
       return readCreateSessionV2(bytes, start + 1, end);
     case 2:
-      return readContinueSession(bytes, start + 1, end);
+      return readContinueSessionV1(bytes, start + 1, end);
     case 3:
       return readKeepAlive(bytes, start + 1, end);
     case 4:
@@ -777,7 +1013,7 @@ function readClientMessageV2(bytes: Uint8Array, start: number, end: number): Cli
     case 8:
       return readQuery(bytes, start + 1, end);
     case 9:
-      return readClientBatch(bytes, start + 1, end);
+      return readClientBatchV2(bytes, start + 1, end);
     case 10:
       return readRequestTrace(bytes, start + 1, end);
     default:
@@ -804,12 +1040,12 @@ function readCreateSessionV2(bytes: Uint8Array, start: number, end: number): Cre
   return { type: "CreateSession", capabilities, nonce, sessionTimeout };
 }
 
-function readClientBatch(bytes: Uint8Array, start: number, end: number): ClientBatch {
-  const items = readClientBatchItems(bytes, start, end, "Batch.items");
+function readClientBatchV2(bytes: Uint8Array, start: number, end: number): ClientBatch {
+  const items = readClientBatchV2Items(bytes, start, end, "Batch.items");
   return { type: "Batch", items };
 }
 
-function readClientBatchItems(
+function readClientBatchV2Items(
   bytes: Uint8Array,
   start: number,
   end: number,
@@ -847,7 +1083,7 @@ function readInnerClientMessageV2(bytes: Uint8Array, start: number, end: number,
       case 1:
         return readCreateSessionV2(bytes, start + 1, end);
       case 2:
-        return readContinueSession(bytes, start + 1, end);
+        return readContinueSessionV1(bytes, start + 1, end);
       case 3:
         return readKeepAlive(bytes, start + 1, end);
       case 4:
@@ -881,6 +1117,131 @@ function readRequestTrace(bytes: Uint8Array, start: number, end: number): Reques
   return { type: "RequestTrace", requestId, traceId, spanId, flags };
 }
 
+function readClientMessageV3(bytes: Uint8Array, start: number, end: number): ClientMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readCreateSessionV2(bytes, start + 1, end);
+    case 2:
+      return readContinueSessionV3(bytes, start + 1, end);
+    case 3:
+      return readKeepAlive(bytes, start + 1, end);
+    case 4:
+      return readClientRequest(bytes, start + 1, end);
+    case 5:
+      return readServerRequestAck(bytes, start + 1, end);
+    case 6:
+      return readCloseSession(bytes, start + 1, end);
+    case 7:
+      return { type: "ConnectionClosed" };
+    case 8:
+      return readQuery(bytes, start + 1, end);
+    case 9:
+      return readClientBatchV3(bytes, start + 1, end);
+    case 10:
+      return readRequestTrace(bytes, start + 1, end);
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ClientMessage");
+  }
+}
+
+function readContinueSessionV3(bytes: Uint8Array, start: number, end: number): ContinueSession {
+  if (end - start < 1) throw wire.truncatedValue("ContinueSession.sessionId", start, end, 1);
+  const sessionIdLength = wire.readU8(bytes, start);
+  const sessionIdEnd = start + 1 + sessionIdLength;
+  if (end - sessionIdEnd < 9) {
+    throw wire.truncated("ContinueSession", start, end, { sessionId: sessionIdEnd - start, nonce: 8, seen: 1 });
+  }
+  const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "ContinueSession.sessionId", start);
+  const nonce = wire.readI64(bytes, sessionIdEnd);
+  if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const seenFlag = wire.readBool(bytes, sessionIdEnd + 8, "ContinueSession.seen");
+  let seen: Position | undefined;
+  if (seenFlag) {
+    seen = readPosition(bytes, sessionIdEnd + 9, end, "ContinueSession.seen");
+  }
+  return { type: "ContinueSession", sessionId, nonce, seen };
+}
+
+function readPosition(bytes: Uint8Array, start: number, end: number, path: string): Position {
+  try {
+    if (end - start < 16) throw wire.truncated("", start, end, { epoch: 8, index: 8 });
+    const epoch = wire.readU53(bytes, start, ".epoch");
+    const index = wire.readU53(bytes, start + 8, ".index");
+    readEnd = start + 16;
+    return { epoch, index };
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readClientBatchV3(bytes: Uint8Array, start: number, end: number): ClientBatch {
+  const items = readClientBatchV3Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readClientBatchV3Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ClientMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ClientMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerClientMessageV3(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerClientMessageV3(bytes: Uint8Array, start: number, end: number, path: string): ClientMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readCreateSessionV2(bytes, start + 1, end);
+      case 2:
+        return readContinueSessionV3(bytes, start + 1, end);
+      case 3:
+        return readKeepAlive(bytes, start + 1, end);
+      case 4:
+        return readClientRequest(bytes, start + 1, end);
+      case 5:
+        return readServerRequestAck(bytes, start + 1, end);
+      case 6:
+        return readCloseSession(bytes, start + 1, end);
+      case 7:
+        return { type: "ConnectionClosed" };
+      case 8:
+        return readQuery(bytes, start + 1, end);
+      case 10:
+        return readRequestTrace(bytes, start + 1, end);
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * The frame of a message, as a version writes it.
  * Throws WireError where the message breaks the schema. The result shares its memory with other results but no
@@ -902,6 +1263,8 @@ function sizeMaxServerFrame(message: ServerMessage, version: ProtocolVersion): n
       return 6 + sizeMaxServerMessageV1(message);
     case 2:
       return 6 + sizeMaxServerMessageV2(message);
+    case 3:
+      return 6 + sizeMaxServerMessageV3(message);
     default:
       return 6;
   }
@@ -989,7 +1352,7 @@ function sizeMaxServerMessageV2(message: ServerMessage): number {
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
       );
     case "Batch":
-      return 1 + sizeMaxServerBatchItems(message.items);
+      return 1 + sizeMaxServerBatchV2Items(message.items);
     default:
       return 0;
   }
@@ -1041,7 +1404,7 @@ function sizeMaxQueryFailure(value: QueryFailure): number {
   }
 }
 
-function sizeMaxServerBatchItems(value: ReadonlyArray<ServerMessage>): number {
+function sizeMaxServerBatchV2Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
   for (const item of value) size += sizeMaxInnerServerMessageV2(item);
@@ -1097,6 +1460,135 @@ function sizeMaxInnerServerMessageV2(message: ServerMessage): number {
   }
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxServerMessageV3(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        27 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionContinued":
+      return (
+        26 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 21 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV2(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+    case "ClusterChanged":
+      return (
+        4 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+      );
+    case "Batch":
+      return 1 + sizeMaxServerBatchV3Items(message.items);
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxHistory(value: History): number {
+  if (!wire.isObject(value)) return 0;
+  return 16 + sizeMaxHistoryEpochs(value.epochs);
+}
+
+function sizeMaxHistoryEpochs(value: ReadonlyArray<Position>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2;
+  for (const item of value) size += sizeMaxPosition(item);
+  return size;
+}
+
+function sizeMaxServerBatchV3Items(value: ReadonlyArray<ServerMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerServerMessageV3(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerServerMessageV3(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        27 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionContinued":
+      return (
+        26 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 21 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV2(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+    case "ClusterChanged":
+      return (
+        4 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+      );
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    default:
+      return 0;
+  }
+}
+
 function writeServerFrame(
   target: wire.Target,
   start: number,
@@ -1112,8 +1604,11 @@ function writeServerFrame(
     case 2:
       wire.setU8(target, start + 5, 2);
       return writeServerMessageV2(target, start + 6, message);
+    case 3:
+      wire.setU8(target, start + 5, 3);
+      return writeServerMessageV3(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3");
   }
 }
 
@@ -1141,18 +1636,20 @@ function writeServerMessageV1(target: wire.Target, start: number, message: Serve
       return writeClientResponseV1(target, start + 1, message);
     case "ServerRequest":
       wire.setU8(target, start, 7);
-      return writeServerRequest(target, start + 1, message);
+      return writeServerRequestV1(target, start + 1, message);
     case "RequestError":
       wire.setU8(target, start, 8);
       return writeRequestErrorV1(target, start + 1, message);
     case "QueryResponse":
       wire.setU8(target, start, 9);
-      return writeQueryResponse(target, start + 1, message);
+      return writeQueryResponseV1(target, start + 1, message);
     case "QueryError":
       throw wire.notInVersion("message.type", start, message.type, 1);
     case "ClusterChanged":
       throw wire.notInVersion("message.type", start, message.type, 1);
     case "Batch":
+      throw wire.notInVersion("message.type", start, message.type, 1);
+    case "EpochBegan":
       throw wire.notInVersion("message.type", start, message.type, 1);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -1284,7 +1781,7 @@ function writeClientResponseV1(target: wire.Target, start: number, message: Clie
   return resultEnd;
 }
 
-function writeServerRequest(target: wire.Target, start: number, message: ServerRequest): number {
+function writeServerRequestV1(target: wire.Target, start: number, message: ServerRequest): number {
   const requestId = message.requestId;
   wire.writeI53(target, start, requestId, "ServerRequest.requestId");
   if (requestId < 0) throw wire.outOfRange("ServerRequest.requestId", start, requestId, "the smallest is 0");
@@ -1332,7 +1829,7 @@ function writeRequestFailureV1(target: wire.Target, start: number, value: Reques
   }
 }
 
-function writeQueryResponse(target: wire.Target, start: number, message: QueryResponse): number {
+function writeQueryResponseV1(target: wire.Target, start: number, message: QueryResponse): number {
   const correlationId = message.correlationId;
   const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryResponse.correlationId", start);
   const correlationIdLength = correlationIdEnd - (start + 2);
@@ -1377,13 +1874,13 @@ function writeServerMessageV2(target: wire.Target, start: number, message: Serve
       return writeClientResponseV2(target, start + 1, message);
     case "ServerRequest":
       wire.setU8(target, start, 7);
-      return writeServerRequest(target, start + 1, message);
+      return writeServerRequestV1(target, start + 1, message);
     case "RequestError":
       wire.setU8(target, start, 8);
       return writeRequestErrorV2(target, start + 1, message);
     case "QueryResponse":
       wire.setU8(target, start, 9);
-      return writeQueryResponse(target, start + 1, message);
+      return writeQueryResponseV1(target, start + 1, message);
     case "QueryError":
       wire.setU8(target, start, 10);
       return writeQueryError(target, start + 1, message);
@@ -1392,7 +1889,9 @@ function writeServerMessageV2(target: wire.Target, start: number, message: Serve
       return writeClusterChanged(target, start + 1, message);
     case "Batch":
       wire.setU8(target, start, 12);
-      return writeServerBatch(target, start + 1, message);
+      return writeServerBatchV2(target, start + 1, message);
+    case "EpochBegan":
+      throw wire.notInVersion("message.type", start, message.type, 2);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -1776,13 +2275,13 @@ function writeClusterChanged(target: wire.Target, start: number, message: Cluste
   return leaderIdEnd;
 }
 
-function writeServerBatch(target: wire.Target, start: number, message: ServerBatch): number {
+function writeServerBatchV2(target: wire.Target, start: number, message: ServerBatch): number {
   const itemsField = message.items;
-  const itemsEnd = writeServerBatchItems(target, start, itemsField, "Batch.items");
+  const itemsEnd = writeServerBatchV2Items(target, start, itemsField, "Batch.items");
   return itemsEnd;
 }
 
-function writeServerBatchItems(
+function writeServerBatchV2Items(
   target: wire.Target,
   start: number,
   value: ReadonlyArray<ServerMessage>,
@@ -1835,25 +2334,389 @@ function writeInnerServerMessageV2(target: wire.Target, start: number, message: 
         return writeClientResponseV2(target, start + 1, message);
       case "ServerRequest":
         wire.setU8(target, start, 7);
-        return writeServerRequest(target, start + 1, message);
+        return writeServerRequestV1(target, start + 1, message);
       case "RequestError":
         wire.setU8(target, start, 8);
         return writeRequestErrorV2(target, start + 1, message);
       case "QueryResponse":
         wire.setU8(target, start, 9);
-        return writeQueryResponse(target, start + 1, message);
+        return writeQueryResponseV1(target, start + 1, message);
       case "QueryError":
         wire.setU8(target, start, 10);
         return writeQueryError(target, start + 1, message);
       case "ClusterChanged":
         wire.setU8(target, start, 11);
         return writeClusterChanged(target, start + 1, message);
+      case "EpochBegan":
+        throw wire.notInVersion(".type", start, message.type, 2);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+/** Writes a message from its tag on, and returns where it ends. */
+function writeServerMessageV3(target: wire.Target, start: number, message: ServerMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
+  switch (message.type) {
+    case "SessionCreated":
+      wire.setU8(target, start, 1);
+      return writeSessionCreatedV3(target, start + 1, message);
+    case "SessionContinued":
+      wire.setU8(target, start, 2);
+      return writeSessionContinuedV3(target, start + 1, message);
+    case "SessionRejected":
+      wire.setU8(target, start, 3);
+      return writeSessionRejectedV3(target, start + 1, message);
+    case "SessionClosed":
+      wire.setU8(target, start, 4);
+      return writeSessionClosedV2(target, start + 1, message);
+    case "KeepAliveResponse":
+      wire.setU8(target, start, 5);
+      return writeKeepAliveResponse(target, start + 1, message);
+    case "ClientResponse":
+      wire.setU8(target, start, 6);
+      return writeClientResponseV2(target, start + 1, message);
+    case "ServerRequest":
+      wire.setU8(target, start, 7);
+      return writeServerRequestV3(target, start + 1, message);
+    case "RequestError":
+      wire.setU8(target, start, 8);
+      return writeRequestErrorV2(target, start + 1, message);
+    case "QueryResponse":
+      wire.setU8(target, start, 9);
+      return writeQueryResponseV3(target, start + 1, message);
+    case "QueryError":
+      wire.setU8(target, start, 10);
+      return writeQueryError(target, start + 1, message);
+    case "ClusterChanged":
+      wire.setU8(target, start, 11);
+      return writeClusterChanged(target, start + 1, message);
+    case "Batch":
+      wire.setU8(target, start, 12);
+      return writeServerBatchV3(target, start + 1, message);
+    case "EpochBegan":
+      wire.setU8(target, start, 13);
+      return writeEpochBegan(target, start + 1, message);
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
+  }
+}
+
+function writeSessionCreatedV3(target: wire.Target, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  wire.setU8(target, start, sessionIdLength);
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
+  const leaderId = message.leaderId;
+  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  wire.setU8(target, serverTimeEnd, history === undefined ? 0 : 1);
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
+    historyEnd = historyEndField;
+  }
+  return historyEnd;
+}
+
+function writeHistory(target: wire.Target, start: number, value: History, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a History");
+  try {
+    const indexField = value.index;
+    wire.writeU53(target, start, indexField, ".index");
+    const epochs = value.epochs;
+    const epochsEnd = writeHistoryEpochs(target, start + 8, epochs, ".epochs");
+    const restoredAt = value.restoredAt;
+    wire.writeU53(target, epochsEnd, restoredAt, ".restoredAt");
+    return epochsEnd + 8;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeHistoryEpochs(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<Position>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count > 64) throw wire.countOutOfRange(path, start, count, "the largest is 64");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as Position;
+      const elementEnd = writePosition(target, offset, item, "");
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+function writeSessionContinuedV3(target: wire.Target, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
+  const leaderId = message.leaderId;
+  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  wire.setU8(target, leaderIdEnd, serverTime === undefined ? 0 : 1);
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  wire.setU8(target, serverTimeEnd, history === undefined ? 0 : 1);
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
+    historyEnd = historyEndField;
+  }
+  return historyEnd;
+}
+
+function writeSessionRejectedV3(target: wire.Target, start: number, message: SessionRejected): number {
+  const reason = message.reason;
+  wire.setU8(target, start, tagOfRejectionReasonV2(reason, "SessionRejected.reason", start));
+  const nonce = message.nonce;
+  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
+  const leaderId = message.leaderId;
+  wire.setU8(target, start + 9, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = start + 10;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
+    const leaderIdLength = leaderIdEndField - (start + 12);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
+    }
+    wire.setU16(target, start + 10, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const retryAfter = message.retryAfter;
+  wire.setU8(target, leaderIdEnd, retryAfter === undefined ? 0 : 1);
+  let retryAfterEnd = leaderIdEnd + 1;
+  if (retryAfter !== undefined) {
+    wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
+    retryAfterEnd = leaderIdEnd + 5;
+  }
+  const members = message.members;
+  const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
+  const detail = message.detail;
+  wire.setU8(target, membersEnd, detail === undefined ? 0 : 1);
+  let detailEnd = membersEnd + 1;
+  if (detail !== undefined) {
+    const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
+    const detailLength = detailEndField - (membersEnd + 3);
+    if (detailLength > 65535) {
+      throw wire.tooLarge("SessionRejected.detail", membersEnd + 1, detailLength, "bytes", 65535);
+    }
+    if (detailLength > 1024) {
+      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
+    }
+    wire.setU16(target, membersEnd + 1, detailLength);
+    detailEnd = detailEndField;
+  }
+  const history = message.history;
+  wire.setU8(target, detailEnd, history === undefined ? 0 : 1);
+  let historyEnd = detailEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, detailEnd + 1, history, "SessionRejected.history");
+    historyEnd = historyEndField;
+  }
+  return historyEnd;
+}
+
+function writeServerRequestV3(target: wire.Target, start: number, message: ServerRequest): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ServerRequest.requestId");
+  if (requestId < 0) throw wire.outOfRange("ServerRequest.requestId", start, requestId, "the smallest is 0");
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, start + 12, payload, "ServerRequest.payload", start + 8);
+  const payloadLength = payloadEnd - (start + 12);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("ServerRequest.payload", start + 8, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 8, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "ServerRequest.createdAt");
+  const logIndex = message.logIndex;
+  wire.setU8(target, payloadEnd + 8, logIndex === undefined ? 0 : 1);
+  let logIndexEnd = payloadEnd + 9;
+  if (logIndex !== undefined) {
+    wire.writeU53(target, payloadEnd + 9, logIndex, "ServerRequest.logIndex");
+    logIndexEnd = payloadEnd + 17;
+  }
+  return logIndexEnd;
+}
+
+function writeQueryResponseV3(target: wire.Target, start: number, message: QueryResponse): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryResponse.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryResponse.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  wire.setU16(target, start, correlationIdLength);
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
+  const resultLength = resultEnd - (correlationIdEnd + 4);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("QueryResponse.result", correlationIdEnd, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, correlationIdEnd, resultLength);
+  const logIndex = message.logIndex;
+  wire.setU8(target, resultEnd, logIndex === undefined ? 0 : 1);
+  let logIndexEnd = resultEnd + 1;
+  if (logIndex !== undefined) {
+    wire.writeU53(target, resultEnd + 1, logIndex, "QueryResponse.logIndex");
+    logIndexEnd = resultEnd + 9;
+  }
+  return logIndexEnd;
+}
+
+function writeServerBatchV3(target: wire.Target, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV3Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV3Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV3(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+function writeInnerServerMessageV3(target: wire.Target, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        wire.setU8(target, start, 1);
+        return writeSessionCreatedV3(target, start + 1, message);
+      case "SessionContinued":
+        wire.setU8(target, start, 2);
+        return writeSessionContinuedV3(target, start + 1, message);
+      case "SessionRejected":
+        wire.setU8(target, start, 3);
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        wire.setU8(target, start, 4);
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        wire.setU8(target, start, 5);
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        wire.setU8(target, start, 6);
+        return writeClientResponseV2(target, start + 1, message);
+      case "ServerRequest":
+        wire.setU8(target, start, 7);
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        wire.setU8(target, start, 8);
+        return writeRequestErrorV2(target, start + 1, message);
+      case "QueryResponse":
+        wire.setU8(target, start, 9);
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        wire.setU8(target, start, 10);
+        return writeQueryError(target, start + 1, message);
+      case "ClusterChanged":
+        wire.setU8(target, start, 11);
+        return writeClusterChanged(target, start + 1, message);
+      case "EpochBegan":
+        wire.setU8(target, start, 13);
+        return writeEpochBegan(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeEpochBegan(target: wire.Target, start: number, message: EpochBegan): number {
+  const first = message.first;
+  const firstEnd = writePosition(target, start, first, "EpochBegan.first");
+  return firstEnd;
 }
 
 /**
@@ -1904,8 +2767,10 @@ export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {
       return { version: 1, message: readServerMessageV1(frame, 6, frame.length) };
     case 2:
       return { version: 2, message: readServerMessageV2(frame, 6, frame.length) };
+    case 3:
+      return { version: 3, message: readServerMessageV3(frame, 6, frame.length) };
     default:
-      throw wire.unsupportedVersion("frame.version", 5, version, "1, 2");
+      throw wire.unsupportedVersion("frame.version", 5, version, "1, 2, 3");
   }
 }
 
@@ -1926,11 +2791,11 @@ function readServerMessageV1(bytes: Uint8Array, start: number, end: number): Ser
     case 6:
       return readClientResponseV1(bytes, start + 1, end);
     case 7:
-      return readServerRequest(bytes, start + 1, end);
+      return readServerRequestV1(bytes, start + 1, end);
     case 8:
       return readRequestErrorV1(bytes, start + 1, end);
     case 9:
-      return readQueryResponse(bytes, start + 1, end);
+      return readQueryResponseV1(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -1946,14 +2811,14 @@ function readSessionCreatedV1(bytes: Uint8Array, start: number, end: number): Se
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined };
 }
 
 function readSessionContinuedV1(bytes: Uint8Array, start: number, end: number): SessionContinued {
   if (end - start < 8) throw wire.truncatedValue("SessionContinued.nonce", start, end, 8);
   const nonce = wire.readI64(bytes, start);
   if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined };
 }
 
 function readSessionRejectedV1(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -1968,7 +2833,7 @@ function readSessionRejectedV1(bytes: Uint8Array, start: number, end: number): S
     const leaderIdValueLength = wire.readPackedU16(bytes, start + 9, 1, end, "SessionRejected.leaderId");
     leaderId = wire.readPackedString(bytes, start + 11, 1, leaderIdValueLength, end, "SessionRejected.leaderId", start + 9);
   }
-  return { type: "SessionRejected", reason, nonce, leaderId, retryAfter: undefined, members: [], detail: undefined };
+  return { type: "SessionRejected", reason, nonce, leaderId, retryAfter: undefined, members: [], detail: undefined, history: undefined };
 }
 
 function readRejectionReasonV1(tag: number, path: string, offset: number): RejectionReason {
@@ -2035,7 +2900,7 @@ function readClientResponseV1(bytes: Uint8Array, start: number, end: number): Cl
   return { type: "ClientResponse", requestId, result, commitIndex: 0 };
 }
 
-function readServerRequest(bytes: Uint8Array, start: number, end: number): ServerRequest {
+function readServerRequestV1(bytes: Uint8Array, start: number, end: number): ServerRequest {
   if (end - start < 12) throw wire.truncated("ServerRequest", start, end, { requestId: 8, payload: 4 });
   const requestId = wire.readI53(bytes, start, "ServerRequest.requestId");
   const payloadLength = wire.readI32(bytes, start + 8);
@@ -2048,7 +2913,7 @@ function readServerRequest(bytes: Uint8Array, start: number, end: number): Serve
   }
   const payload = wire.readBytes(bytes, start + 12, payloadEnd);
   const createdAt = wire.readI53(bytes, payloadEnd, "ServerRequest.createdAt");
-  return { type: "ServerRequest", requestId, payload, createdAt };
+  return { type: "ServerRequest", requestId, payload, createdAt, logIndex: undefined };
 }
 
 function readRequestErrorV1(bytes: Uint8Array, start: number, end: number): RequestError {
@@ -2080,7 +2945,7 @@ function readRequestFailureV1(bytes: Uint8Array, start: number, end: number, pat
   }
 }
 
-function readQueryResponse(bytes: Uint8Array, start: number, end: number): QueryResponse {
+function readQueryResponseV1(bytes: Uint8Array, start: number, end: number): QueryResponse {
   if (end - start < 2) throw wire.truncatedValue("QueryResponse.correlationId", start, end, 2);
   const correlationIdLength = wire.readU16(bytes, start);
   const correlationIdEnd = start + 2 + correlationIdLength;
@@ -2100,7 +2965,7 @@ function readQueryResponse(bytes: Uint8Array, start: number, end: number): Query
     throw wire.truncatedValue("QueryResponse.result", correlationIdEnd, end, resultEnd - correlationIdEnd);
   }
   const result = wire.readBytes(bytes, correlationIdEnd + 4, resultEnd);
-  return { type: "QueryResponse", correlationId, result };
+  return { type: "QueryResponse", correlationId, result, logIndex: undefined };
 }
 
 function readServerMessageV2(bytes: Uint8Array, start: number, end: number): ServerMessage {
@@ -2120,17 +2985,17 @@ function readServerMessageV2(bytes: Uint8Array, start: number, end: number): Ser
     case 6:
       return readClientResponseV2(bytes, start + 1, end);
     case 7:
-      return readServerRequest(bytes, start + 1, end);
+      return readServerRequestV1(bytes, start + 1, end);
     case 8:
       return readRequestErrorV2(bytes, start + 1, end);
     case 9:
-      return readQueryResponse(bytes, start + 1, end);
+      return readQueryResponseV1(bytes, start + 1, end);
     case 10:
       return readQueryError(bytes, start + 1, end);
     case 11:
       return readClusterChanged(bytes, start + 1, end);
     case 12:
-      return readServerBatch(bytes, start + 1, end);
+      return readServerBatchV2(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -2170,7 +3035,7 @@ function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): Se
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
     serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history: undefined };
 }
 
 function readMembers(bytes: Uint8Array, start: number, end: number, path: string): Members {
@@ -2244,7 +3109,7 @@ function readSessionContinuedV2(bytes: Uint8Array, start: number, end: number): 
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
     serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime };
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history: undefined };
 }
 
 function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -2292,7 +3157,7 @@ function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): S
       throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailValueLength, "the largest is 1024");
     }
   }
-  return { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail };
+  return { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail, history: undefined };
 }
 
 function readRejectionReasonV2(tag: number, path: string, offset: number): RejectionReason {
@@ -2557,12 +3422,12 @@ function readClusterChanged(bytes: Uint8Array, start: number, end: number): Clus
   return { type: "ClusterChanged", members, leaderId };
 }
 
-function readServerBatch(bytes: Uint8Array, start: number, end: number): ServerBatch {
-  const items = readServerBatchItems(bytes, start, end, "Batch.items");
+function readServerBatchV2(bytes: Uint8Array, start: number, end: number): ServerBatch {
+  const items = readServerBatchV2Items(bytes, start, end, "Batch.items");
   return { type: "Batch", items };
 }
 
-function readServerBatchItems(
+function readServerBatchV2Items(
   bytes: Uint8Array,
   start: number,
   end: number,
@@ -2610,11 +3475,11 @@ function readInnerServerMessageV2(bytes: Uint8Array, start: number, end: number,
       case 6:
         return readClientResponseV2(bytes, start + 1, end);
       case 7:
-        return readServerRequest(bytes, start + 1, end);
+        return readServerRequestV1(bytes, start + 1, end);
       case 8:
         return readRequestErrorV2(bytes, start + 1, end);
       case 9:
-        return readQueryResponse(bytes, start + 1, end);
+        return readQueryResponseV1(bytes, start + 1, end);
       case 10:
         return readQueryError(bytes, start + 1, end);
       case 11:
@@ -2625,4 +3490,344 @@ function readInnerServerMessageV2(bytes: Uint8Array, start: number, end: number,
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function readServerMessageV3(bytes: Uint8Array, start: number, end: number): ServerMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readSessionCreatedV3(bytes, start + 1, end);
+    case 2:
+      return readSessionContinuedV3(bytes, start + 1, end);
+    case 3:
+      return readSessionRejectedV3(bytes, start + 1, end);
+    case 4:
+      return readSessionClosedV2(bytes, start + 1, end);
+    case 5:
+      return readKeepAliveResponse(bytes, start + 1, end);
+    case 6:
+      return readClientResponseV2(bytes, start + 1, end);
+    case 7:
+      return readServerRequestV3(bytes, start + 1, end);
+    case 8:
+      return readRequestErrorV2(bytes, start + 1, end);
+    case 9:
+      return readQueryResponseV3(bytes, start + 1, end);
+    case 10:
+      return readQueryError(bytes, start + 1, end);
+    case 11:
+      return readClusterChanged(bytes, start + 1, end);
+    case 12:
+      return readServerBatchV3(bytes, start + 1, end);
+    case 13:
+      return readEpochBegan(bytes, start + 1, end);
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
+  }
+}
+
+function readSessionCreatedV3(bytes: Uint8Array, start: number, end: number): SessionCreated {
+  if (end - start < 1) throw wire.truncatedValue("SessionCreated.sessionId", start, end, 1);
+  const sessionIdLength = wire.readU8(bytes, start);
+  const sessionIdEnd = start + 1 + sessionIdLength;
+  if (end - sessionIdEnd < 12) {
+    throw wire.truncated("SessionCreated", start, end, { sessionId: sessionIdEnd - start, nonce: 8, sessionTimeout: 4 });
+  }
+  const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
+  const nonce = wire.readI64(bytes, sessionIdEnd);
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = wire.readU32(bytes, sessionIdEnd + 8);
+  const members = readMembers(bytes, sessionIdEnd + 12, end, "SessionCreated.members");
+  const membersEnd = readEnd;
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionCreated.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "SessionCreated.leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
+    }
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionCreated.leaderId", membersEnd + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd, end, 1);
+  const serverTimeFlag = wire.readBool(bytes, leaderIdEnd, "SessionCreated.serverTime");
+  let serverTime: Timestamp | undefined;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTimeFlag) {
+    if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
+    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  if (end - serverTimeEnd < 1) throw wire.truncatedValue("SessionCreated.history", serverTimeEnd, end, 1);
+  const historyFlag = wire.readBool(bytes, serverTimeEnd, "SessionCreated.history");
+  let history: History | undefined;
+  if (historyFlag) {
+    history = readHistory(bytes, serverTimeEnd + 1, end, "SessionCreated.history");
+  }
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history };
+}
+
+function readHistory(bytes: Uint8Array, start: number, end: number, path: string): History {
+  try {
+    if (end - start < 8) throw wire.truncatedValue(".index", start, end, 8);
+    const index = wire.readU53(bytes, start, ".index");
+    const epochs = readHistoryEpochs(bytes, start + 8, end, ".epochs");
+    const epochsEnd = readEnd;
+    if (end - epochsEnd < 8) throw wire.truncatedValue(".restoredAt", epochsEnd, end, 8);
+    const restoredAt = wire.readU53(bytes, epochsEnd, ".restoredAt");
+    readEnd = epochsEnd + 8;
+    return { index, epochs, restoredAt };
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readHistoryEpochs(bytes: Uint8Array, start: number, end: number, path: string): ReadonlyArray<Position> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count > 64) throw wire.countOutOfRange(path, start, count, "the largest is 64");
+  const countMax = (end - start - 2) / 16;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<Position>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      const item = readPosition(bytes, offset, end, "");
+      const itemEnd = readEnd;
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readSessionContinuedV3(bytes: Uint8Array, start: number, end: number): SessionContinued {
+  if (end - start < 12) throw wire.truncated("SessionContinued", start, end, { nonce: 8, sessionTimeout: 4 });
+  const nonce = wire.readI64(bytes, start);
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = wire.readU32(bytes, start + 8);
+  const members = readMembers(bytes, start + 12, end, "SessionContinued.members");
+  const membersEnd = readEnd;
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionContinued.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "SessionContinued.leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
+    }
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionContinued.leaderId", membersEnd + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd, end, 1);
+  const serverTimeFlag = wire.readBool(bytes, leaderIdEnd, "SessionContinued.serverTime");
+  let serverTime: Timestamp | undefined;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTimeFlag) {
+    if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
+    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  if (end - serverTimeEnd < 1) throw wire.truncatedValue("SessionContinued.history", serverTimeEnd, end, 1);
+  const historyFlag = wire.readBool(bytes, serverTimeEnd, "SessionContinued.history");
+  let history: History | undefined;
+  if (historyFlag) {
+    history = readHistory(bytes, serverTimeEnd + 1, end, "SessionContinued.history");
+  }
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history };
+}
+
+function readSessionRejectedV3(bytes: Uint8Array, start: number, end: number): SessionRejected {
+  if (end - start < 10) throw wire.truncated("SessionRejected", start, end, { reason: 1, nonce: 8, leaderId: 1 });
+  const reasonNumber = wire.readU8(bytes, start);
+  const reason = readRejectionReasonV2(reasonNumber, "SessionRejected.reason", start);
+  const nonce = wire.readI64(bytes, start + 1);
+  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
+  const leaderIdFlag = wire.readBool(bytes, start + 9, "SessionRejected.leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = start + 10;
+  if (leaderIdFlag) {
+    if (end - start - 10 < 2) throw wire.truncatedValue("SessionRejected.leaderId", start + 10, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 10);
+    const leaderIdValueEnd = start + 12 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionRejected.leaderId", start + 10, end, leaderIdValueEnd - start - 10);
+    }
+    leaderId = wire.readString(bytes, start + 12, leaderIdValueEnd, "SessionRejected.leaderId", start + 10);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionRejected.retryAfter", leaderIdEnd, end, 1);
+  const retryAfterFlag = wire.readBool(bytes, leaderIdEnd, "SessionRejected.retryAfter");
+  let retryAfter: Millis | undefined;
+  let retryAfterEnd = leaderIdEnd + 1;
+  if (retryAfterFlag) {
+    if (end - leaderIdEnd - 1 < 4) throw wire.truncatedValue("SessionRejected.retryAfter", leaderIdEnd + 1, end, 4);
+    retryAfter = wire.readU32(bytes, leaderIdEnd + 1);
+    retryAfterEnd = leaderIdEnd + 5;
+  }
+  const members = readMembers(bytes, retryAfterEnd, end, "SessionRejected.members");
+  const membersEnd = readEnd;
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionRejected.detail", membersEnd, end, 1);
+  const detailFlag = wire.readBool(bytes, membersEnd, "SessionRejected.detail");
+  let detail: Detail | undefined;
+  let detailEnd = membersEnd + 1;
+  if (detailFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionRejected.detail", membersEnd + 1, end, 2);
+    const detailValueLength = wire.readU16(bytes, membersEnd + 1);
+    const detailValueEnd = membersEnd + 3 + detailValueLength;
+    if (detailValueEnd > end) {
+      throw wire.truncatedValue("SessionRejected.detail", membersEnd + 1, end, detailValueEnd - membersEnd - 1);
+    }
+    detail = wire.readString(bytes, membersEnd + 3, detailValueEnd, "SessionRejected.detail", membersEnd + 1);
+    if (detailValueLength > 1024) {
+      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailValueLength, "the largest is 1024");
+    }
+    detailEnd = detailValueEnd;
+  }
+  if (end - detailEnd < 1) throw wire.truncatedValue("SessionRejected.history", detailEnd, end, 1);
+  const historyFlag = wire.readBool(bytes, detailEnd, "SessionRejected.history");
+  let history: History | undefined;
+  if (historyFlag) {
+    history = readHistory(bytes, detailEnd + 1, end, "SessionRejected.history");
+  }
+  return { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail, history };
+}
+
+function readServerRequestV3(bytes: Uint8Array, start: number, end: number): ServerRequest {
+  if (end - start < 12) throw wire.truncated("ServerRequest", start, end, { requestId: 8, payload: 4 });
+  const requestId = wire.readI53(bytes, start, "ServerRequest.requestId");
+  const payloadLength = wire.readI32(bytes, start + 8);
+  if (payloadLength < 0) {
+    throw wire.lengthOutOfRange("ServerRequest.payload", start + 8, payloadLength, "the smallest is 0");
+  }
+  const payloadEnd = start + 12 + payloadLength;
+  if (end - payloadEnd < 9) {
+    throw wire.truncated("ServerRequest", start + 8, end, { payload: payloadEnd - start - 8, createdAt: 8, logIndex: 1 });
+  }
+  const payload = wire.readBytes(bytes, start + 12, payloadEnd);
+  const createdAt = wire.readI53(bytes, payloadEnd, "ServerRequest.createdAt");
+  const logIndexFlag = wire.readBool(bytes, payloadEnd + 8, "ServerRequest.logIndex");
+  let logIndex: LogIndex | undefined;
+  if (logIndexFlag) {
+    if (end - payloadEnd - 9 < 8) throw wire.truncatedValue("ServerRequest.logIndex", payloadEnd + 9, end, 8);
+    logIndex = wire.readU53(bytes, payloadEnd + 9, "ServerRequest.logIndex");
+  }
+  return { type: "ServerRequest", requestId, payload, createdAt, logIndex };
+}
+
+function readQueryResponseV3(bytes: Uint8Array, start: number, end: number): QueryResponse {
+  if (end - start < 2) throw wire.truncatedValue("QueryResponse.correlationId", start, end, 2);
+  const correlationIdLength = wire.readU16(bytes, start);
+  const correlationIdEnd = start + 2 + correlationIdLength;
+  if (end - correlationIdEnd < 4) {
+    throw wire.truncated("QueryResponse", start, end, { correlationId: correlationIdEnd - start, result: 4 });
+  }
+  const correlationId = wire.readString(bytes, start + 2, correlationIdEnd, "QueryResponse.correlationId", start);
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  const resultLength = wire.readI32(bytes, correlationIdEnd);
+  if (resultLength < 0) {
+    throw wire.lengthOutOfRange("QueryResponse.result", correlationIdEnd, resultLength, "the smallest is 0");
+  }
+  const resultEnd = correlationIdEnd + 4 + resultLength;
+  if (end - resultEnd < 1) {
+    throw wire.truncated("QueryResponse", correlationIdEnd, end, { result: resultEnd - correlationIdEnd, logIndex: 1 });
+  }
+  const result = wire.readBytes(bytes, correlationIdEnd + 4, resultEnd);
+  const logIndexFlag = wire.readBool(bytes, resultEnd, "QueryResponse.logIndex");
+  let logIndex: LogIndex | undefined;
+  if (logIndexFlag) {
+    if (end - resultEnd - 1 < 8) throw wire.truncatedValue("QueryResponse.logIndex", resultEnd + 1, end, 8);
+    logIndex = wire.readU53(bytes, resultEnd + 1, "QueryResponse.logIndex");
+  }
+  return { type: "QueryResponse", correlationId, result, logIndex };
+}
+
+function readServerBatchV3(bytes: Uint8Array, start: number, end: number): ServerBatch {
+  const items = readServerBatchV3Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readServerBatchV3Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ServerMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ServerMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerServerMessageV3(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerServerMessageV3(bytes: Uint8Array, start: number, end: number, path: string): ServerMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readSessionCreatedV3(bytes, start + 1, end);
+      case 2:
+        return readSessionContinuedV3(bytes, start + 1, end);
+      case 3:
+        return readSessionRejectedV3(bytes, start + 1, end);
+      case 4:
+        return readSessionClosedV2(bytes, start + 1, end);
+      case 5:
+        return readKeepAliveResponse(bytes, start + 1, end);
+      case 6:
+        return readClientResponseV2(bytes, start + 1, end);
+      case 7:
+        return readServerRequestV3(bytes, start + 1, end);
+      case 8:
+        return readRequestErrorV2(bytes, start + 1, end);
+      case 9:
+        return readQueryResponseV3(bytes, start + 1, end);
+      case 10:
+        return readQueryError(bytes, start + 1, end);
+      case 11:
+        return readClusterChanged(bytes, start + 1, end);
+      case 13:
+        return readEpochBegan(bytes, start + 1, end);
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readEpochBegan(bytes: Uint8Array, start: number, end: number): EpochBegan {
+  const first = readPosition(bytes, start, end, "EpochBegan.first");
+  return { type: "EpochBegan", first };
 }

@@ -61,6 +61,31 @@ export type Millis = number;
 export type LogIndex = number;
 
 /**
+ * The random number that one leadership gives to its entries. 0 in a log of format 1, which has none.
+ * Wire: u53.
+ */
+export type Epoch = number;
+
+/** One entry of the log. Stores with the same epoch at an index have the same entries up to there. */
+export interface Position {
+  readonly epoch: Epoch;
+  readonly index: LogIndex;
+}
+
+/** What a store contains, so that a client can tell whether it has everything that the client has seen. */
+export interface History {
+  /** The last entry that the server has applied. */
+  readonly index: LogIndex;
+  /**
+   * The first entry of each epoch, oldest first. A list of 64 may lack older ones.
+   * Wire: list<u16, Position>, count at most 64.
+   */
+  readonly epochs: ReadonlyArray<Position>;
+  /** The last entry that ended all sessions after a restore; 0 if there is none. */
+  readonly restoredAt: LogIndex;
+}
+
+/**
  * Explains to people what is wrong with a request, or why it is refused.
  * Wire: string<u16>, length at most 1024.
  */
@@ -294,6 +319,13 @@ export interface ContinueSession {
   readonly type: "ContinueSession";
   readonly sessionId: SessionId;
   readonly nonce: Nonce;
+  /**
+   * The newest entry that the client has seen, if the history in SessionContinued lacks it. The client then
+   * repeats its handshake over the same connection. The server makes sure that it still leads, and ends the
+   * session if the entry is still missing.
+   * Wire: since version 3.
+   */
+  readonly seen?: Position | undefined;
 }
 
 /**
@@ -433,6 +465,11 @@ export interface SessionCreated {
    * Wire: since version 2.
    */
   readonly serverTime?: Timestamp | undefined;
+  /**
+   * What the store contains.
+   * Wire: since version 3.
+   */
+  readonly history?: History | undefined;
 }
 
 /**
@@ -459,6 +496,11 @@ export interface SessionContinued {
    * Wire: since version 2.
    */
   readonly serverTime?: Timestamp | undefined;
+  /**
+   * What the store contains.
+   * Wire: since version 3.
+   */
+  readonly history?: History | undefined;
 }
 
 /**
@@ -483,6 +525,11 @@ export interface SessionRejected {
    * Wire: since version 2.
    */
   readonly detail?: Detail | undefined;
+  /**
+   * With SessionExpired, what the store contains. It tells the client whether the store was restored.
+   * Wire: since version 3.
+   */
+  readonly history?: History | undefined;
 }
 
 /**
@@ -531,6 +578,11 @@ export interface ServerRequest {
   readonly requestId: RequestId;
   readonly payload: Payload;
   readonly createdAt: Timestamp;
+  /**
+   * The last entry that the server had applied.
+   * Wire: since version 3.
+   */
+  readonly logIndex?: LogIndex | undefined;
 }
 
 /**
@@ -551,6 +603,11 @@ export interface QueryResponse {
   readonly type: "QueryResponse";
   readonly correlationId: CorrelationId;
   readonly result: Payload;
+  /**
+   * The last entry that the server had applied.
+   * Wire: since version 3.
+   */
+  readonly logIndex?: LogIndex | undefined;
 }
 
 /**
@@ -588,6 +645,16 @@ export interface ServerBatch {
   readonly items: ReadonlyArray<ServerMessage>;
 }
 
+/**
+ * A new epoch has begun. Higher indexes in later messages belong to it.
+ * Wire: tag 13 (0xd), since version 3.
+ */
+export interface EpochBegan {
+  readonly type: "EpochBegan";
+  /** The first entry of the epoch. */
+  readonly first: Position;
+}
+
 /** Every message of the family `server`. */
 export type ServerMessage =
   | SessionCreated
@@ -601,4 +668,5 @@ export type ServerMessage =
   | QueryResponse
   | QueryError
   | ClusterChanged
-  | ServerBatch;
+  | ServerBatch
+  | EpochBegan;

@@ -88,7 +88,7 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   readonly connectTimeoutMs?: number | undefined;
   /**
    * The newest protocol version that the client may speak. Both sides use the highest version that both speak, so this
-   * option serves to postpone a new one. Default: 2.
+   * option serves to postpone a new one. Default: 3.
    */
   readonly protocolVersionMax?: ProtocolVersion | undefined;
   /** Aborts `connect`. The signal has no effect on the client once it is connected. */

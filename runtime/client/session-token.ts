@@ -8,7 +8,7 @@ import { describe } from "../shell/check-options.ts";
 
 /**
  * Encodes the token with which another process can continue a session. `schema/client-session.yaml` defines it; it has
- * at most 272 bytes.
+ * at most 291 bytes.
  */
 export function encodeSessionToken({ sessionTimeoutMs, ...session }: SavedSession): Uint8Array {
   const fields: Omit<ClientSessionToken, "checksum"> = {
@@ -61,14 +61,14 @@ function checksumOf(fields: Omit<ClientSessionToken, "checksum">): number {
 }
 
 function encode(token: ClientSessionToken): Uint8Array {
-  return encodeClientSessionMessage(token, FORMAT_VERSION);
+  // Older releases can read the tokens of sessions that speak their versions.
+  return encodeClientSessionMessage(token, token.seen === undefined ? 1 : 2);
 }
 
-const FORMAT_VERSION = 1;
 /** The greatest value of the token's field: about 49 days. */
 const MILLIS_MAX = 2 ** 32 - 1;
 
-/** CRC-32 as zlib computes it. A token has at most 272 bytes, and a client makes one in 5,000 commands. */
+/** CRC-32 as zlib computes it. A token has at most 291 bytes, and a client makes one in 5,000 commands. */
 function crc32(bytes: Uint8Array): number {
   let crc = -1;
   for (const byte of bytes) {

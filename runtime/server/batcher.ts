@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import type { EntryHead } from "../protocol/server/release-rules.ts";
@@ -42,6 +43,8 @@ export class Batcher {
   #idle: (() => void)[] = [];
   /** Number of leadership changes so far. */
   #leadership = 0;
+  /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
+  #epoch = newEpoch();
 
   constructor(options: BatcherOptions) {
     this.#options = options;
@@ -90,6 +93,7 @@ export class Batcher {
    */
   discard(): void {
     this.#leadership += 1;
+    this.#epoch = newEpoch();
     this.#queue.clear();
   }
 
@@ -141,12 +145,17 @@ export class Batcher {
   #propose(records: readonly LogRecord[], own?: readonly ServiceRecord[]): Promise<LogPosition> {
     const proposedAt = this.#options.unixMs();
     const { format, check, service } = this.#options.head(own);
+    const epoch = format === 1 ? undefined : this.#epoch;
     return this.#options.engine.propose(
-      encodeLogMessage({ type: "LogEntry", proposedAt, records, check, service }, format),
+      encodeLogMessage({ type: "LogEntry", proposedAt, records, check, service, epoch }, format),
     );
   }
 }
 
 function isOneCommand(record: LogRecord): boolean {
   return record.type === "Commands" && record.payloads.length === 1;
+}
+
+function newEpoch(): number {
+  return randomInt(1, 2 ** 48);
 }

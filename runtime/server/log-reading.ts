@@ -12,8 +12,8 @@ import { lent } from "./lent-memory.ts";
 export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
     const { version: format, message } = decodeLogMessage(lent(payload));
-    const { proposedAt, records, check, service } = message;
-    return { index: indexBase + index, proposedAt, records, format, check, service };
+    const { proposedAt, records, check, service, epoch } = message;
+    return { index: indexBase + index, proposedAt, records, format, check, service, epoch };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);
   }

@@ -33,8 +33,8 @@ export function optionalDuration(name: string, value: number | undefined): numbe
 /** Checks the newest protocol version to speak. Default: the newest version of all. */
 export function protocolVersion(value: number | undefined): ProtocolVersion {
   if (value === undefined) return newestVersion;
-  if (value === 1 || value === 2) return value;
-  throw new InvalidArgumentError(`protocolVersionMax is ${describe(value)}, it must be 1 or 2`);
+  if (value === 1 || value === 2 || value === 3) return value;
+  throw new InvalidArgumentError(`protocolVersionMax is ${describe(value)}, it must be 1, 2 or 3`);
 }
 
 /** Checks a count of at least 1, or returns its default. */

@@ -8,7 +8,9 @@ import { generate } from "../../codegen/generate.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import * as session from "../../generated/web-client-session/codec.ts";
+import * as session2 from "../../generated/web-client-session-2/codec.ts";
 import * as protocol from "../../generated/web-protocol/codec.ts";
+import * as protocol3 from "../../generated/web-protocol-3/codec.ts";
 import { parseVectors } from "../../verify/conformance/vector-files.ts";
 import { root } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
@@ -30,7 +32,22 @@ describe.each([
       clientSession: { encode: session.encodeClientSessionMessage, decode: session.decodeClientSessionMessage },
     },
   },
-])("$file", ({ file, number, codecs }) => {
+  {
+    file: "schema/messages.yaml",
+    number: 3,
+    codecs: {
+      client: { encode: protocol3.encodeClientMessage, decode: protocol3.decodeClientMessage },
+      server: { encode: protocol3.encodeServerMessage, decode: protocol3.decodeServerMessage },
+    },
+  },
+  {
+    file: "schema/client-session.yaml",
+    number: 2,
+    codecs: {
+      clientSession: { encode: session2.encodeClientSessionMessage, decode: session2.decodeClientSessionMessage },
+    },
+  },
+])("$file in version $number", ({ file, number, codecs }) => {
   const model = lowerSchema(documentOf(file));
   const version = model.versions.find((each) => each.number === number)!;
 

@@ -21,7 +21,11 @@ interface Pair {
   readonly newer: Codec;
 }
 
-const pairs: readonly Pair[] = codecs.flatMap((older) =>
+/** Version 1 has no batches, inside which this test could not follow a message. */
+const oldest = codecs.filter(
+  ({ family, version }) => version.number === 1 && ["client", "server"].includes(family.name),
+);
+const pairs: readonly Pair[] = oldest.flatMap((older) =>
   codecs
     .filter(({ model, family, version }) => {
       return model === older.model && family.name === older.family.name && version.number > older.version.number;
@@ -30,9 +34,11 @@ const pairs: readonly Pair[] = codecs.flatMap((older) =>
 );
 
 test("there are versions to compare", () => {
-  expect(pairs.map(({ older: { family, version } }) => `${family.name} ${version.number}`)).toEqual([
-    "client 1",
-    "server 1",
+  expect(pairs.map(({ newer: { family, version } }) => `${family.name} ${version.number}`).sort()).toEqual([
+    "client 2",
+    "client 3",
+    "server 2",
+    "server 3",
   ]);
 });
 

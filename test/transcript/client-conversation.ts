@@ -36,7 +36,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     save-failed REASON            it could not
  *     close                         it closes the client
  *     <- MESSAGE                    a message of the server arrives, in version 1
- *     <-2 MESSAGE                   in version 2
+ *     <-2 MESSAGE, <-3 MESSAGE      in version 2 or 3
  *     long BYTES MESSAGE            a message of version 1 begins that is too long for the transport
  *     progress                      more of a long frame has arrived
  *     answer MESSAGE                the member that was asked who leads answers
@@ -144,7 +144,8 @@ export function clientConversation(): (command: string) => readonly string[] {
         return step({ ...last, type: "giveBack" });
       }
       case "<-":
-      case "<-2": {
+      case "<-2":
+      case "<-3": {
         const version = versionOf(verb);
         return step({ type: "received", version, message: parseServerMessage(command.slice(verb.length), version) });
       }

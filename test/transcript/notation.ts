@@ -11,7 +11,7 @@ import {
   encodeServerMessage,
   type ProtocolVersion,
 } from "../../generated/protocol/codec.ts";
-import type { ClientMessage, Member, ServerMessage } from "../../generated/protocol/messages.ts";
+import type { ClientMessage, History, Member, Position, ServerMessage } from "../../generated/protocol/messages.ts";
 
 /** Parses `CreateSession capabilities=resize:2 nonce=7` as the server receives it. */
 export function parseClientMessage(line: string, version: ProtocolVersion): ClientMessage {
@@ -33,9 +33,9 @@ export function formatServerMessage(message: ServerMessage, version: ProtocolVer
   return formatMessage(decodeServerMessage(encodeServerMessage(message, version)).message);
 }
 
-/** `<-` and `->` are arrows of version 1, `<-2` and `->2` of version 2. */
+/** `<-` and `->` are arrows of version 1, `<-2` and `->2` of version 2, and so on. */
 export function versionOf(arrow: string): ProtocolVersion {
-  return arrow.endsWith("2") ? 2 : 1;
+  return Number(arrow.slice(2) || 1) as ProtocolVersion;
 }
 
 /** The arrow for a direction and a version. */
@@ -48,6 +48,11 @@ export function formatValue(value: unknown): string {
   if (value instanceof Uint8Array) return quoted(new TextDecoder().decode(value));
   if (Array.isArray(value)) return value.map(formatItem).join(",");
   if (typeof value === "object" && value !== null) {
+    if ("epoch" in value && "index" in value) return `${value.epoch}@${value.index}`;
+    if ("epochs" in value) {
+      const { index, epochs } = value as History;
+      return [index, ...epochs.map(formatValue)].join(",");
+    }
     if ("type" in value) {
       const { type, ...fields } = value;
       const [carried] = Object.values(fields).filter((field) => field !== undefined);
@@ -107,6 +112,14 @@ function parseField(type: string, name: string, text: string): unknown {
         const [memberId, address] = entry.split("@");
         return { memberId, address };
       });
+    case "seen":
+    case "first":
+      return parsePosition(text);
+    case "history": {
+      const [index, ...epochs] = text.split(",");
+      return { index: Number(index), epochs: epochs.map(parsePosition), restoredAt: 0 };
+    }
+    case "logIndex":
     case "requestId":
     case "lowestPendingRequestId":
     case "timestamp":
@@ -125,6 +138,12 @@ function parseField(type: string, name: string, text: string): unknown {
     default:
       return text;
   }
+}
+
+/** Parses `7@12`: entry 12, in epoch 7. A history is its last index and the first entries of its epochs: `20,7@5,9@11`. */
+function parsePosition(text: string): Position {
+  const [epoch = 0, index = 0] = text.split("@").map(Number);
+  return { epoch, index };
 }
 
 /** Parses `Overloaded:500`. */

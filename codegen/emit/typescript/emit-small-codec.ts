@@ -143,7 +143,7 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
   }
 
   #fields({ parts }: SequenceStep, family?: Family): string {
-    const fields = parts.map(({ name, step, role }) => {
+    const fields = parts.filter(isPresent).map(({ name, step, role }) => {
       if (name === undefined || role !== undefined) throw new Error("small codecs need a value for each field");
       const form = this.#form(step, family);
       return name === form ? form : `${name}: ${form}`;
@@ -156,6 +156,11 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
     this.#constants.set(name, form);
     return name;
   }
+}
+
+/** An optional field of a later version is left out. Callers of a small codec must not give one that may not be lost. */
+function isPresent({ step, default: preset }: SequenceStep["parts"][number]): boolean {
+  return step.kind !== "lacking" || preset !== undefined;
 }
 
 /** Throws for what a step says and the forms of `small.ts` would drop. */

@@ -1,5 +1,6 @@
 import type {
   ClientResponse,
+  Position,
   QueryError,
   QueryResponse,
   RequestError as RequestErrorMessage,
@@ -162,10 +163,16 @@ export class ClientCalls {
   }
 
   /** Saves the session when it is time to reserve more request ids. */
-  save(sessionId: SessionId, protocolVersionMax: number, sessionTimeoutMs: number, now: number): void {
+  save(
+    sessionId: SessionId,
+    protocolVersionMax: number,
+    sessionTimeoutMs: number,
+    seen: Position | undefined,
+    now: number,
+  ): void {
     const nextRequestId = this.#reserve.take(this.#pending.nextRequestId, now);
     if (nextRequestId === undefined) return;
-    this.#output.save({ sessionId, protocolVersionMax, sessionTimeoutMs, nextRequestId });
+    this.#output.save({ sessionId, protocolVersionMax, sessionTimeoutMs, nextRequestId, ...(seen && { seen }) });
   }
 
   /**

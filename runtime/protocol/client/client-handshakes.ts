@@ -1,5 +1,5 @@
 import type { Capabilities, ContinueSession, CreateSession, SessionId } from "../../../generated/protocol/messages.ts";
-import { withOffer } from "../shared/negotiation.ts";
+import { offeringVersion3, withOffer } from "../shared/negotiation.ts";
 import type { ClientSessionOptions } from "./client-events.ts";
 
 /**
@@ -21,9 +21,12 @@ export class ClientHandshakes {
     this.#newNonce = options.newNonce;
   }
 
-  /** Creates the request for a new session, or the request to continue `sessionId`. */
-  next(sessionId: SessionId | undefined): CreateSession | ContinueSession {
-    if (sessionId !== undefined) return { type: "ContinueSession", sessionId, nonce: this.#newNonce() };
+  /** Creates the request for a new session, or the request to continue `sessionId`. `hasHistory`: the session has spoken version 3. */
+  next(sessionId: SessionId | undefined, hasHistory: boolean): CreateSession | ContinueSession {
+    if (sessionId !== undefined) {
+      const nonce = this.#newNonce();
+      return { type: "ContinueSession", sessionId, nonce: hasHistory ? offeringVersion3(nonce) : nonce };
+    }
     this.#creation ??= { type: "CreateSession", capabilities: this.#capabilities, nonce: this.#newNonce() };
     return this.#creation;
   }

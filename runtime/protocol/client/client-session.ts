@@ -1,7 +1,9 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type {
+  History,
   Member,
   MemberId,
+  Position,
   ServerMessage,
   SessionClosed,
   SessionContinued,
@@ -10,6 +12,8 @@ import type {
   SessionRejected,
 } from "../../../generated/protocol/messages.ts";
 import { SessionError } from "../shared/errors.ts";
+import { hasReached, positionOf } from "../shared/history.ts";
+import { hasHistory } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
 import type { Call } from "./call.ts";
 import { ClientCalls } from "./client-calls.ts";
@@ -45,6 +49,9 @@ import { ServerRequestInbox } from "./server-request-inbox.ts";
  * cluster ends it; until then the client replaces every lost connection. `LeaderSearch` looks for another leader while
  * the present one is silent. With `renewSession` a new session follows one that the cluster has ended.
  *
+ * From version 3 on the client remembers the newest entry of the log that it has seen, and continues its session only in
+ * a store that has this entry (see `history.ts`).
+ *
  * Every connection begins in version 1. The server's answer to the handshake sets the version of all later frames, in
  * both directions. If the server then sends a frame in another version, the client closes the connection.
  */
@@ -62,6 +69,8 @@ export class ClientSession {
   #sessionTimeoutMs: number;
   /** The token that the present session was continued with. */
   #resumed: SavedSession | undefined;
+  /** The newest entry of the log that a server has shown to this session. */
+  #seen: Position | undefined;
   /** Whether the cluster has granted the present session to this client. */
   #isGranted = false;
   /** When the application made its newest call. */
@@ -74,6 +83,7 @@ export class ClientSession {
     this.#limits = options.limits ?? limits;
     this.#output = new ClientOutput(options.openingVersion);
     this.#resumed = resumed;
+    this.#seen = resumed?.seen;
     this.#sessionId = resumed?.sessionId;
     this.#sessionTimeoutMs = resumed?.sessionTimeoutMs ?? options.sessionTimeoutMs ?? 0;
     this.#handshakes = new ClientHandshakes(options);
@@ -215,7 +225,7 @@ export class ClientSession {
     const sessionId = this.#sessionId;
     if (sessionId === undefined || !this.#isGranted || this.#state.name === "over") return;
     const { protocolVersionMax } = this.#resumed ?? this.#options;
-    this.#calls.save(sessionId, protocolVersionMax, this.#sessionTimeoutMs, this.#now);
+    this.#calls.save(sessionId, protocolVersionMax, this.#sessionTimeoutMs, this.#seen, this.#now);
   }
 
   #saved(event: ClientEvent & { type: "saved" | "saveFailed" }): void {
@@ -304,6 +314,7 @@ export class ClientSession {
     switch (message.type) {
       case "ClientResponse":
       case "QueryResponse":
+        this.#saw(state, message.type === "ClientResponse" ? message.commitIndex : message.logIndex);
         this.#calls.answered(message, this.#now);
         this.#search.served();
         return;
@@ -314,7 +325,11 @@ export class ClientSession {
         else if (message.reason.type === "SessionExpired") this.#expired();
         return;
       case "ServerRequest":
+        this.#saw(state, message.logIndex);
         this.#inbox.arrived(message);
+        return;
+      case "EpochBegan":
+        this.#seen = message.first;
         return;
       case "ClusterChanged":
         this.#route.clusterChanged(message);
@@ -330,6 +345,29 @@ export class ClientSession {
     }
   }
 
+  /** Notes an index of the log. The server has told the client of each epoch before, so a higher index is in the newest. */
+  #saw({ version }: Connected, index = 0): void {
+    const seen = this.#seen;
+    if (seen !== undefined && index > seen.index && hasHistory(version)) this.#seen = { epoch: seen.epoch, index };
+  }
+
+  /** Whether a store lacks an entry that this client has seen. */
+  #isBehind(history: History | undefined): boolean {
+    return history !== undefined && this.#seen !== undefined && !hasReached(history, this.#seen);
+  }
+
+  /**
+   * Asks again over the same connection, with the entry that the server lacks. The server may only have lost its leadership
+   * without knowing it yet, which it can find out and the client cannot.
+   */
+  #showSeen(state: Connecting, version: ProtocolVersion): void {
+    const handshake = this.#handshakes.next(this.#sessionId, true);
+    if (handshake.type !== "ContinueSession") return;
+    this.#state = { ...state, nonce: handshake.nonce };
+    this.#output.speak(version);
+    this.#output.send({ ...handshake, seen: this.#seen });
+  }
+
   #handshake(state: Connecting, version: ProtocolVersion, message: ServerMessage): void {
     const { protocolVersionMax } = this.#options;
     if (version > protocolVersionMax) {
@@ -340,6 +378,7 @@ export class ClientSession {
     } else if ("nonce" in message && message.nonce === state.nonce) {
       this.#route.answered();
       if (message.type === "SessionRejected") this.#rejected(message);
+      else if (this.#isBehind(message.history)) this.#showSeen(state, version);
       else this.#connected(state.member, version, message);
     }
   }
@@ -352,6 +391,7 @@ export class ClientSession {
     this.#sessionId = sessionId;
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
     this.#isGranted = true;
+    if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
     this.#search.stop();
     const { sessionTimeout } = answer;
     // An older server cannot report the timeout that a newer one granted, so the earlier value stays valid.
@@ -366,12 +406,12 @@ export class ClientSession {
     this.#save();
   }
 
-  #rejected({ reason, leaderId, members, retryAfter, detail }: SessionRejected): void {
+  #rejected({ reason, leaderId, members, retryAfter, detail, history }: SessionRejected): void {
     this.#route.learn(members);
     if (reason === "NotLeader") {
       this.#redirect(leaderId);
     } else if (reason === "SessionExpired" && this.#sessionId !== undefined) {
-      this.#expired();
+      this.#expired(this.#isBehind(history));
     } else if (reason === "Overloaded" || reason === "ClusterUnavailable") {
       const why = detail === undefined ? reason : `${reason}, ${visibleText(detail)}`;
       this.#retry(`the session was refused for now: ${why}`, retryAfter);
@@ -388,9 +428,10 @@ export class ClientSession {
     else this.#retry(retryReasons[reason]);
   }
 
-  #expired(): void {
+  #expired(isRestored = false): void {
     const sessionId = this.#sessionId;
-    const text = `session ${sessionId} has expired or was ended by the cluster`;
+    const why = isRestored ? `: ${RESTORED}` : "";
+    const text = `session ${sessionId} has expired or was ended by the cluster${why}`;
     const error = new SessionError("ERR_SESSION_EXPIRED", "unknown", text);
     if (this.#options.renewSession !== true) {
       this.#end("sessionExpired", error);
@@ -398,7 +439,7 @@ export class ClientSession {
     }
     if (sessionId !== undefined) this.#renew(sessionId, error);
     // The pause keeps a client from beginning sessions without end if the cluster ends each one at once.
-    this.#retry("the session has ended", 0, true);
+    this.#retry(`the session has ended${why}`, 0, true);
   }
 
   /** Forgets the session that has ended, so that the next handshake asks for a new one. */
@@ -406,6 +447,7 @@ export class ClientSession {
     this.#calls.renew(error);
     this.#sessionId = undefined;
     this.#resumed = undefined;
+    this.#seen = undefined;
     this.#isGranted = false;
     this.#sessionTimeoutMs = this.#options.sessionTimeoutMs ?? 0;
     this.#handshakes = new ClientHandshakes(this.#options);
@@ -417,7 +459,7 @@ export class ClientSession {
 
   #dial(): void {
     const member = this.#route.take(this.#now);
-    const handshake = this.#handshakes.next(this.#sessionId);
+    const handshake = this.#handshakes.next(this.#sessionId, this.#seen !== undefined);
     const at = this.#now + this.#options.connectionTimeoutMs;
     this.#state = { name: "connecting", member, nonce: handshake.nonce, at };
     this.#output.report({ type: "connecting", ...member });
@@ -522,3 +564,5 @@ export class ClientSession {
     this.#output.report(status);
   }
 }
+
+const RESTORED = "its store was restored from an older copy or replaced, and may lack commands that were answered";

@@ -1,4 +1,4 @@
-import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
+import type { Position, RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 
 /** What another process needs to continue a session. */
@@ -10,6 +10,8 @@ export interface SavedSession {
   readonly protocolVersionMax: number;
   /** How long the session survives after the last sign of life; 0 if unknown. */
   readonly sessionTimeoutMs: number;
+  /** The newest entry of the log that the client has seen. Versions 1 and 2 of the protocol do not name one. */
+  readonly seen?: Position | undefined;
 }
 
 /**

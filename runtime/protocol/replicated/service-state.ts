@@ -1,4 +1,5 @@
-import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { EpochStart, SnapshotRecord } from "../../../generated/log/messages.ts";
+import { EPOCHS_MAX } from "../shared/history.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 
 /** The version of `schema/log.yaml` in which entries and snapshots are stored. */
@@ -14,6 +15,10 @@ export class ServiceState {
   isRetired = false;
   /** Set from a restore until its sessions have ended: the number of ids to skip. */
   owedGap: number | undefined;
+  /** The last entry that ended all sessions because of a restore; 0 if there is none. */
+  restoredAt = 0;
+  /** The first entries of the newest epochs, oldest first. The list is replaced and never changed. */
+  epochs: readonly EpochStart[] = [];
   readonly checks: OutcomeChecks = new OutcomeChecks();
   #format: LogFormat = 1;
   #lastId = 0;
@@ -24,7 +29,10 @@ export class ServiceState {
   }
 
   /** Begins an entry. */
-  begin(index: number, format: LogFormat): void {
+  begin(index: number, format: LogFormat, epoch: number | undefined): void {
+    if (epoch !== undefined && epoch !== this.epochs.at(-1)?.epoch) {
+      this.epochs = [...this.epochs.slice(1 - EPOCHS_MAX), { epoch, index }];
+    }
     if (this.#format > 1) return;
     this.#format = format;
     this.#lastId = lastIdOfFormat1(index - 1);
@@ -42,10 +50,21 @@ export class ServiceState {
   /** The record for a snapshot; format 1 has none. */
   snapshot(newestAt: number): ServiceSnapshot | undefined {
     if (this.#format === 1) return undefined;
-    const { version, isRetired, owedGap, checks } = this;
+    const { version, isRetired, owedGap, checks, epochs, restoredAt } = this;
     const { checkedIndex, unchecked } = checks;
     const lastId = this.#lastId;
-    return { type: "Service", version, lastId, newestAt, checkedIndex, unchecked: [...unchecked], isRetired, owedGap };
+    return {
+      type: "Service",
+      version,
+      lastId,
+      newestAt,
+      checkedIndex,
+      unchecked: [...unchecked],
+      isRetired,
+      owedGap,
+      epochs,
+      restoredAt,
+    };
   }
 
   restore(record: ServiceSnapshot | undefined): void {
@@ -54,6 +73,8 @@ export class ServiceState {
     this.version = record?.version ?? 1;
     this.isRetired = record?.isRetired ?? false;
     this.owedGap = record?.owedGap;
+    this.epochs = record?.epochs ?? [];
+    this.restoredAt = record?.restoredAt ?? 0;
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }

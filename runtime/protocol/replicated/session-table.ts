@@ -5,7 +5,7 @@ import type {
   ServiceRecord,
   SnapshotRecord,
 } from "../../../generated/log/messages.ts";
-import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
+import type { History, RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import { keptBytes } from "../shared/own-bytes.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
@@ -105,6 +105,11 @@ export class SessionTable {
     return this.#newestUnixMs;
   }
 
+  /** What the table contains, as clients are told. */
+  get history(): History {
+    return { index: this.#appliedIndex, epochs: this.service.epochs, restoredAt: this.service.restoredAt };
+  }
+
   /** Every session, oldest first. */
   get sessions(): ReadonlyMap<SessionId, Session> {
     return this.#sessions;
@@ -118,7 +123,7 @@ export class SessionTable {
     this.#appliedIndex = entry.index;
     this.#atUnixMs = entry.proposedAt;
     this.#newestUnixMs = Math.max(this.#newestUnixMs, entry.proposedAt);
-    service.begin(entry.index, entry.format ?? 1);
+    service.begin(entry.index, entry.format ?? 1, entry.epoch);
     if (entry.check !== undefined) service.checks.cover(entry.check);
     this.#digest.begin(service.format > 1);
     if (entry.service !== undefined) {
@@ -215,6 +220,8 @@ export class SessionTable {
         const from = service.version;
         service.version = record.version;
         if (from === record.version || isFirst) return;
+        // Newer code changes the version of a restored store before it can end the sessions, and must not repeat lost ids.
+        if (service.owedGap !== undefined) this.#skipIds(service.owedGap);
         this.#notify("versionChanged", undefined, effects, (context) =>
           this.#stateMachine.versionChanged?.(from, context),
         );
@@ -222,8 +229,8 @@ export class SessionTable {
       }
       case "EndSessions": {
         service.owedGap = undefined;
-        service.skipIds(record.idGap);
-        this.#work.skipIds(record.idGap);
+        service.restoredAt = this.#appliedIndex;
+        this.#skipIds(record.idGap);
         // All sessions are gone before the first event, so that work does not move from each of them to the next.
         const sessions = [...this.#sessions.values()];
         for (const session of sessions) this.#beforeChange(session);
@@ -239,6 +246,11 @@ export class SessionTable {
       case "Restoring":
         return;
     }
+  }
+
+  #skipIds(count: number): void {
+    this.service.skipIds(count);
+    this.#work.skipIds(count);
   }
 
   #apply(record: LogRecord, effects: TableEffect[]): void {
@@ -397,4 +409,6 @@ export interface AppliedEntry {
   readonly format?: LogFormat | undefined;
   readonly check?: OutcomeCheck | undefined;
   readonly service?: readonly ServiceRecord[] | undefined;
+  /** The random number of the leadership that proposed the entry. */
+  readonly epoch?: number | undefined;
 }

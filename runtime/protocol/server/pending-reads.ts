@@ -1,8 +1,8 @@
-import type { CorrelationId, Nonce, SessionId } from "../../../generated/protocol/messages.ts";
+import type { CorrelationId, Nonce, Position, SessionId } from "../../../generated/protocol/messages.ts";
 import type { Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 
-/** A read that waits for a read barrier: a query, or the check that a session does not exist. */
+/** A read that waits for a read barrier: a query, or the check that a session or an entry does not exist. */
 export type PendingRead =
   | {
       readonly type: "query";
@@ -17,6 +17,8 @@ export type PendingRead =
       readonly recipient: Recipient;
       readonly sessionId: SessionId;
       readonly nonce: Nonce;
+      /** The entry that the client has seen and this member lacked. */
+      readonly seen?: Position;
     };
 
 /**

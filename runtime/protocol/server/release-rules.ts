@@ -33,8 +33,8 @@ export function inability(table: SessionTable, entry: AppliedEntry, own: Machine
       if (record.type === "Restoring") return { type: "restoring" };
       if (record.type === "EndSessions") callsMachine = true;
       if (record.type !== "Version") continue;
-      // A change to a lower version calls the state machine in that version.
-      callsMachine ||= record.version < inForce;
+      // A change calls `versionChanged` in the new version, unless it begins the log.
+      callsMachine ||= record.version !== inForce && table.appliedIndex > 0;
       inForce = record.version;
     }
   }

@@ -148,6 +148,7 @@ export class ServerEndpoint {
         this.#malformed(event);
         return;
       case "applied":
+        this.#handshakes.announceEpoch();
         for (const effect of event.effects) this.#applied(effect);
         return;
       case "readReady":
@@ -345,7 +346,7 @@ export class ServerEndpoint {
   #readReady(readId: number): void {
     for (const read of this.#reads.take(readId)) {
       if (read.type === "query") this.#requests.answerQuery(read);
-      else this.#handshakes.continueAfterRead(read.recipient, read.sessionId, read.nonce, this.#now);
+      else this.#handshakes.continueAfterRead(read, this.#now);
     }
     this.#reads.start();
   }

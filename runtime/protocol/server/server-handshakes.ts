@@ -4,14 +4,16 @@ import type {
   ClientMessage,
   ContinueSession,
   CreateSession,
+  History,
   Member,
   MemberId,
   Nonce,
   RejectionReason,
   SessionId,
 } from "../../../generated/protocol/messages.ts";
-import { answerVersion, askedTimeoutMs } from "../shared/negotiation.ts";
-import { canAskToWait, hasOwnTimeouts } from "../shared/versions.ts";
+import { hasReached } from "../shared/history.ts";
+import { answerVersion, askedTimeoutMs, refusalVersion } from "../shared/negotiation.ts";
+import { canAskToWait, hasHistory, hasOwnTimeouts } from "../shared/versions.ts";
 import { refusal } from "./admission.ts";
 import { type AuthorizationRequest, readDecision } from "./authorization.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
@@ -21,7 +23,7 @@ import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import type { LiveSessions, UnclaimedSession } from "./live-sessions.ts";
 import { type PendingAuthorization, PendingAuthorizations } from "./pending-authorizations.ts";
-import type { PendingReads } from "./pending-reads.ts";
+import type { PendingRead, PendingReads } from "./pending-reads.ts";
 import type { ConnectionId, ProposalFailure, Recipient, ServerEndpointOptions } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 import type { ServerRequestDelivery } from "./server-request-delivery.ts";
@@ -67,6 +69,8 @@ export class ServerHandshakes {
   readonly #output: ServerOutput;
   readonly #held: HeldMessages;
   #members: readonly Member[];
+  /** The table's epochs when clients were last told of them. */
+  #epochs: History["epochs"] | undefined;
 
   constructor({ options, accounts, limits, live, delivery, reads, output, held }: HandshakeParts) {
     this.#limits = limits;
@@ -92,6 +96,15 @@ export class ServerHandshakes {
     if (this.#isTooNew(recipient, message.nonce)) return;
     if (this.#authorizations.of(connectionId)?.message.nonce === message.nonce) return;
     if (message.type === "CreateSession" && this.#isAgain(connectionId, message.nonce)) return;
+    if (message.type === "ContinueSession" && message.seen !== undefined) {
+      const { sessionId, nonce, seen } = message;
+      // The first handshake of this connection was charged and authorized.
+      if (this.#live.of(connectionId)?.sessionId === sessionId) {
+        this.#live.detach(connectionId);
+        this.#reads.add({ type: "continue", recipient, sessionId, nonce, seen });
+        return;
+      }
+    }
     if (this.#isTooMuch(recipient, message, now)) return;
     if (message.type === "ContinueSession") this.#resume(recipient, message, now);
     else if (this.#options.authorizes === true) this.#authorize(recipient, message, now);
@@ -177,7 +190,7 @@ export class ServerHandshakes {
     recipient: Recipient,
     nonce: Nonce,
     reason: RejectionReason,
-    more: { readonly leaderId?: MemberId | undefined; readonly detail?: string } = {},
+    more: { readonly leaderId?: MemberId | undefined; readonly detail?: string; readonly history?: History } = {},
   ): void {
     this.#output.reject(recipient, nonce, reason, { ...more, members: this.#members });
   }
@@ -204,10 +217,22 @@ export class ServerHandshakes {
     }
   }
 
-  /** Continues after the read barrier for a session that did not exist before it. */
-  continueAfterRead(recipient: Recipient, sessionId: SessionId, nonce: Nonce, now: number): void {
-    if (this.#live.all.has(sessionId)) this.#resume(recipient, { type: "ContinueSession", sessionId, nonce }, now);
-    else this.reject(recipient, nonce, "SessionExpired");
+  /** Continues after the read barrier for a session, or an entry that its client has seen, that was missing before it. */
+  continueAfterRead({ recipient, sessionId, nonce, seen }: PendingRead & { type: "continue" }, now: number): void {
+    const { table, protocolVersionMax } = this.#options;
+    const { history } = table;
+    const session = this.#live.all.get(sessionId);
+    if (session !== undefined && (seen === undefined || hasReached(history, seen))) {
+      this.#resume(recipient, { type: "ContinueSession", sessionId, nonce }, now);
+      return;
+    }
+    if (session?.ending === false) {
+      // The store would give this session the numbers of server requests that its client has had already.
+      session.ending = true;
+      this.#output.propose({ type: "CloseSession", sessionId, reason: "Expired" });
+    }
+    const version = refusalVersion(recipient.version, nonce, protocolVersionMax);
+    this.reject({ ...recipient, version }, nonce, "SessionExpired", { history });
     // Clients ask for the nil UUID to learn whether this member leads. They were not refused a session.
     if (sessionId === NIL_UUID) this.#output.tally.rejected.SessionExpired -= 1;
   }
@@ -260,6 +285,20 @@ export class ServerHandshakes {
     const { memberId: leaderId } = this.#options;
     for (const { connection } of this.#live.all.values()) {
       if (connection !== undefined) this.#output.send(connection, { type: "ClusterChanged", members, leaderId });
+    }
+  }
+
+  /** Tells the connected clients if a new epoch has begun. That happens once in a leadership. */
+  announceEpoch(): void {
+    const { epochs } = this.#options.table.service;
+    if (epochs === this.#epochs) return;
+    this.#epochs = epochs;
+    const first = epochs.at(-1);
+    if (first === undefined) return;
+    for (const { connection } of this.#live.all.values()) {
+      if (connection !== undefined && hasHistory(connection.version)) {
+        this.#output.send(connection, { type: "EpochBegan", first });
+      }
     }
   }
 
@@ -458,10 +497,17 @@ export class ServerHandshakes {
     readonly members: readonly Member[];
     readonly leaderId: MemberId;
     readonly serverTime: number;
+    readonly history: History;
   } {
-    const { memberId: leaderId, unixMs } = this.#options;
+    const { memberId: leaderId, unixMs, table } = this.#options;
     const serverTime = Math.round(unixMs());
-    return { sessionTimeout: Math.ceil(timeoutMs), members: this.#members, leaderId, serverTime };
+    return {
+      sessionTimeout: Math.ceil(timeoutMs),
+      members: this.#members,
+      leaderId,
+      serverTime,
+      history: table.history,
+    };
   }
 }
 

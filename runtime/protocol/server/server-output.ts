@@ -60,7 +60,7 @@ export class ServerOutput {
   /** Sends a message, or what version 1 has in its place. */
   send({ connectionId, version }: Recipient, message: ServerMessage): void {
     const sent = inVersion(version, message);
-    if (sent === undefined || (hasBatches(version) && this.#joins(connectionId, sent))) return;
+    if (sent === undefined || (hasBatches(version) && this.#joins(connectionId, version, sent))) return;
     this.#effects.push({ type: "send", connectionId, version, message: sent });
   }
 
@@ -69,12 +69,18 @@ export class ServerOutput {
     recipient: Recipient,
     nonce: Nonce,
     reason: RejectionReason,
-    more: Partial<Pick<SessionRejected, "leaderId" | "members" | "retryAfter" | "detail">> = {},
+    more: Partial<Pick<SessionRejected, "leaderId" | "members" | "retryAfter" | "detail" | "history">> = {},
   ): void {
     const isPassing = reason === "Overloaded" || reason === "ClusterUnavailable";
-    const { leaderId, members = [], retryAfter = isPassing ? this.#limits.retryAfterMs : undefined, detail } = more;
+    const {
+      leaderId,
+      members = [],
+      retryAfter = isPassing ? this.#limits.retryAfterMs : undefined,
+      detail,
+      history,
+    } = more;
     this.tally.rejected[reason] += 1;
-    this.send(recipient, { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail });
+    this.send(recipient, { type: "SessionRejected", reason, nonce, leaderId, retryAfter, members, detail, history });
   }
 
   /** Tells a client that its connection has no session. The session itself, if it exists, continues. */
@@ -127,7 +133,7 @@ export class ServerOutput {
    * Adds the message to the connection's last frame. Returns false if there is no room; the message then begins a new
    * frame.
    */
-  #joins(connectionId: ConnectionId, message: ServerMessage): boolean {
+  #joins(connectionId: ConnectionId, version: Recipient["version"], message: ServerMessage): boolean {
     const byteLength = serverBytesInBatch(message);
     if (byteLength === undefined) {
       this.#speakTo(connectionId, undefined);
@@ -138,7 +144,7 @@ export class ServerOutput {
       const { position, items } = draft;
       // The second message creates the batch, and later ones join its items.
       if (items.length === 2) {
-        this.#effects[position] = { type: "send", connectionId, version: 2, message: { type: "Batch", items } };
+        this.#effects[position] = { type: "send", connectionId, version, message: { type: "Batch", items } };
       }
       return true;
     }

@@ -77,9 +77,10 @@ export class ServerRequestDelivery {
     const until = lastToSend(outbox, session.ackedRequestId, this.#options.limits);
     let requestId = Math.max(session.sentRequestId + 1, first);
     if (requestId <= until) this.#redeliveries.set(sessionId, now + this.#options.resendAfterMs);
+    const logIndex = this.#options.table.appliedIndex;
     for (; requestId <= until; requestId++) {
       const request = outbox[requestId - first];
-      if (request !== undefined) this.#output.send(connection, { type: "ServerRequest", ...request });
+      if (request !== undefined) this.#output.send(connection, { type: "ServerRequest", ...request, logIndex });
       this.#output.tally.serverRequestsSent += 1;
       session.sentRequestId = requestId;
     }

@@ -181,7 +181,7 @@ export class SessionRequests {
     }
     this.#output.tally.queries.answered += 1;
     this.#longAnswers.sent(session, query, result.length);
-    this.#output.send(connection, { type: "QueryResponse", correlationId, result });
+    this.#output.send(connection, { type: "QueryResponse", correlationId, result, logIndex: this.#table.appliedIndex });
   }
 
   /** Answers a query whose read barrier failed. */

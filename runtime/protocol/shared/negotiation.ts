@@ -13,7 +13,7 @@ import type { Capabilities } from "../../../generated/protocol/messages.ts";
  */
 
 /** The newest version of the protocol that this package speaks. */
-export const newestVersion: ProtocolVersion = 2;
+export const newestVersion: ProtocolVersion = 3;
 
 /** Capabilities with this prefix belong to the protocol, not to the application. */
 export const reservedPrefix = "zraft-";
@@ -68,13 +68,27 @@ export function answerVersion(
 ): ProtocolVersion {
   const offered = capabilities[VERSIONS_NAME];
   if (offered === undefined || versionMax === 1 || offerProblem(capabilities, version) !== undefined) return version;
-  return offered === "1..1" ? 1 : 2;
+  return Math.min(Number(offered.split("..")[1]), versionMax) as ProtocolVersion;
+}
+
+/**
+ * Makes a nonce that says that its client speaks version 3. A server that no longer has the session cannot look that up,
+ * and could otherwise refuse it only in the version of the handshake. Half of the nonce stays random.
+ */
+export function offeringVersion3(nonce: bigint): bigint {
+  return (VERSION_3_MARK << 32n) | (nonce & 0xffff_ffffn);
+}
+
+/** The version in which a session that the server does not have is refused. */
+export function refusalVersion(version: ProtocolVersion, nonce: bigint, versionMax: ProtocolVersion): ProtocolVersion {
+  return nonce >> 32n === VERSION_3_MARK && versionMax >= 3 ? 3 : version;
 }
 
 function shortened(text: string): string {
   return text.length > 40 ? `${text.slice(0, 40)}…` : text;
 }
 
+const VERSION_3_MARK = 0x7a72_0003n;
 const VERSIONS_NAME = `${reservedPrefix}versions`;
 const TIMEOUT_NAME = `${reservedPrefix}session-timeout-ms`;
 const VERSIONS_FORM = /^([1-9]\d{0,2})\.\.([1-9]\d{0,2})$/;

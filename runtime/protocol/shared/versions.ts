@@ -1,5 +1,5 @@
 /**
- * What version 1 of the protocol cannot say. The cores ask these functions and never compare numbers of versions themselves.
+ * What older versions of the protocol cannot say. The cores ask these functions and never compare numbers of versions themselves.
  * `server/version-1.ts` has the messages that its clients get instead.
  */
 
@@ -32,4 +32,9 @@ export function hasOwnTimeouts(version: number): boolean {
 /** Whether every server confirms that it has ended a session at the client's wish. */
 export function confirmsEnd(version: number): boolean {
   return version > 1;
+}
+
+/** Whether a server says what its store contains, and which entry each answer reflects. */
+export function hasHistory(version: number): boolean {
+  return version > 2;
 }
