@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -7,7 +7,9 @@ import { emitDissector } from "../../codegen/emit/dissector/emit-dissector.ts";
 import { goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
 import { tries } from "../support/effort.ts";
 import { otherSteps, protocolFrames, protocolNames } from "../support/protocol-frames.ts";
 import { RandomFrames } from "../support/random-frame.ts";
@@ -51,9 +53,11 @@ describeWithTshark("frames of existing protocols", () => {
   });
 });
 
-describeWithLua54("vectors of existing protocols", () => {
-  test.each([...protocolNames, otherSteps].filter((name) => !withOwnFunctions.includes(name)))("%s", async (name) => {
-    const { model, functions } = await protocolFrames(name);
+describeWithLua54("vectors of existing protocols, and of a schema with the strictest checks", () => {
+  const names = [...protocolNames, otherSteps, "strict"].filter((name) => !withOwnFunctions.includes(name));
+  test.each(names)("%s", async (name) => {
+    const { model, functions } =
+      name === "strict" ? { model: strictModel(), functions: {} } : await protocolFrames(name);
     const script = scriptOf(model);
     for (const version of model.versions) {
       // Patterns and checksums are not checked.
@@ -177,4 +181,13 @@ function errorOf(items: readonly Item[], name: string): readonly string[] {
 
 function expertsOf(items: readonly Item[]): readonly string[] {
   return findAll(items, "_ws.expert").map(({ line }) => line);
+}
+
+function strictModel(): Model {
+  const loaded = loadSchema(
+    readFileSync(join(import.meta.dirname, "../codegen/emit/steps/strict.yaml"), "utf8"),
+    "strict.yaml",
+  );
+  if (!loaded.ok) throw new Error("strict.yaml has problems");
+  return lowerSchema(loaded.document);
 }

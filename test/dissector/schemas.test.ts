@@ -39,7 +39,6 @@ const schemas = [
     "messages",
   ].map((name) => `schema/${name}.yaml`),
   "examples/key-value/kv.yaml",
-  "test/codegen/emit/steps/strict.yaml",
 ];
 
 const client = { port: 50_000 };

@@ -11,7 +11,7 @@ export interface TypeContext {
   /** All versions in one. */
   readonly all: VersionModel;
   readonly names: PackageNames;
-  /** The family whose messages a held message can be. */
+  /** The family whose messages a nested message can be. */
   readonly family: Family | undefined;
 }
 

@@ -10,7 +10,7 @@ import { bytesLiteral, quoted } from "./python-text.ts";
 export interface TypeContext {
   /** All versions in one. */
   readonly all: VersionModel;
-  /** The family whose messages a held message can be. */
+  /** The family whose messages a nested message can be. */
   readonly family: Family | undefined;
   /** Is called with every generated type that the text needs, and returns its name. */
   readonly use: (name: string) => string;

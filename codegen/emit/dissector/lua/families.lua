@@ -46,7 +46,7 @@ end
 -- Magic and version are shown in the same way for all schemas.
 local is_header = { magic = true, version = true }
 
-local function compile_opening(parts, types)
+local function compile_header(parts, types)
   local compiled = {}
   for index, part in ipairs(parts) do
     local place = { owner = "frame", name = filter_name .. ".frame" }
@@ -56,16 +56,16 @@ local function compile_opening(parts, types)
   return compiled
 end
 
--- "opening" has the parts before the tag, or where there is none, before the fields of the only message.
+-- "header" has the parts before the tag, or where there is none, before the fields of the only message.
 local function compile_frame(sequence, family, types)
-  local opening, body, choice = {}, {}, nil
+  local header, body, choice = {}, {}, nil
   for _, part in ipairs(sequence.parts) do
     if not part.name and part.step.kind == "choice" then choice = compile_choice(part.step, family, types)
     elseif sequence.message and not (part.role and is_header[part.role.kind]) then body[#body + 1] = part
-    else opening[#opening + 1] = part end
+    else header[#header + 1] = part end
   end
   return {
-    opening = compile_opening(opening, types),
+    header = compile_header(header, types),
     choice = choice,
     message = sequence.message and compile_message(sequence, body, family, types),
   }
@@ -85,7 +85,7 @@ for index, version in ipairs(schema.versions) do
   for place, family in ipairs(version.families) do
     local frame = compile_frame(family.frame, family.name, version.types)
     frame.name = family.name
-    find_length(frame.opening)
+    find_length(frame.header)
     for _, message in pairs(frame.choice and frame.choice.messages or { frame.message }) do find_length(message.parts) end
     frame.held = family.held and compile_choice(family.held, family.name, version.types)
     compiled.families[place] = frame

@@ -80,7 +80,7 @@ function header.version(walk, part, tree, index)
   local known = {}
   for place, version in ipairs(versions) do
     local family = version.families[walk.family_index]
-    known[place] = family.opening[index].role.value
+    known[place] = family.header[index].role.value
     if known[place] == number then
       walk.version, walk.family = version, family
       return
@@ -92,8 +92,8 @@ end
 
 -- Reads the header, then what "read" reads. After a length the rest has an end of its own.
 local function read_header(walk, tree, read, first)
-  for index = first or 1, #walk.family.opening do
-    local part, at = walk.family.opening[index], walk.at
+  for index = first or 1, #walk.family.header do
+    local part, at = walk.family.header[index], walk.at
     local role = part.role and part.role.kind
     if header[role] then header[role](walk, part, tree, index)
     else
