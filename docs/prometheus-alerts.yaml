@@ -37,6 +37,26 @@ groups:
         for: 0s
         annotations:
           description: "Your state machine has a mistake, which is more than to refuse: the report stateMachineError, and the log of the server, say where."
+      - alert: MemberDiverged
+        expr: max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or increase(hawser_server_divergences_total[1h]) > 0 or (hawser_server_divergences_total > 0 unless hawser_server_divergences_total offset 1h)))
+        for: 0s
+        annotations:
+          description: This member (self), or a follower of this leader (other), has decided an entry otherwise than clients were told. Start that member again, so that it gets the leader's state, and mend the cause. The entry is {{ $value | printf "%.0f" }}.
+      - alert: OutcomesAreUnchecked
+        expr: min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1
+        for: 6h
+        annotations:
+          description: The log is in format 1, so a member that diverges is not noticed. hawser upgrade changes the format.
+      - alert: UpgradeIsPending
+        expr: min by (job) (hawser_server_state_machine_version{which="newest"}) > max by (job) (hawser_server_state_machine_version{which="in_force"}) and max by (job) (hawser_server_log_applied) > 0
+        for: 6h
+        annotations:
+          description: All members have a newer version of the state machine than the one in force. hawser upgrade begins it.
+      - alert: StoreIsRetired
+        expr: max by (job, member) (hawser_server_problems{problem="retired"}) == 1
+        for: 15m
+        annotations:
+          description: A move has begun, and this member serves no client. Restore its final backup, and stop it.
       - alert: ApplyLagsBehind
         expr: max by (job, member) (hawser_server_log_lag) > 1000 unless on (job, member) hawser_server_loading == 1
         for: 1m

@@ -132,6 +132,12 @@ export type SortKey =
   | "owner"
   | "address";
 
+/** The answer of `/api/leader`. Commands of later releases read it, so its fields stay. */
+export interface LeaderAnswer extends Pick<MemberStatus, "memberId" | "phase" | "leader"> {
+  readonly isLeader: boolean;
+  readonly isRetired: boolean;
+}
+
 /** The answer to every request that failed. */
 export interface ErrorAnswer {
   readonly error: string;

@@ -6,12 +6,14 @@ import { listenError } from "../transport/listen-error.ts";
 import { formatHttpAddress, isLoopback, resolveHttpAddress } from "./address.ts";
 import { AdminAnswers } from "./admin-answers.ts";
 import { limits } from "./limits.ts";
+import { operatorRoutes } from "./operations.ts";
 import { type AdminOptions, type CheckedAdminOptions, checkAdminOptions, checkReach } from "./options.ts";
 import { RequestHandler } from "./request-handler.ts";
 
 /**
  * Starts an endpoint that answers questions about a server over HTTP: `/healthz` and `/readyz` for programs that start
- * and stop the server, `/metrics` for Prometheus, and a page at `/` for people.
+ * and stop the server, `/metrics` for Prometheus, and a page at `/` for people. With `operatorToken` it also
+ * serves `hawser backup` and `hawser upgrade`.
  *
  *     const telemetry = prometheus();
  *     const server = createServer({ …, telemetry });
@@ -45,11 +47,17 @@ export class AdminEndpoint implements AsyncDisposable {
 
   /** Use `startAdminEndpoint` instead of this constructor. */
   constructor(options: CheckedAdminOptions, isLocal: boolean) {
-    const { server, token, telemetry } = options;
+    const { server, token, operatorToken, telemetry } = options;
     this.#options = options;
     this.#address = options.address;
     this.#answers = new AdminAnswers(server, telemetry);
-    const handler = new RequestHandler({ answers: this.#answers, token, isLocal });
+    const handler = new RequestHandler({
+      answers: this.#answers,
+      token,
+      operatorRoutes: operatorRoutes(server),
+      operatorToken,
+      isLocal,
+    });
     this.#http = createServer(httpOptions(), (request, response) => void handler.handle(request, response));
     this.#http.maxConnections = limits.adminConnectionsMax;
     // A failed accept, as for lack of file descriptors, costs one request. It must not end the server that clients use.

@@ -11,6 +11,10 @@ export class AdminLimits {
   readonly adminRequestTimeoutMs: number = 5_000;
   /** Time limit for sending an answer to a slow reader. */
   readonly adminAnswerTimeoutMs: number = 10_000;
+  /** Number of backups that are sent at the same time. Each takes the room of a snapshot in the temporary directory. */
+  readonly adminBackupsMax: number = 2;
+  /** How long the reader of a backup may need for the next 256 KiB before its connection is closed. */
+  readonly adminBackupSilenceMaxMs: number = 120_000;
   /** How long a connection without a request is kept. This is longer than the page's pause between two requests. */
   readonly adminKeepAliveMs: number = 10_000;
   /** Smallest number of characters in a token. A random token of 16 characters cannot be guessed. */

@@ -25,6 +25,11 @@ export interface AdminOptions {
    */
   readonly token?: string | undefined;
   /**
+   * The token of those who may take backups, which hold all data, and who may upgrade or retire the service. It has the same
+   * form as `token`. Use another value, because dashboards and Prometheus know that one. Default: none, so nobody may.
+   */
+  readonly operatorToken?: string | undefined;
+  /**
    * The telemetry that was given to the server. `/metrics` and the charts show its figures. Default: none, and then
    * neither exists.
    */
@@ -37,13 +42,14 @@ export interface CheckedAdminOptions {
   readonly address: string;
   readonly tcpAddress: TcpAddress;
   readonly token: Token | undefined;
+  readonly operatorToken: Token | undefined;
   readonly telemetry: PrometheusTelemetry | undefined;
 }
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
   checkKeys(options, KEYS, "the options of startAdminEndpoint");
-  const { server, telemetry } = options;
+  const { server, operatorToken, telemetry } = options;
   withMethods("server", server, ["status", "eachSession", "stop"]);
   if (telemetry !== undefined) withMethods("telemetry", telemetry, ["text", "figures"]);
   const address = text("address", options.address ?? "http://127.0.0.1:0");
@@ -52,6 +58,7 @@ export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
     address,
     tcpAddress: parseHttpAddress(address),
     token: options.token === undefined ? undefined : new Token(options.token),
+    operatorToken: operatorToken === undefined ? undefined : new Token(operatorToken, "operatorToken"),
     telemetry,
   };
 }
@@ -64,4 +71,4 @@ export function checkReach({ address, token }: CheckedAdminOptions, host: string
   );
 }
 
-const KEYS: readonly (keyof AdminOptions)[] = ["server", "address", "token", "telemetry"];
+const KEYS: readonly (keyof AdminOptions)[] = ["server", "address", "token", "operatorToken", "telemetry"];

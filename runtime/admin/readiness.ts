@@ -10,7 +10,12 @@ import { limits } from "./limits.ts";
  */
 export function readinessOf(status: ServerStatus): Readiness {
   const reason =
-    phaseProblem(status) ?? loadProblem(status) ?? nameProblem(status) ?? leaderProblem(status) ?? lagProblem(status);
+    phaseProblem(status) ??
+    moveProblem(status) ??
+    loadProblem(status) ??
+    nameProblem(status) ??
+    leaderProblem(status) ??
+    lagProblem(status);
   const { commitProblem } = status;
   const problem = commitProblem && { problem: COMMIT_PROBLEMS[commitProblem] };
   return { ready: reason === undefined, reason: reason ?? null, ...problem };
@@ -21,6 +26,10 @@ function phaseProblem(status: ServerStatus): string | undefined {
   if (phase === "serving") return undefined;
   const load = phase === "starting" ? loadProblem(status) : undefined;
   return `the server is ${PHASES[phase]}${load === undefined ? "" : `: ${load}`}`;
+}
+
+function moveProblem({ isRetired = false }: ServerStatus): string | undefined {
+  return isRetired ? "the service has moved: this store serves no client, and only gives its final backup" : undefined;
 }
 
 function loadProblem({ loading, lacksSnapshot = false, appliedIndex }: ServerStatus): string | undefined {

@@ -1,9 +1,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { namesThisMachine } from "./address.ts";
 import type { AdminAnswers } from "./admin-answers.ts";
-import type { ErrorAnswer } from "./answers.ts";
 import { adminPage } from "./generated/page.ts";
+import { type Answer, json, messageOf, POLICY, refusal, send } from "./http-answer.ts";
 import { limits } from "./limits.ts";
+import type { OperatorRoute } from "./operations.ts";
 import { type RequestTarget, readTarget } from "./request-target.ts";
 import { readSessionsQuestion } from "./session-page.ts";
 import type { Token } from "./token.ts";
@@ -12,6 +13,8 @@ import type { Token } from "./token.ts";
 export interface RequestHandlerOptions {
   readonly answers: AdminAnswers;
   readonly token: Token | undefined;
+  readonly operatorRoutes: Readonly<Record<string, OperatorRoute>>;
+  readonly operatorToken: Token | undefined;
   /** Whether only this machine can send requests. */
   readonly isLocal: boolean;
 }
@@ -20,6 +23,8 @@ export interface RequestHandlerOptions {
 export class RequestHandler {
   readonly #answers: AdminAnswers;
   readonly #token: Token | undefined;
+  readonly #operatorRoutes: ReadonlyMap<string, OperatorRoute>;
+  readonly #operatorToken: Token | undefined;
   readonly #isLocal: boolean;
   /** The routes by path. */
   readonly #routes: Readonly<Record<string, Route>> = {
@@ -31,9 +36,11 @@ export class RequestHandler {
     "/api/sessions": { isOpen: false, answer: (parameters, isWanted) => this.#sessions(parameters, isWanted) },
   };
 
-  constructor({ answers, token, isLocal }: RequestHandlerOptions) {
+  constructor({ answers, token, operatorRoutes, operatorToken, isLocal }: RequestHandlerOptions) {
     this.#answers = answers;
     this.#token = token;
+    this.#operatorRoutes = new Map(Object.entries(operatorRoutes));
+    this.#operatorToken = operatorToken;
     this.#isLocal = isLocal;
   }
 
@@ -41,38 +48,46 @@ export class RequestHandler {
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const late = setTimeout(() => response.destroy(), limits.adminAnswerTimeoutMs);
     response.once("close", () => clearTimeout(late));
-    const isWanted = () => !response.destroyed;
-    const answer = await this.#answer(request, isWanted).catch((error: unknown) =>
+    const answer = await this.#answer(request, response, () => clearTimeout(late)).catch((error: unknown) =>
       refusal(500, `the endpoint could not create the answer: ${messageOf(error)}`),
     );
-    if (answer !== undefined && isWanted()) send(response, answer, request.method === "HEAD");
+    if (answer !== undefined && !response.destroyed) send(response, answer, request.method === "HEAD");
   }
 
-  async #answer(request: IncomingMessage, isWanted: () => boolean): Promise<Answer | undefined> {
+  /** `takeTime` lifts the time limit. */
+  async #answer(request: IncomingMessage, response: ServerResponse, takeTime: () => void): Promise<Answer | undefined> {
     const { method = "", url = "", headers } = request;
     const target = readTarget(method, url, headers.host);
     if (target === undefined) return refusal(400, "ask for a path, such as /healthz");
     if (target.path === "*") return { status: 200, contentType: "text/plain", body: "", headers: METHODS };
-    const problem = this.#problem(request, target);
-    if (problem !== undefined) return problem;
     const { path, parameters } = target;
+    const operation = this.#operatorRoutes.get(path);
+    const problem = this.#problem(request, target, operation === undefined ? READING : [operation.method]);
+    if (problem !== undefined) return problem;
+    if (operation !== undefined) {
+      if (this.#operatorToken === undefined) return refusal(403, CLOSED);
+      if (!this.#operatorToken.isIn(headers.authorization)) return unauthorized("operator's token", request);
+      takeTime();
+      return operation.answer(parameters, response);
+    }
     const route = Object.hasOwn(this.#routes, path) ? this.#routes[path] : undefined;
     if (route === undefined)
       return refusal(404, `there is nothing here; look at ${Object.keys(this.#routes).join(", ")}`);
     if (!route.isOpen && this.#token?.isIn(headers.authorization) === false) {
-      const what = headers.authorization === undefined ? "a token is needed" : "this is not the token";
-      return {
-        ...refusal(401, `${what}: send it in a header, Authorization: Bearer TOKEN`),
-        headers: { "WWW-Authenticate": 'Bearer realm="hawser"' },
-      };
+      return unauthorized("token", request);
     }
-    return route.answer(parameters, isWanted);
+    return route.answer(parameters, () => !response.destroyed);
   }
 
-  /** The problem with a request, independent of its path; `undefined` if there is none. */
-  #problem({ method, headers, headersDistinct }: IncomingMessage, { host }: RequestTarget): Answer | undefined {
-    if (method !== "GET" && method !== "HEAD") {
-      return { ...refusal(405, `${method} is not supported here, use GET or HEAD`), headers: METHODS };
+  /** The problem with a request for a route with these methods; `undefined` if there is none. */
+  #problem(
+    { method = "", headers, headersDistinct }: IncomingMessage,
+    { host }: RequestTarget,
+    methods: readonly string[],
+  ): Answer | undefined {
+    if (!methods.includes(method)) {
+      const headers = { Allow: methods.join(", ") };
+      return { ...refusal(405, `${method} is not supported here, use ${methods.join(" or ")}`), headers };
     }
     if (headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0") {
       return { ...refusal(400, "a request must not have a body"), headers: { Connection: "close" } };
@@ -128,24 +143,6 @@ interface Route {
   answer(parameters: URLSearchParams, isWanted: () => boolean): Answer | undefined | Promise<Answer | undefined>;
 }
 
-interface Answer {
-  readonly status: number;
-  readonly contentType: string;
-  readonly body: string;
-  readonly headers?: Readonly<Record<string, string>>;
-}
-
-function send(response: ServerResponse, { status, contentType, body, headers }: Answer, isHead: boolean): void {
-  const bytes = Buffer.from(body);
-  response.writeHead(status, {
-    ...HEADERS,
-    "Content-Type": contentType,
-    "Content-Length": bytes.length,
-    ...headers,
-  });
-  response.end(isHead ? undefined : bytes);
-}
-
 function page(): Answer {
   const { html, scriptHash, styleHash } = adminPage;
   const policy = [
@@ -160,41 +157,15 @@ function page(): Answer {
   return { status: 200, contentType: "text/html; charset=utf-8", body: html, headers };
 }
 
-function json(status: number, value: unknown): Answer {
-  return { status, contentType: "application/json; charset=utf-8", body: `${JSON.stringify(value)}\n` };
+function unauthorized(name: "token" | "operator's token", { headers }: IncomingMessage): Answer {
+  const needed = name === "token" ? "a token is needed" : `the ${name} is needed`;
+  const what = headers.authorization === undefined ? needed : `this is not the ${name}`;
+  return {
+    ...refusal(401, `${what}: send it in a header, Authorization: Bearer TOKEN`),
+    headers: { "WWW-Authenticate": 'Bearer realm="hawser"' },
+  };
 }
 
-function refusal(status: number, error: string): Answer {
-  return json(status, { error } satisfies ErrorAnswer);
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
+const CLOSED = "backups and releases are closed, because startAdminEndpoint has no operatorToken";
+const READING: readonly string[] = ["GET", "HEAD"];
 const METHODS: Readonly<Record<string, string>> = { Allow: "GET, HEAD" };
-
-/**
- * The page may not load anything from other servers, may not be shown in a frame, and may not contain a base or form
- * that leads to another server.
- */
-const POLICY: readonly string[] = [
-  "default-src 'none'",
-  "base-uri 'none'",
-  "form-action 'none'",
-  "frame-ancestors 'none'",
-];
-
-/**
- * The headers of every answer. They prevent browsers from storing it, from guessing its type, and from using it in a
- * page of another origin.
- */
-const HEADERS: Readonly<Record<string, string>> = {
-  "Cache-Control": "no-store",
-  "Content-Security-Policy": POLICY.join("; "),
-  "Cross-Origin-Opener-Policy": "same-origin",
-  "Cross-Origin-Resource-Policy": "same-origin",
-  "Referrer-Policy": "no-referrer",
-  "X-Content-Type-Options": "nosniff",
-  "X-Frame-Options": "DENY",
-};

@@ -9,20 +9,20 @@ export class Token {
   readonly #digest: Buffer;
 
   /** Throws `InvalidArgumentError` for an invalid token. The message does not contain the token. */
-  constructor(given: unknown) {
+  constructor(given: unknown, name = "token") {
     if (typeof given !== "string") {
-      throw new InvalidArgumentError(`token is a value of type ${typeof given}, it must be a string: ${CURE}`);
+      throw new InvalidArgumentError(`${name} is a value of type ${typeof given}, it must be a string: ${CURE}`);
     }
     // A token from a file usually ends with a line break.
     const token = given.trim();
     const { adminTokenCharactersMin: min, adminTokenCharactersMax: max } = limits;
     if (token.length < min || token.length > max) {
-      const problem = `token has ${token.length} characters, it must have ${min} to ${max} that nobody can guess`;
+      const problem = `${name} has ${token.length} characters, it must have ${min} to ${max} that nobody can guess`;
       throw new InvalidArgumentError(`${problem}: ${CURE}`);
     }
     if (!CHARACTERS.test(token)) {
       const allowed = "letters, digits and - . _ ~ + / = can be sent";
-      throw new InvalidArgumentError(`token has a character that a header of HTTP cannot carry, ${allowed}: ${CURE}`);
+      throw new InvalidArgumentError(`${name} has a character that a header of HTTP cannot carry, ${allowed}: ${CURE}`);
     }
     this.#digest = digestOf(token);
   }

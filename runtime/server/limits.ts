@@ -66,6 +66,8 @@ export class ServerLimits {
   readonly readNotesEveryMs: number = 1_000;
   /** Default of how long an upgrade waits for the answers of all members. */
   readonly rollCallTimeoutMs: number = 30_000;
+  /** How long a restore waits to become the leader of its store. */
+  readonly restoreLeadTimeoutMs: number = 15_000;
   /** How long a stopping server waits for its last snapshot. */
   readonly stopSnapshotTimeoutMs: number = 20_000;
   /** The same wait if the snapshot delays the hand-over to another member that runs. */

@@ -64,6 +64,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return `the last leader ended without a check of the entries ${report.from} to ${report.to}; changed code may have decided them again`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
+    case "retired":
+      return "the service has moved: this store serves no client, and only gives its final backup";
     case "ledByStranger":
       return `${report.leader} leads and is not among the members of this server`;
     case "nameTaken":

@@ -15,7 +15,8 @@ import { type EngineTimes, engineTimes, TimedEngine } from "./timed-engine.ts";
 export interface MeasuredServer {
   memberId(): string;
   sessionCount(): number;
-  appliedIndex(): number;
+  /** The version that the state machine declares. */
+  newestVersion(): number;
   status(): ServerStatus;
   tally(): Readonly<ServerTally>;
   traffic(): Readonly<Traffic>;
@@ -117,8 +118,11 @@ export class ServerTelemetry {
   }
 
   #collectLog(observe: Observe): void {
-    const appliedIndex = this.#server.appliedIndex();
-    const { leadership, committedIndex, savesOnEveryMember } = this.#engine;
+    const { appliedIndex, committedIndex, version = 1, logFormat = 1 } = this.#server.status();
+    const { leadership, savesOnEveryMember } = this.#engine;
+    observe("hawser.server.state_machine.version", version, { which: "in_force" });
+    observe("hawser.server.state_machine.version", this.#server.newestVersion(), { which: "newest" });
+    observe("hawser.server.log.format", logFormat);
     observe("hawser.server.leader", leadership.role === "leader" ? 1 : 0);
     observe("hawser.server.log.applied", appliedIndex);
     // If only the leader stores snapshots, the last snapshot of a former leader is outdated.
@@ -146,6 +150,7 @@ export class ServerTelemetry {
       no_leader: phase === "serving" && leadership.role === "follower" && leadership.leader === undefined,
       name_taken: status.isNameTaken,
       led_by_stranger: status.isLedByStranger,
+      retired: status.isRetired,
     };
     for (const problem of keysOf(problems)) observe("hawser.server.problems", problems[problem] ? 1 : 0, { problem });
   }
@@ -213,6 +218,7 @@ class ReportCounts {
     snapshotDamaged: 0,
     engineProblem: 0,
   };
+  readonly #divergences = { self: { count: 0, index: 0 }, other: { count: 0, index: 0 } };
   readonly #rateLimits = new Map<string, RateLimit>();
 
   add(report: ServerReport): void {
@@ -259,6 +265,14 @@ class ReportCounts {
       case "rateLimited":
         this.#rateLimited(report.rate, report.scope);
         return;
+      case "diverged":
+        this.#divergences.self.count += 1;
+        this.#divergences.self.index ||= report.index;
+        return;
+      case "memberDiverged":
+        this.#divergences.other.count += 1;
+        this.#divergences.other.index = report.index;
+        return;
       default: // Other reports of the server occur once, or their subject can be read from the server.
         if (Object.hasOwn(this.#ofEngine, report.type)) this.#ofEngine[report.type as EngineReport["type"]] += 1;
     }
@@ -278,6 +292,10 @@ class ReportCounts {
       observe("hawser.server.authorizations.refused", this.#unauthorized[reason], { reason });
     }
     for (const type of keysOf(this.#ofEngine)) observe("hawser.server.engine.reports", this.#ofEngine[type], { type });
+    for (const subject of keysOf(this.#divergences)) {
+      observe("hawser.server.divergences", this.#divergences[subject].count, { subject });
+      observe("hawser.server.divergence.entry", this.#divergences[subject].index, { subject });
+    }
     for (const { count, ...attributes } of this.#rateLimits.values()) {
       observe("hawser.server.rate_limits", count, attributes);
     }

@@ -21,6 +21,8 @@ import { limits as telemetryLimits } from "../telemetry/limits.ts";
 import type { Listener, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
 import { askHook, checkExposure } from "./access.ts";
+import { backupFrames } from "./backup/backup-file.ts";
+import { spooled } from "./backup/spool.ts";
 import { Batcher } from "./batcher.ts";
 import {
   type Application,
@@ -98,6 +100,8 @@ export class Server implements AsyncDisposable {
   #stopping: Promise<void> | undefined;
   #isNameTaken = false;
   #isRestoring = false;
+  /** Whether this process has acted on the record `Retire`. */
+  #isRetired = false;
   /** Whether the engine has asked for a snapshot during the start. */
   #isSnapshotWanted = false;
   /** The state's index minus the engine's. Engines count from 1, also in a store that began with a backup. */
@@ -270,6 +274,51 @@ export class Server implements AsyncDisposable {
   async upgrade(options: UpgradeOptions = {}): Promise<Upgrade> {
     this.#assertServing();
     return this.#releases.upgrade(options);
+  }
+
+  /**
+   * Yields the bytes of a backup with everything that was answered before the first of them was asked for. Only the leader
+   * can. The backup is whole if no error is thrown. It passes through a file in `os.tmpdir()`, so commands wait no longer than
+   * for a snapshot, however slowly you read.
+   */
+  async *backup(): AsyncGenerator<Uint8Array, void, undefined> {
+    this.#assertServing();
+    const { engine, onReport } = this.#options;
+    const term = this.#termAsLeader();
+    await engine.readBarrier();
+    let backupIndex = 0;
+    yield* spooled((write) =>
+      this.#snapshots.copy(async (chunks, index) => {
+        backupIndex = index;
+        for await (const frame of backupFrames(chunks, Date.now())) {
+          this.#assertServing();
+          // A follower's state can be replaced by a snapshot while it is read.
+          if (this.#termAsLeader() !== term) throw new NotLeaderError();
+          await write(frame);
+        }
+      }),
+    );
+    onReport({ type: "backupTaken", index: backupIndex });
+  }
+
+  /**
+   * Begins a move: this store never serves a client again, on any member, so each later backup is final. Only the leader
+   * can. Resolves with an entry from which on that holds. You may call it twice.
+   */
+  async retire(): Promise<{ readonly index: number }> {
+    this.#assertServing();
+    this.#termAsLeader();
+    if (this.#options.logFormatMax === 1)
+      throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
+    return {
+      index: this.#state.table.service.isRetired ? this.appliedIndex : await this.#commit([{ type: "Retire" }]),
+    };
+  }
+
+  #termAsLeader(): number {
+    const { leadership } = this.#options.engine;
+    if (leadership.role !== "leader") throw new NotLeaderError(leadership.leader);
+    return leadership.term;
   }
 
   #assertServing(): void {
@@ -445,7 +494,7 @@ export class Server implements AsyncDisposable {
     return {
       memberId: () => this.#options.memberId,
       sessionCount: () => this.sessionCount,
-      appliedIndex: () => this.appliedIndex,
+      newestVersion: () => this.#state.versions.version,
       status: () => this.status(),
       tally: () => this.#endpoint.tally,
       traffic: () => this.#traffic,
@@ -537,7 +586,11 @@ export class Server implements AsyncDisposable {
         if (isTaken) this.#options.onReport({ type: "nameTaken" });
       },
       members: () => this.#members,
-      refusedIndex: async () => (await this.#notes.read()).get(this.#options.memberId)?.refusedIndex ?? 0,
+      refusedIndex: async () => {
+        const note = (await this.#notes.read()).get(this.#options.memberId);
+        // A new member prefers any snapshot to the first entry, which in a restored store only stands for a snapshot.
+        return note === undefined ? 1 : (note.refusedIndex ?? 0);
+      },
       onReport: this.#options.onReport,
       onProgress: (progress) => {
         // A member that serves loads only if it has fallen so far behind that it needs a snapshot.
@@ -588,6 +641,7 @@ export class Server implements AsyncDisposable {
     this.#indexBase = this.appliedIndex - snapshot.index;
     this.#isRestoring = false;
     this.#snapshots.restored();
+    this.#noteRetirement();
     if (this.#phase !== "starting") this.#loading.ended();
   }
 
@@ -610,11 +664,22 @@ export class Server implements AsyncDisposable {
     tracing?.applied(records);
     if (this.#options.refuseEntries.includes(index)) this.#refused(index, effects);
     this.#releases.applied();
+    if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) this.#snapshots.applied(stored.payload.length);
     else if (!isPast && isRollCall(entry)) void this.#notes.post(index, this.#phase !== "serving");
     if (this.#phase !== "serving" || !this.#savesSnapshots || !this.#snapshots.isDue) return;
     void this.#snapshots.take();
     return this.#snapshots.reading;
+  }
+
+  /** Clients learn that there is no leader, so they keep their sessions and commands for the new store. */
+  #noteRetirement(): void {
+    if (this.#isRetired || !this.#state.table.service.isRetired) return;
+    this.#isRetired = true;
+    this.#options.onReport({ type: "retired" });
+    if (!this.#isLeader) return;
+    this.#batcher.discard();
+    this.#step({ type: "leadership", leadership: { role: "follower" } });
   }
 
   #refused(index: number, effects: readonly TableEffect[]): void {

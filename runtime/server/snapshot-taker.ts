@@ -128,6 +128,15 @@ export class SnapshotTaker {
     return (await withTimeout(saved, timeoutMs)) !== undefined;
   }
 
+  /** Passes the chunks of the state to `store` instead of the engine, when no snapshot is under way any more. */
+  async copy(store: (chunks: AsyncIterable<Uint8Array>, index: number) => Promise<void>): Promise<void> {
+    while (this.#running !== undefined) await this.#running;
+    if (this.#isStopped || !this.#options.maySave())
+      throw new UnavailableError("this member cannot copy its state now");
+    const failure = await this.#run((chunks) => store(chunks, this.#options.state.table.appliedIndex));
+    if (failure !== undefined) throw failure.error;
+  }
+
   /** Stores the present state. A failure is reported, and returned. Call this only while no snapshot is under way. */
   async take(): Promise<Failure | undefined> {
     const { engine, state, indexBase, addEntry, onReport } = this.#options;

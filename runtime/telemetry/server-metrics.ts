@@ -169,6 +169,32 @@ export const serverMetrics = {
     description: "Entries that are committed but not applied yet.",
     attributes: {},
   },
+  "hawser.server.log.format": {
+    kind: "gauge",
+    unit: "{format}",
+    description: "The format of the log. Outcomes are checked from format 2 on.",
+    attributes: {},
+  },
+  "hawser.server.state_machine.version": {
+    kind: "gauge",
+    unit: "{version}",
+    description: "The version of the state machine that is in force, and the newest one that this member's code has.",
+    attributes: { which: ["in_force", "newest"] },
+  },
+  "hawser.server.divergences": {
+    kind: "counter",
+    unit: "{report}",
+    description:
+      "Reports that a member has decided an entry otherwise than clients were told. self: this member; other: a follower of this leader, which may have stopped.",
+    attributes: { subject: ["self", "other"] },
+  },
+  "hawser.server.divergence.entry": {
+    kind: "gauge",
+    unit: "{entry}",
+    description:
+      "The first entry at which this member has diverged, and the last one that a follower has named. 0: none.",
+    attributes: { subject: ["self", "other"] },
+  },
   "hawser.server.proposal.duration": {
     kind: "histogram",
     unit: "s",
@@ -235,7 +261,7 @@ export const serverMetrics = {
     kind: "gauge",
     unit: "{problem}",
     description:
-      "1 while this member has the problem, else 0. storage_full: the store refuses writes for lack of space; storage_stalls: a write has lasted for 5 s; copies_missing: too few members store snapshots, so the log grows; snapshot_missing: the member cannot get the snapshot that it needs; loading_stalls: loading makes no progress; no_leader: the member has started and knows no leader; name_taken: another process runs under its name; led_by_stranger: the leader is not among its members.",
+      "1 while this member has the problem, else 0. storage_full: the store refuses writes for lack of space; storage_stalls: a write has lasted for 5 s; copies_missing: too few members store snapshots, so the log grows; snapshot_missing: the member cannot get the snapshot that it needs; loading_stalls: loading makes no progress; no_leader: the member has started and knows no leader; name_taken: another process runs under its name; led_by_stranger: the leader is not among its members; retired: the service has moved, and this store serves no client.",
     attributes: {
       problem: [
         "storage_full",
@@ -246,6 +272,7 @@ export const serverMetrics = {
         "no_leader",
         "name_taken",
         "led_by_stranger",
+        "retired",
       ],
     },
   },

@@ -6,6 +6,8 @@ export interface AlertScenario {
   readonly series: Readonly<Record<string, SeriesOverTime>>;
   /** Labels of the alert. */
   readonly labels: Readonly<Record<string, string>>;
+  /** The alert's detail, with its template filled in. */
+  readonly detail?: string;
   /** Minutes at which the alert fires. */
   readonly heardAt: readonly number[];
   /** Minutes at which it does not. */
@@ -255,6 +257,51 @@ export const alertScenarios: readonly AlertScenario[] = [
     heardAt: [12, 19],
     silentAt: [9, 21],
   },
+  {
+    alert: "MemberDiverged",
+    title: "a member without a version goes on until it is started again",
+    series: divergence("b", "self", level([10, 0], [90, 1], [10, 0]), level([10, 0], [90, 100_000_007], [10, 0])),
+    labels: { job: "kv", member: "b", subject: "self" },
+    detail: "The entry is 100000007.",
+    heardAt: [11, 99],
+    silentAt: [9, 101],
+  },
+  {
+    alert: "MemberDiverged",
+    title: "a follower has stopped before a scrape, and its leader tells",
+    series: divergence("a", "other", level([10, 0], [90, 1]), level([10, 0], [90, 7])),
+    labels: { job: "kv", member: "a", subject: "other" },
+    detail: "The entry is 7.",
+    heardAt: [11, 68],
+    silentAt: [9, 72],
+  },
+  {
+    alert: "OutcomesAreUnchecked",
+    title: "one service stays in format 1; another one has no entry yet",
+    series: {
+      'hawser_server_log_format{job="kv",member="a"}': level([365, 1], [5, 2]),
+      'hawser_server_log_applied{job="kv",member="a"}': level([370, 9]),
+      'hawser_server_log_format{job="other",member="a"}': level([370, 1]),
+      'hawser_server_log_applied{job="other",member="a"}': level([370, 0]),
+    },
+    labels: { job: "kv" },
+    heardAt: [362],
+    silentAt: [350, 367],
+  },
+  {
+    alert: "UpgradeIsPending",
+    title: "the second member gets the new code ten minutes after the first",
+    series: {
+      'hawser_server_state_machine_version{job="kv",member="a",which="newest"}': level([380, 2]),
+      'hawser_server_state_machine_version{job="kv",member="b",which="newest"}': level([10, 1], [370, 2]),
+      'hawser_server_state_machine_version{job="kv",member="a",which="in_force"}': level([375, 1], [5, 2]),
+      'hawser_server_log_applied{job="kv",member="a"}': level([380, 9]),
+    },
+    labels: { job: "kv" },
+    heardAt: [372],
+    silentAt: [365, 377],
+  },
+  lasting("StoreIsRetired", "retired"),
   lasting("StorageIsFull", "storage_full"),
   lasting("StorageStalls", "storage_stalls"),
   lasting("SnapshotIsMissing", "snapshot_missing"),
@@ -409,6 +456,16 @@ function lasting(alert: string, problem: string, labels: AlertScenario["labels"]
     heardAt: [21, 34],
     silentAt: [4, 36],
   };
+}
+
+function divergence(
+  member: string,
+  subject: string,
+  count: SeriesOverTime,
+  entry: SeriesOverTime,
+): AlertScenario["series"] {
+  const labels = `{job="kv",member="${member}",subject="${subject}"}`;
+  return { [`hawser_server_divergences_total${labels}`]: count, [`hawser_server_divergence_entry${labels}`]: entry };
 }
 
 function reports(member: string, type: string, values: SeriesOverTime): Readonly<Record<string, SeriesOverTime>> {

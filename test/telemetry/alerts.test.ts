@@ -50,8 +50,9 @@ describeWithPromtool("Prometheus' own tool", () => {
 });
 
 /** A scenario in the form that `promtool test rules` takes. */
-function testOf({ alert, series, labels, heardAt, silentAt }: AlertScenario): object {
-  const description = alerts.find(({ name }) => name === alert)?.meaning;
+function testOf({ alert, series, labels, detail, heardAt, silentAt }: AlertScenario): object {
+  const meaning = alerts.find(({ name }) => name === alert)?.meaning;
+  const description = detail === undefined ? meaning : `${meaning} ${detail}`;
   const heard = [{ exp_labels: labels, exp_annotations: { description } }];
   const at = (minutes: number, expected: readonly object[]): object => ({
     eval_time: `${minutes * 60}s`,

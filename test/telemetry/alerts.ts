@@ -14,6 +14,8 @@ export interface Alert {
   readonly for: string;
   /** The meaning of the alert, and where to look. */
   readonly meaning: string;
+  /** A sentence that follows the meaning in a notification, with Prometheus' templates. */
+  readonly detail?: string;
 }
 
 export const alerts: readonly Alert[] = [
@@ -69,6 +71,37 @@ export const alerts: readonly Alert[] = [
     for: "0s",
     meaning:
       "Your state machine has a mistake, which is more than to refuse: the report stateMachineError, and the log of the server, say where.",
+  },
+  {
+    name: "MemberDiverged",
+    metric: "hawser.server.divergence.entry",
+    expression: `max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or ${counted("hawser_server_divergences_total", "1h")}))`,
+    for: "0s",
+    meaning:
+      "This member (self), or a follower of this leader (other), has decided an entry otherwise than clients were told. Start that member again, so that it gets the leader's state, and mend the cause.",
+    detail: 'The entry is {{ $value | printf "%.0f" }}.',
+  },
+  {
+    name: "OutcomesAreUnchecked",
+    metric: "hawser.server.log.format",
+    expression: "min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1",
+    for: "6h",
+    meaning: "The log is in format 1, so a member that diverges is not noticed. hawser upgrade changes the format.",
+  },
+  {
+    name: "UpgradeIsPending",
+    metric: "hawser.server.state_machine.version",
+    expression:
+      'min by (job) (hawser_server_state_machine_version{which="newest"}) > max by (job) (hawser_server_state_machine_version{which="in_force"}) and max by (job) (hawser_server_log_applied) > 0',
+    for: "6h",
+    meaning: "All members have a newer version of the state machine than the one in force. hawser upgrade begins it.",
+  },
+  {
+    name: "StoreIsRetired",
+    metric: "hawser.server.problems",
+    expression: hasProblem("retired"),
+    for: "15m",
+    meaning: "A move has begun, and this member serves no client. Restore its final backup, and stop it.",
   },
   {
     name: "ApplyLagsBehind",

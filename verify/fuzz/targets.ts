@@ -70,6 +70,7 @@ interface SchemaFiles {
 const schemas: readonly SchemaFiles[] = [
   { schema: "schema/messages.yaml", codec: "generated/protocol/codec.ts" },
   { schema: "schema/log.yaml", codec: "generated/log/codec.ts" },
+  { schema: "schema/backup.yaml", codec: "generated/backup/codec.ts" },
   { schema: "schema/message-head.yaml", codec: "generated/message-head/codec.ts" },
   { schema: "schema/zmtp-command.yaml", codec: "generated/zmtp-command/codec.ts" },
   { schema: "schema/zmtp-curve.yaml", codec: "generated/zmtp-curve/codec.ts" },

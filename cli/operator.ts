@@ -1,0 +1,143 @@
+import { type IncomingMessage, request as requestHttp } from "node:http";
+import { request as requestHttps } from "node:https";
+import { setTimeout as delay } from "node:timers/promises";
+import type { LeaderAnswer } from "../runtime/admin/answers.ts";
+import { CommandError } from "./command.ts";
+import { secretIn } from "./store-options.ts";
+
+/** The options of the commands that ask a service's admin endpoints, for `parseOptions`. */
+export const operatorOptions = { "token-file": { type: "string" }, timeout: { type: "string" } } as const;
+
+/** The lines of a command's help for `operatorOptions`. */
+export const operatorUsage = `  --token-file FILE   the file with the endpoint's operatorToken. Default: the variable HAWSER_OPERATOR_TOKEN
+  --timeout SECONDS   how long the leader may send nothing. Default: 300`;
+
+/** The admin endpoint of the member that leads. Its methods throw a CommandError unless the answer has the status 200. */
+export interface Leader {
+  readonly memberId: string;
+  readonly isRetired: boolean;
+  read(path: string): Promise<AsyncIterable<Uint8Array>>;
+  post(path: string): Promise<Readonly<Record<string, unknown>>>;
+}
+
+type OperatorValues = { readonly [Name in keyof typeof operatorOptions]?: string | undefined };
+
+/** Finds the leader among the endpoints, and waits for the end of an election. Throws a CommandError. */
+export async function findLeader(command: string, urls: readonly string[], values: OperatorValues): Promise<Leader> {
+  if (urls.length === 0) {
+    throw new CommandError(`${command} needs the URL of an admin endpoint (see hawser ${command} --help)`);
+  }
+  const endpoints = urls.flatMap((list) => list.split(",")).map(endpointOf);
+  const token = tokenOf(values);
+  const timeoutMs = timeoutOf(values);
+  const endsAt = performance.now() + ELECTION_MS;
+  for (;;) {
+    const others = new AbortController();
+    const answers: LeaderAnswer[] = [];
+    const leaderAt = async (endpoint: URL): Promise<Leader> => {
+      const asking = { endpoint, token, timeoutMs: Math.min(timeoutMs, PROBE_MS), signal: others.signal };
+      const answer = (await jsonOf(await ask(asking, "GET", "api/leader"), endpoint)) as Partial<LeaderAnswer>;
+      if (typeof answer.isLeader !== "boolean") throw noEndpoint(endpoint);
+      const { memberId, phase, isLeader, leader, isRetired } = answer as LeaderAnswer;
+      answers.push(answer as LeaderAnswer);
+      if (phase !== "serving") throw new CommandError(`${memberId} at ${endpoint.origin} is ${phase}`);
+      const role = leader === null ? "knows no leader" : `follows the leader ${leader}`;
+      if (!isLeader) throw new CommandError(`${memberId} at ${endpoint.origin} ${role}`);
+      const working = { endpoint, token, timeoutMs };
+      const post = async (path: string) => jsonOf(await ask(working, "POST", path), endpoint);
+      return { memberId, isRetired, read: (path) => ask(working, "GET", path), post };
+    };
+    try {
+      return await Promise.any(endpoints.map(leaderAt));
+    } catch (error) {
+      const hasAll = answers.length === endpoints.length;
+      const namesOther = ({ leader }: LeaderAnswer) => leader !== null && !answers.some((a) => a.memberId === leader);
+      const lacksLeader = hasAll && answers.every(namesOther);
+      if (answers.length === 0 || lacksLeader || performance.now() >= endsAt) {
+        const problems = (error as AggregateError).errors.map(({ message }: Error) => message).join("; ");
+        throw new CommandError(lacksLeader ? `${problems}: give the endpoints of all members` : problems);
+      }
+    } finally {
+      others.abort();
+    }
+    await delay(250);
+  }
+}
+
+interface Asking {
+  readonly endpoint: URL;
+  readonly token: string;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/** Redirects are not followed, because they would take the token along. */
+async function ask(asking: Asking, method: string, path: string): Promise<AsyncIterable<Uint8Array>> {
+  const { endpoint, token, timeoutMs: timeout, signal } = asking;
+  const send = endpoint.protocol === "https:" ? requestHttps : requestHttp;
+  const headers = { Authorization: `Bearer ${token}` };
+  const request = send(new URL(path, endpoint), { method, headers, timeout, agent: false, ...(signal && { signal }) });
+  let silence: Error | undefined;
+  request.on("timeout", () => {
+    silence = new Error(`it has sent nothing for ${timeout / 1_000} s`);
+    request.destroy(silence);
+  });
+  const failure = (what: string, cause: NodeJS.ErrnoException) =>
+    new CommandError(`${endpoint.origin} ${what}: ${(silence ?? cause).message.trim() || cause.code}`, { cause });
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request.on("response", resolve);
+    request.on("error", (error) => reject(failure("does not answer", error)));
+    request.end();
+  });
+  async function* body(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* response;
+    } catch (error) {
+      throw failure("has broken its answer off", error as Error);
+    }
+  }
+  if (response.statusCode === 200) return body();
+  const { error } = await jsonOf(body(), endpoint).catch(() => ({ error: `the status ${response.statusCode}` }));
+  if (response.statusCode === 404) throw noEndpoint(endpoint);
+  throw new CommandError(`${endpoint.origin} answers: ${String(error).replace(/\p{Cc}/gu, " ")}`);
+}
+
+async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<Readonly<Record<string, unknown>>> {
+  let bytes = Buffer.alloc(0);
+  for await (const piece of body) {
+    bytes = Buffer.concat([bytes, piece]);
+    if (bytes.length > ANSWER_BYTES_MAX) throw noEndpoint(endpoint);
+  }
+  try {
+    return { ...JSON.parse(bytes.toString()) };
+  } catch {
+    throw noEndpoint(endpoint);
+  }
+}
+
+function noEndpoint({ origin }: URL): CommandError {
+  return new CommandError(`${origin} is no admin endpoint of hawser, or one of a version without backups`);
+}
+
+/** A path is kept, because a proxy may serve the endpoint under one. */
+function endpointOf(text: string): URL {
+  const url = URL.canParse(text) ? new URL(text.endsWith("/") ? text : `${text}/`) : undefined;
+  if (url?.protocol === "http:" || url?.protocol === "https:") return url;
+  throw new CommandError(`"${text}" is not the URL of an admin endpoint, such as http://127.0.0.1:7001`);
+}
+
+function tokenOf(values: OperatorValues): string {
+  const token = (secretIn("token-file", values["token-file"]) ?? process.env["HAWSER_OPERATOR_TOKEN"] ?? "").trim();
+  if (/^[\x21-\x7e]+$/.test(token)) return token;
+  if (token !== "") throw new CommandError("the operator's token must be one line of ASCII without spaces");
+  throw new CommandError("the operator's token is missing: set HAWSER_OPERATOR_TOKEN, or give --token-file");
+}
+
+function timeoutOf({ timeout = "300" }: OperatorValues): number {
+  if (/^[1-9]\d{0,5}$/.test(timeout)) return Number(timeout) * 1_000;
+  throw new CommandError(`--timeout is "${timeout}", it must be a whole number of seconds from 1`);
+}
+
+const PROBE_MS = 10_000;
+const ELECTION_MS = 10_000;
+const ANSWER_BYTES_MAX = 64 * 1024;

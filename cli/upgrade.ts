@@ -1,0 +1,36 @@
+import { type Command, CommandError, parseOptions } from "./command.ts";
+import { discreet } from "./discreet-command.ts";
+import { findLeader, operatorOptions, operatorUsage } from "./operator.ts";
+
+export const upgradeCommand: Command = discreet({
+  name: "upgrade",
+  summary: "put a new version of the state machine in force on all members",
+  usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
+machine, and to the newest format of the log. If a member cannot run the version or does not answer, nothing changes. Give
+the admin endpoints of all members.
+
+Usage:
+  hawser upgrade URL... [--to VERSION]
+
+Options:
+  --to VERSION        the version, which may be a lower one. Default: the one that the leader's code declares
+${operatorUsage}
+
+Exit codes: 0 the version is in force; 2 it is not, or the answer was lost. You may repeat the command.
+
+Example:
+  hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
+
+  async run(args, output) {
+    const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, to: { type: "string" } });
+    const { to } = values;
+    if (to !== undefined && !/^[1-9]\d{0,9}$/.test(to)) {
+      throw new CommandError(`--to is "${to}", it must be a whole number from 1`);
+    }
+    const leader = await findLeader("upgrade", positionals, values);
+    output.printError(`${leader.memberId} leads, and asks all members`);
+    const { index, version } = await leader.post(to === undefined ? "api/upgrade" : `api/upgrade?version=${to}`);
+    output.print(`version ${version} is in force from entry ${index} on`);
+    return 0;
+  },
+});

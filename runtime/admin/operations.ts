@@ -1,0 +1,94 @@
+import type { ServerResponse } from "node:http";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { failureFrame } from "../server/backup/backup-file.ts";
+import { EngineError, NotLeaderError, UnavailableError } from "../server/consensus.ts";
+import type { Server } from "../server/server.ts";
+import type { LeaderAnswer } from "./answers.ts";
+import { type Answer, HEADERS, json, messageOf, refusal } from "./http-answer.ts";
+import { limits } from "./limits.ts";
+
+/** A route that needs the operator's token. It returns nothing if it has written the response itself. */
+export interface OperatorRoute {
+  readonly method: "GET" | "POST";
+  answer(parameters: URLSearchParams, response: ServerResponse): Promise<Answer | undefined>;
+}
+
+/** The routes that change the service or give its data out, by path. */
+export function operatorRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {
+  let backupCount = 0;
+  const backup = async (response: ServerResponse) => {
+    if (backupCount >= limits.adminBackupsMax) return refusal(503, "too many backups are under way: try again later");
+    backupCount += 1;
+    try {
+      return await sendBackup(server.backup(), response);
+    } finally {
+      backupCount -= 1;
+    }
+  };
+  return {
+    "/api/leader": route("GET", async () => json(200, leaderOf(server))),
+    "/api/backup": route("GET", (_, response) => backup(response)),
+    "/api/snapshot": route("POST", async () => json(200, await server.snapshot())),
+    "/api/upgrade": route("POST", async (parameters) => json(200, await server.upgrade(upgradeOf(parameters)))),
+    "/api/retire": route("POST", async () => json(200, await server.retire())),
+  };
+}
+
+function route(method: OperatorRoute["method"], answer: OperatorRoute["answer"]): OperatorRoute {
+  return { method, answer: (parameters, response) => answer(parameters, response).catch(refusalFor) };
+}
+
+function refusalFor(error: unknown): Answer {
+  if (error instanceof InvalidArgumentError) return refusal(400, error.message);
+  if (error instanceof NotLeaderError || error instanceof EngineError) return refusal(409, error.message);
+  return refusal(error instanceof UnavailableError ? 503 : 500, messageOf(error));
+}
+
+function leaderOf(server: Server): LeaderAnswer {
+  const { memberId, phase, leadership, isRetired = false } = server.status();
+  const leader = leadership.role === "leader" ? memberId : (leadership.leader ?? null);
+  return { memberId, phase, isLeader: leadership.role === "leader", leader, isRetired };
+}
+
+/** A misspelt parameter must not put another version in force than the operator meant. */
+function upgradeOf(parameters: URLSearchParams): { readonly version?: number } {
+  if (parameters.size === 0) return {};
+  const version = parameters.get("version") ?? "";
+  if (parameters.size === 1 && /^\d{1,10}$/.test(version)) return { version: Number(version) };
+  throw new InvalidArgumentError("the only parameter is version, a whole number");
+}
+
+/** A backup that fails halfway ends without HTTP's last chunk, so that every client of HTTP notices. */
+async function sendBackup(backup: AsyncIterable<Uint8Array>, response: ServerResponse): Promise<undefined> {
+  try {
+    for await (const piece of backup) {
+      if (!response.headersSent) response.writeHead(200, { ...HEADERS, "Content-Type": "application/octet-stream" });
+      if (!(await sent(piece, response))) return;
+    }
+    response.end();
+  } catch (error) {
+    if (!response.headersSent) throw error;
+    if (!(await sent(failureFrame(messageOf(error)), response))) return;
+    // Clients drop what they have buffered when the connection breaks, so they get time to read the reason.
+    const late = setTimeout(() => response.destroy(), REASON_MS);
+    response.once("close", () => clearTimeout(late));
+  }
+}
+
+/** Resolves with whether the connection has taken the bytes in time. */
+function sent(bytes: Uint8Array, response: ServerResponse): Promise<boolean> {
+  if (response.destroyed) return Promise.resolve(false);
+  return new Promise((resolve) => {
+    const late = setTimeout(() => response.destroy(), limits.adminBackupSilenceMaxMs);
+    const settle = (isSent: boolean) => {
+      clearTimeout(late);
+      response.off("close", closed);
+      resolve(isSent);
+    };
+    const closed = () => settle(false);
+    response.once("close", closed);
+    response.write(bytes, (error) => settle(!error));
+  });
+}
+
+const REASON_MS = 1_000;

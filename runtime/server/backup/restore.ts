@@ -1,0 +1,103 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { encodeLogMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { checkKeys, flag, withMethods } from "../../shell/check-options.ts";
+import { type ConsensusEngine, EngineError } from "../consensus.ts";
+import { limits } from "../limits.ts";
+import { readLogEntry } from "../log-reading.ts";
+import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
+import { restoredHead } from "./restored-head.ts";
+
+/** Options of `restoreBackup`. */
+export interface RestoreOptions {
+  /**
+   * Whether this is a move, in which the sessions go on. It needs a final backup, from which no other store has served.
+   * Default: false, so all sessions end, and indexes and ids jump ahead.
+   */
+  readonly keepSessions?: boolean | undefined;
+}
+
+/**
+ * Fills the empty store of a new engine from a backup, and stops the engine. No server may run on that store meanwhile. After
+ * a failure or a kill the store is still empty, or servers refuse it until this function has succeeded.
+ *
+ * Rejects with `ERR_STORE_NOT_EMPTY`, with the errors of `verifyBackup`, and with those of the engine.
+ */
+export async function restoreBackup(
+  engine: ConsensusEngine,
+  backup: BackupBytes,
+  options: RestoreOptions = {},
+): Promise<BackupInfo> {
+  withMethods("engine", engine, ["start", "propose", "saveSnapshot", "stop"]);
+  checkKeys(options, ["keepSessions"], "the options of restoreBackup");
+  const keepSessions = options.keepSessions !== undefined && flag("keepSessions", options.keepSessions);
+  const parts: AsyncGenerator<BackupPart, BackupInfo | undefined> = readBackup(backup);
+  try {
+    // The store is not touched before the beginning of the backup is known to fit.
+    const first = (await parts.next()).value as BackupPart;
+    let { info } = first;
+    if (keepSessions && !info.isFinal) {
+      throw new InvalidArgumentError(
+        "only a final backup can keep its sessions, and this one was taken before retire()",
+      );
+    }
+    const [, second] = first.records;
+    const service = second?.type === "Service" ? second : undefined;
+    const head = restoredHead({ ...info, service }, { keepSessions, nowUnixMs: Date.now() });
+    const counted = (record: SnapshotRecord) =>
+      record.type === "End" && service === undefined ? { ...record, recordCount: record.recordCount + 1 } : record;
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      yield chunkOf(head);
+      yield chunkOf(first.records.slice(service === undefined ? 1 : 2).map(counted));
+      let next = await parts.next();
+      for (; next.done !== true; next = await parts.next()) yield chunkOf(next.value.records.map(counted));
+      info = next.value as BackupInfo;
+    }
+    await fill(engine, chunks());
+    return info;
+  } finally {
+    await parts.return(undefined);
+  }
+}
+
+function chunkOf(records: readonly SnapshotRecord[]): Uint8Array {
+  return encodeSnapshotMessage({ type: "SnapshotChunk", records }, 2);
+}
+
+async function fill(engine: ConsensusEngine, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  let failure: Error | undefined;
+  await engine.start({
+    onEntry(entry) {
+      if (readLogEntry(entry).service?.[0]?.type !== "Restoring") throw notEmpty("it has entries");
+    },
+    onSnapshot: () => Promise.reject(notEmpty("it has a snapshot")),
+    onLeadership() {},
+    onFatal(error) {
+      failure = error;
+    },
+  });
+  try {
+    // The leader may be an earlier restore that was killed. It is replaced after the election timeout.
+    const endsAt = performance.now() + limits.restoreLeadTimeoutMs;
+    while (engine.leadership.role !== "leader") {
+      if (failure !== undefined) throw failure;
+      if (performance.now() >= endsAt) throw notEmpty(`the server ${engine.leadership.leader ?? ""} runs on it`);
+      await delay(20);
+    }
+    // Engines count from 1. The snapshot replaces this entry and names its own index, and servers add the difference.
+    const mark = { type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] } as const;
+    const { index } = await engine.propose(encodeLogMessage(mark, 2));
+    await engine.readBarrier();
+    await engine.saveSnapshot(index, chunks);
+  } catch (error) {
+    throw failure ?? error;
+  } finally {
+    await engine.stop();
+  }
+}
+
+function notEmpty(problem: string): EngineError {
+  const advice = "restore into a new directory or under a new prefix, and start the servers afterwards";
+  return new EngineError("ERR_STORE_NOT_EMPTY", `the store is not empty, because ${problem}: ${advice}`);
+}

@@ -1,0 +1,110 @@
+import { writeFileSync } from "node:fs";
+import { connect } from "hawser/client";
+import type { ConsensusEngine, ServerOptions } from "hawser/server";
+import { etcdEngine } from "hawser/server/etcd";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { expect, test } from "vitest";
+import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
+import { bytes, desk, text } from "../support/desk.ts";
+import { operator, operatorToken, order } from "../support/operator-stage.ts";
+import { describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
+
+const start = (memberId: string, engine: ConsensusEngine, more: Partial<ServerOptions> = {}) =>
+  serve({ operatorToken }, { memberId, engine, stateMachine: desk({ version: 1 }), ...more });
+const isLeader = ({ server }: Served) => server.leadership.role === "leader";
+
+describeWithEtcd("a restore into etcd", () => {
+  test("a service moves from LMDB to etcd and back, and a busy client keeps its session", async () => {
+    const { endpoints } = await startEtcd(1);
+    const { at, backup, restore } = operator();
+    const prefix = newPrefix();
+    await enableUsers(endpoints[0] as string, prefix);
+    writeFileSync(at("password"), "secret\n");
+    const inEtcd = [
+      "--etcd",
+      endpoints.join(),
+      "--prefix",
+      prefix,
+      "--user",
+      "hawser",
+      "--password-file",
+      at("password"),
+    ];
+    const member = (memberId: string) =>
+      etcdEngine({ endpoints, prefix, memberId, username: "hawser", password: "secret", mustExist: true });
+
+    const first = await start("a", lmdbEngine({ directory: at("first") }));
+    const { address } = first.server;
+    const client = await connect({ members: { a: address }, requestTimeoutMs: 300_000 });
+    cleanup(() => client.close());
+    const { sessionId } = client;
+    const received: string[] = [];
+    void (async () => {
+      for await (const request of client.serverRequests) received.push(text(request.payload));
+    })().catch(() => {});
+    const ids: number[] = [];
+    let isBusy = true;
+    const busy = Array.from({ length: 3 }, async () => {
+      while (isBusy) ids.push((await order(client, "send")).id);
+    });
+    const goesOn = async () => {
+      const count = ids.length;
+      await expect.poll(() => ids.length).toBeGreaterThan(count + 10);
+    };
+    await goesOn();
+
+    expect(await backup(first.admin.address, "--final", "--out", at("1"))).toMatchObject({ code: 0 });
+    await first.server.stop();
+    expect(await restore(at("1"), "--move", ...inEtcd)).toMatchObject({ code: 0 });
+    const a = await start("a", member("a"), { address });
+    await goesOn();
+    const b = await start("b", member("b"));
+    expect(await restore(at("1"), "--move", ...inEtcd)).toEqual({
+      code: 2,
+      printed: expect.stringContaining("not empty"),
+    });
+    await expect.poll(() => b.server.leadership).toEqual({ role: "follower", leader: "a" });
+    expect(await backup(b.admin.address, "--out", at("2"))).toEqual({
+      code: 2,
+      printed: expect.stringContaining("the leader a"),
+    });
+
+    expect(await backup(b.admin.address, a.admin.address, "--final", "--out", at("2"))).toMatchObject({ code: 0 });
+    await b.server.stop();
+    await a.server.stop();
+    expect(await restore(at("2"), "--move", "--data", at("last"))).toMatchObject({ code: 0 });
+    await start("a", lmdbEngine({ directory: at("last") }), { address });
+    await goesOn();
+    isBusy = false;
+    await Promise.all(busy);
+
+    expect(client.sessionId).toBe(sessionId);
+    expect(new Set(ids).size).toBe(ids.length);
+    expect(text(await client.query(bytes(""))).split(",")).toHaveLength(ids.length);
+    await expect.poll(() => received).toEqual(ids.map((_, index) => `request ${index + 1}`));
+  });
+
+  test("members that keep snapshots on their disks get the backup from the first one", async () => {
+    const { endpoints } = await startEtcd(1);
+    const { at, backup, restore } = operator();
+    const prefix = newPrefix();
+    const old = await serve({ operatorToken }, { stateMachine: desk({ version: 1 }) });
+    await order(await open(old), "kept");
+    await backup(old.admin.address, "--out", at("backup"));
+    const address = "http://127.0.0.1:0";
+    const onDisk = ["--snapshots", at("a"), "--member", "a", "--snapshots-address", address];
+    expect(await restore(at("backup"), "--etcd", endpoints.join(), "--prefix", prefix, ...onDisk)).toMatchObject({
+      code: 0,
+    });
+    const members: Served[] = [];
+    for (const memberId of ["a", "b", "c"]) {
+      const snapshots = { directory: at(memberId), address, inEtcd: false };
+      members.push(await start(memberId, etcdEngine({ endpoints, prefix, memberId, snapshots })));
+    }
+    await members.shift()?.server.stop();
+    await expect.poll(() => members.some(isLeader)).toBe(true);
+    const leader = members.find(isLeader) as Served;
+    expect(text(await (await open(leader)).query(bytes("")))).toBe("kept");
+    expect(leader.server.sessionCount).toBe(1);
+  });
+});
