@@ -80,7 +80,7 @@ export interface ServerOptions extends ObservationOptions {
   readonly snapshotBytes?: number | undefined;
   /**
    * The newest protocol version that the server may speak. Both sides use the highest version that both speak, so this
-   * option serves to postpone a new one. Default: 2.
+   * option serves to postpone a new one. Default: 3.
    */
   readonly protocolVersionMax?: ProtocolVersion | undefined;
   /**

@@ -84,6 +84,22 @@ describe.each([1, 2] as const)("a backup of a log in format %i", (logFormatMax) 
       expect(Number(committed)).toBeGreaterThanOrEqual(next.index);
     }
   });
+
+  test("tells a client of the old store that it was restored", async () => {
+    const { at, backup, restore } = operator();
+    const old = await start({ logFormatMax });
+    const { address } = old.server;
+    const client = await open(old);
+    await backup(old.admin.address, "--out", at("b"));
+    await order(client, "lost");
+    await old.server.stop();
+    await restore(at("b"), "--data", at("data"));
+    await startIn(at("data"), { address });
+    await expect(order(client, "next")).rejects.toMatchObject({
+      code: "ERR_SESSION_EXPIRED",
+      message: expect.stringContaining("restored"),
+    });
+  });
 });
 
 describe("hawser backup", () => {

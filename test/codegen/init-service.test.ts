@@ -179,6 +179,23 @@ test("a release as its README describes it keeps all data, and serves old and ne
   expect(await stop()).toEqual([0, null]);
 });
 
+test("it is backed up and restored as its README describes it", async () => {
+  const [, , backup = "", restore = ""] = readme(/```sh\n([\s\S]*?)\n```/g)[2]?.split("\n") ?? [];
+  const admin = `http://127.0.0.1:${await freePort()}`;
+  environment = { ...environment, HAWSER_OPERATOR_TOKEN: "0123456789abcdef", ADMIN_ADDRESS: admin };
+  const run = (line: string) => spawnSync(line, { cwd: service, shell: true, env: environment, encoding: "utf8" });
+  const stop = await start();
+  const taken = run(backup.replace("http://127.0.0.1:7001", admin));
+  expect(await stop()).toEqual([0, null]);
+  expect(taken).toMatchObject({ status: 0, stderr: "" });
+  expect(run(restore)).toMatchObject({ status: 0, stderr: "" });
+  environment = { ...environment, DATA: "restored-data" };
+  const stopRestored = await start();
+  const { stdout } = npm(service, "run", "--silent", "client", "--", "apples", "1");
+  expect(await stopRestored()).toEqual([0, null]);
+  expect(stdout).toBe("apples: 20\n");
+});
+
 test("links of its README lead to files", () => {
   const targets = readme(/\]\(([^)#]+)(?:#[^)]*)?\)/g);
   expect(targets.length).toBeGreaterThan(3);

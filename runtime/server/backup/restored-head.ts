@@ -34,7 +34,7 @@ export function restoredHead(
 /** In format 1 each entry uses up a wide range of ids, so the old store may be much further ahead than the gap. */
 function serviceOfFormat1(index: number, takenAtUnixMs: number): ServiceSnapshot {
   const state = new ServiceState();
-  state.begin(index + FORMAT_1_ENTRIES_SKIPPED, 2);
+  state.begin(index + FORMAT_1_ENTRIES_SKIPPED, 2, undefined);
   return state.snapshot(takenAtUnixMs) as ServiceSnapshot;
 }
 
