@@ -24,7 +24,7 @@ export function linesOfItem(item: LogItem, read: PayloadReader): readonly LogLin
   const { index, proposedAt, service = [], records, check } = item.entry;
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
   const lines = [...service, ...records].flatMap((record): readonly LogLine[] => {
-    if (record.type !== "Commands") return [lineOf(place, { ...record })];
+    if (record.type !== "Commands") return [lineOf(place, record)];
     return record.payloads.map((payload, position) => ({
       place,
       type: "Command",
@@ -40,7 +40,7 @@ export function linesOfItem(item: LogItem, read: PayloadReader): readonly LogLin
 
 export function lineOfSnapshot(record: SnapshotRecord, read: PayloadReader): LogLine {
   const withPayload = (fields: object, payload: Uint8Array | undefined, kind: PayloadKind) =>
-    lineOf({}, { ...fields, type: record.type, ...(payload && payloadFields(payload, kind, read)) });
+    lineOf({}, { ...fields, ...(payload && payloadFields(payload, kind, read)), type: record.type });
   switch (record.type) {
     case "State":
       return withPayload({}, record.chunk, "snapshot");
@@ -49,10 +49,8 @@ export function lineOfSnapshot(record: SnapshotRecord, read: PayloadReader): Log
     case "ServerRequest":
     case "Work":
       return withPayload({ ...record, payload: undefined }, record.payload, "serverRequest");
-    case "Service":
-      return lineOf({}, { ...record, unchecked: undefined });
     default:
-      return lineOf({}, { ...record } as ValueRecord & { readonly type: string });
+      return lineOf({}, record);
   }
 }
 
@@ -69,7 +67,8 @@ export function plainText({ place: { entry, at }, type, fields }: LogLine): stri
   return escaped(words.filter((word) => word !== undefined).join(" "));
 }
 
-function lineOf(place: ValueRecord, { type, ...fields }: ValueRecord & { readonly type: string }): LogLine {
+/** The generated types of records are interfaces, which TypeScript does not take for the values that they are. */
+function lineOf(place: ValueRecord, { type, ...fields }: { readonly type: string }): LogLine {
   return { place, type, fields };
 }
 

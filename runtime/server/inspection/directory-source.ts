@@ -140,15 +140,16 @@ class Tables {
   /** Some of the entries from `from` to `to`. It looks each one up, because a walk over damaged pages kills the process. */
   entries(from: number, to: number): readonly Entry[] {
     const { log } = this.#tables;
-    const start = this.#read("the log", () => {
+    return this.#read("the log", () => {
       const [first = to + 1] = log.getKeys({ limit: 1 });
-      return Math.max(first, from);
+      const entries: Entry[] = [];
+      for (let index = Math.max(first, from); index <= to && entries.length < entriesPerTransaction; index++) {
+        entries.push(
+          this.#explained(`entry ${index}`, () => records.decodeEntry(present(log.getBinary(index)), index)),
+        );
+      }
+      return entries;
     });
-    const entries: Entry[] = [];
-    for (let index = start; index <= to && entries.length < entriesPerTransaction; index++) {
-      entries.push(this.#explained(`entry ${index}`, () => records.decodeEntry(present(log.getBinary(index)), index)));
-    }
-    return entries;
   }
 
   async close(): Promise<void> {
@@ -176,11 +177,15 @@ class Tables {
     };
   }
 
-  /** Reads in a new transaction, which the package ends in the next turn of the event loop. */
+  /** Reads in a transaction of its own, so that none is open while the output waits for its reader. */
   #read<T>(what: string, read: () => T): T {
     if (this.#alone !== undefined && statSync(this.#path).mtimeMs !== this.#alone.mtimeMs) throw changed("has started");
     this.#root.resetReadTxn();
-    return this.#explained(what, read);
+    try {
+      return this.#explained(what, read);
+    } finally {
+      this.#root.resetReadTxn();
+    }
   }
 
   #explained<T>(what: string, read: () => T): T {
