@@ -1,13 +1,34 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
 import { connect } from "hawser/client";
-import { type ConsensusEngine, limits, type Server, type ServerOptions, startServer } from "hawser/server";
+import {
+  type ConsensusEngine,
+  limits,
+  restoreBackup,
+  type Server,
+  type ServerOptions,
+  startServer,
+} from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
 import { logCommand } from "../../cli/log.ts";
@@ -122,6 +143,26 @@ describe("of a data directory", () => {
   });
 });
 
+describe("of a backup", () => {
+  test("prints its sessions and its state, and fails if the file is cut off", async () => {
+    const server = await serve(memoryEngine());
+    await using client = await connect({ members: { a: server.address } });
+    await add(server, 1, 2, 3);
+    const path = await backupOf(server);
+    const lines = await json(path, ...schema);
+    expect(lines.slice(0, 2).map(({ type }) => type)).toEqual(["Backup", "Start"]);
+    expect(lines).toContainEqual(expect.objectContaining({ type: "Session", sessionId: client.sessionId }));
+    expect(lines).toContainEqual({ type: "State", message: { type: "State", total: 3 } });
+    truncateSync(path, statSync(path).size - 1);
+    expect(await log(path)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("cut off") });
+  });
+
+  test("a store that was restored from it has the indexes that its server has", async () => {
+    const directory = newDirectory();
+    await expectIndexesOfServer(() => lmdbEngine({ directory }), directory);
+  });
+});
+
 test("texts stay texts, and cannot pass for lines or move the cursor", async () => {
   const directory = newDirectory();
   const texts = ['Größe 倉庫 🙂 "a"\n9 Command', "right\u202eleft\u2028"];
@@ -178,6 +219,13 @@ describeWithEtcd("of etcd", () => {
     const password = join(newDirectory(), "password");
     writeFileSync(password, "secret\n");
     expect(await amountsIn(...store, "--user", "hawser", "--password-file", password)).toEqual(amounts);
+  });
+
+  test("a restored store has the indexes of its server, even if only members have the snapshot", async () => {
+    const { endpoints } = await startEtcd(1);
+    const snapshots = { directory: newDirectory(), address: "http://127.0.0.1:0", inEtcd: false };
+    const store = ["--etcd", endpoints.join()];
+    await expectIndexesOfServer(() => etcdEngine({ endpoints, memberId: "a", snapshots }), ...store);
   });
 
   test("prints the snapshot and the later entries over TLS", async () => {
@@ -262,6 +310,26 @@ async function submit({ address }: Server, ...commands: readonly Uint8Array[]): 
 
 function add(server: Server, ...amounts: readonly number[]): Promise<string> {
   return submit(server, ...amounts.map((amount) => encodeCommandMessage({ type: "Add", amount })));
+}
+
+async function backupOf(server: Server): Promise<string> {
+  const path = join(newDirectory(), "service.backup");
+  await pipeline(server.backup(), createWriteStream(path));
+  return path;
+}
+
+/** A restore lets the indexes jump, while the engine counts from 1. */
+async function expectIndexesOfServer(engine: () => ConsensusEngine, ...store: readonly string[]): Promise<void> {
+  const original = await serve(memoryEngine());
+  await add(original, 1);
+  await restoreBackup(engine(), createReadStream(await backupOf(original)));
+  const server = await serve(engine());
+  const before = server.appliedIndex;
+  await add(server, 9);
+  const { entry } = (await json(...store, "--from", String(before + 1))).find(({ type }) => type === "Command");
+  expect(before).toBeGreaterThan(1_000);
+  expect(entry).toBeGreaterThan(before);
+  expect(entry).toBeLessThan(server.appliedIndex);
 }
 
 /** The files of a server as a kill leaves them. */
