@@ -1,3 +1,4 @@
+import { backupCommand } from "./backup.ts";
 import { checkCommand } from "./check.ts";
 import type { Command } from "./command.ts";
 import { diffCommand } from "./diff.ts";
@@ -10,7 +11,9 @@ import { initCommand } from "./init.ts";
 import { keygenCommand } from "./keygen.ts";
 import { lintCommand } from "./lint.ts";
 import { logCommand } from "./log.ts";
+import { restoreCommand } from "./restore.ts";
 import { tryCommand } from "./try.ts";
+import { upgradeCommand } from "./upgrade.ts";
 import { watchCommand } from "./watch.ts";
 
 /** Every command, in the order of `hawser --help`. */
@@ -28,4 +31,7 @@ export const allCommands: readonly Command[] = [
   keygenCommand,
   doctorCommand,
   logCommand,
+  upgradeCommand,
+  backupCommand,
+  restoreCommand,
 ];
