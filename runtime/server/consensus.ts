@@ -97,6 +97,11 @@ export interface Application {
    * once at its start, when `notes` can be read, and then begins with a snapshot that contains the entry if there is one.
    */
   refusedIndex?(): Promise<number>;
+  /**
+   * Whether a snapshot of the present state may be loaded only if an entry follows it, because it lacks the time of its last
+   * entry. An engine asks at the beginning of `saveSnapshot`. Default: `true`.
+   */
+  snapshotNeedsEntry?(): boolean;
   /** Called when another process already runs under this member's name, and again when it no longer does. */
   onNameTaken?(isTaken: boolean): void;
   /**

@@ -461,14 +461,16 @@ export class Server implements AsyncDisposable {
     await this.#listenerClosed;
   }
 
-  /** Lets another member lead, and returns its name. Without clients nobody needs the name, and `engine.stop` resigns. */
+  /** Lets another member lead, and returns its name. Without clients nobody needs the name, so it does not wait. */
   async #handOver(): Promise<MemberId | undefined> {
     const { engine } = this.#options;
     const versions = [...this.#endpoint.versionsInUse()];
-    if (!this.#isLeader || versions.length === 0 || engine.handOver === undefined) return undefined;
+    // A member that keeps its own snapshots stores one next, and must not lead meanwhile.
+    const mustResign = versions.length > 0 || engine.savesOnEveryMember === true;
+    if (!this.#isLeader || !mustResign || engine.handOver === undefined) return undefined;
     const timeoutMs = versions.every(canAskToWait) ? limits.handOverShortTimeoutMs : limits.handOverTimeoutMs;
     // An engine that breaks its promises must not prevent the stop.
-    const successor = (async () => engine.handOver?.(timeoutMs))().catch(() => undefined);
+    const successor = (async () => engine.handOver?.(versions.length === 0 ? 0 : timeoutMs))().catch(() => undefined);
     return withTimeout(successor, 2 * timeoutMs);
   }
 
@@ -586,6 +588,7 @@ export class Server implements AsyncDisposable {
         if (isTaken) this.#options.onReport({ type: "nameTaken" });
       },
       members: () => this.#members,
+      snapshotNeedsEntry: () => this.#state.table.service.format === 1,
       refusedIndex: async () => {
         const note = (await this.#notes.read()).get(this.#options.memberId);
         // A new member prefers any snapshot to the first entry, which in a restored store only stands for a snapshot.

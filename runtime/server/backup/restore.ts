@@ -72,6 +72,7 @@ async function fill(engine: ConsensusEngine, chunks: AsyncIterable<Uint8Array>):
       if (readLogEntry(entry).service?.[0]?.type !== "Restoring") throw notEmpty("it has entries");
     },
     onSnapshot: () => Promise.reject(notEmpty("it has a snapshot")),
+    snapshotNeedsEntry: () => false,
     onLeadership() {},
     onFatal(error) {
       failure = error;
