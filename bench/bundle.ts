@@ -47,7 +47,8 @@ try {
   );
   const page = bundlePage();
   console.log(pageSentence(page));
-  recordFigures("bundle", { libraries: figures, page });
+  recordFigures("bundle", { libraries: figures });
+  recordFigures("page", page);
   writeTable("bench/README.md", "bench:page", pageSentence(page));
   writeTable("bench/README.md", "bench:bundle", sizesTable(figures));
 } finally {
