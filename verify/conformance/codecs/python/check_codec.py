@@ -84,8 +84,8 @@ def problem_of_variations(case: dict[str, Any], frame: bytes) -> str | None:
             if is_equivalent and not hasattr(package, "functions"):
                 return f"is refused with {type(new)} in it: {error}"
             continue
-        # A function that writes no bytes under `when: rest` is read as absent.
-        if hasattr(package, "functions") and isinstance(new, list) and not new:
+        # For a function under `when: rest`, absent and empty have the same bytes.
+        if hasattr(package, "functions") and (new is None or (isinstance(new, list) and not new)):
             continue
         # The same frame comes from a field that the version drops.
         if written == frame and (is_equivalent or len(versions) > 0 or is_equal(changed, message)):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 from array import array
-from collections.abc import Iterator
+from collections.abc import Iterator, Sized
 from dataclasses import fields, is_dataclass
 from types import MappingProxyType
 from typing import Any
@@ -101,7 +101,8 @@ def is_equal(given: Any, read: Any) -> bool:
     if is_dataclass(read):
         return all(is_equal(getattr(given, field.name), getattr(read, field.name)) for field in fields(read))
     if isinstance(read, list):
-        return not isinstance(given, str | dict | set) and len(given) == len(read) and all(map(is_equal, given, read))
+        is_list = isinstance(given, Sized) and not isinstance(given, str | dict | set)
+        return is_list and len(given) == len(read) and all(map(is_equal, given, read))
     if isinstance(read, dict):
         return list(given) == list(read) and all(is_equal(given[key], read[key]) for key in read)
     return bool(numpy.all(given == read)) or (given != given and read != read)
