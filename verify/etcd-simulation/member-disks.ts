@@ -65,6 +65,16 @@ export class MemberDisks {
     return this.#robbed.size === 0 && (goneIndex === 0 || usableCopies(copies, goneIndex).length >= 2);
   }
 
+  /** Whether a fault has ever destroyed or damaged a file. */
+  get hasLostAny(): boolean {
+    return [...this.#disks.values()].some(({ lost, rottenAtMs }) => lost.size + rottenAtMs.size > 0);
+  }
+
+  /** Whether a member promises a snapshot that contains this entry. */
+  offers(index: number): boolean {
+    return usableCopies(this.#present.copies, index).length > 0;
+  }
+
   /** Notes that a file of this member was lost. */
   damaged(memberId: string): void {
     this.#robbed.set(memberId, this.#userOf(memberId));
@@ -79,26 +89,29 @@ export class MemberDisks {
     this.damaged(memberId);
   }
 
-  /** Damages the file that a member promises without its knowledge, if there are enough copies. */
-  rot(memberId: string, nowMs: number): void {
+  /** Damages the file that a member promises without its knowledge, if there are enough copies. Returns its digest. */
+  rot(memberId: string, nowMs: number): string | undefined {
     const record = ownRecord(this.#present.copies, memberId)?.record;
     const disk = this.of(memberId);
-    if (!this.mayLoseOne || record?.type !== "copy" || !disk.files.has(record.digest)) return;
+    if (!this.mayLoseOne || record?.type !== "copy" || !disk.files.has(record.digest)) return undefined;
     if (!disk.rottenAtMs.has(record.digest)) disk.rottenAtMs.set(record.digest, nowMs);
     this.damaged(memberId);
+    return record.digest;
   }
 
   /**
    * Checks the copies on which a transaction relies, if it cuts the log, and returns whether it does. No leader can know
-   * of a loss in the last moment. But it must know of those before `sinceMs`, when it began to prepare this cut.
+   * of a loss in the last moment. But it must know of those before `sinceMs`, when it last asked the holders.
+   * `probed`: the holders and digests for which it has asked. A newer file counts without a question.
    */
-  checkCut({ compare, success: [first] }: Transaction, sinceMs: number): boolean {
+  checkCut({ compare, success: [first] }: Transaction, sinceMs: number, probed: ReadonlySet<string>): boolean {
     if (first?.type !== "put" || first.key !== this.#keys.snapshot) return false;
     for (const { memberId, revision, record } of usableCopies(this.#present.copies, 0)) {
       const key = this.#keys.copy(memberId);
       if (!compare.some((each) => each.key === key && "modRevision" in each && each.modRevision === revision)) continue;
       const endedAtMs = this.#userOf(memberId)?.endedAtMs ?? sinceMs;
       check(endedAtMs >= sinceMs, "copies", () => `the log is cut on the word of ${memberId}, which is dead`);
+      if (!probed.has(`${memberId} ${record.digest}`)) continue;
       const rottenAtMs = this.of(memberId).rottenAtMs.get(record.digest) ?? sinceMs;
       check(rottenAtMs >= sinceMs, "copies", () => `the log is cut although the file of ${memberId} is damaged`);
     }

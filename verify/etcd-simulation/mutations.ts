@@ -36,7 +36,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "identity-not-compared",
-    seed: 12,
     doc: "another store is taken for this one",
     edits: [
       {
@@ -48,7 +47,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "watch-not-verified",
-    seed: 31,
     doc: "what a new stream shows is believed before the store is looked at",
     edits: [
       {
@@ -99,7 +97,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "barrier-without-fence",
-    seed: 18,
     doc: "a read barrier does not depend on the term",
     edits: [
       {
@@ -123,7 +120,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "leads-before-applied",
-    seed: 16,
     doc: "a member claims while its application is behind",
     edits: [
       {
@@ -146,7 +142,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "proposed-again-elsewhere",
-    seed: 26,
     doc: "what may have been written is proposed again, in whatever place comes next",
     edits: [
       {
@@ -159,7 +154,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "unknown-means-refused",
-    seed: 18,
     doc: "what may have been written is reported as refused",
     edits: [
       {
@@ -171,7 +165,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "doubt-means-refused",
-    seed: 539,
     doc: "an append that nobody knows about is reported as refused when its time is over",
     edits: [
       {
@@ -183,7 +176,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "no-space-means-refused",
-    seed: 8,
     doc: "what etcd has written as it complained of its lack of space is reported as refused",
     edits: [
       {
@@ -195,7 +187,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "learner-means-invalid",
-    seed: 9,
     doc: "that a learner of etcd answers nothing is taken for a request that nobody would answer",
     edits: [
       {
@@ -207,13 +198,13 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "start-without-end",
-    seed: 306,
+    seed: 622,
     doc: "a start waits for an etcd that is gone as long as it takes",
     edits: [{ file: "member/start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
   },
   {
     name: "truncated-means-refused",
-    seed: 113,
+    seed: 128,
     doc: "an empty place in a log that goes on behind it is taken for an entry that never was",
     edits: [
       {
@@ -225,7 +216,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "later-term-means-refused",
-    seed: 99,
+    seed: 69,
     doc: "an append is refused at the sight of a later term, whatever the log holds by then",
     edits: [
       {
@@ -237,7 +228,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "settled-by-a-stranger",
-    seed: 24,
     doc: "an append is taken for committed when its place is taken by an entry of another term",
     edits: [
       {
@@ -249,7 +239,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "leads-into-a-later-term",
-    seed: 18,
     doc: "a leader does not step down when it sees a later term",
     edits: [
       {
@@ -266,7 +255,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "restores-too-early",
-    seed: 25,
     doc: "a snapshot is given to an application that is still at work on entries",
     edits: [
       {
@@ -313,7 +301,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "moved-without-copies",
-    seed: 60,
     doc: "the snapshot in etcd is given up before members have one",
     edits: [
       {
@@ -325,7 +312,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "lost-file-still-promised",
-    seed: 212,
     doc: "a member that comes back with an empty disk leaves its promise",
     edits: [
       {
@@ -337,7 +323,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "any-file-is-loaded",
-    seed: 12,
     doc: "a file is loaded although etcd does not know it, such as one of another store",
     edits: [
       {
@@ -349,13 +334,12 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "late-snapshot-wins",
-    seed: 14,
     doc: "a snapshot that took long replaces a newer one, which was fetched meanwhile",
     edits: [
       {
         file: "member/snapshot-keeper.ts",
-        original: "newest !== undefined && file.index <= newest.file.index",
-        mutated: "newest !== undefined && file.index <= 0",
+        original: "if (isLate) this.#keep();",
+        mutated: "if (isLate && file.index < 0) this.#keep();",
       },
     ],
   },
@@ -433,6 +417,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "every-fetch-is-progress",
+    seed: 429,
     doc: "each attempt to fetch a snapshot gives the start its whole time again",
     edits: [
       {
@@ -444,13 +429,22 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "last-entry-promised",
+    seed: 88,
     doc: "a snapshot counts although no entry follows it",
     edits: [
       {
-        file: "member/snapshot-keeper.ts",
-        original: "known.appliedIndex > this.#next.file.index",
-        mutated: "known.appliedIndex >= this.#next.file.index",
+        file: "member/member.ts",
+        original: "(event.needsEntry ? 1 : 0)",
+        mutated: "0",
       },
+    ],
+  },
+  {
+    name: "refused-entry-replayed",
+    seed: 141,
+    doc: "a member that could not apply an entry begins before it again, although another one has a snapshot with it",
+    edits: [
+      { file: "member/snapshot-search.ts", original: "isOffered ? refusedIndex : 0", mutated: "isOffered ? 0 : 0" },
     ],
   },
 ];

@@ -24,11 +24,18 @@ export interface ServerWorld {
 export interface DiskSettings {
   readonly disk: ModelDisk;
   readonly inEtcd: boolean | undefined;
+  /** An entry of the store `storeId` that the member's previous process could not apply. */
+  readonly refusedIndex?: number;
+  readonly storeId?: string;
+  /** The same entry, if a member promises a snapshot that contains it. */
+  readonly healsTo?: number;
 }
 
 export interface ServerSettings {
   readonly electionTimeoutMs: number;
   readonly barrier: "write" | "read";
+  /** Whether snapshots lack the time of their last entry, as in format 1 of the log. */
+  readonly needsEntry: boolean;
   /** The mean time in which the application applies an entry. */
   readonly applyMs: number;
 }

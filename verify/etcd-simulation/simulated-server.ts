@@ -36,6 +36,8 @@ export class SimulatedServer {
   #leadership: Leadership = { role: "follower" };
   /** Given once the member was asked to hand over. `term`: the one in which it led then. */
   #handOver: { readonly term: number | undefined; isOver: boolean } | undefined;
+  /** The entry that this process must skip by a snapshot; 0 if none was offered at its start, or a fetch has failed. */
+  #healsTo: number;
   #isStopping = false;
   #hasStarted = false;
   #proposals = 0;
@@ -45,8 +47,9 @@ export class SimulatedServer {
   endedAtMs: number | undefined;
   /** The files of whose loss the member was told. */
   readonly lostFiles: Set<string> = new Set();
-  /** When this member began to lead, or last tried to cut the log. */
-  #cutAtMs = 0;
+  /** When this member began to lead or last sent a probe, and the holders and digests of its probes since the last cut. */
+  #askedAtMs = 0;
+  readonly #probed = new Set<string>();
   /** Since when every fetch has failed for want of space. */
   #fullSinceMs: number | undefined;
 
@@ -77,12 +80,14 @@ export class SimulatedServer {
           .toString()
           .padStart(12, "0")}`,
       random: chance.next,
+      refusedIndex: snapshots?.refusedIndex,
       snapshots: snapshots && {
         place: { address: memberId, certificate: undefined, secret: new Uint8Array(32) },
         files: [...snapshots.disk.files.values()].map(fileOf),
         inEtcd: snapshots.inEtcd,
       },
     });
+    this.#healsTo = snapshots?.healsTo ?? 0;
     this.#step({ type: "start" });
   }
 
@@ -197,7 +202,9 @@ export class SimulatedServer {
       const { disk } = this.#snapshots;
       const payloads = [...this.#payloads];
       this.#after(chance.around(chance.oneOf(1, 50, 3_000)), () => {
-        if (!disk.isFull) this.#step({ type: "snapshotWritten", file: disk.write(this.storeId ?? "", payloads) });
+        if (disk.isFull) return;
+        const { needsEntry } = this.#world.settings;
+        this.#step({ type: "snapshotWritten", file: disk.write(this.storeId ?? "", payloads), needsEntry });
       });
     }
     if (this.#snapshots?.inEtcd !== false) this.#saveInEtcd();
@@ -295,7 +302,7 @@ export class SimulatedServer {
   #perform(effect: MemberEffect): void {
     switch (effect.type) {
       case "call":
-        if (this.#world.disks.checkCut(effect.transaction, this.#cutAtMs)) this.#cutAtMs = this.#world.nowMs();
+        if (this.#world.disks.checkCut(effect.transaction, this.#askedAtMs, this.#probed)) this.#probed.clear();
         this.#call(effect.transaction, effect.timeoutMs, (reply) => this.#step({ ...reply, callId: effect.callId }));
         return;
       case "watch":
@@ -367,6 +374,8 @@ export class SimulatedServer {
         return;
       case "probe": {
         const { probeId, copy, isThorough } = effect;
+        this.#askedAtMs = this.#world.nowMs();
+        this.#probed.add(`${copy.place.address} ${copy.digest}`);
         this.#after(chance.around(isThorough ? chance.oneOf(2, 200) : 2), () => {
           const isHeld = disks.reached(copy.place.address)?.holds(copy.digest, isThorough) === true;
           this.#step({ type: "probed", probeId, failure: isHeld ? undefined : "it does not confirm its snapshot" });
@@ -402,7 +411,7 @@ export class SimulatedServer {
   #announced(leadership: Leadership): void {
     this.#trace(leadership.role === "leader" ? `leads in term ${leadership.term}` : `follows ${leadership.leader}`);
     this.#leadership = leadership;
-    if (leadership.role === "leader") this.#cutAtMs = this.#world.nowMs();
+    if (leadership.role === "leader") this.#askedAtMs = this.#world.nowMs();
     const isBack = leadership.role === "leader" && this.#handOver?.term !== undefined;
     check(!isBack, "hand-over", () => `${this.memberId} leads again`);
     if (leadership.role === "leader") this.#truth.announced(this.memberId, leadership.term, this.appliedIndex);
@@ -448,6 +457,12 @@ export class SimulatedServer {
 
   #deliver(entries: readonly Entry[]): void {
     check(!this.#isRestoring, "shell", () => "entries came while a snapshot was restored");
+    const isRefused = entries.some(({ index }) => index === this.#healsTo);
+    check(
+      !isRefused || this.#world.disks.hasLostAny || this.storeId !== this.#snapshots?.storeId,
+      "healing",
+      () => `${this.memberId} is given entry ${this.#healsTo} again`,
+    );
     this.#waiting.push(...entries);
     if (!this.#isApplying) this.#applyNext();
   }
@@ -478,7 +493,7 @@ export class SimulatedServer {
         return;
       }
       check(stored !== undefined, "copies", () => `${this.memberId} loads a file that it has not`);
-      const isContinued = this.#truth.lastIndex > file.index;
+      const isContinued = !this.#world.settings.needsEntry || this.#truth.lastIndex > file.index;
       check(
         isContinued,
         "copies",
@@ -503,6 +518,7 @@ export class SimulatedServer {
       const file = disks.reached(place.address)?.holds(digest, true) && disks.of(place.address).files.get(digest);
       const disk = disks.of(this.memberId);
       if (!file || chance.happens(0.2)) {
+        this.#healsTo = 0;
         this.#step({ type: "fetchFailed", failure: `${place.address} does not answer`, isOwnDisk: false });
       } else if (disk.isFull) {
         this.#lacksSpace();

@@ -77,6 +77,7 @@ class World implements ServerWorld {
       electionTimeoutMs: chance.oneOf(400, 1_000),
       barrier: chance.oneOf("write", "read"),
       applyMs: chance.oneOf(0, 0.5, 5, 30),
+      needsEntry: seed % 3 > 0,
     };
     this.limits = {
       etcdPageEntriesMax: chance.oneOf(2, 16, 1_024),
@@ -134,6 +135,9 @@ class World implements ServerWorld {
       () => "nothing was committed after the faults",
     );
     this.#isQuiet = true;
+    // No entry follows this loss, so no newer snapshot may cover up a promise that the member leaves.
+    const damaged = this.disks.rot("m0", this.#nowMs);
+    if (damaged !== undefined) this.disks.reached("m0")?.holds(damaged, true);
     const endMs = this.#nowMs + QUIET_MAX_MS;
     do this.#runUntil(this.#nowMs + QUIET_MS);
     while (this.#nowMs < endMs && !this.#hasApplied);
@@ -211,7 +215,7 @@ class World implements ServerWorld {
         if (this.#keeping !== "etcd") this.disks.lose(`m${member}`);
       },
       disk: this.disks.of(`m${member}`),
-      damageFile: () => this.disks.rot(`m${member}`, this.#nowMs),
+      damageFile: () => void this.disks.rot(`m${member}`, this.#nowMs),
     };
   }
 
@@ -259,10 +263,18 @@ class World implements ServerWorld {
   #diskOf(member: number): DiskSettings | undefined {
     if (this.#keeping === "etcd") return undefined;
     const disk = this.disks.of(`m${member}`);
-    if (this.#keeping === "members") return { disk, inEtcd: false };
+    if (this.#keeping === "members") return { disk, inEtcd: false, ...this.#refusalOf(member) };
     const hasCut = snapshotOf(this.cluster.store.get(keys.snapshot)).cut !== undefined;
     if (!hasCut && this.#nowMs < 1_500) return undefined;
     return { disk, inEtcd: this.#nowMs < 3_000 ? undefined : this.chance.oneOf(undefined, false, false, true) };
+  }
+
+  /** Every second process that has ended counts as one that could not apply its next entry. */
+  #refusalOf(member: number): Pick<DiskSettings, "refusedIndex" | "storeId" | "healsTo"> {
+    const former = this.#serverOf.get(member);
+    if (former?.storeId !== this.#storeId || this.#processes % 2 === 0) return {};
+    const refusedIndex = former.appliedIndex + 1;
+    return { refusedIndex, storeId: this.#storeId, healsTo: this.disks.offers(refusedIndex) ? refusedIndex : 0 };
   }
 
   /** Empties etcd. The next store may be longer, and have later revisions, than the old one. */
@@ -421,10 +433,11 @@ const faults: readonly Fault[] = [
   { name: "a file is damaged", strike: ({ damageFile }) => damageFile() },
   {
     name: "a disk is full",
-    strike: ({ disk, chance, after }) => {
+    strike: ({ disk, loseDisk, chance, after }) => {
       if (disk.isFull) return;
       disk.isFull = true;
-      after(chance.around(5_000), () => {
+      loseDisk();
+      after(chance.around(8_000), () => {
         disk.isFull = false;
       });
     },

@@ -38,6 +38,8 @@ export class Arena implements AsyncDisposable {
   #groups: readonly ClientGroup[] = [];
   /** The session ids of the clients at the beginning. */
   sessionIds: readonly string[] = [];
+  /** The version of the state machine that the last upgrade has put in force. */
+  version = 1;
 
   /** Creates the links, without starting any process. */
   static async create(options: ArenaOptions): Promise<Arena> {
@@ -74,6 +76,8 @@ export class Arena implements AsyncDisposable {
       const settings = {
         memberId: name,
         address: addresses[name] ?? "",
+        members: addresses,
+        beginsInFormat1: Math.floor(options.seed / 2) % 2 === 1,
         webAddress: webAddresses.get(name) ?? "",
         endpoints: (etcdLinks.get(name) ?? []).map(({ port }) => `http://127.0.0.1:${port}`),
         prefix,

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import type { EtcdProcess } from "../../examples/cluster/etcd-process.ts";
 import type { TcpProxy } from "../../test/support/proxy.ts";
 import type { Chance } from "../shared/chance.ts";
@@ -34,6 +35,48 @@ export const KILL_OF_THE_LEADER = "kill -9 of the serving server";
 
 /** During this fault no call may fail. */
 export const ROLLING_RESTART = "rolling restart of all servers";
+
+/**
+ * Deploys the next version server by server, and puts it in force while the leader is killed. Every second release is then
+ * taken back and put in force again. Every run has this fault, together with another one.
+ */
+export const release: Fault = {
+  kind: "a new release, whose upgrade a kill interrupts",
+  async run(context) {
+    const { arena, last, strikes } = context;
+    const version = arena.version + 1;
+    strikes(`version ${version}`);
+    for (const server of arena.servers) server.release = version;
+    for (const server of arena.servers) {
+      await server.kill();
+      await server.start();
+    }
+    const interrupted = await context.leader();
+    interrupted.upgrade(version);
+    await last(0, 150);
+    await interrupted.kill();
+    await interrupted.start();
+    for (const wanted of version % 2 === 0 ? [version, version - 1, version] : [version])
+      await putInForce(context, wanted);
+  },
+};
+
+/** Asks whoever leads for the upgrade, until one reports success. */
+async function putInForce({ arena, leader }: FaultContext, version: number): Promise<void> {
+  for (const server of arena.servers) server.upgradedTo = undefined;
+  const isDone = () => arena.servers.some(({ upgradedTo }) => upgradedTo === version);
+  for (let attempt = 0; !isDone(); attempt++) {
+    if (attempt === UPGRADE_ATTEMPTS_MAX)
+      throw new Error(`version ${version} is not in force after ${attempt} attempts`);
+    (await leader()).upgrade(version);
+    // This is longer than an attempt lasts, so that a late one does not undo the next change.
+    for (const end = performance.now() + UPGRADE_ATTEMPT_MS; !isDone() && performance.now() < end; ) await delay(20);
+  }
+  arena.version = version;
+}
+
+const UPGRADE_ATTEMPTS_MAX = 10;
+const UPGRADE_ATTEMPT_MS = 4_000;
 
 export const faults: readonly Fault[] = [
   {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Chance } from "../shared/chance.ts";
 import type { Arena } from "./arena.ts";
-import { type Fault, type FaultContext, faults, ROLLING_RESTART } from "./faults.ts";
+import { type Fault, type FaultContext, faults, ROLLING_RESTART, release } from "./faults.ts";
 
 /** One fault of a run. Times are microseconds of the history's clock. */
 export interface Strike {
@@ -38,10 +38,10 @@ export class Nemesis {
   /** Runs until the time is over. Rejects if the service does not recover after a fault. */
   async run(seconds: number): Promise<void> {
     const end = performance.now() + seconds * 1_000;
-    while (performance.now() < end && !this.#interrupted.aborted) {
-      const first = this.#next();
-      const second =
-        first.kind !== ROLLING_RESTART && this.#chance.oneIn(ONE_IN_TWO_AT_ONCE) ? this.#next() : undefined;
+    for (let round = 0; performance.now() < end && !this.#interrupted.aborted; round++) {
+      const first = round % ROUNDS_PER_RELEASE === 1 ? release : this.#next();
+      const hasSecond = first === release || (first.kind !== ROLLING_RESTART && this.#chance.oneIn(ONE_IN_TWO_AT_ONCE));
+      const second = hasSecond ? this.#next() : undefined;
       if (second === undefined || second.kind === ROLLING_RESTART) {
         await this.#strike(first, true);
         if (second !== undefined) this.#bag.push(second);
@@ -127,6 +127,8 @@ async function found<Item>(what: string, look: () => Promise<Item | undefined>):
 
 /** One in this many faults comes together with another one. */
 const ONE_IN_TWO_AT_ONCE = 5;
+/** The second round is a release, and after it one in this many. */
+const ROUNDS_PER_RELEASE = 8;
 const RECOVERY_TIMEOUT_MS = 30_000;
 const POLL_MS = 50;
 /** After this time there are no calls left that would be cancelled early. */

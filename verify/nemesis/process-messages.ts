@@ -8,6 +8,12 @@ export interface ServerSettings {
   readonly address: string;
   /** The address for web pages: `ws://127.0.0.1:7001`. */
   readonly webAddress: string;
+  /** The addresses of all servers, by name. */
+  readonly members: Readonly<Record<string, string>>;
+  /** The version of the state machine. */
+  readonly release: number;
+  /** Whether the first release keeps the log in format 1, so that the first upgrade also changes the format. */
+  readonly beginsInFormat1: boolean;
   readonly endpoints: readonly string[];
   readonly prefix: string;
   readonly snapshotEntries: number;
@@ -18,14 +24,16 @@ export interface ServerSettings {
   readonly skipsBarrier: boolean;
 }
 
-/** Requests to a server. */
-export type ServerOrder = { readonly type: "tellState" };
+/** Requests to a server. `upgrade` may fail without a word, because faults go on meanwhile. */
+export type ServerOrder = { readonly type: "tellState" } | { readonly type: "upgrade"; readonly version: number };
 
 /** Messages from a server. */
 export type ServerMessage =
   | { readonly type: "serving" }
   | { readonly type: "leads"; readonly term: number }
   | { readonly type: "follows" }
+  /** An `upgrade` has succeeded. */
+  | { readonly type: "upgraded"; readonly version: number; readonly index: number }
   | { readonly type: "checkpoint"; readonly checkpoint: Checkpoint }
   /** The server has loaded a snapshot to catch up. */
   | { readonly type: "restored"; readonly index: number }
@@ -33,6 +41,8 @@ export type ServerMessage =
       readonly type: "state";
       readonly appliedIndex: number;
       readonly digest: number;
+      /** The version in force. */
+      readonly version: number;
       readonly sessionIds: readonly string[];
     }
   /** A problem for the operator. `isFault` marks those that must never happen. */

@@ -20,6 +20,9 @@ export interface Checkpoint {
  * the journal, and one that was applied twice appears twice.
  */
 export class Registers implements TypedStateMachine<typeof serverCodec> {
+  /** Each release keeps the behaviour of all earlier ones. The version in force is part of the digest. */
+  readonly version: number;
+  readonly oldestVersion = 1;
   readonly #reached: (checkpoint: Checkpoint) => void;
   readonly #registers = new Map<string, number>();
   #journal: number[] = [];
@@ -27,7 +30,8 @@ export class Registers implements TypedStateMachine<typeof serverCodec> {
   #digest = 0;
 
   /** `reached` is called with the state after every so many entries, the same entries on each member. */
-  constructor(reached: (checkpoint: Checkpoint) => void) {
+  constructor(version: number, reached: (checkpoint: Checkpoint) => void) {
+    this.version = version;
     this.#reached = reached;
   }
 
@@ -70,9 +74,13 @@ export class Registers implements TypedStateMachine<typeof serverCodec> {
     }
   }
 
-  #mix(serial: number, isDone: number, { index, requestId }: Pick<CommandContext, "index" | "requestId">): void {
+  #mix(
+    serial: number,
+    isDone: number,
+    { index, requestId, version }: Pick<CommandContext, "index" | "requestId" | "version">,
+  ): void {
     this.#index = index;
-    for (const value of [serial, isDone, index, requestId]) {
+    for (const value of [serial, isDone, index, requestId, version]) {
       this.#digest = (Math.imul(this.#digest ^ value, 0x01000193) + 0x9e37) >>> 0;
     }
   }

@@ -9,7 +9,11 @@ export type MemberState = Extract<ServerMessage, { readonly type: "state" }>;
 /** One server of the tested cluster, over all its restarts. */
 export class ServerMember {
   readonly name: string;
-  readonly #settings: ServerSettings;
+  /** The version of the state machine with which the next process starts. */
+  release = 1;
+  /** The last version that this server has put in force. */
+  upgradedTo: number | undefined;
+  readonly #settings: Omit<ServerSettings, "release">;
   readonly #log: string;
   readonly #record: RunRecord;
   #process: NemesisChild<ServerMessage, ServerOrder> | undefined;
@@ -18,7 +22,7 @@ export class ServerMember {
   #serving: Deferred = deferred();
   #state: ((state: MemberState) => void) | undefined;
 
-  constructor(settings: ServerSettings, log: string, record: RunRecord) {
+  constructor(settings: Omit<ServerSettings, "release">, log: string, record: RunRecord) {
     this.name = settings.memberId;
     this.#settings = settings;
     this.#log = log;
@@ -41,7 +45,7 @@ export class ServerMember {
     this.#serving = deferred();
     const child: NemesisChild<ServerMessage, ServerOrder> = new NemesisChild({
       script: "nemesis/server.child.ts",
-      settings: this.#settings,
+      settings: { ...this.#settings, release: this.release },
       log: this.#log,
       received: (message) => {
         // Messages of a killed process can arrive late and are ignored.
@@ -77,6 +81,11 @@ export class ServerMember {
     clearTimeout(impatience);
     if (child !== undefined && how !== "exit code 0")
       this.#record.trouble(`server ${this.name} did not stop cleanly: ${how}`);
+  }
+
+  /** Asks the server to put a version in force. If that succeeds, `upgradedTo` shows it. */
+  upgrade(version: number): void {
+    this.#process?.order({ type: "upgrade", version });
   }
 
   pause(): void {
@@ -133,6 +142,10 @@ export class ServerMember {
       case "follows":
         this.#term = undefined;
         this.#record.note(`server ${this.name} follows`);
+        return;
+      case "upgraded":
+        this.upgradedTo = message.version;
+        this.#record.note(`server ${this.name} has put version ${message.version} in force at entry ${message.index}`);
         return;
       case "restored":
         this.#record.snapshotsLoaded += 1;

@@ -20,14 +20,15 @@ function observed(engine: ConsensusEngine): ConsensusEngine {
       return engine.leadership;
     },
     savesOnEveryMember: engine.savesOnEveryMember,
+    notes: engine.notes,
+    handOver: async (timeoutMs) => engine.handOver?.(timeoutMs),
     start(application) {
       const observedApplication: Application = {
-        onEntry: (entry) => application.onEntry(entry),
+        ...application,
         async onSnapshot(snapshot) {
           await application.onSnapshot(snapshot);
           tell({ type: "restored", index: snapshot.index });
         },
-        onFatal: (error) => application.onFatal(error),
         onLeadership(leadership) {
           tell(leadership.role === "leader" ? { type: "leads", term: leadership.term } : { type: "follows" });
           application.onLeadership(leadership);
@@ -44,7 +45,7 @@ function observed(engine: ConsensusEngine): ConsensusEngine {
 
 const { memberId, address, webAddress, endpoints, prefix, electionTimeoutMs, snapshotEntries, snapshotDirectory } =
   settings;
-const registers = new Registers((checkpoint) => tell({ type: "checkpoint", checkpoint }));
+const registers = new Registers(settings.release, (checkpoint) => tell({ type: "checkpoint", checkpoint }));
 const server = await startServer({
   memberId,
   address,
@@ -64,17 +65,35 @@ const server = await startServer({
   ),
   stateMachine: typed(serverCodec, registers),
   snapshotEntries,
+  logFormatMax: settings.beginsInFormat1 && settings.release === 1 ? 1 : undefined,
   onReport(report) {
+    if (report.type === "diverged") tell({ type: "trouble", isFault: true, text: JSON.stringify(report) });
     if (report.type === "stateMachineError" || report.type === "snapshotFailed") {
       const text = `${report.type}: ${report.error instanceof Error ? report.error.message : report.error}`;
       tell({ type: "trouble", isFault: report.type === "stateMachineError", text });
     }
   },
 });
-process.on("message", ({ type }: ServerOrder) => {
-  if (type !== "tellState") return;
+async function upgrade(version: number): Promise<void> {
+  // An upgrade reads the members' names at once. Clients must not learn the addresses, which lead past their links.
+  server.setMembers(settings.members);
+  const upgraded = server.upgrade({ version, timeoutMs: 3_000 });
+  server.setMembers({});
+  try {
+    tell({ type: "upgraded", ...(await upgraded) });
+  } catch (error) {
+    tell({ type: "trouble", isFault: false, text: `upgrade: ${error instanceof Error ? error.message : error}` });
+  }
+}
+
+process.on("message", (order: ServerOrder) => {
+  if (order.type === "upgrade") {
+    void upgrade(order.version);
+    return;
+  }
   const sessionIds = server.sessions().map(({ sessionId }) => sessionId);
-  tell({ type: "state", appliedIndex: server.appliedIndex, digest: registers.checkpoint.digest, sessionIds });
+  const { appliedIndex, version = 0 } = server.status();
+  tell({ type: "state", appliedIndex, digest: registers.checkpoint.digest, version, sessionIds });
 });
 process.on("SIGTERM", () => void server.stop());
 // The parent process has ended.

@@ -82,6 +82,10 @@ export function checkStates(states: readonly MemberState[], arena: Arena): reado
   return [
     violation("members agree", told.every(({ isSame }) => isSame) ? [] : told.map(({ text }) => text)),
     violation("sessions are kept", lost),
+    violation(
+      "an upgrade stays in force",
+      states.flatMap(({ version }) => (version === arena.version ? [] : [`version ${version}, not ${arena.version}`])),
+    ),
   ].flat();
 }
 

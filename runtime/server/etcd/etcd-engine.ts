@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Member as Host, MemberId } from "../../protocol/index.ts";
 import type { EngineReport } from "../../protocol/server/engine-report.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
@@ -10,6 +11,7 @@ import {
   type Entry,
   type Leadership,
   type LogPosition,
+  type MemberNotes,
   NotLeaderError,
   type SnapshotRef,
   UnavailableError,
@@ -36,6 +38,7 @@ import { StoreKeys } from "./store/store-keys.ts";
 import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 import { checkStore } from "./store-check.ts";
+import { storedNotes } from "./stored-notes.ts";
 
 /**
  * One member of a cluster whose log is in etcd. `Member` makes every decision; this class handles the connections, one
@@ -48,6 +51,7 @@ import { checkStore } from "./store-check.ts";
  *   `stop`.
  */
 export class EtcdEngine implements ConsensusEngine {
+  readonly notes: MemberNotes;
   readonly #options: CheckedEtcdEngineOptions;
   readonly #client: EtcdClient;
   readonly #transactions: StoreTransactions;
@@ -89,7 +93,9 @@ export class EtcdEngine implements ConsensusEngine {
     this.#client = new EtcdClient(options.client);
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
     this.#requests = new PatientRequests(this.#client, this.#ending.signal);
-    const { storageQuotaBytes, snapshots } = options;
+    const { storageQuotaBytes, snapshots, memberId } = options;
+    const storeId = () => this.#member?.storeId;
+    this.notes = storedNotes({ requests: this.#requests, transactions: this.#transactions, memberId, storeId });
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
     const client = this.#client;
@@ -200,6 +206,8 @@ export class EtcdEngine implements ConsensusEngine {
       });
       const { memberId, prefix, electionTimeoutMs, snapshots, mustExist } = this.#options;
       if (snapshots !== undefined) this.#own = await this.#openOwn(snapshots);
+      // Only members with snapshots of their own have a choice. If etcd fails here, the member's start says so.
+      const refusedIndex = snapshots && (await this.#application?.refusedIndex?.().catch(() => 0));
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
       this.#member = new Member({
         memberId,
@@ -209,6 +217,7 @@ export class EtcdEngine implements ConsensusEngine {
         barrier,
         newStoreId: randomUUID,
         mustExist,
+        refusedIndex,
         random: Math.random,
         snapshots: this.#own?.known,
       });
@@ -467,16 +476,29 @@ export class EtcdEngine implements ConsensusEngine {
   /** Stores a snapshot on this member's disk, and in etcd too if it belongs there. */
   async #writeOwn(own: OwnSnapshots, index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const storeId = this.#member?.storeId ?? "";
-    const file = await own.write(
-      storeId,
-      index,
-      each(chunks, () => this.#assertSaving()),
-    );
+    const needsEntry = this.#application?.snapshotNeedsEntry?.() ?? true;
+    const watched = each(chunks, () => this.#assertSaving());
+    const file = await own.write(storeId, index, watched, needsEntry);
+    if (!needsEntry) await this.#promised(index);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     const view = viewOf(await this.#requests.transact(this.#transactions.look(storeId)));
     this.#isInEtcd = own.known.inEtcd ?? view.cut === undefined;
     const isNeeded = this.#isInEtcd && index > goneIndexOf(view);
     if (isNeeded && this.#leadership.role === "leader") await this.#writeSnapshot(index, own.chunks(file));
+  }
+
+  /** Waits for the record in etcd, without which no start loads the snapshot. The server may stop directly after it. */
+  async #promised(index: number): Promise<void> {
+    const endsAtMs = performance.now() + limits.etcdSettleTimeoutMs;
+    while ((this.#member?.promisedIndex ?? 0) < index) {
+      this.#assertSaving();
+      if (performance.now() >= endsAtMs) {
+        throw new UnavailableError(
+          `etcd has not recorded the snapshot of entry ${index} within ${limits.etcdSettleTimeoutMs} ms`,
+        );
+      }
+      await delay(PROMISE_POLL_MS);
+    }
   }
 
   async #writeSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -486,6 +508,7 @@ export class EtcdEngine implements ConsensusEngine {
     if (authority === undefined) throw new NotLeaderError();
     const written = await this.#snapshotWriter.write(authority, index, collected);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
+    if (written === undefined) return;
     await this.#snapshotWriter.removeReplaced(written).catch((error: unknown) => {
       // A leader that was deposed meanwhile leaves the deletion to the next snapshot of its successor.
       if (!(error instanceof NotLeaderError)) this.#reportCleanup(error);
@@ -540,6 +563,9 @@ async function* each(chunks: AsyncIterable<Uint8Array>, check: () => void): Asyn
     yield chunk;
   }
 }
+
+/** About as long as etcd takes for a write. */
+const PROMISE_POLL_MS = 5;
 
 const NOBODY: readonly Host[] = [];
 

@@ -12,6 +12,7 @@ export class HandOver {
   /** Whether this is the only member of its service. */
   readonly #isAlone: boolean;
   #isOver = false;
+  #isResigning = false;
   /** A resignation that got no answer, and when it is sent again. */
   #retry: { readonly resignation: Transaction; readonly atMs: number } | undefined;
 
@@ -21,6 +22,11 @@ export class HandOver {
     this.#isAlone = isAlone;
   }
 
+  /** Whether a resignation is under way. A process that ended now might not have sent it yet. */
+  get isResigning(): boolean {
+    return this.#isResigning;
+  }
+
   get nextDeadline(): number | undefined {
     return this.#isOver ? undefined : Math.min(this.#endsAtMs, this.#retry?.atMs ?? this.#endsAtMs);
   }
@@ -28,7 +34,9 @@ export class HandOver {
   /** Sends the resignation until etcd answers. It depends on the term, so a repetition cannot end a later one. */
   resign(resignation: Transaction): void {
     this.#retry = undefined;
+    this.#isResigning = true;
     this.#output.call(resignation, (reply) => {
+      this.#isResigning = false;
       if (reply.type === "failed" && reply.failure.reason === "unavailable") {
         this.#retry = { resignation, atMs: this.#output.now + limits.etcdRetryPauseMs };
       } else if (reply.type === "failed" || this.#isAlone) {

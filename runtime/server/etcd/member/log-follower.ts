@@ -28,6 +28,7 @@ export interface LogFollowerOptions {
   readonly newStoreId: () => string;
   /** See `MemberOptions`. */
   readonly mustExist: boolean;
+  readonly refusedIndex: number;
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
   /** Called for each entry before its delivery. */

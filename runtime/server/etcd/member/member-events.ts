@@ -60,8 +60,11 @@ export type MemberEvent =
 
 /** An event about the snapshots on the members' own disks. */
 export type DiskEvent =
-  /** A snapshot of the application's state is on this member's disk, flushed and complete. */
-  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile }
+  /**
+   * A snapshot of the application's state is on this member's disk, flushed and complete. `needsEntry`: it counts only
+   * when an entry follows it.
+   */
+  | { readonly type: "snapshotWritten"; readonly file: SnapshotFile; readonly needsEntry: boolean }
   /** The last `fetch` has got further than every earlier one since the application last restored a snapshot. */
   | { readonly type: "fetching" }
   /**
@@ -190,6 +193,8 @@ export interface MemberOptions {
   readonly newStoreId: () => string;
   /** Whether the start fails if etcd has no store. Default: the member creates one. */
   readonly mustExist?: boolean | undefined;
+  /** An entry that an earlier process could not apply. The start prefers a snapshot that contains it. */
+  readonly refusedIndex?: number | undefined;
   /** Returns random numbers from 0 up to 1, for elections. */
   readonly random: () => number;
   /** Given if this member keeps snapshots on its own disk. */

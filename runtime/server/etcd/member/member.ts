@@ -72,7 +72,8 @@ export class Member {
       ...parts,
       memberId,
       files,
-      fileFound: (file, formerIndex) => this.#keeper?.has(file, formerIndex),
+      fileFound: (file, formerIndex) => this.#keeper?.has(file, file.index, formerIndex),
+      refusedIndex: options.refusedIndex ?? 0,
       newStoreId: options.newStoreId,
       mustExist: options.mustExist === true,
       committed: (entry) => this.#committed(entry),
@@ -118,6 +119,11 @@ export class Member {
   /** Given if this leader cannot delete entries, because too few members have a snapshot of their own. */
   get lackOfCopies(): Lack | undefined {
     return this.#cutter?.lack;
+  }
+
+  /** Index of the snapshot on its own disk that this member promises; 0 if there is none. */
+  get promisedIndex(): number {
+    return this.#keeper?.promisedIndex ?? 0;
   }
 
   /** Whether this member needs a snapshot, and has failed to get it. */
@@ -222,7 +228,7 @@ export class Member {
   #handleDisk(event: DiskEvent): void {
     switch (event.type) {
       case "snapshotWritten":
-        this.#keeper?.has(event.file);
+        this.#keeper?.has(event.file, event.file.index + (event.needsEntry ? 1 : 0));
         return;
       case "fetching":
         this.#follower.fetching();
@@ -381,7 +387,8 @@ export class Member {
   #wind(): void {
     const { leading } = this.#election;
     if (leading === undefined) {
-      if (!this.#election.isClaiming && !this.#appender.isAppending) this.#stopped();
+      const isBusy = this.#election.isClaiming || this.#appender.isAppending || this.#handOver?.isResigning === true;
+      if (!isBusy) this.#stopped();
       return;
     }
     if (!this.#isSettled) return;

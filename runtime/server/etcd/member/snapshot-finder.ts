@@ -12,6 +12,8 @@ export interface SnapshotFinderOptions {
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly memberId: string;
+  /** See `MemberOptions`. */
+  readonly refusedIndex: number;
   /** The snapshots on this member's disk, by digest. */
   readonly files: ReadonlyMap<string, SnapshotFile>;
   /** Handles a view of the store. Throws if it is a view of another store. */
@@ -93,7 +95,7 @@ export class SnapshotFinder {
     const copies = copiesOf(result, transactions.keys);
     const { committedIndex, storeId = "" } = known;
     const grounds = { view, copies, memberId, files: files.values(), committedIndex, avoided: this.#avoided };
-    const way = wayToState(grounds);
+    const way = wayToState({ ...grounds, refusedIndex: this.#options.refusedIndex });
     switch (way.type) {
       case "announce":
       case "correct": {
@@ -125,6 +127,7 @@ export class SnapshotFinder {
         return;
       default:
         this.#state = "off";
+        this.#avoided.clear();
         this.#reported.clear();
         found(way, result);
     }

@@ -29,8 +29,8 @@ export interface SnapshotKeeperOptions {
  * Promises to the other members, by a record in etcd, that a snapshot is on this member's disk. A file is deleted only
  * after the promise for a newer one, and the previous file stays beside it for readers and backups.
  *
- * A snapshot is promised when the application has applied a later entry. So every snapshot that is loaded is followed by
- * an entry, from which the state machine's time continues.
+ * A snapshot in format 1 of the log lacks the time of its last entry. It is promised when the application has applied a
+ * later entry, from which the state machine's time continues.
  *
  * If the promised file is lost, the promise is withdrawn, and the application is asked for a new snapshot. The digest
  * stays in etcd until a newer snapshot is promised, because the file may come back, for example with a volume that was
@@ -41,6 +41,8 @@ export class SnapshotKeeper {
   /** The newest file that is not promised. */
   #next: Promised | undefined;
   #promised: Promised | undefined;
+  /** Index of the newest snapshot that this process has promised, even if it is lost since. */
+  #highestIndex = 0;
   /** The revision of this member's record, as far as it is known. */
   #revision = 0;
   /** The snapshots that this member's records name at that revision. */
@@ -58,13 +60,22 @@ export class SnapshotKeeper {
     return !this.#isWriting && (this.#isDoubted || this.#due !== undefined) ? this.#retryAtMs : undefined;
   }
 
-  /** Notes a file that was written and flushed, and is not damaged. `formerIndex`: default is the promised file's. */
-  has(file: SnapshotFile, formerIndex?: number): void {
+  /** Index of the snapshot that this member is known to promise; 0 if there is none. */
+  get promisedIndex(): number {
+    return this.#promised?.file.index ?? 0;
+  }
+
+  /**
+   * Notes a file that was written and flushed. It is promised when entry `dueIndex` is applied. `formerIndex`: default is
+   * the promised file's.
+   */
+  has(file: SnapshotFile, dueIndex: number, formerIndex?: number): void {
     this.#options.files.set(file.digest, file);
     // A snapshot that took long must not replace a newer one, which was fetched meanwhile.
     const newest = this.#next ?? this.#promised;
-    if (newest !== undefined && file.index <= newest.file.index) this.#keep();
-    else this.#next = { file, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
+    const isLate = file.index < this.#highestIndex || (newest !== undefined && file.index <= newest.file.index);
+    if (isLate) this.#keep();
+    else this.#next = { file, dueIndex, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
   }
 
   /** Notes a file that another member has promised. This one promises it when it has loaded it. */
@@ -91,7 +102,7 @@ export class SnapshotKeeper {
   }
 
   get #due(): Promised | undefined {
-    const isDue = this.#next !== undefined && this.#options.known.appliedIndex > this.#next.file.index;
+    const isDue = this.#next !== undefined && this.#options.known.appliedIndex >= this.#next.dueIndex;
     return isDue ? this.#next : undefined;
   }
 
@@ -148,6 +159,7 @@ export class SnapshotKeeper {
 
   #wrote(promised: Promised, revision: number): void {
     this.#revision = revision;
+    this.#highestIndex = promised.file.index;
     // The file may have been lost while the promise was under way.
     this.#promised = this.#options.files.has(promised.file.digest) ? promised : undefined;
     if (this.#next === promised) this.#next = undefined;
@@ -170,5 +182,6 @@ export class SnapshotKeeper {
 
 interface Promised {
   readonly file: SnapshotFile;
+  readonly dueIndex: number;
   readonly formerIndex: number;
 }

@@ -10,6 +10,8 @@ export interface SearchGrounds {
   readonly files: Iterable<SnapshotFile>;
   /** Index of the newest entry that this member has received. */
   readonly committedIndex: number;
+  /** An entry that an earlier process of this member could not apply, or 0. */
+  readonly refusedIndex: number;
   /** Members whose copy could not be fetched, with the reason. */
   readonly avoided: ReadonlyMap<string, string>;
 }
@@ -41,7 +43,7 @@ export type Way =
  */
 export function wayToState(grounds: SearchGrounds): Way {
   const { view, copies, memberId, committedIndex } = grounds;
-  const goneIndex = goneIndexOf(view);
+  const goneIndex = Math.max(goneIndexOf(view), skippedIndex(grounds));
   const files = [...grounds.files];
   const own = ownRecord(copies, memberId);
   const correction = correctionOf(own, files);
@@ -57,9 +59,18 @@ export function wayToState(grounds: SearchGrounds): Way {
     );
     return { type: "file", file, formerIndex: Math.max(...formerIndexes) };
   }
-  if (view.snapshot !== undefined) return { type: "etcd", snapshot: view.snapshot };
+  if (view.snapshot?.index === goneIndex) return { type: "etcd", snapshot: view.snapshot };
   if (goneIndex === 0) return { type: "log" };
   return wayToOthers(grounds, goneIndex, own);
+}
+
+/**
+ * A start treats the log up to the refused entry as gone, as long as a member may still give a snapshot that contains it.
+ * Without one the start goes the usual way, because the code may have been corrected.
+ */
+function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchGrounds): number {
+  const isOffered = usableCopies(copies, refusedIndex).some(({ memberId }) => !avoided.has(memberId));
+  return committedIndex === 0 && isOffered ? refusedIndex : 0;
 }
 
 function wayToOthers(grounds: SearchGrounds, goneIndex: number, own: SeenCopy | undefined): Way {

@@ -83,11 +83,16 @@ export class OwnSnapshots {
     return this.#bytesMax;
   }
 
-  async write(storeId: string, index: number, chunks: AsyncIterable<Uint8Array>): Promise<SnapshotFile> {
+  async write(
+    storeId: string,
+    index: number,
+    chunks: AsyncIterable<Uint8Array>,
+    needsEntry: boolean,
+  ): Promise<SnapshotFile> {
     try {
       const file = await this.#files.write(storeId, index, chunks);
       // The member must know the file before anything is awaited. Otherwise its next `keepFiles` could delete it.
-      this.#owner.step({ type: "snapshotWritten", file });
+      this.#owner.step({ type: "snapshotWritten", file, needsEntry });
       return file;
     } finally {
       await this.#measure();

@@ -39,15 +39,23 @@ export class SnapshotWriter {
     this.#compaction = compaction;
   }
 
-  /** Writes a snapshot. Resolves when it is the present one, with the data that `removeReplaced` needs. */
-  async write(authority: SnapshotAuthority, index: number, chunks: readonly Uint8Array[]): Promise<WrittenSnapshot> {
+  /**
+   * Writes a snapshot. Resolves when it is the present one, with the data that `removeReplaced` needs, or with `undefined`
+   * if an earlier leader has stored a snapshot of the same entry.
+   */
+  async write(
+    authority: SnapshotAuthority,
+    index: number,
+    chunks: readonly Uint8Array[],
+  ): Promise<WrittenSnapshot | undefined> {
     const { guard, term } = authority;
     const begun = await this.#write(this.#transactions.beginSnapshot(guard));
     const number = begun.revision;
     const former = begun.results.at(-1);
     const formerKey = former?.type === "range" ? former.keyValues[0] : undefined;
     const formerIndex = goneIndexOf(snapshotOf(formerKey));
-    if (index <= formerIndex) {
+    if (index === formerIndex) return undefined;
+    if (index < formerIndex) {
       throw new InvalidArgumentError(
         `the index of a snapshot must be above ${formerIndex}, the last one's, not ${index}`,
       );

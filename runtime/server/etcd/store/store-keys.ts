@@ -10,6 +10,7 @@
  * - `keep`: written by a process that already has the name.
  * - `leader`: the present leader. Only claims and resignations write it, so its revision is the term.
  * - `log/<index>`: the entries.
+ * - `member/<member>`: the note of a member for the others.
  * - `snapshot`: identifies the chunks that form the present snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
  * - `snapshots/<member>/displaced`: a lost snapshot of that member that is newer than the one on its disk.
@@ -37,6 +38,7 @@ export class StoreKeys {
   readonly #log: string;
   readonly #chunk: string;
   readonly #copy: string;
+  readonly #note: string;
 
   constructor(prefix: string) {
     this.head = `${prefix}head`;
@@ -51,6 +53,7 @@ export class StoreKeys {
     this.#log = `${prefix}log/`;
     this.#chunk = `${prefix}chunk/`;
     this.#copy = `${prefix}snapshots/`;
+    this.#note = `${prefix}member/`;
     this.watchedFrom = this.heartbeat;
     this.watchedEnd = `${prefix}log0`;
     this.first = this.#chunk;
@@ -77,6 +80,21 @@ export class StoreKeys {
   /** The range of all chunks of snapshots with a lower number. */
   chunksBelow(number: number): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#chunk, rangeEnd: `${this.#chunk}${padded(number)}` };
+  }
+
+  /** The key of a member's note. */
+  note(memberId: string): string {
+    return `${this.#note}${encodeURIComponent(memberId.toWellFormed())}`;
+  }
+
+  /** The member to which a key of `notes` belongs. */
+  authorOf(key: string): string {
+    return decodeURIComponent(key.slice(this.#note.length));
+  }
+
+  /** The range of all members' notes. */
+  get notes(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#note, rangeEnd: `${this.#note.slice(0, -1)}0` };
   }
 
   /** The key of the record about a member's own snapshot. */

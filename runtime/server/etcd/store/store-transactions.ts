@@ -246,6 +246,18 @@ export class StoreTransactions {
     };
   }
 
+  /** Replaces a member's note. A process of a former store writes nothing. */
+  postNote(storeId: string, memberId: string, note: Uint8Array): Transaction {
+    const put: Operation = { type: "put", key: this.keys.note(memberId), value: note };
+    return { compare: [this.#isStore(storeId)], success: [put], failure: [] };
+  }
+
+  /** Reads all notes; `pageOf` reads the answer. It has none if the store is not `storeId`, when that is known. */
+  readNotes(storeId: string | undefined): Transaction {
+    const compare = storeId === undefined ? [] : [this.#isStore(storeId)];
+    return { compare, success: [{ type: "range", ...this.keys.notes }], failure: [] };
+  }
+
   /** Appends a record after entry `head`. Fails with a view, and the entry that is in its place. */
   append(guard: readonly Compare[], head: number, record: Uint8Array): Transaction {
     const { keys } = this;

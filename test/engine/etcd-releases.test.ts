@@ -1,0 +1,234 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "hawser/client";
+import { limits, type Server, type ServerReport, type StateMachine, startServer } from "hawser/server";
+import { etcdEngine } from "hawser/server/etcd";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
+
+// Tests new releases of a state machine, and members that diverge, on three servers.
+
+describeWithEtcd("releases on a cluster", () => {
+  const normal = { ...limits };
+  let etcd: EtcdCluster;
+  beforeAll(async () => {
+    Object.assign(limits, { readNotesEveryMs: 50 });
+    etcd = await startEtcdCluster(1);
+  });
+  afterAll(async () => {
+    Object.assign(limits, normal);
+    await etcd?.end();
+  });
+
+  describe.each(["etcd", "disks"] as const)("with snapshots in %s", (place) => {
+    test("a follower that diverges stops, and gets the leader's state at its next start", async () => {
+      const cluster = await newCluster(place);
+      await cluster.start("a", till({ version: 1 }));
+      await cluster.leader();
+      const wrong = await cluster.start("b", till({ version: 1 }, 7));
+      expect(await cluster.pay()).toBe("10");
+      await expect(wrong.stopped).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+      await expect.poll(() => cluster.reported("memberDiverged")).toMatchObject([{ memberId: "b" }]);
+      const leader = await cluster.leader();
+      // This only waits for the snapshot that the leader takes by itself, because no entry has changed the state since.
+      await leader.snapshot();
+      const healed = till({ version: 1 }, 7);
+      await cluster.start("b", healed);
+      expect(totalOf(healed)).toBe("10");
+    });
+
+    test("a follower without a version reports that it diverges, and goes on", async () => {
+      const cluster = await newCluster(place);
+      const machines = { a: till(), b: till(), c: till({}, 7) };
+      await cluster.start("a", machines.a);
+      const leader = await cluster.leader();
+      await cluster.start("b", machines.b);
+      expect(leader.status().logFormat).toBe(1);
+      const wrong = await cluster.start("c", machines.c);
+      // A new cluster gets the format with checks by itself, once all members have started.
+      await expect.poll(() => leader.status().logFormat).toBe(2);
+      await cluster.pay();
+      await expect.poll(() => cluster.reported("memberDiverged")).toMatchObject([{ memberId: "c" }]);
+      await cluster.pay();
+      await expect.poll(() => totalOf(machines.c)).toBe("34");
+      expect(wrong.status()).toMatchObject({ phase: "serving", divergedIndex: expect.any(Number) });
+    });
+
+    test.each(["together", "the leader first", "the leader last"])(
+      "after all have stopped, %s, a new version needs no old behaviour",
+      async (order) => {
+        // A busy machine must not turn this small state into a large one, for which the leader does not wait.
+        change({ handOverSnapshotTimeoutMs: 60_000 });
+        const cluster = await newCluster(place);
+        const servers = await Promise.all(NAMES.map((name) => cluster.start(name, till({ version: 1 }))));
+        expect(await cluster.pay()).toBe("10");
+        const leader = await cluster.leader();
+        await expect.poll(() => servers.map((each) => each.appliedIndex - leader.appliedIndex)).toEqual([0, 0, 0]);
+        const others = servers.filter((server) => server !== leader);
+        if (order === "together") await Promise.all(servers.map((server) => server.stop()));
+        for (const server of order === "the leader last" ? [...others, leader] : [leader, ...others])
+          await server.stop();
+        await Promise.all(NAMES.map((name) => cluster.start(name, till({ version: 2 }))));
+        expect(await cluster.pay()).toBe("30");
+        expect([...cluster.reported("snapshotFailed"), ...cluster.reported("diverged")]).toEqual([]);
+      },
+    );
+
+    test("a rolling upgrade switches at one entry when all members can, and can be taken back", async () => {
+      const cluster = await newCluster(place);
+      const roll = async (names: readonly string[], versions: Partial<StateMachine>) => {
+        for (const name of names) await cluster.start(name, till(versions));
+      };
+      await roll(NAMES, { version: 1 });
+      await cluster.pay();
+      await roll(["a", "b"], { version: 2, oldestVersion: 1 });
+      expect(await cluster.pay()).toBe("20");
+      await expect((await cluster.leader()).upgrade({ version: 2 })).rejects.toThrow(
+        /c cannot run it|cannot run version/,
+      );
+      await roll(["c"], { version: 2, oldestVersion: 1 });
+      await (await cluster.leader()).upgrade();
+      expect(await cluster.pay()).toBe("40");
+      await (await cluster.leader()).upgrade({ version: 1 });
+      await roll(NAMES, { version: 1 });
+      expect(await cluster.pay()).toBe("50");
+      expect([...cluster.reported("snapshotFailed"), ...cluster.reported("diverged")]).toEqual([]);
+    });
+
+    test.each([true, false])(
+      "a leader hands over although its last snapshot takes long (with a client: %s)",
+      async (hasClient) => {
+        const cluster = await newCluster(place);
+        let finish = () => {};
+        const finished = new Promise<void>((resolve) => {
+          finish = resolve;
+        });
+        async function* snapshot(): AsyncGenerator<Uint8Array> {
+          await finished;
+          yield Buffer.from("10");
+        }
+        const old = await cluster.start("a", till({ version: 1, snapshot }));
+        await cluster.leader();
+        const next = await cluster.start("b", till({ version: 1 }));
+        await cluster.pay();
+        await using _client = hasClient ? await connect({ members: cluster.members }) : undefined;
+        // With these limits a stop that waits for the snapshot would never hand over.
+        change({ stopSnapshotTimeoutMs: 3_600_000, snapshotSilenceMaxMs: 3_600_000 });
+        onTestFinished(finish);
+        const stopped = old.stop();
+        await expect.poll(() => next.leadership.role).toBe("leader");
+        expect(await cluster.pay()).toBe("20");
+        finish();
+        await stopped;
+      },
+    );
+  });
+
+  test("a member that stopped before the others is refused once, and then gets another one's snapshot", async () => {
+    const cluster = await newCluster("disks");
+    const [first, ...others] = await Promise.all(NAMES.map((name) => cluster.start(name, till({ version: 1 }))));
+    await first?.stop();
+    await cluster.pay();
+    const leader = await cluster.leader();
+    await expect.poll(() => others.map((each) => each.appliedIndex - leader.appliedIndex)).toEqual([0, 0]);
+    await Promise.all(others.map((server) => server.stop()));
+    await Promise.all(["b", "c"].map((name) => cluster.start(name, till({ version: 2 }))));
+    const machine = till({ version: 2 });
+    await expect(cluster.start("a", till({ version: 2 }))).rejects.toMatchObject({ code: "ERR_STATE_MACHINE_VERSION" });
+    await cluster.start("a", machine);
+    expect(totalOf(machine)).toBe("10");
+  });
+
+  test("a member of a former store leaves no note in an emptied etcd", async () => {
+    const prefix = newPrefix();
+    const engine = etcdEngine({ endpoints: etcd.endpoints, prefix, memberId: "ä/1" });
+    onTestFinished(() => engine.stop());
+    await engine.start({ onEntry() {}, onLeadership() {}, async onSnapshot() {}, onFatal() {} });
+    await engine.notes?.post(Buffer.from("x"));
+    expect(await engine.notes?.read()).toEqual(new Map([["ä/1", Buffer.from("x")]]));
+    const range = { key: base64(prefix), range_end: base64(`${prefix}~`) };
+    await administer(etcd.endpoints[0] ?? "", "kv/deleterange", range);
+    // The engine may have noticed the loss by now, and ended.
+    await engine.notes?.post(Buffer.from("y")).catch(() => {});
+    expect(await administer(etcd.endpoints[0] ?? "", "kv/range", range)).not.toHaveProperty("kvs");
+  });
+
+  /** Changes limits until the end of the test. */
+  function change(changed: Partial<typeof limits>): void {
+    const before = { ...limits };
+    Object.assign(limits, changed);
+    onTestFinished(() => void Object.assign(limits, before));
+  }
+
+  async function newCluster(place: "etcd" | "disks") {
+    const prefix = newPrefix();
+    const directory = mkdtempSync(join(tmpdir(), "hawser-releases-"));
+    const ports = await freePorts(NAMES.length);
+    const members = Object.fromEntries(NAMES.map((name, at) => [name, `tcp://127.0.0.1:${ports[at]}`]));
+    const servers = new Map<string, Server>();
+    const reports: ServerReport[] = [];
+    onTestFinished(async () => {
+      await Promise.all([...servers.values()].map((server) => server.stop()));
+      rmSync(directory, { recursive: true });
+    });
+    const leaders = () => [...servers.values()].filter(({ leadership }) => leadership.role === "leader");
+    return {
+      members,
+      reported: (type: ServerReport["type"]) => reports.filter((report) => report.type === type),
+      /** Stops the member if it runs, and starts it with this code. */
+      async start(memberId: string, stateMachine: StateMachine): Promise<Server> {
+        await servers.get(memberId)?.stop();
+        const own = { directory: join(directory, memberId), address: "http://127.0.0.1:0", inEtcd: false };
+        const snapshots = place === "disks" ? own : undefined;
+        // A long time, so that a busy machine does not change the leader in the middle of a test.
+        const engine = etcdEngine({ endpoints: etcd.endpoints, prefix, memberId, snapshots, electionTimeoutMs: 3_000 });
+        const onReport = (report: ServerReport) => reports.push(report);
+        const server = await startServer({
+          memberId,
+          address: members[memberId] ?? "",
+          members,
+          engine,
+          stateMachine,
+          onReport,
+        });
+        servers.set(memberId, server);
+        return server;
+      },
+      async leader(): Promise<Server> {
+        await expect.poll(leaders).toHaveLength(1);
+        return leaders()[0] as Server;
+      },
+      /** Sends one command in a session of its own, and returns the total. */
+      async pay(): Promise<string> {
+        await using client = await connect({ members });
+        return Buffer.from(await client.submit(Buffer.of())).toString();
+      },
+    };
+  }
+});
+
+/** A till that takes 10 for each command in version 1, and 20 in version 2. `mistake`: what wrong code adds to that. */
+function till(more: Partial<StateMachine> = {}, mistake = 0): StateMachine {
+  let total = 0;
+  const told = () => Buffer.from(String(total));
+  return {
+    apply(_command, { version }) {
+      total += 10 * version + mistake;
+      return told();
+    },
+    query: told,
+    snapshot: () => [told()],
+    async restore(chunks) {
+      for await (const chunk of chunks) total = Number(Buffer.from(chunk).toString());
+    },
+    ...more,
+  };
+}
+
+function totalOf(machine: StateMachine): string {
+  return String((machine.query as () => Uint8Array)());
+}
+
+const NAMES: readonly string[] = ["a", "b", "c"];
