@@ -222,6 +222,8 @@ export class SessionTable {
         if (from === record.version || isFirst) return;
         // Newer code changes the version of a restored store before it can end the sessions, and must not repeat lost ids.
         if (service.owedGap !== undefined) this.#skipIds(service.owedGap);
+        // With a second gap, a later restore of the same backup would begin below these ids.
+        service.owedGap &&= 0;
         this.#notify("versionChanged", undefined, effects, (context) =>
           this.#stateMachine.versionChanged?.(from, context),
         );
