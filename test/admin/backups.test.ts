@@ -246,16 +246,3 @@ test("a retired store serves nobody, also after a restart, and still gives its f
   expect(await restore(at("b"), "--data", at("new"), "--end-sessions")).toMatchObject({ code: 0 });
   expect((await startIn(at("new"))).server.sessionCount).toBe(0);
 });
-
-test("the metrics name the entry at which a member has diverged, and count it also when the member has stopped", async () => {
-  const { at } = operator();
-  const first = await startIn(at("data"), { snapshotAtStop: false });
-  const client = await open(first);
-  const { index } = await order(client, "a");
-  await client.close();
-  await first.server.stop();
-  const { server, telemetry } = await startIn(at("data"), { stateMachine: desk({ apply: () => bytes("other") }) });
-  expect(telemetry.text()).toContain(`hawser_server_divergence_entry{member="a",subject="self"} ${index}\n`);
-  await server.stop();
-  expect(telemetry.text()).toContain('hawser_server_divergences_total{member="a",subject="self"} 1\n');
-});

@@ -5,6 +5,7 @@ import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
+import { Certificates, pemOf } from "../support/certificates.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 import { describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
@@ -84,22 +85,28 @@ describeWithEtcd("a restore into etcd", () => {
     await expect.poll(() => received).toEqual(ids.map((_, index) => `request ${index + 1}`));
   });
 
-  test("members that keep snapshots on their disks get the backup from the first one", async () => {
-    const { endpoints } = await startEtcd(1);
+  test("members that keep snapshots on their disks get the backup from the first one, over TLS", async () => {
+    const certificates = new Certificates();
+    const { certFile, keyFile } = certificates.sign("etcd");
+    const ca = certificates.ca.certFile;
+    const flags = ["--cert-file", certFile, "--key-file", keyFile, "--trusted-ca-file", ca, "--client-cert-auth"];
+    const { endpoints } = await startEtcd(1, { clientScheme: "https", flags });
+    const tls = { ca: pemOf(ca), cert: pemOf(certFile), key: pemOf(keyFile) };
+    const withTls = ["--cacert", ca, "--cert", certFile, "--key", keyFile];
     const { at, backup, restore } = operator();
     const prefix = newPrefix();
     const old = await serve({ operatorToken }, { stateMachine: desk({ version: 1 }) });
     await order(await open(old), "kept");
     await backup(old.admin.address, "--out", at("backup"));
-    const address = "http://127.0.0.1:0";
+    const address = "https://127.0.0.1:0";
     const onDisk = ["--snapshots", at("a"), "--member", "a", "--snapshots-address", address];
-    expect(await restore(at("backup"), "--etcd", endpoints.join(), "--prefix", prefix, ...onDisk)).toMatchObject({
+    expect(await restore(at("backup"), "--etcd", endpoints.join(), "--prefix", prefix, ...withTls, ...onDisk)).toMatchObject({
       code: 0,
     });
     const members: Served[] = [];
     for (const memberId of ["a", "b", "c"]) {
       const snapshots = { directory: at(memberId), address, inEtcd: false };
-      members.push(await start(memberId, etcdEngine({ endpoints, prefix, memberId, snapshots })));
+      members.push(await start(memberId, etcdEngine({ endpoints, prefix, memberId, tls, snapshots })));
     }
     await members.shift()?.server.stop();
     await expect.poll(() => members.some(isLeader)).toBe(true);

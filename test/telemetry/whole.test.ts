@@ -1,4 +1,11 @@
+import { mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { encodeStoreMessage } from "../../generated/log/codec.ts";
+import { changed } from "../support/admin-stage.ts";
+import { bytes, desk } from "../support/desk.ts";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type PrometheusTelemetry, prometheus } from "hawser/prometheus";
 import { type ConsensusEngine, type Limits, limits, type Server, type ServerOptions, startServer } from "hawser/server";
@@ -282,6 +289,32 @@ describe("what servers and clients do is seen", () => {
     expect(watch.of("hawser.server.snapshot.limit")).toBe(MiB);
     // The server adds an entry after the snapshot.
     await until(() => watch.of("hawser.server.log.committed") === watch.of("hawser.server.log.applied"));
+  });
+
+  test("a member that diverges names the entry, and is still counted when it has stopped", async () => {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-diverged-"));
+    cleanups.push(() => rmSync(directory, { recursive: true }));
+    const watch = new Watch();
+    const first = await watch.serve({ engine: lmdbEngine({ directory }), stateMachine: desk(), snapshotAtStop: false });
+    const client = await watch.open(first.address);
+    const { index } = JSON.parse(Buffer.from(await client.submit(bytes("a"))).toString());
+    await client.close();
+    await first.stop();
+    const stateMachine = desk({ apply: () => bytes("other") });
+    const second = await watch.serve({ engine: lmdbEngine({ directory }), stateMachine, onReport() {} });
+    expect(watch.of("hawser.server.divergence.entry", { subject: "self" })).toBe(index);
+    await second.stop();
+    expect(watch.of("hawser.server.divergences", { subject: "self" })).toBe(1);
+  });
+
+  test("a leader names the entry at which a follower has diverged and stopped", async () => {
+    const abilities = { formatMax: 2, oldestVersion: 1, version: 1 };
+    const note = encodeStoreMessage({ type: "MemberNote", ...abilities, index: 7, isStopped: true, divergedIndex: 7 }, 2);
+    const notes = { post: async () => {}, read: async () => new Map([["b", note]]) };
+    const watch = new Watch();
+    await watch.serve({ engine: changed(memoryEngine(), "notes", () => notes), onReport() {} });
+    await watch.see("hawser.server.divergences", { subject: "other" });
+    expect(watch.of("hawser.server.divergence.entry", { subject: "other" })).toBe(7);
   });
 
   test("clients that do not take their answers", async () => {
