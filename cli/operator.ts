@@ -1,7 +1,6 @@
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
-import type { LeaderAnswer } from "../runtime/admin/answers.ts";
 import { CommandError } from "./command.ts";
 import { secretIn } from "./store-options.ts";
 
@@ -18,6 +17,15 @@ export interface Leader {
   readonly isRetired: boolean;
   read(path: string): Promise<AsyncIterable<Uint8Array>>;
   post(path: string): Promise<Readonly<Record<string, unknown>>>;
+}
+
+/** What an endpoint of any release says at `/api/leader`. */
+interface LeaderAnswer {
+  readonly memberId: string;
+  readonly phase: string;
+  readonly isLeader: boolean;
+  readonly leader: string | null;
+  readonly isRetired: boolean;
 }
 
 type OperatorValues = { readonly [Name in keyof typeof operatorOptions]?: string | undefined };

@@ -100,7 +100,9 @@ describeWithEtcd("a restore into etcd", () => {
     await backup(old.admin.address, "--out", at("backup"));
     const address = "https://127.0.0.1:0";
     const onDisk = ["--snapshots", at("a"), "--member", "a", "--snapshots-address", address];
-    expect(await restore(at("backup"), "--etcd", endpoints.join(), "--prefix", prefix, ...withTls, ...onDisk)).toMatchObject({
+    expect(
+      await restore(at("backup"), "--etcd", endpoints.join(), "--prefix", prefix, ...withTls, ...onDisk),
+    ).toMatchObject({
       code: 0,
     });
     const members: Served[] = [];

@@ -2,18 +2,18 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { lmdbEngine } from "hawser/server/lmdb";
-import { encodeStoreMessage } from "../../generated/log/codec.ts";
-import { changed } from "../support/admin-stage.ts";
-import { bytes, desk } from "../support/desk.ts";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type PrometheusTelemetry, prometheus } from "hawser/prometheus";
 import { type ConsensusEngine, type Limits, limits, type Server, type ServerOptions, startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test } from "vitest";
+import { encodeStoreMessage } from "../../generated/log/codec.ts";
 import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
+import { changed } from "../support/admin-stage.ts";
+import { bytes, desk } from "../support/desk.ts";
 import { ClientEnd } from "../support/ends.ts";
 import { followerEngine } from "../support/follower-engine.ts";
 import { portIn } from "../support/interop.ts";
@@ -309,7 +309,10 @@ describe("what servers and clients do is seen", () => {
 
   test("a leader names the entry at which a follower has diverged and stopped", async () => {
     const abilities = { formatMax: 2, oldestVersion: 1, version: 1 };
-    const note = encodeStoreMessage({ type: "MemberNote", ...abilities, index: 7, isStopped: true, divergedIndex: 7 }, 2);
+    const note = encodeStoreMessage(
+      { type: "MemberNote", ...abilities, index: 7, isStopped: true, divergedIndex: 7 },
+      2,
+    );
     const notes = { post: async () => {}, read: async () => new Map([["b", note]]) };
     const watch = new Watch();
     await watch.serve({ engine: changed(memoryEngine(), "notes", () => notes), onReport() {} });

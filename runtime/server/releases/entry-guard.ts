@@ -79,7 +79,8 @@ export class EntryGuard {
     const objection = inability(this.#options.table, entry, this.#options.versions);
     if (objection === undefined) return undefined;
     if (objection.type === "restoring") {
-      return new EngineError("ERR_RESTORE_UNFINISHED", "a restore into this store has not finished: restore again");
+      const advice = "restore again, or if the backup went onto the disk of one member, start that member first";
+      return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
     const advice =
