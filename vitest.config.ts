@@ -29,6 +29,7 @@ const gate = [
   "test/released/*.test.ts",
   "test/transport/{conformance,resets,wire}.test.ts",
   "test/docs.test.ts",
+  "verify/conformance/codecs/packages.test.ts",
   "verify/fuzz/replay.test.ts",
   "verify/runs/*.test.ts",
 ];
