@@ -4,6 +4,7 @@ import { allCombined, someCombined } from "../../test/support/combinations.ts";
 import { tries } from "../../test/support/effort.ts";
 import { anySeed } from "../../test/support/seed.ts";
 import { seededRandom } from "../../test/support/seeded-random.ts";
+import { wholeNumber } from "../shared/options.ts";
 import { runCodecs } from "./codecs/run-codecs.ts";
 import { checkedSchemas, combinedSchemas } from "./codecs/schemas.ts";
 import { kaitaiReader } from "./kaitai-javascript.ts";
@@ -12,12 +13,12 @@ import { type Answer, judge, type Outcome, runLanguage } from "./run-language.ts
 import { allSubjects, type Subject } from "./subjects.ts";
 
 /** Tests hawser's codecs in three languages, and the readers of Kaitai Struct in twelve. Returns the exit code. */
-async function conformance(only: readonly string[] | undefined): Promise<number> {
+async function conformance(only: readonly string[] | undefined, randomMessages: number): Promise<number> {
   const isChosen = (name: string) => only === undefined || only.includes(name.toLowerCase());
   const seed = anySeed();
   const schemas = only?.includes("combinations")
     ? combinedSchemas(allCombined())
-    : [...checkedSchemas(), ...combinedSchemas([someCombined(seededRandom(seed), tries(50))])];
+    : [...checkedSchemas(randomMessages), ...combinedSchemas([someCombined(seededRandom(seed), tries(50))])];
   const hasCodec = (name: string) => [name, "codecs", "combinations"].some(isChosen);
   const outcomes: Outcome[] = [...(await runCodecs(hasCodec, schemas, seed))];
   const hasReader = (name: string) => [name, "readers"].some(isChosen);
@@ -112,5 +113,8 @@ function print(outcomes: readonly Outcome[]): void {
 
 const shownFailuresMax = 10;
 
-const { values } = parseArgs({ options: { only: { type: "string" } } });
-process.exitCode = await conformance(values.only?.toLowerCase().split(","));
+const { values } = parseArgs({ options: { only: { type: "string" }, random: { type: "string" } } });
+process.exitCode = await conformance(
+  values.only?.toLowerCase().split(","),
+  wholeNumber("--random", values.random, tries(300)),
+);

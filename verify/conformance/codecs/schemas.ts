@@ -22,11 +22,11 @@ export interface CheckedSchema {
 }
 
 /** hawser's own schemas, those of existing protocols, and those of tests that cover the rest of the language. */
-export function checkedSchemas(): readonly CheckedSchema[] {
+export function checkedSchemas(randomMessages: number): readonly CheckedSchema[] {
   return files.map((file) => {
     const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
     if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
-    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages: tries(300) };
+    return { file, document: loaded.document, model: lowerSchema(loaded.document), randomMessages };
   });
 }
 
