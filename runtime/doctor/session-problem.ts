@@ -46,7 +46,7 @@ function createdOutcome(answer: CreatedSession): Outcome<CreatedSession> {
   const { version, message } = answer;
   const leader = message.leaderId === undefined ? "" : `, ${visibleText(message.leaderId)} leads`;
   const detail = `opened, protocol version ${version}${leader}`;
-  return version < newestVersion ? { value: answer, detail, warnings: [oldVersion] } : { value: answer, detail };
+  return version === 1 ? { value: answer, detail, warnings: [oldVersion] } : { value: answer, detail };
 }
 
 const oldVersion: Finding = warning(
