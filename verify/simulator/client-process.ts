@@ -450,6 +450,8 @@ export class ClientProcess extends SimulatedProcess implements ConnectionEnd {
 
   #reported(status: ClientStatus): void {
     this.world.note(() => `${this.name}: ${JSON.stringify(status)}`);
+    const isRestored = "error" in status && status.error.message.includes("restored");
+    check(!isRestored, "session kept", () => `${this.name} is told of a restore, and there was none`);
     if (status.type === "sessionExpired") this.world.checks.expired(this, this.sessionId);
     if (status.type === "sessionRenewing") {
       this.world.checks.expired(this, status.sessionId);

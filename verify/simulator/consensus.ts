@@ -1,5 +1,6 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
+import type { EntryHead } from "../../runtime/protocol/server/release-rules.ts";
 import type { ProposalFailure } from "../../runtime/protocol/server/server-events.ts";
 import type { MemberProcess } from "./member-process.ts";
 import type { World } from "./world.ts";
@@ -18,6 +19,7 @@ export interface Proposal {
   readonly term: number;
   readonly proposedAt: number;
   readonly records: readonly LogRecord[];
+  readonly head: EntryHead;
   /** `limbo`: the proposer was told that the result is uncertain, and the record may still enter the log. */
   state: "open" | "limbo" | "settled";
 }
@@ -171,9 +173,15 @@ export class Consensus {
 
   #commit(proposal: Proposal): void {
     this.#settle(proposal);
-    const { proposedAt, records, member } = proposal;
+    const { proposedAt, records, member, term } = proposal;
+    const { format, ...head } = proposal.head;
+    // No store of this world is restored, so a term is as unique as a random epoch.
+    const epoch = format > 1 ? term : undefined;
     const index = this.log.length + 1;
-    this.log.push({ index, bytes: encodeLogMessage({ type: "LogEntry", proposedAt, records: [...records] }, 1) });
+    this.log.push({
+      index,
+      bytes: encodeLogMessage({ type: "LogEntry", proposedAt, records, ...head, epoch }, format),
+    });
     this.#world.committed(index, proposal);
     for (const each of this.#world.members) {
       const delayMs = each === member ? 0 : this.#world.chance.around(this.#world.profile.followerDelayMs);

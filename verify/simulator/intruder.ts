@@ -12,7 +12,7 @@ import type { World } from "./world.ts";
  */
 export class Intruder implements ConnectionEnd {
   readonly name = "intruder";
-  readonly versionMax = 2;
+  readonly versionMax = 3;
   readonly identity: ClientIdentity;
   link: Link | undefined;
   readonly #world: World;

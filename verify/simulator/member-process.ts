@@ -1,8 +1,10 @@
-import { decodeLogMessage, decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
+import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import { limits } from "../../runtime/limits.ts";
+import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { divergence, entryHead } from "../../runtime/protocol/server/release-rules.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
 import type {
   ProposalFailure,
@@ -11,6 +13,7 @@ import type {
   ServerEvent,
   ServerReport,
 } from "../../runtime/protocol/server/server-events.ts";
+import { readLogEntry } from "../../runtime/server/log-reading.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
 import { Registers } from "./application.ts";
@@ -291,8 +294,14 @@ export class MemberProcess extends SimulatedProcess {
     const entry = this.world.consensus.log[this.table.appliedIndex];
     if (entry === undefined) return;
     const { index } = entry;
-    const { proposedAt, records } = decodeLogMessage(entry.bytes).message;
-    const effects = this.table.applyEntry({ index, proposedAt, records });
+    const decoded = readLogEntry({ index, term: this.#term, payload: entry.bytes });
+    const differing = divergence(this.table, decoded);
+    check(
+      differing === undefined,
+      "equal outcomes pass",
+      () => `${this.memberId} finds a difference in entry ${differing}`,
+    );
+    const effects = this.table.applyEntry(decoded);
     this.world.checks.applied(this, index);
     this.#step({ type: "applied", effects });
     if (index % this.world.profile.snapshotEntries === 0) this.#save();
@@ -317,6 +326,7 @@ export class MemberProcess extends SimulatedProcess {
     if (this.#isSaving) return;
     this.#isSaving = true;
     const { appliedIndex: index } = this.table;
+    const { format } = this.table.service;
     const application = this.application.save();
     const view = this.table.snapshot();
     const records: SnapshotRecord[] = [];
@@ -327,7 +337,7 @@ export class MemberProcess extends SimulatedProcess {
         return;
       }
       this.#isSaving = false;
-      const sessions = encodeSnapshotMessage({ type: "SnapshotChunk", records }, 1);
+      const sessions = encodeSnapshotMessage({ type: "SnapshotChunk", records }, format);
       this.stored = { index, sessions, application };
     };
     write();
@@ -424,7 +434,12 @@ export class MemberProcess extends SimulatedProcess {
     this.#lastProposedAt = Math.max(this.#lastProposedAt, Math.round(this.nowMs + this.#wallClockOffsetMs));
     const { incarnation } = this;
     const proposedAt = this.#lastProposedAt;
-    this.#inFlight = { member: this, incarnation, term, proposedAt, records, state: "open" };
+    const { table } = this;
+    const { format2From } = this.world.profile;
+    const changesFormat = table.service.format === 1 && format2From > 1 && table.appliedIndex + 1 >= format2From;
+    const service = changesFormat ? ([{ type: "Version", version: 1 }] as const) : undefined;
+    const head = entryHead(table, versionsOf({}), format2From === 1 ? 2 : 1, service);
+    this.#inFlight = { member: this, incarnation, term, proposedAt, records, head, state: "open" };
     this.world.consensus.propose(this.#inFlight);
   }
 

@@ -1,5 +1,6 @@
 import type { Edit } from "../shared/mutated-copy.ts";
 import { clientMutations } from "./mutations/client.ts";
+import { releaseMutations } from "./mutations/releases.ts";
 import { replicatedMutations } from "./mutations/replicated.ts";
 import { serverMutations } from "./mutations/server.ts";
 
@@ -13,4 +14,9 @@ export interface Mutation extends Edit {
 }
 
 /** Bugs of kinds that are common in such systems, one for each mechanism behind a guarantee. */
-export const mutations: readonly Mutation[] = [...replicatedMutations, ...serverMutations, ...clientMutations];
+export const mutations: readonly Mutation[] = [
+  ...replicatedMutations,
+  ...serverMutations,
+  ...clientMutations,
+  ...releaseMutations,
+];

@@ -31,6 +31,8 @@ export type FaultKind =
 
 /** The properties of a world: its participants, speeds and faults. All durations are in milliseconds. */
 export interface Profile {
+  /** The entry from which leaders change the log to format 2. With 1 it begins so. */
+  readonly format2From: number;
   readonly memberVersions: readonly ProtocolVersion[];
   readonly clientVersions: readonly ProtocolVersion[];
   /** Clients of version 1 that behave like deployed ones. */
@@ -78,7 +80,12 @@ export interface Profile {
  *
  * Source: Groce et al., "Swarm testing", 2012.
  */
-export function drawProfile(chance: Chance, chanceOfAccess: Chance, chanceOfDeployed: Chance): Profile {
+export function drawProfile(
+  chance: Chance,
+  chanceOfAccess: Chance,
+  chanceOfDeployed: Chance,
+  chanceOfAge: Chance,
+): Profile {
   const members = chance.oneOf(1, 2, 3, 3, 3, 5);
   const sessionTimeoutMs = chance.oneOf(1_500, 4_000, 10_000, 30_000);
   const isFaulty = chance.happens(0.95);
@@ -92,11 +99,14 @@ export function drawProfile(chance: Chance, chanceOfAccess: Chance, chanceOfDepl
   // A lower limit would exclude some client for good. A deployed client that loses an answer begins an additional
   // session.
   if (chance.happens(0.1) && !hasDeployedClients) lowered.sessionsMax = clientVersions.length + 1;
+  const newest = chanceOfAge.oneOf(0, 0.5, 1);
+  const renewed = (version: ProtocolVersion) => (version === 2 && chanceOfAge.happens(newest) ? 3 : version);
   return {
+    format2From: chanceOfAge.oneOf(1, 1, 2 + chanceOfAge.below(60), Number.POSITIVE_INFINITY),
     memberVersions: Array.from({ length: members }, () => chance.oneOf<ProtocolVersion>(1, 2, 2, 2)).map((version) =>
-      hasDeployedMembers ? 1 : version,
+      hasDeployedMembers ? 1 : renewed(version),
     ),
-    clientVersions,
+    clientVersions: clientVersions.map(renewed),
     deployedClients,
     hasDeployedMembers,
     keys: 1 + chance.below(3),

@@ -32,6 +32,17 @@ export type PromiseName =
   | "patience"
   | "prompt"
   | "slow server kept"
+  | "divergence found"
+  | "equal outcomes pass"
+  | "healing"
+  | "changes kept"
+  | "unique ids"
+  | "version in force"
+  | "upgrade agreed"
+  | "sessions end"
+  | "retired"
+  | "restored whole"
+  | "older store noticed"
   | "no fault of ours";
 
 /** Throws unless a condition holds. `problem` is only called then, because most checks pass. */

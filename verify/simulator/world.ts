@@ -11,6 +11,8 @@ import { scheduleFaults } from "./faults.ts";
 import { MemberProcess } from "./member-process.ts";
 import { type ConnectionEnd, Link } from "./network.ts";
 import { drawProfile, type Profile } from "./profile.ts";
+import { CopiedStoreWorld } from "./releases/copied-store.ts";
+import { ReleaseWorld } from "./releases/world.ts";
 import { Truth } from "./truth.ts";
 import { check, Violation } from "./violation.ts";
 
@@ -29,7 +31,7 @@ export interface WorldResult {
   readonly violation: Error | undefined;
 }
 
-/** Runs the world of a seed. `trace` gets every event as a line, and does not change the world. */
+/** Runs the world of a seed, and then its two short worlds of releases and of a copied store. `trace` gets every event as a line, and does not change the world. */
 export function runWorld(seed: number, trace?: (line: string) => void): WorldResult {
   const world = new World(seed, trace);
   const restoreLimits = lowerLimits(world.profile.limits);
@@ -39,6 +41,10 @@ export function runWorld(seed: number, trace?: (line: string) => void): WorldRes
   let violation: Error | undefined;
   try {
     world.run();
+    restoreLimits();
+    const observer = { count: (what: string) => world.count(what), note: (text: () => string) => world.note(text) };
+    new ReleaseWorld(new Chance(seed ^ RELEASES), observer).run();
+    new CopiedStoreWorld(new Chance(seed ^ RELEASES), observer).run();
   } catch (error) {
     // An error from a core is a violation too, because a core must never throw for an outside event.
     violation = error instanceof Error ? error : new Violation("no fault of ours", String(error));
@@ -83,7 +89,7 @@ export class World {
 
   constructor(seed: number, trace?: (line: string) => void) {
     this.chance = new Chance(seed);
-    this.profile = drawProfile(this.chance, new Chance(seed ^ ACCESS), new Chance(seed ^ DEPLOYED));
+    this.profile = drawProfile(this.chance, new Chance(seed ^ ACCESS), new Chance(seed ^ DEPLOYED), new Chance(~seed));
     this.#trace = trace;
     this.consensus = new Consensus(this);
     this.addresses = this.profile.memberVersions.map((_, at) => ({
@@ -257,6 +263,8 @@ function lowerLimits(lowered: Partial<Limits>): () => void {
 const ACCESS = 0x5afe;
 /** Separates the random numbers for deployed clients from all others. */
 const DEPLOYED = 0x01d;
+/** Separates the random numbers for the worlds of releases and copies from all others. */
+const RELEASES = 0x2e1;
 /** Histories stay short, so that checking them is fast. Many short worlds find more than a long one. */
 const OPERATIONS_MAX = 400;
 /** The time after the last fault: longer than every backoff, lease and silence. */

@@ -1,0 +1,203 @@
+import type { Mutation } from "../mutations.ts";
+
+const table = "replicated/session-table.ts";
+const state = "replicated/service-state.ts";
+const calls = "replicated/machine-calls.ts";
+const staged = "replicated/staged-changes.ts";
+const checks = "replicated/outcome-checks.ts";
+const rules = "server/release-rules.ts";
+const guard = "../server/releases/entry-guard.ts";
+const roll = "../server/releases/roll-call.ts";
+
+/** Planted bugs in digests, versions, restores, and what a refused command leaves behind. */
+export const releaseMutations: readonly Mutation[] = [
+  {
+    name: "results-not-in-digest",
+    doc: "a member with other results is not noticed",
+    file: table,
+    original: "this.#digest.result(bytes);",
+    mutated: "this.#digest.noResult();",
+  },
+  {
+    name: "sends-not-in-digest",
+    doc: "a member that sends other bytes is not noticed",
+    file: "replicated/outcome-digest.ts",
+    original: "this.#addBytes(SENT, payload);",
+    mutated: "",
+  },
+  {
+    name: "recipients-not-in-digest",
+    doc: "a member that sends to another session is not noticed",
+    file: "replicated/outcome-digest.ts",
+    original: "continuedCrc32(idBytes.subarray(0, written), 0)",
+    mutated: "0",
+  },
+  {
+    name: "work-not-in-digest",
+    doc: "a member that adds other work is not noticed while the work waits",
+    file: "replicated/outcome-digest.ts",
+    original: "this.#addBytes(WORK_ADDED, payload);",
+    mutated: "",
+  },
+  {
+    name: "digests-not-in-snapshot",
+    doc: "a member hides a difference by a snapshot and a restart",
+    file: state,
+    original: "unchecked: [...unchecked]",
+    mutated: "unchecked: []",
+  },
+  {
+    name: "refusal-text-in-digest",
+    doc: "a member stops because its errors have other words",
+    file: table,
+    original: "this.#digest.refusal();",
+    mutated: "this.#digest.result(Buffer.from(String(error)));",
+  },
+  {
+    name: "old-check-compared",
+    doc: "a check that repeats outcomes stops a member that has compared them before",
+    file: checks,
+    original: "if (theirs.index <= this.#checkedIndex) continue;",
+    mutated: "",
+  },
+  {
+    name: "divergence-only-reported",
+    doc: "a member whose state machine has a version goes on after a difference",
+    file: guard,
+    original: "if (versions.isDeclared) {",
+    mutated: "if (false) {",
+  },
+  {
+    name: "refused-changes-kept",
+    doc: "the sends and work of a refused command take effect",
+    file: table,
+    original: "this.#calls.drop();",
+    mutated: "this.#calls.commit();",
+  },
+  {
+    name: "work-takes-promised-place",
+    doc: "a send that has returned true is lost, because work has filled the outbox",
+    file: staged,
+    original: "this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);",
+    mutated: "this.#promised.clear();",
+  },
+  {
+    name: "new-rule-in-old-entry",
+    doc: "a refused command of format 1 loses its sends and work in a replay",
+    file: calls,
+    original: "const isStaged = this.#service.format > 1;",
+    mutated: "const isStaged = true;",
+  },
+  {
+    name: "context-lives-on",
+    doc: "a context works during later calls",
+    file: calls,
+    original: "isStaged ? id === this.#runningId : this.#runningId !== 0",
+    mutated: "this.#runningId !== 0",
+  },
+  {
+    name: "ids-not-in-snapshot",
+    doc: "a member that restarts gives out the ids of calls again",
+    file: state,
+    original: "this.#lastId = record?.lastId ?? 0;",
+    mutated: "this.#lastId = 0;",
+  },
+  {
+    name: "version-not-in-snapshot",
+    doc: "a member that restarts applies entries in version 1",
+    file: state,
+    original: "this.version = record?.version ?? 1;",
+    mutated: "this.version = 1;",
+  },
+  {
+    name: "dropped-version-applied",
+    doc: "code applies entries of a version that it no longer has",
+    file: rules,
+    original: "(inForce >= own.oldestVersion || !callsMachine)",
+    mutated: "true",
+  },
+  {
+    name: "migration-by-later-code",
+    doc: "code replays the change to a version that it no longer has",
+    file: rules,
+    original: "record.version !== inForce &&",
+    mutated: "record.version < inForce &&",
+  },
+  {
+    name: "old-note-counts",
+    doc: "an upgrade believes what a member said before it got older code",
+    file: roll,
+    original: "note.index >= index && ",
+    mutated: "",
+  },
+  {
+    name: "majority-upgrades",
+    doc: "an upgrade does not wait for all members",
+    file: roll,
+    original: "  return { unable, silent };\n}",
+    mutated: "  return { unable, silent: 2 * silent.length < memberIds.length ? [] : silent };\n}",
+  },
+  {
+    name: "restore-forgotten",
+    doc: "a snapshot forgets that the sessions of a restore must end",
+    file: state,
+    original: "this.owedGap = record?.owedGap;",
+    mutated: "this.owedGap = undefined;",
+  },
+  {
+    name: "work-ids-repeat",
+    doc: "a restored store gives out the ids of lost work again",
+    file: "replicated/work-queue.ts",
+    original: "this.#lastWorkId += count;",
+    mutated: "",
+  },
+  {
+    name: "migration-repeats-ids",
+    doc: "a change of version right after a restore gets the ids of lost calls and work",
+    file: table,
+    original: "if (service.owedGap !== undefined) this.#skipIds(service.owedGap);",
+    mutated: "",
+  },
+  {
+    name: "second-restore-repeats-ids",
+    doc: "two restores of one backup give out the same ids",
+    file: "../server/backup/restored-head.ts",
+    original: "const GAP_PER_MS = 1_000;",
+    mutated: "const GAP_PER_MS = 0;",
+  },
+  {
+    name: "applied-after-retire",
+    doc: "a store applies commands after its final backup",
+    file: table,
+    original: "if (!service.isRetired) {",
+    mutated: "{",
+  },
+  {
+    name: "restoring-ignored",
+    doc: "a member starts from a restore that has not finished",
+    file: rules,
+    original: 'if (record.type === "Restoring") return { type: "restoring" };',
+    mutated: "",
+  },
+  {
+    name: "index-alone-compared",
+    doc: "a client trusts an older copy of the store once its log has grown again",
+    file: "shared/history.ts",
+    original: ": then.epoch === seen.epoch;",
+    mutated: ": true;",
+  },
+  {
+    name: "server-request-not-seen",
+    doc: "a client trusts a store that has lost a server request which it has had",
+    file: "client/client-session.ts",
+    original: "this.#saw(state, message.logIndex);",
+    mutated: "",
+  },
+  {
+    name: "epochs-not-in-snapshot",
+    doc: "a restart looks like a restore to clients",
+    file: state,
+    original: "this.epochs = record?.epochs ?? [];",
+    mutated: "this.epochs = [];",
+  },
+];

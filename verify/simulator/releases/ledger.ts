@@ -1,0 +1,188 @@
+import type { MachineVersions } from "../../../runtime/protocol/replicated/machine-versions.ts";
+import type { ApplyContext, CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
+import { check, Violation } from "../violation.ts";
+import type { Facts } from "./store.ts";
+
+/** One release of the application. */
+export interface Code extends MachineVersions {
+  /** How this release decides some commands otherwise than all others, without a new version. */
+  readonly flaw: Flaw | undefined;
+  /** The reason of its refusals. Texts of errors differ between versions of Node. */
+  readonly refusal: string;
+  readonly formatMax: 1 | 2;
+}
+
+export const flaws = ["result", "payload", "recipient", "refusal", "work", "cancel"] as const;
+type Flaw = (typeof flaws)[number];
+
+/** A command names what it does, in order. */
+export interface LedgerCommand {
+  readonly number: number;
+  readonly steps: readonly ("send" | "add" | "cancel" | "use the last context")[];
+  readonly recipient: string;
+  readonly isRefused: boolean;
+}
+
+export interface LedgerState {
+  readonly total: number;
+  readonly lastId: number;
+  readonly lastWorkId: number;
+  /** The unfinished work, oldest first. */
+  readonly workIds: readonly number[];
+}
+
+/** What the calls of one entry have done, as the application saw it. */
+export interface Doings {
+  /** Everything that a digest must cover, as texts. */
+  readonly outcomes: string[];
+  /** The server requests that must be stored, as recipient and payload. */
+  readonly sends: (readonly [string, string])[];
+  violation: Violation | undefined;
+}
+
+/** The capability of sessions that take work. */
+export const WORKER = "job";
+
+/**
+ * The application of a world of releases. It sends, adds and cancels work as its commands say, and notes what it did. It
+ * checks each context against what the log says of the entry.
+ */
+export class Ledger implements StateMachine {
+  state: LedgerState = { total: 0, lastId: 0, lastWorkId: 0, workIds: [] };
+  readonly #code: Code;
+  #facts!: Facts;
+  #doings!: Doings;
+  #lastContext: ApplyContext | undefined;
+
+  constructor(code: Code) {
+    this.#code = code;
+  }
+
+  /** Begins an entry. The result is filled while the entry is applied. */
+  begin(facts: Facts): Doings {
+    this.#facts = facts;
+    this.#doings = { outcomes: [], sends: [], violation: undefined };
+    return this.#doings;
+  }
+
+  apply(payload: Uint8Array, context: CommandContext): Uint8Array {
+    const command: LedgerCommand = JSON.parse(Buffer.from(payload).toString());
+    const flaw = command.number % 3 === 0 ? this.#code.flaw : undefined;
+    const { outcomes, sends } = this.#doings;
+    this.#called(context);
+    const before = { state: this.state, outcomes: outcomes.length, sends: sends.length };
+    for (const step of command.steps) this.#noting(() => this.#do(step, command, flaw, context));
+    this.#lastContext = context;
+    if (command.isRefused || flaw === "refusal") {
+      // In format 1 a refused command keeps its sends and work.
+      if (this.#facts.format > 1) {
+        this.state = before.state;
+        outcomes.length = before.outcomes;
+        sends.length = before.sends;
+      }
+      outcomes.push("refused");
+      throw new Error(this.#code.refusal);
+    }
+    this.state = { ...this.state, total: this.state.total + command.number * context.version };
+    const result = `${this.state.total} ${context.id}${flaw === "result" ? "!" : ""}`;
+    outcomes.push(`result ${result}`);
+    return Buffer.from(result);
+  }
+
+  sessionCreated(_session: unknown, context: ApplyContext): void {
+    this.#called(context);
+  }
+
+  sessionEnded(_session: unknown, _reason: unknown, context: ApplyContext): void {
+    this.#called(context);
+  }
+
+  /** A migration is work like any other. */
+  versionChanged(from: number, context: ApplyContext): void {
+    this.#called(context);
+    this.#noting(() => this.#add(`from ${from}`, context));
+  }
+
+  query(): Uint8Array {
+    return new Uint8Array();
+  }
+
+  /** Not used, because members copy `state`. */
+  snapshot(): Uint8Array[] {
+    return [];
+  }
+
+  /** Not used, because members copy `state`. */
+  async restore(): Promise<void> {}
+
+  #called({ id, index, version }: ApplyContext): void {
+    const { oldestVersion, version: newest } = this.#code;
+    const { lastId } = this.state;
+    this.state = { ...this.state, lastId: id };
+    this.#noting(() => {
+      check(
+        version === this.#facts.version && version >= oldestVersion && version <= newest,
+        "version in force",
+        () => {
+          return `code of ${oldestVersion} to ${newest} is called in version ${version}; entry ${index} has ${this.#facts.version}`;
+        },
+      );
+      const floor = Math.max(lastId, this.#facts.lost.lastId);
+      check(id > floor, "unique ids", () => `a call of entry ${index} has the id ${id}, after ${floor}`);
+      check(!this.#facts.isRetired, "retired", () => `entry ${index} reaches the state machine after the move`);
+    });
+  }
+
+  #do(
+    step: LedgerCommand["steps"][number],
+    command: LedgerCommand,
+    flaw: Flaw | undefined,
+    context: CommandContext,
+  ): void {
+    const { outcomes, sends } = this.#doings;
+    if (step === "send") {
+      const recipient = flaw === "recipient" ? context.session.sessionId : command.recipient;
+      const text = `news ${command.number}${flaw === "payload" ? "!" : ""}`;
+      if (!context.send(recipient, Buffer.from(text))) return;
+      sends.push([recipient, text]);
+      outcomes.push(`${text} to ${recipient}`);
+    } else if (step === "add") {
+      this.#add(`${command.number}${flaw === "work" ? "!" : ""}`, context);
+    } else if (step === "cancel") {
+      const workId = this.state.workIds.at(flaw === "cancel" ? -1 : 0);
+      if (workId === undefined) return;
+      check(context.work.cancel(workId), "changes kept", () => `work ${workId} is gone before its end`);
+      this.state = { ...this.state, workIds: this.state.workIds.filter((each) => each !== workId) };
+      outcomes.push(`end of ${workId}`);
+    } else if (this.#facts.format > 1 && this.#lastContext !== undefined) {
+      check(!works(this.#lastContext), "changes kept", () => "the context of an earlier call still works");
+    }
+  }
+
+  #add(text: string, { work }: ApplyContext): void {
+    const workId = work.add(WORKER, () => Buffer.from(`work ${text}`));
+    if (workId === undefined) return;
+    const floor = Math.max(this.state.lastWorkId, this.#facts.lost.lastWorkId);
+    check(workId > floor, "unique ids", () => `new work has the id ${workId}, after ${floor}`);
+    this.state = { ...this.state, lastWorkId: workId, workIds: [...this.state.workIds, workId] };
+    this.#doings.outcomes.push(`work ${text}`);
+  }
+
+  /** The table would take a violation for a refusal. */
+  #noting(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      this.#doings.violation ??= error instanceof Violation ? error : new Violation("no fault of ours", String(error));
+    }
+  }
+}
+
+function works(context: ApplyContext): boolean {
+  try {
+    context.send("nobody", new Uint8Array());
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,98 @@
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
+import type { LogRecord, MemberNote } from "../../../generated/log/messages.ts";
+import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
+import type { EntryHead } from "../../../runtime/protocol/server/release-rules.ts";
+import type { LedgerState } from "./ledger.ts";
+
+/** What holds at an entry. It is computed from the log alone, without the session table. */
+export interface Facts {
+  readonly format: LogFormat;
+  readonly version: number;
+  readonly isRetired: boolean;
+  /** Whether the store was restored, and its sessions have not ended yet. */
+  readonly owesEnd: boolean;
+  /** Whether a restore has begun and not finished. */
+  readonly isRestoring: boolean;
+  /** The last entry whose outcomes a leader has written into the log. */
+  readonly checkedIndex: number;
+  /** The greatest ids that were given out before a restore. */
+  readonly lost: Pick<LedgerState, "lastId" | "lastWorkId">;
+}
+
+/** The outcomes of each entry that has some, as one member's application saw them. */
+export type Outcomes = readonly { readonly index: number; readonly text: string; readonly format: LogFormat }[];
+
+export interface StoredEntry {
+  readonly bytes: Uint8Array;
+  readonly facts: Facts;
+  /** The outcomes of the leader when it proposed the entry. */
+  readonly answered: Outcomes;
+}
+
+export interface Snapshot {
+  readonly index: number;
+  /** A chunk with the records of the session table. */
+  readonly table: Uint8Array;
+  readonly application: LedgerState;
+  readonly outcomes: Outcomes;
+  readonly facts: Facts;
+}
+
+/** A log that all members share, with the leader's snapshot and the members' notes. */
+export class Store {
+  snapshot: Snapshot | undefined;
+  readonly notes: Map<string, MemberNote> = new Map();
+  lastIndex: number;
+  /** What holds at the last entry. */
+  facts: Facts;
+  readonly #entries = new Map<number, StoredEntry>();
+
+  /** A store begins empty, or with a restored backup. */
+  constructor(restored?: Snapshot) {
+    this.snapshot = restored;
+    this.lastIndex = restored?.index ?? 0;
+    this.facts = restored?.facts ?? noFacts;
+  }
+
+  entry(index: number): StoredEntry | undefined {
+    return this.#entries.get(index);
+  }
+
+  /** `appliedIndex` and `answered`: how far the leader has applied the log, and with which outcomes. */
+  append(head: EntryHead, records: readonly LogRecord[], appliedIndex: number, answered: Outcomes): void {
+    const { format, ...fields } = head;
+    let facts: Facts = { ...this.facts, format: this.facts.format === 2 ? 2 : format };
+    if (head.check !== undefined) facts = { ...facts, checkedIndex: Math.max(facts.checkedIndex, appliedIndex) };
+    for (const record of head.service ?? []) {
+      if (record.type === "Version") facts = { ...facts, version: record.version };
+      else if (record.type === "Retire") facts = { ...facts, isRetired: true };
+      else if (record.type === "EndSessions") facts = { ...facts, owesEnd: false };
+      else if (record.type === "Restoring") facts = { ...facts, isRestoring: true };
+    }
+    this.facts = facts;
+    this.lastIndex += 1;
+    const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: this.lastIndex, records, ...fields }, format);
+    this.#entries.set(this.lastIndex, { bytes, facts, answered });
+  }
+}
+
+/** What holds before the first entry. */
+export const noFacts: Facts = {
+  format: 1,
+  version: 1,
+  isRetired: false,
+  owesEnd: false,
+  isRestoring: false,
+  checkedIndex: 0,
+  lost: { lastId: 0, lastWorkId: 0 },
+};
+
+/** The first entry up to `lastIndex` that has other outcomes in one list than in the other. */
+export function firstDifference(ours: Outcomes, theirs: Outcomes, lastIndex: number): number | undefined {
+  for (let position = 0; ; position++) {
+    const [a, b] = [ours[position], theirs[position]];
+    const index = Math.min(a?.index ?? Number.POSITIVE_INFINITY, b?.index ?? Number.POSITIVE_INFINITY);
+    if (index > lastIndex) return undefined;
+    if (a?.index !== b?.index || a?.text !== b?.text) return index;
+  }
+}
