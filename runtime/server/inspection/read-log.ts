@@ -37,13 +37,13 @@ export async function* readSnapshot(chunks: AsyncIterable<Uint8Array>, index: nu
 /** A restored store continues the indexes of its backup, while its engine counts from 1. */
 async function indexBaseOf(source: LogSource): Promise<number> {
   const { snapshot } = source;
-  if (snapshot === undefined) return 0;
-  if (snapshot.chunks !== undefined) {
+  if (snapshot?.chunks !== undefined) {
     for await (const start of readSnapshot(snapshot.chunks(), snapshot.index)) {
       if (start.type === "Start") return start.appliedIndex - snapshot.index;
     }
   }
-  // Without the snapshot the checks tell the base, because a leader checks up to the entry before the one that it proposes.
-  const entries = await source.entriesFrom(snapshot.index + 1);
+  // The snapshot may be on a member's disk. Then a check tells the base, because a leader checks up to the entry before the
+  // one that it proposes.
+  const entries = await source.entriesFrom(Math.max(source.lastIndex, 1));
   return Math.max(0, ...entries.map((entry) => (readLogEntry(entry).check?.index ?? 0) + 1 - entry.index));
 }
