@@ -30,7 +30,9 @@ export class ZmtpConnection implements ClientConnection {
         attempt.received();
         handlers.received(frame);
       },
-      progressed: () => handlers.progressed?.(),
+      progressed: () => {
+        if (this.#closed === undefined) handlers.progressed?.();
+      },
       tooLong: handlers.tooLong?.bind(handlers),
       lost: (reason) => {
         attempt.ended();

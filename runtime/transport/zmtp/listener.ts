@@ -113,7 +113,9 @@ class ZmtpListener implements Listener {
         this.#handlers.connected(routingId, { address, publicKey: socket.peerPublicKey });
       },
       received: (frame) => this.#handlers.received(routingId, frame),
-      progressed: () => this.#handlers.progressed?.(routingId),
+      progressed: () => {
+        if (this.#clients.has(routingId)) this.#handlers.progressed?.(routingId);
+      },
       tooLong: this.#handlers.tooLong?.bind(this.#handlers, routingId),
       lost: (reason) => {
         const wasGuest = this.#guests.delete(socket);

@@ -56,7 +56,8 @@ export class Peer {
   #heartbeat: Heartbeat | undefined;
   /** Only a SERVER asks for receipts, and only if the peer knows PING. */
   #receipts: Receipts | undefined;
-  readonly #progress = new FrameProgress();
+  /** Exists only while a frame is incomplete, to save memory. */
+  #progress: FrameProgress | undefined;
   /** When the handshake must be complete, or when to look at the heartbeat next. */
   #dueAt: number;
   /** When the connection ends if the peer sends nothing before, as the peer has requested. */
@@ -161,8 +162,10 @@ export class Peer {
   /** All received bytes were read. A SERVER tells the sender of a long frame that it arrives, which only the receiver knows. */
   #pieceRead(now: number): undefined {
     this.#heartbeat?.heard(now);
-    if (this.#hasCompleted) this.#progress.completed();
-    if (!this.#isReady || !this.#reader.isWithinFrame || !this.#progress.continued(now)) return;
+    if (this.#hasCompleted) this.#progress = undefined;
+    if (!this.#isReady || !this.#reader.isWithinFrame) return;
+    this.#progress ??= new FrameProgress();
+    if (!this.#progress.continued(now)) return;
     if (this.#knowsPing && this.#settings.socketType === "SERVER") {
       this.#say([encodeCommandMessage({ type: "Ping", ttl: 0, context: progressContext })]);
     }

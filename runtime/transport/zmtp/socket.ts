@@ -21,7 +21,7 @@ export interface ZmtpSocketHandlers {
   ready(): void;
   received(message: Uint8Array): void;
   /** A long frame is under way, in either direction. */
-  progressed?(): void;
+  readonly progressed?: (() => void) | undefined;
   /** Like `ConnectionHandlers.tooLong`. */
   readonly tooLong?: ((frame: LongFrame) => boolean) | undefined;
   /** The connection was lost. This is never called during `send`. */
@@ -79,7 +79,7 @@ export class ZmtpSocket {
     const effects: PeerEffects = {
       write: (bytes) => this.#sendCommand(bytes),
       ready: () => this.#becomeReady(),
-      progressed: () => this.#progressed(),
+      progressed: handlers.progressed,
       tooLong: tooLong && ((frame) => this.#phase !== "open" || tooLong(frame)),
     };
     this.#peer = new Peer(settings, effects, performance.now());
@@ -278,12 +278,9 @@ export class ZmtpSocket {
     // The peer has read data. Its answer to a PING may come much later, or not be read because of the throttle.
     this.#peer.showLife(performance.now());
     this.#flush();
-    if (this.#settings.socketType === "CLIENT" && this.#isReady) this.#progressed();
+    if (this.#settings.socketType === "CLIENT" && this.#isReady && this.#phase === "open")
+      this.#handlers.progressed?.();
   };
-
-  #progressed(): void {
-    if (this.#phase === "open") this.#handlers.progressed?.();
-  }
 
   #deadline(asOf: number): void {
     const taken = this.#isWriting ? takenBytes(this.#socket) : this.#takenBytes;
