@@ -17,7 +17,9 @@ export function anchorsOf({ frame, types, messages, flows = {}, versions }: Sche
       return [anchor, ...named(anchor, fields)];
     }),
   );
-  const ofHeads = Object.entries(frame.heads ?? {}).flatMap(([family, fields]) => named(`head-${family}`, fields));
+  const ofHeads = Object.keys(messages).flatMap((family) =>
+    named(`head-${family}`, frame.heads?.[family] ?? frame.head),
+  );
   return [
     ...ofHeads,
     ...ofTypes,
