@@ -65,6 +65,7 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "silence-unnoticed",
+    seed: 18,
     doc: "a call that waits does not make the client look for another leader",
     file: "client/client-session.ts",
     original: "this.#calls.size > 0) this.#search.waiting(now);",
@@ -72,6 +73,7 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "slow-leader-left",
+    seed: 6,
     doc: "a client leaves a silent leader for any member that answers",
     file: "client/leader-search.ts",
     original: 'if (answer?.reason === "SessionExpired") {',

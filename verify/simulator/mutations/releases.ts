@@ -27,6 +27,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "recipients-not-in-digest",
+    seed: 29,
     doc: "a member that sends to another session is not noticed",
     file: "replicated/outcome-digest.ts",
     original: "continuedCrc32(idBytes.subarray(0, written), 0)",
@@ -76,6 +77,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "work-takes-promised-place",
+    seed: 50,
     doc: "a send that has returned true is lost, because work has filled the outbox",
     file: staged,
     original: "this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);",
@@ -118,6 +120,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "migration-by-later-code",
+    seed: 22,
     doc: "code replays the change to a version that it no longer has",
     file: rules,
     original: "record.version !== inForce &&",
@@ -125,6 +128,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "old-note-counts",
+    seed: 21,
     doc: "an upgrade believes what a member said before it got older code",
     file: roll,
     original: "note.index >= index && ",
@@ -132,6 +136,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "majority-upgrades",
+    seed: 18,
     doc: "an upgrade does not wait for all members",
     file: roll,
     original: "  return { unable, silent };\n}",
@@ -153,6 +158,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "migration-repeats-ids",
+    seed: 23,
     doc: "a change of version right after a restore gets the ids of lost calls and work",
     file: table,
     original: "if (service.owedGap !== undefined) this.#skipIds(service.owedGap);",
@@ -160,6 +166,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "second-restore-repeats-ids",
+    seed: 19,
     doc: "two restores of one backup give out the same ids",
     file: "../server/backup/restored-head.ts",
     original: "const GAP_PER_MS = 1_000;",
@@ -188,6 +195,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "server-request-not-seen",
+    seed: 31,
     doc: "a client trusts a store that has lost a server request which it has had",
     file: "client/client-session.ts",
     original: "this.#saw(state, message.logIndex);",

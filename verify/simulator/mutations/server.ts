@@ -35,7 +35,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-shared-in-flight",
-    seed: 290,
+    seed: 233,
     doc: "a query uses a read barrier that began before the query arrived",
     file: "server/pending-reads.ts",
     original: "    this.#waiting.push(read);\n",
@@ -44,7 +44,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "denied-without-barrier",
-    seed: 162,
     doc: "a member denies an unknown session without checking that it still leads",
     file: "server/server-handshakes.ts",
     original: '      this.#reads.add({ type: "continue", recipient, sessionId, nonce });',
@@ -52,7 +51,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "expiry-by-a-deposed-leader",
-    seed: 97,
+    seed: 204,
     doc: "a leader ends a session after its lease, before the log contains the end",
     file: "server/server-endpoint.ts",
     original: '      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });',
@@ -61,7 +60,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "continued-while-ending",
-    seed: 139,
+    seed: 372,
     doc: "a session is continued although its end is already proposed",
     file: "server/server-handshakes.ts",
     original: "    } else if (session.ending) {",
@@ -90,6 +89,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "acknowledgement-ahead-ignored",
+    seed: 28,
     doc: "a new leader ignores acknowledgements of server requests that only its predecessor has sent",
     file: "server/server-request-delivery.ts",
     original: "if (requestId > lastId || ",
@@ -127,7 +127,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "failure-means-yes",
-    seed: 26,
+    seed: 10,
     doc: "a client gets a session although no decision was possible",
     file: "server/server-endpoint.ts",
     original: "this.#handshakes.authorizationFailed(event.authorizationId, event.error, this.#now);",
@@ -135,7 +135,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "not-asked-about-those-who-come-back",
-    seed: 10,
     doc: "a session is continued without a decision",
     file: "server/server-handshakes.ts",
     original: "this.#options.authorizes === true && this.#live.all.has(sessionId)",
@@ -166,7 +165,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "refused-counts-against-all",
-    seed: 670,
+    seed: 156,
     doc: "the refused requests of one client reduce the share of the others",
     file: "server/client-accounts.ts",
     original: "    const excess = exceeded(own,",
