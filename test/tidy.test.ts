@@ -383,7 +383,9 @@ test("no file is named after nothing", () => {
 test("docs/errors.md explains every error code", () => {
   const explained = readFileSync(join(root, "docs/errors.md"), "utf8");
   const codes = new Set(
-    filesIn("runtime").flatMap((file) => readFileSync(join(root, file), "utf8").match(/\bERR_[A-Z0-9_]*[A-Z0-9]\b/g) ?? []),
+    filesIn("runtime").flatMap(
+      (file) => readFileSync(join(root, file), "utf8").match(/\bERR_[A-Z0-9_]*[A-Z0-9]\b/g) ?? [],
+    ),
   );
   expect([...codes].filter((code) => !explained.includes(`\`${code}\``)).sort()).toEqual([]);
 });
