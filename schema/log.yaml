@@ -184,7 +184,7 @@ types:
           isRetired: { type: bool, doc: "Whether the service has moved to another store." }
           owedGap: { type: u53?, example: 1000, doc: "Present from a restore until EndSessions, which gets this gap." }
           epochs: { type: "list<u16, EpochStart>?", doc: "The newest epochs, oldest first." }
-          restoredAt: { type: LogIndex?, doc: "The last entry with EndSessions." }
+          restoreIndex: { type: LogIndex?, doc: "The last entry with EndSessions." }
       Session:
         tag: 2
         doc: One session; its answers and server requests follow.

@@ -124,7 +124,7 @@ types:
         type: "list<u16, Position>"
         count: ..64
         doc: The first entry of each epoch, oldest first. A list of 64 may lack older ones.
-      restoredAt: { type: LogIndex, doc: "The last entry that ended all sessions after a restore; 0 if there is none." }
+      restoreIndex: { type: LogIndex, doc: "The last entry that ended all sessions after a restore, or 0." }
 
   Detail:
     type: string<u16>

@@ -2457,8 +2457,8 @@ function writeHistory(target: wire.Target, start: number, value: History, path: 
     wire.writeU53(target, start, indexField, ".index");
     const epochs = value.epochs;
     const epochsEnd = writeHistoryEpochs(target, start + 8, epochs, ".epochs");
-    const restoredAt = value.restoredAt;
-    wire.writeU53(target, epochsEnd, restoredAt, ".restoredAt");
+    const restoreIndex = value.restoreIndex;
+    wire.writeU53(target, epochsEnd, restoreIndex, ".restoreIndex");
     return epochsEnd + 8;
   } catch (error) {
     throw wire.within(error, path);
@@ -3578,10 +3578,10 @@ function readHistory(bytes: Uint8Array, start: number, end: number, path: string
     const index = wire.readU53(bytes, start, ".index");
     const epochs = readHistoryEpochs(bytes, start + 8, end, ".epochs");
     const epochsEnd = readEnd;
-    if (end - epochsEnd < 8) throw wire.truncatedValue(".restoredAt", epochsEnd, end, 8);
-    const restoredAt = wire.readU53(bytes, epochsEnd, ".restoredAt");
+    if (end - epochsEnd < 8) throw wire.truncatedValue(".restoreIndex", epochsEnd, end, 8);
+    const restoreIndex = wire.readU53(bytes, epochsEnd, ".restoreIndex");
     readEnd = epochsEnd + 8;
-    return { index, epochs, restoredAt };
+    return { index, epochs, restoreIndex };
   } catch (error) {
     throw wire.within(error, path);
   }

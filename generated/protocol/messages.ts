@@ -81,8 +81,8 @@ export interface History {
    * Wire: list<u16, Position>, count at most 64.
    */
   readonly epochs: ReadonlyArray<Position>;
-  /** The last entry that ended all sessions after a restore; 0 if there is none. */
-  readonly restoredAt: LogIndex;
+  /** The last entry that ended all sessions after a restore, or 0. */
+  readonly restoreIndex: LogIndex;
 }
 
 /**

@@ -60,6 +60,8 @@ describe("the .ksy of a family", () => {
       "kaitai/zraft_v1_server.ksy",
       "kaitai/zraft_v2_client.ksy",
       "kaitai/zraft_v2_server.ksy",
+      "kaitai/zraft_v3_client.ksy",
+      "kaitai/zraft_v3_server.ksy",
     ]);
   });
 

@@ -117,7 +117,7 @@ function parseField(type: string, name: string, text: string): unknown {
       return parsePosition(text);
     case "history": {
       const [index, ...epochs] = text.split(",");
-      return { index: Number(index), epochs: epochs.map(parsePosition), restoredAt: 0 };
+      return { index: Number(index), epochs: epochs.map(parsePosition), restoreIndex: 0 };
     }
     case "logIndex":
     case "requestId":

@@ -16,7 +16,7 @@ export class ServiceState {
   /** Set from a restore until its sessions have ended: the number of ids to skip. */
   owedGap: number | undefined;
   /** The last entry that ended all sessions because of a restore; 0 if there is none. */
-  restoredAt = 0;
+  restoreIndex = 0;
   /** The first entries of the newest epochs, oldest first. The list is replaced and never changed. */
   epochs: readonly EpochStart[] = [];
   readonly checks: OutcomeChecks = new OutcomeChecks();
@@ -50,7 +50,7 @@ export class ServiceState {
   /** The record for a snapshot; format 1 has none. */
   snapshot(newestAt: number): ServiceSnapshot | undefined {
     if (this.#format === 1) return undefined;
-    const { version, isRetired, owedGap, checks, epochs, restoredAt } = this;
+    const { version, isRetired, owedGap, checks, epochs, restoreIndex } = this;
     const { checkedIndex, unchecked } = checks;
     const lastId = this.#lastId;
     return {
@@ -63,7 +63,7 @@ export class ServiceState {
       isRetired,
       owedGap,
       epochs,
-      restoredAt,
+      restoreIndex,
     };
   }
 
@@ -74,7 +74,7 @@ export class ServiceState {
     this.isRetired = record?.isRetired ?? false;
     this.owedGap = record?.owedGap;
     this.epochs = record?.epochs ?? [];
-    this.restoredAt = record?.restoredAt ?? 0;
+    this.restoreIndex = record?.restoreIndex ?? 0;
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }

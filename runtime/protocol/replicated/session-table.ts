@@ -107,7 +107,7 @@ export class SessionTable {
 
   /** What the table contains, as clients are told. */
   get history(): History {
-    return { index: this.#appliedIndex, epochs: this.service.epochs, restoredAt: this.service.restoredAt };
+    return { index: this.#appliedIndex, epochs: this.service.epochs, restoreIndex: this.service.restoreIndex };
   }
 
   /** Every session, oldest first. */
@@ -231,7 +231,7 @@ export class SessionTable {
       }
       case "EndSessions": {
         service.owedGap = undefined;
-        service.restoredAt = this.#appliedIndex;
+        service.restoreIndex = this.#appliedIndex;
         this.#skipIds(record.idGap);
         // All sessions are gone before the first event, so that work does not move from each of them to the next.
         const sessions = [...this.#sessions.values()];

@@ -8,8 +8,8 @@ import type { History, Position } from "../../../generated/protocol/messages.ts"
  * number, so two stores that have the same epoch at an index have the same entries up to there. Entries in format 1 of
  * the log have epoch 0, and for them only the index is compared.
  */
-export function hasReached({ index, epochs, restoredAt }: History, seen: Position): boolean {
-  if (seen.index > index || seen.index < restoredAt) return false;
+export function hasReached({ index, epochs, restoreIndex }: History, seen: Position): boolean {
+  if (seen.index > index || seen.index < restoreIndex) return false;
   const then = epochs.findLast((epoch) => epoch.index <= seen.index);
   // A full list may have lost the client's epoch. A copy that old would rarely have the client's session.
   return then === undefined ? seen.epoch === 0 || epochs.length >= EPOCHS_MAX : then.epoch === seen.epoch;

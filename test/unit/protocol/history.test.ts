@@ -18,16 +18,16 @@ test.each([
   [9, 20, true],
   [9, 21, false],
 ])("epoch %i at entry %i is in the history: %s", (epoch, index, isThere) => {
-  expect(hasReached({ index: 20, epochs, restoredAt: 0 }, { epoch, index })).toBe(isThere);
+  expect(hasReached({ index: 20, epochs, restoreIndex: 0 }, { epoch, index })).toBe(isThere);
 });
 
 test("nothing from before a restore counts as reached", () => {
-  expect(hasReached({ index: 20, epochs, restoredAt: 12 }, { epoch: 7, index: 6 })).toBe(false);
+  expect(hasReached({ index: 20, epochs, restoreIndex: 12 }, { epoch: 7, index: 6 })).toBe(false);
 });
 
 test("a client that has slept through 1,000 leaderships is not refused, and the list stays short", () => {
   const state = new ServiceState();
   for (let index = 1; index <= 2_000; index++) state.begin(index, 2, Math.ceil(index / 2));
   expect(state.epochs).toHaveLength(EPOCHS_MAX);
-  expect(hasReached({ index: 2_000, epochs: state.epochs, restoredAt: 0 }, { epoch: 1, index: 2 })).toBe(true);
+  expect(hasReached({ index: 2_000, epochs: state.epochs, restoreIndex: 0 }, { epoch: 1, index: 2 })).toBe(true);
 });
