@@ -12,8 +12,8 @@ export const backupCommand: Command = discreet({
   name: "backup",
   summary: "copy the state of a running service into a file",
   usage: `Takes a backup from the leader of a running service, with everything that was answered, its sessions and its work.
-Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is whole, checked and on the disk.
-Only its owner can read it.
+Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is whole, checked and on
+the disk. Only its owner can read it.
 
 Usage:
   hawser backup URL... --out FILE [--final]

@@ -11,11 +11,11 @@ import { type SelectedStore, selectedStore, storeOptions, storeUsage } from "./s
 export const logCommand: Command = {
   name: "log",
   summary: "print the log of a service, or a backup",
-  usage: `Prints the entries of a data directory or of etcd, with a line for each command and each change of a session. The servers
-may run meanwhile. The command changes nothing.
+  usage: `Prints the entries of a data directory or of etcd, with a line for each command and each change of a session. The
+servers may run meanwhile. The command changes nothing.
 
-A log begins after its last snapshot, and a clean stop takes one. --snapshot prints that instead: the sessions, their kept
-answers, the work and the state. A backup consists of a snapshot.
+A log begins after its last snapshot, and a clean stop takes one. --snapshot prints that instead: the sessions, their
+kept answers, the work and the state. A backup consists of a snapshot.
 
 Usage:
   hawser log DIR|BACKUP [--schema FILE] [--from INDEX] [--to INDEX] [--snapshot] [--json]

@@ -6,8 +6,8 @@ export const upgradeCommand: Command = discreet({
   name: "upgrade",
   summary: "put a new version of the state machine in force on all members",
   usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
-machine, and to the newest format of the log. If a member cannot run the version or does not answer, nothing changes. Give
-the admin endpoints of all members.
+machine, and to the newest format of the log. If a member cannot run the version or does not answer, nothing changes.
+Give the admin endpoints of all members.
 
 Usage:
   hawser upgrade URL... [--to VERSION]

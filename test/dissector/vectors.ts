@@ -29,10 +29,10 @@ export const golden: readonly Vector[] = [
   ...generatedNames(false).flatMap((name) => read<Vector>(generated, name)),
 ];
 
-/** Frames that codecs of both versions refuse. The first file also has frames that only version 1 refuses. */
+/** Frames that codecs of all versions refuse. The files by hand also have a frame of their next version. */
 export const refused: readonly Refusal[] = [
   ...read<Refusal>(byHand, "protocol-1-refused.json").filter(({ id }) => id !== "version.2"),
-  ...read<Refusal>(byHand, "protocol-2-refused.json"),
+  ...read<Refusal>(byHand, "protocol-2-refused.json").filter(({ id }) => id !== "version.3"),
   ...generatedNames(true).flatMap((name) => read<Refusal>(generated, name)),
 ];
 

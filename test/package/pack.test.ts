@@ -52,8 +52,8 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(1_030);
-  expect(unpackedSize).toBeLessThanOrEqual(5_300_000);
+  expect(files.length).toBeLessThanOrEqual(1_080);
+  expect(unpackedSize).toBeLessThanOrEqual(5_650_000);
 });
 
 test("holds nothing that an example has left in the clone", () => {

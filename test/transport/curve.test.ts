@@ -243,6 +243,8 @@ describe("a listener", () => {
     const server = curveServer();
     server.receive(hello);
     const used = () => {
+      // V8 frees the memory of buffers in the background, and has finished by the next collection.
+      collectGarbage();
       collectGarbage();
       const { heapUsed, external } = process.memoryUsage();
       return heapUsed + external;

@@ -21,7 +21,7 @@ const stranger = curve && createTransport(clientName, { curve: { ...curve, keys:
 const neighbour = new ClientEnd(transport, server.listener.address);
 await neighbour.echo("hello");
 await server.connected.next();
-const before = { handles: handles(), descriptors: descriptors() };
+const before = { handles: await handles(), descriptors: descriptors() };
 
 await reconnect(Number(warmUps));
 const bytesBefore = await memory();
@@ -31,7 +31,7 @@ const bytesAfter = await memory();
 for (const endsAt = performance.now() + 5_000; performance.now() < endsAt && descriptors() > before.descriptors; ) {
   await nextTurn();
 }
-const after = { handles: handles(), descriptors: descriptors() };
+const after = { handles: await handles(), descriptors: descriptors() };
 const lost = { neighbour: neighbour.lost.count, clients: server.lost.count };
 console.log(`left ${JSON.stringify({ before, after, bytesBefore, bytesAfter, lost })}`);
 await neighbour.connection.close();
@@ -58,7 +58,13 @@ async function chat(text: string): Promise<void> {
   if ((await neighbour.echo(text)) !== text) throw new Error("an answer was somebody else's");
 }
 
-function handles(): readonly string[] {
+/** Waits briefly for work that is only queued, because it is no handle that stays. */
+async function handles(): Promise<readonly string[]> {
+  for (let turn = 0; turn < 100 && process.getActiveResourcesInfo().includes("Immediate"); turn++) {
+    await new Promise((resolve) => setTimeout(resolve, 1));
+    // The timer that has just rung counts as a handle until its turn is over.
+    await nextTurn();
+  }
   return process.getActiveResourcesInfo().sort();
 }
 

@@ -179,8 +179,13 @@ test("a WebSocket client that is not read from, because it reads slowly itself, 
   const [{ socket: tcp }] = (await once(socket, "upgrade")) as [{ socket: Socket }];
   const { routingId } = await server.connected.next();
   socket.pause();
-  for (let count = 0; count < 15; count++) server.listener.send(routingId, long);
-  await pass(90_000, () => tcp.read(Math.min(tcp.readableLength, 25_000)));
+  const send = () => server.listener.send(routingId, long);
+  for (let count = 0; count < 15; count++) send();
+  await pass(90_000, () => {
+    tcp.read(Math.min(tcp.readableLength, 25_000));
+    // The kernel's buffers grow by chance, and can take everything.
+    if (server.listener.load?.().throttled === 0) for (let count = 0; count < 15; count++) send();
+  });
   expect([server.listener.load?.().throttled, server.lost.count]).toEqual([1, 0]);
   await pass(63_000);
   expect(server.lost.count).toBe(1);

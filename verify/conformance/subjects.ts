@@ -76,8 +76,8 @@ export function subjectsOf(sourceName: string, text: string, emit: typeof emitVe
   const ksyFiles = new Map(emitKaitai(model, options).map(({ name, text }) => [name, text]));
   return model.versions.flatMap((version) =>
     version.families.flatMap((family) => {
-      // protocols.test.ts has frames without a tag.
-      if (family.frame.parts.at(-1)?.step.kind !== "choice") return [];
+      // protocols.test.ts has frames without a tag, and headers with fields of their own.
+      if (family.frame.parts.at(-1)?.step.kind !== "choice" || loaded.document.frame.head !== undefined) return [];
       const id = ksyId(model, version, family);
       const ksy = ksyFiles.get(`kaitai/${id}.ksy`);
       if (ksy === undefined) return [];

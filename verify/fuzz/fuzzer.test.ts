@@ -140,7 +140,7 @@ describe("npm run verify -- fuzz", () => {
 
   test("ends with what it did when it is told to", async () => {
     const child = new Child(program, ["--seed", "5", "--target", "kv.query"]);
-    await child.said("seed 5, 60 s for 2 targets");
+    await child.said("seed 5, 2 targets");
     child.process.kill("SIGTERM");
     expect(await child.ended()).toEqual({ code: 0, signal: null });
     expect(child.lines.at(-1)).toMatch(/executions, .* counters reached, 0 findings$/);
