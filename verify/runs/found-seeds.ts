@@ -4,4 +4,7 @@ import type { Step } from "./steps.ts";
  * Seeds that have found a fault, which the gate tries for ever. Add the command that the search has printed, in the commit
  * that mends the fault. Cut it down to the one world or file of tests that failed, and name the fault in a comment.
  */
-export const foundSeeds: readonly Step[] = [];
+export const foundSeeds: readonly Step[] = [
+  // Go did not build: a list with a count of 64 bits in an earlier field declared a start that no error used.
+  "HAWSER_SEED=2 npm run verify -- conformance --only codecs --random 50",
+];

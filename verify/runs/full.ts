@@ -5,7 +5,7 @@ process.exitCode = await runPlan({
   alone: ["npm run bench -- packages", "npm run api", "npx vitest run --project slow --project isolated"],
   together: [
     "npm run verify -- conformance --only readers",
-    "HAWSER_SEED=2 npm run verify -- conformance --only codecs --random 10000",
+    "HAWSER_SEED=3 npm run verify -- conformance --only codecs --random 10000",
     "npm run verify -- newer-etcd",
     "npm run verify -- simulate-etcd --mutations --seeds 1500",
     "npm run verify -- simulate-mutations",
