@@ -8,9 +8,6 @@ export interface EarlierPart {
   readonly isFlag?: boolean;
 }
 
-/** Earlier parts by name. */
-export type Numbers = ReadonlyMap<string, EarlierPart>;
-
 /** The condition under which an earlier part says that a value is there. */
 export function isMet({ is, isNot }: Extract<Presence, { readonly kind: "part" }>, earlier: EarlierPart): string {
   const { value, number = value, isFlag } = earlier;
