@@ -31,7 +31,8 @@ types:
     type: string<u8>
     length: 1..
     example: Yne@$w-vo<fVvi]a<NY6T1ed:M$fCG*[IaLV{hID
-    doc: "A public key that a client has proven to hold, in Z85 (RFC 32): 40 characters."
+    doc: >-
+      Who a client has proven to be: its public key in Z85 (RFC 32), or "user NAME" for a user of a WebSocket server.
 
   RequestId: { type: i53, example: 12, doc: "Numbers the requests of one session and direction." }
   Nonce: { type: i64, example: 81985529216486895, doc: "The nonce of the handshake that created the session." }
@@ -141,8 +142,8 @@ types:
           owner:
             type: PublicKey?
             doc: >-
-              The key of the client that created the session. Only this client may continue it. Absent for a client
-              without a key.
+              The key or the user of the client that created the session. Only this client may continue it. Absent
+              for a client that has neither.
       AckServerRequest:
         tag: 3
         doc: The client has every server request up to this one.
@@ -197,8 +198,8 @@ types:
           owner:
             type: PublicKey?
             doc: >-
-              The key of the client that created the session. Only this client may continue it. Absent for a client
-              without a key.
+              The key or the user of the client that created the session. Only this client may continue it. Absent
+              for a client that has neither.
           sessionIndex: { type: LogIndex, doc: "The entry that created the session." }
           activeIndex: { type: LogIndex, doc: "The last entry that holds a record of the session." }
           lowestPendingRequestId:
