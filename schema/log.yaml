@@ -142,8 +142,8 @@ types:
           owner:
             type: PublicKey?
             doc: >-
-              The key or the user of the client that created the session. Only this client may continue it. Absent
-              for a client that has neither.
+              The key or the user of the client that created the session. Only this client may continue it. Absent for a
+              client that has neither.
       AckServerRequest:
         tag: 3
         doc: The client has every server request up to this one.
@@ -198,8 +198,8 @@ types:
           owner:
             type: PublicKey?
             doc: >-
-              The key or the user of the client that created the session. Only this client may continue it. Absent
-              for a client that has neither.
+              The key or the user of the client that created the session. Only this client may continue it. Absent for a
+              client that has neither.
           sessionIndex: { type: LogIndex, doc: "The entry that created the session." }
           activeIndex: { type: LogIndex, doc: "The last entry that holds a record of the session." }
           lowestPendingRequestId:

@@ -15,6 +15,7 @@ import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery, nextTurn } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, StoreWriteError } from "./log-store.ts";
+import { RoomForSnapshot } from "./room-for-snapshot.ts";
 
 /**
  * The engine of a cluster with one member, for any `LogStore`. This member always leads, and each run of the process is
@@ -46,6 +47,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #isSavingSnapshot = false;
+  readonly #room = new RoomForSnapshot();
   /** After a failed snapshot the engine asks for none before this instant. */
   #snapshotRetryAt = Number.NEGATIVE_INFINITY;
 
@@ -113,6 +115,7 @@ export class SingleMemberEngine implements ConsensusEngine {
       throw error instanceof StoreWriteError ? unavailable(error) : error;
     } finally {
       this.#isSavingSnapshot = false;
+      this.#room.free();
     }
   }
 
@@ -125,7 +128,10 @@ export class SingleMemberEngine implements ConsensusEngine {
     try {
       const stored = await this.#store.open({
         onReport: (report) => application.onReport?.(report),
-        onShortOfSpace: () => this.#requestSnapshot(),
+        onShortOfSpace: () => {
+          const comes = this.#requestSnapshot() || this.#isSavingSnapshot;
+          if (comes && this.#stopping === undefined) this.#room.keep(() => this.#isSavingSnapshot);
+        },
       });
       if (stored.snapshot !== undefined) {
         this.#assertStarting();
@@ -170,6 +176,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   }
 
   async #append({ payload, resolve, reject }: Proposal): Promise<void> {
+    if (this.#room.freed !== undefined) await this.#room.freed;
     const position = { index: this.#lastIndex + 1, term: this.#term };
     // A spread of `position` would cost more than everything else here.
     const entry: Entry = { index: position.index, term: position.term, payload };
@@ -189,10 +196,16 @@ export class SingleMemberEngine implements ConsensusEngine {
     this.#delivery.push([entry]);
   }
 
-  /** Asks for a snapshot if it would let the store delete entries. Snapshots that are due need new entries, and so space. */
-  #requestSnapshot(): void {
-    if (this.#state !== "leading" || this.#isSavingSnapshot || performance.now() < this.#snapshotRetryAt) return;
-    if (this.#delivery.appliedIndex > this.#snapshotIndex) this.#application?.requestSnapshot?.();
+  /**
+   * Asks for a snapshot if it would let the store delete entries, and returns whether it has. Snapshots that are due need new
+   * entries, and so space.
+   */
+  #requestSnapshot(): boolean {
+    if (this.#state !== "leading" || this.#isSavingSnapshot || performance.now() < this.#snapshotRetryAt) return false;
+    if (this.#delivery.appliedIndex <= this.#snapshotIndex || this.#application?.requestSnapshot === undefined)
+      return false;
+    this.#application.requestSnapshot();
+    return true;
   }
 
   #apply(entry: Entry): void | Promise<void> {
@@ -261,6 +274,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   #fail(error: unknown): void {
     if (this.#state !== "leading") return;
     this.#state = "failed";
+    this.#room.free();
     this.#delivery.end(unavailable(error));
     void this.#store.close();
     try {
@@ -272,6 +286,7 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   async #shutDown(): Promise<void> {
     if (this.#state === "new") this.#state = "stopped";
+    this.#room.free();
     await this.#starting?.catch(ignoreHandledElsewhere);
     await this.#appending;
     await this.#delivery.reached(this.#lastIndex).catch(ignoreHandledElsewhere);

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, rmSync, statfsSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
 import { connect } from "../../runtime/client/index.ts";
 import { limits } from "../../runtime/limits.ts";
@@ -177,6 +178,17 @@ describe("a server whose log would fill the disk takes snapshots that are not du
     for (let count = 1; count <= 140; count++) {
       expect(Buffer.from(await client.submit(new Uint8Array(500_000))).toString()).toBe(`${count}`);
     }
+    expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
+  });
+
+  test("and lets commands wait, so that a late one still has room", async (context) => {
+    const directory = await makeSmallDisk(context, "size=70m");
+    const engine = lmdbEngine({ directory });
+    const start = engine.start.bind(engine);
+    engine.start = (application) =>
+      start({ ...application, requestSnapshot: () => void delay(1_200).then(application.requestSnapshot) });
+    const { client, reports } = await serve(directory, 18_000_000, engine);
+    for (let count = 1; count <= 160; count++) await client.submit(new Uint8Array(500_000), { timeoutMs: 20_000 });
     expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
   });
 
