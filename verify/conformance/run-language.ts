@@ -124,7 +124,7 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
   { subjects: /^(?:zraft_v1_server|shop_v1|signed_v1)/, ids: /\.(?:leaderId|note|name)\/utf8/ },
   { subjects: /^zraft_v[23]_server/, ids: /\.(?:serverTime|logIndex)\/safe/ },
   { subjects: /^hawserlog_v\d_snapshot/, ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex)\/safe/ },
-  { subjects: /^hawserlog_v2_(?:log|store)/, ids: /LogEntry\.epoch\/|\.(?:diverged|refused)Index\/safe/ },
+  { subjects: /^hawserlog_v2_(?:log|store)/, ids: /LogEntry\.epoch\/(?:range|safe)|\.(?:diverged|refused)Index\/safe/ },
   { subjects: /^signed_/, ids: /^one\.Flags\.number\/(?:range|not|safe)/ },
   { subjects: /^numbers_/, ids: /^both\.Perhaps\.(?!port)\w+\/(?:range|not|safe)|\.opaques?(?:\[0\])?\/range/ },
   { subjects: /^bits/, ids: /^both\.Every\.[iu](?:16|53)\/|\/utf8|\.huge\/enum/ },
