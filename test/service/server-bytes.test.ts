@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CommandContext } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { Notebook } from "../support/notebook.ts";
 import { until } from "../support/until.ts";
 import { open, serve } from "./scenarios/stage.ts";
@@ -63,6 +63,7 @@ test("a state machine that transfers an empty command does not harm the next one
 
 test("nothing that a careless state machine does with its buffers, or with ours, changes what anybody gets", async () => {
   const directory = mkdtempSync(join(tmpdir(), "hawser-bytes-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const options = { stateMachine: new Careless(), engine: lmdbEngine({ directory }), snapshotEntries: 3 };
   const server = await serve(options);
   const client = await open(server.address);
@@ -87,5 +88,4 @@ test("nothing that a careless state machine does with its buffers, or with ours,
   const restarted = new Careless();
   await serve({ stateMachine: restarted, engine: lmdbEngine({ directory }) });
   expect(restarted.notes).toEqual(all);
-  rmSync(directory, { recursive: true });
 });

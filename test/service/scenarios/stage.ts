@@ -1,14 +1,9 @@
 import { type Client, type ClientStatus, type ConnectOptions, connect } from "hawser/client";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { afterEach } from "vitest";
+import { onTestFinished } from "vitest";
 import { Notebook } from "../../support/notebook.ts";
 import { ProtocolRelay } from "../../support/protocol-relay.ts";
-
-const cleanups: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
-});
 
 /** Starts a server on loopback with a notebook, and stops it after the test. */
 export async function serve(options: Partial<ServerOptions> = {}): Promise<Server> {
@@ -19,21 +14,21 @@ export async function serve(options: Partial<ServerOptions> = {}): Promise<Serve
     stateMachine: new Notebook(),
     ...options,
   });
-  cleanups.push(() => server.stop());
+  cleanUp(() => server.stop());
   return server;
 }
 
 /** Starts a relay to a server that can be cut, and closes it after the test. */
 export async function relayTo(server: Server): Promise<ProtocolRelay> {
   const relay = await ProtocolRelay.start(server.address);
-  cleanups.push(() => relay.close());
+  cleanUp(() => relay.close());
   return relay;
 }
 
 /** A client, closed after the test. */
 export async function open(address: string, options: Partial<ConnectOptions> = {}): Promise<Client> {
   const client = await connect({ members: { a: address }, ...options });
-  cleanups.push(() => client.close());
+  cleanUp(() => client.close());
   return client;
 }
 
@@ -74,4 +69,9 @@ export class StatusLog {
       this.#changed();
     }
   }
+}
+
+/** A hook at the top of this module would serve only the first file of tests in a shared process. */
+function cleanUp(cleanup: () => unknown): void {
+  onTestFinished(async () => void (await cleanup()));
 }
