@@ -158,26 +158,37 @@ export class WriteAheadStore implements LogStore {
     // What an earlier call has read may be applied already. So it stays, even if the system has dropped it meanwhile.
     this.#unsettled = this.#unsettled.filter(({ index }) => index > storedIndex);
     this.#lastIndex = Math.max(this.#lastIndex, storedIndex);
+    // A former process that still runs can finish one file and begin the next while they are read. So only a gap that a
+    // second reading finds too is damage.
+    const gapIn = (await this.#readUpToGap()) && (await this.#readUpToGap());
+    if (gapIn !== undefined) throw corrupt(this.#disk.pathOf(gapIn), `entry ${this.#lastIndex + 1} is missing`);
+  }
+
+  /** Takes the entries that follow the newest known one. Returns the file in which the next one is missing, if any. */
+  async #readUpToGap(): Promise<string | undefined> {
     for (const id of this.#store.writeAheadFiles) {
-      for (const entry of await this.#read(id)) {
+      const entries = await this.#read(id);
+      // The store has the entries of a removed file by now. They and the later ones are read after the claim.
+      if (entries === undefined) return undefined;
+      for (const entry of entries) {
         if (entry.index <= this.#lastIndex) continue;
-        if (entry.index !== this.#lastIndex + 1) {
-          throw corrupt(this.#disk.pathOf(id), `entry ${this.#lastIndex + 1} is missing`);
-        }
+        if (entry.index !== this.#lastIndex + 1) return id;
         this.#unsettled.push(entry);
         this.#lastIndex = entry.index;
       }
     }
+    return undefined;
   }
 
-  async #read(id: string): Promise<readonly SummedEntry[]> {
+  /** The entries of a file; `undefined` if a former process has removed it. */
+  async #read(id: string): Promise<readonly SummedEntry[] | undefined> {
     try {
       return new WriteAheadContent(id).entriesOf(await this.#disk.read(id));
     } catch (error) {
       if (error instanceof DamagedRecordError) throw corrupt(this.#disk.pathOf(id), error.message, error);
       if (errorCodeOf(error) !== "ENOENT") throw unusableDirectory(this.#disk.directory, error);
       // A former process that still runs may have removed the file just now. The claim tells the present ones.
-      if (!this.#store.stillNames(id)) return [];
+      if (!this.#store.stillNames(id)) return undefined;
       throw corrupt(this.#disk.pathOf(id), "it is missing", error);
     }
   }
