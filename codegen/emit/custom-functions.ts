@@ -3,9 +3,9 @@ import { stepSearch } from "../model/step-search.ts";
 
 /** The names of the schema's own functions that codecs call. */
 export interface CustomFunctions {
-  /** Those of `function<name>`. */
+  /** The names of the functions that read and write a `function<name>`. */
   readonly values: readonly string[];
-  /** Those of `check<T, name>`, without the built-in `crc32`. */
+  /** The names of the functions that compute a `check<T, name>`. `crc32` is left out, because it is built in. */
   readonly checksums: readonly string[];
 }
 

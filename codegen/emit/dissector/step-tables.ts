@@ -22,7 +22,7 @@ export class StepTables {
   readonly #version: VersionModel;
   /** The header and the messages of the family that is being written. */
   #frame: readonly Part[] = [];
-  /** Those of the message, struct or case that is being written. */
+  /** The fields that may be unused in the message, struct or case that is being written. */
   #unused: readonly UnusedField[] | undefined;
 
   constructor(version: VersionModel) {

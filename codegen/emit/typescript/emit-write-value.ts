@@ -28,7 +28,7 @@ import { countText, isBigint, typeText } from "./value-type.ts";
 
 /** The fields before a value, by name. */
 export interface EarlierFields {
-  /** Those that the program gives. */
+  /** The earlier fields whose values the program gives, by name. */
   readonly earlier: Map<string, EarlierPart>;
   readonly sizeFields: SizeFields;
   readonly sizes: Map<string, ReservedSize>;

@@ -17,7 +17,7 @@ export interface SessionOrigin {
   readonly capabilities: Capabilities;
   /** The session timeout in milliseconds, if the client asked for one. */
   readonly sessionTimeoutMs: number | undefined;
-  /** Who created the session, as in `SessionInfo.owner`. */
+  /** The key or user that created the session, as in `SessionInfo.owner`. */
   readonly owner: string | undefined;
   readonly sessionIndex: number;
   readonly createdAtUnixMs: number;
@@ -37,7 +37,7 @@ export class Session {
   readonly capabilities: Capabilities;
   /** The session timeout in milliseconds, if the client asked for one. */
   readonly sessionTimeoutMs: number | undefined;
-  /** Who created the session, as in `SessionInfo.owner`. Only this client may continue the session. */
+  /** The key or user that created the session, as in `SessionInfo.owner`. Only this client may continue the session. */
   readonly owner: string | undefined;
   readonly sessionIndex: number;
   readonly createdAtUnixMs: number;

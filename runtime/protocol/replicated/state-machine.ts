@@ -138,7 +138,7 @@ export interface SessionInfo {
   /** The capabilities that the client stated. Names that begin with `zraft-` belong to the protocol. */
   readonly capabilities: Capabilities;
   /**
-   * Who the client has proven to be: its public key in Z85, or `user NAME` for a user of a WebSocket server. You can
+   * The client's proven identity: its public key in Z85, or `user NAME` for a user of a WebSocket server. You can
    * use it to decide what the session's commands may do. `undefined` if the transport requires no proof.
    */
   readonly owner: string | undefined;

@@ -12,7 +12,7 @@ export interface SessionStatus {
   /** When the session was created, in milliseconds since the Unix epoch, by the clock of the leader at that time. */
   readonly createdAtUnixMs: number;
   /**
-   * Who created the session: a public key in Z85, or `user NAME` for a user of a WebSocket server. Only this client may
+   * The session's creator: a public key in Z85, or `user NAME` for a user of a WebSocket server. Only this client may
    * continue the session. `undefined` if the client proved neither.
    */
   readonly owner: string | undefined;

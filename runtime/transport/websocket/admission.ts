@@ -2,7 +2,7 @@ import { inspect, types } from "node:util";
 import { closeCodes, tokenEnded } from "./subprotocol.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 
-/** Who may connect. */
+/** The rules that decide which pages and users may connect. */
 export interface AdmissionRules {
   readonly user: FindUser | undefined;
   readonly origins: readonly string[];
