@@ -1,12 +1,12 @@
-import { once } from "node:events";
 import { accessSync, constants } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { freePorts } from "../free-ports.ts";
 import { OwnedProcess, type ProcessState, removeWithThisProcess } from "../owned-process.ts";
 
+export { freePorts } from "../free-ports.ts";
 export { endWithThisProcess } from "../owned-process.ts";
 
 /** etcd is not installed. The message says how to install it. */
@@ -247,24 +247,6 @@ export async function startEtcdCluster(count: number, options: EtcdClusterOption
     await cluster.end();
     throw error;
   }
-}
-
-/** Finds free ports on loopback. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer().listen(0, "127.0.0.1");
-      await once(server, "listening");
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => {
-    const address = server.address();
-    if (address === null || typeof address === "string") throw new Error("a socket on loopback has no port");
-    return address.port;
-  });
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
 }
 
 function peerUrlOf(ports: EtcdPorts): string {

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { accessSync, chownSync, constants, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "../free-ports.ts";
 import { OwnedProcess, removeWithThisProcess } from "../owned-process.ts";
 import type { PostgresOptions } from "./client.ts";
 
@@ -79,14 +79,6 @@ function withoutRoot(files: readonly string[]): readonly string[] {
   const [user, group] = [idOf("-u"), idOf("-g")];
   for (const file of files) chownSync(file, user, group);
   return ["setpriv", `--reuid=${user}`, `--regid=${group}`, "--clear-groups"];
-}
-
-async function freePort(): Promise<number> {
-  const probe = createServer();
-  await new Promise<void>((resolve) => probe.listen(0, "127.0.0.1", resolve));
-  const address = probe.address();
-  await new Promise((resolve) => probe.close(resolve));
-  return typeof address === "object" && address !== null ? address.port : 0;
 }
 
 function isThere(path: string): boolean {

@@ -7,6 +7,7 @@ import { bytesOf, textOf, Workshop } from "./workshop.ts";
 // An entry of the log is a flush of the disk, or a round trip to etcd.
 
 const JOBS = 20;
+const HOUR_MS = 3_600_000;
 
 test("a lone job for a worker with handlers takes two entries", async () => {
   const { server, machine, members } = await start();
@@ -23,7 +24,7 @@ test("a lone job for a worker with handlers takes two entries", async () => {
 test.each(["before", "after"])(
   "a lone job without options takes two entries if it is acknowledged %s its last command",
   async (when) => {
-    waitForAcknowledgements(3_600_000);
+    withLimits({ acknowledgementWaitMaxMs: HOUR_MS });
     const { server, members } = await start();
     const producer = await connect({ members });
     const worker = await connect({ members, capabilities: { job: "yes" }, acknowledge: "explicit" });
@@ -60,7 +61,7 @@ test("an acknowledgement that no other record follows gets an entry of its own",
 });
 
 test("an acknowledgement that holds up a later one does not wait, so the next command finds the outbox empty", async () => {
-  waitForAcknowledgements(3_600_000);
+  withLimits({ acknowledgementWaitMaxMs: HOUR_MS });
   const { server, members } = await start();
   const worker = await connect({ members, capabilities: { job: "yes" }, acknowledge: "explicit" });
   onTestFinished(() => worker.close());
@@ -80,7 +81,7 @@ test("an acknowledgement that holds up a later one does not wait, so the next co
 });
 
 test("a server that stops writes the acknowledgements that wait", async () => {
-  waitForAcknowledgements(3_600_000);
+  withLimits({ acknowledgementWaitMaxMs: HOUR_MS });
   const { server, members } = await start();
   const worker = await connect({ members, capabilities: { job: "yes" } });
   onTestFinished(() => worker.close());
@@ -103,6 +104,8 @@ class JobShop extends Workshop {
 }
 
 async function start() {
+  // An idle leader adds an entry with its last check, so a short pause of this process would change the count.
+  withLimits({ lastCheckAfterMs: HOUR_MS });
   const machine = new JobShop();
   const address = "tcp://127.0.0.1:0";
   const server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine: machine });
@@ -110,8 +113,9 @@ async function start() {
   return { server, machine, members: { a: server.address } };
 }
 
-function waitForAcknowledgements(acknowledgementWaitMaxMs: number): void {
-  const before = limits.acknowledgementWaitMaxMs;
-  Object.assign(limits, { acknowledgementWaitMaxMs });
-  onTestFinished(() => void Object.assign(limits, { acknowledgementWaitMaxMs: before }));
+/** Changes limits until the end of the test. */
+function withLimits(changed: Partial<Record<keyof typeof limits, number>>): void {
+  const before = { ...limits };
+  Object.assign(limits, changed);
+  onTestFinished(() => void Object.assign(limits, before));
 }

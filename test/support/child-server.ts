@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { createServer } from "node:net";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { sourceFlags } from "./node-flags.ts";
+
+export { freePort } from "../../examples/free-ports.ts";
 
 /** Runs a server program in its own process. It serves when it logs that, or prints a line that is no part of a log. */
 export class ChildServer {
@@ -49,15 +50,4 @@ export class ChildServer {
     const [code] = await exited;
     return code;
   }
-}
-
-/** Finds a free TCP port on loopback, so that a server can use the same one after a restart. */
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  await once(server, "close");
-  if (address === null || typeof address === "string") throw new Error("no port was given");
-  return address.port;
 }
