@@ -151,7 +151,8 @@ export interface Index<Row, Key extends readonly unknown[]> {
 
 /**
  * Selects the rows that meet all conditions. Each bound is a key, or its first parts. Strings sort as in JavaScript,
- * enums by their tags, and false before true.
+ * enums by their tags, and false before true. Leave a bound out for an open end; a part that is `undefined` or
+ * `Infinity` throws `TypeError`.
  */
 export interface Range<Key extends readonly unknown[]> {
   /** Rows whose keys begin with these parts. */
@@ -160,9 +161,9 @@ export interface Range<Key extends readonly unknown[]> {
   readonly from?: Bound<Key> | undefined;
   /** Rows up to here, with those that begin so. */
   readonly to?: Bound<Key> | undefined;
-  /** Rows after all that begin so. The next page begins after the last key of a page. */
+  /** Rows after all that begin so. The next page begins after the key of a page's last row. */
   readonly after?: Bound<Key> | undefined;
-  /** Rows before all that begin so. */
+  /** Rows before all that begin so. With `reverse`, the next page begins before the key of a page's last row. */
   readonly before?: Bound<Key> | undefined;
   /** The most rows to return. Default: all. */
   readonly limit?: number | undefined;
@@ -170,5 +171,12 @@ export interface Range<Key extends readonly unknown[]> {
   readonly reverse?: boolean | undefined;
 }
 
-/** The first parts of a key. A bound without parts is no condition. */
-export type Bound<Key extends readonly unknown[]> = { readonly [Position in keyof Key]?: Key[Position] | undefined };
+/**
+ * The first parts of a key. A bound without parts is no condition. No part may be `undefined`, because a missing user or
+ * cursor would then select the wrong rows.
+ */
+export type Bound<Key extends readonly unknown[]> =
+  | readonly []
+  | Readonly<Key>
+  // Optional elements would take `undefined` unless a program is compiled with `exactOptionalPropertyTypes`.
+  | (Key extends readonly [...infer First, unknown] ? Bound<First> : never);

@@ -80,7 +80,9 @@ export function keyText(key: TreeKey): string {
 export function checkPart(type: KeyType, value: unknown, name: string, owner: string): void {
   if (hasType(type, value)) return;
   const expected = type.kind === "enum" ? `one of ${Object.keys(type.tags).join(", ")}` : EXPECTED[type.kind];
-  throw new TypeError(`${name} of ${owner} is ${describe(value)}, it must be ${expected}`);
+  const isOpenEnd = value === Number.POSITIVE_INFINITY || value === Number.NEGATIVE_INFINITY;
+  const advice = isOpenEnd ? "; for an open end of a range, leave the part or the bound out" : "";
+  throw new TypeError(`${name} of ${owner} is ${describe(value)}, it must be ${expected}${advice}`);
 }
 
 function hasType(type: KeyType, value: unknown): boolean {

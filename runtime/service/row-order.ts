@@ -57,8 +57,7 @@ export class RowOrder {
     const start = (parts: unknown) => {
       if (parts === undefined) return undefined;
       if (!Array.isArray(parts)) throw new TypeError(`a bound of a range is ${describe(parts)}, it must be an array`);
-      const count = parts.findLastIndex((part) => part !== undefined) + 1;
-      return count === 0 ? undefined : this.keys.ofFirstParts(parts.slice(0, count));
+      return parts.length === 0 ? undefined : this.keys.ofFirstParts(parts);
     };
     const end = (parts: unknown) => {
       const key = start(parts);

@@ -1,6 +1,7 @@
 import { limits } from "hawser/server";
 import {
   type Handlers,
+  type Range,
   type ServiceCommandContext,
   type ServiceContext,
   type ServiceQueryContext,
@@ -182,6 +183,33 @@ test("a watch depends on the keys that its query has looked at, and on no others
   ]);
 });
 
+describe.each(["prefix", "from", "to", "after", "before"])("an absent part in the bound %s is refused", (bound) => {
+  test.each<[string, unknown[], string]>([
+    ["the only part", [undefined], "text of notes.byText is undefined, it must be a string"],
+    ["the last part", ["ann", undefined], "id of notes.byText is undefined, it must be a safe integer"],
+    ["a hole", new Array(1), "text of notes.byText is undefined"],
+    ["a part too many", ["ann", 1, undefined], "the number of parts is 3"],
+  ])("%s", async (_, parts, message) => {
+    const { read } = await start();
+    await expect(read(({ tables }) => tables.notes.byText.range({ [bound]: parts }))).rejects.toThrow(message);
+  });
+});
+
+test("the recipes of the docs give each page once in both directions, and the texts with a beginning", async () => {
+  const { run, read } = await start();
+  const texts = ["ac", "ad", "ada", "ada", "ada", "ad\0", "ad😀", "ae"];
+  await run(({ tables }) => texts.forEach((text, id) => void tables.notes.put({ id, text })));
+  const ids = async (range: Range<unknown[]>) =>
+    (await read(({ tables }) => tables.notes.byText.range(range).map(({ id }) => id))) as number[];
+  const page = (last: number | undefined, bound: "after" | "before") => {
+    const cursor = last === undefined ? undefined : ["ada", last];
+    return ids({ prefix: ["ada"], [bound]: cursor, reverse: bound === "before", limit: 2 });
+  };
+  expect([await page(undefined, "after"), await page(3, "after")]).toEqual([[2, 3], [4]]);
+  expect([await page(undefined, "before"), await page(3, "before")]).toEqual([[4, 3], [2]]);
+  expect(await ids({ from: ["ad"], before: ["ad\uffff"] })).toEqual([1, 5, 2, 3, 4, 6]);
+});
+
 test("a view keeps its rows while commands delete from the middle of a deep tree", async () => {
   let count = 0;
   const { handlers } = await start();
@@ -247,6 +275,13 @@ describe("a mistake gets a message that names it", () => {
     [({ tables }) => tables.notes.range({ prefix: [1, 2] }), "the number of parts is 2"],
     [({ tables }) => tables.notes.byText.range({ after: [undefined, 1] }), "text of notes.byText is undefined"],
     [({ tables }) => tables.notes.range({ after: 1 as never }), "a bound of a range is 1, it must be an array"],
+    [
+      ({ tables }) => tables.notes.range({ to: [Infinity] }),
+      "for an open end of a range, leave the part or the bound out",
+    ],
+    [({ tables }) => tables.notes.range({ prefix: [undefined] }), "id of notes is undefined"],
+    [({ timers }) => timers.plain.cancel(undefined), "the key of the timer plain is undefined"],
+    [({ timers }) => timers.mixed.set({ text: "" }, 0), "kind of the timer mixed is undefined"],
     [({ tables }) => tables.notes.range({ limit: -1 }), "the limit of a range is -1"],
     [({ tables }) => tables.notes.range({ limt: 1 } as never), 'there is no option "limt"'],
     [({ timers }) => timers.plain.set("1", 0), 'the key of the timer plain is "1"'],

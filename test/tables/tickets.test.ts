@@ -1,3 +1,5 @@
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { type Handlers, type ServiceQueryContext, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { expect, expectTypeOf, test } from "vitest";
@@ -68,4 +70,14 @@ test("wrong handlers do not compile", () => {
   // @ts-expect-error A query cannot write.
   const write = ({ tables }: ServiceQueryContext<Types>) => tables.claims.delete("C7");
   expect([commands, timers, write]).toHaveLength(3);
+});
+
+test("an absent part of a bound does not compile without exactOptionalPropertyTypes either", () => {
+  const tsc = join(import.meta.dirname, "../../node_modules/typescript/bin/tsc");
+  const options = ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "--allowImportingTsExtensions"];
+  const modules = ["--module", "nodenext", "--customConditions", "hawser-source", "--types", "node"];
+  const args = [tsc, ...options, ...modules, join(import.meta.dirname, "bounds.ts")];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  // hawser's own sources need the option, and programs see only their declarations.
+  expect(`${stdout}${stderr}`.split("\n").filter((line) => !/^(runtime\/|generated\/|\s|$)/.test(line))).toEqual([]);
 });
