@@ -41,6 +41,7 @@ export { type AppliedEntry, SessionTable, type TableEffect, type TableFigures } 
 export type * from "./replicated/state-machine.ts";
 export type { WorkId } from "./replicated/state-machine.ts";
 export type { StateMachineReport } from "./replicated/state-machine-report.ts";
+export type { StoreIdentity } from "./replicated/store-identity.ts";
 export type { AttemptEnded, RunningAttempt } from "./replicated/table-effect.ts";
 export type { TableView } from "./replicated/table-view.ts";
 export type { WorkCounts } from "./replicated/work-queue.ts";

@@ -13,8 +13,8 @@ export interface BatcherOptions {
   readonly engine: Pick<ConsensusEngine, "propose">;
   /** Returns the time of the next entry, in milliseconds since the Unix epoch. */
   readonly unixMs: () => number;
-  /** Returns the head of the next entry, which has these records of the service. */
-  readonly head: (service: readonly ServiceRecord[] | undefined) => EntryHead;
+  /** Returns the head of the next entry, which has these records of the service and of sessions. */
+  readonly head: (service: readonly ServiceRecord[] | undefined, records: readonly LogRecord[]) => EntryHead;
   /**
    * Called for each record whose proposal failed, with the engine's error. After some errors the record may still be in
    * the log.
@@ -198,7 +198,7 @@ export class Batcher {
 
   #propose(records: readonly LogRecord[], own?: readonly ServiceRecord[]): Promise<LogPosition> {
     const proposedAt = this.#options.unixMs();
-    const { format, check, service } = this.#options.head(own);
+    const { format, check, service } = this.#options.head(own, records);
     const epoch = format === 1 ? undefined : this.#epoch;
     return this.#options.engine.propose(
       encodeLogMessage({ type: "LogEntry", proposedAt, records, check, service, epoch }, format),

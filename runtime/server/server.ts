@@ -6,7 +6,9 @@ import type { ClientMessage } from "../../generated/protocol/messages.ts";
 import type { MemberId } from "../protocol/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../protocol/replicated/session-table.ts";
+import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
 import { EntryClock } from "../protocol/server/entry-clock.ts";
+import { LeaderLimits, type LimitRule } from "../protocol/server/leader-limits.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent } from "../protocol/server/server-events.ts";
 import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
@@ -124,6 +126,10 @@ export class Server implements AsyncDisposable {
       state: this.#state,
       notes: this.#notes,
       guard: this.#guard,
+      limits: new LeaderLimits(table, this.#limitRules(), {
+        storeId: randomUUID(),
+        service: serviceNameOf(options.stateMachine),
+      }),
       memberIds: () => this.#memberIds,
       commit: (service) => this.#commit(service),
       snapshot: (index) => this.#snapshot(index),
@@ -146,7 +152,7 @@ export class Server implements AsyncDisposable {
     this.#batcher = new Batcher({
       engine: this.#options.engine,
       unixMs: entryUnixMs,
-      head: (service) => this.#releases.head(service),
+      head: (service, records) => this.#releases.head(service, records),
       failed: (record, error) => {
         this.#reportCommitFailure(error);
         this.#step({ type: "proposalFailed", record, failure: failureOf(error) });
@@ -165,6 +171,11 @@ export class Server implements AsyncDisposable {
     this.#applier = this.#newApplier();
     const received = () => this.#traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.#step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
+  }
+
+  /** What may change the limits of an entry. The last rule has the last word. */
+  #limitRules(): readonly LimitRule[] {
+    return [];
   }
 
   #newApplier(): EntryApplier {

@@ -14,13 +14,18 @@ export class RowOrder {
   /** Names the order in errors, and is the topic that watches of its rows depend on. */
   readonly name: string;
   readonly keys: KeyForm;
-  readonly tree: sortedBtree.default<TreeKey, RowText>;
+  tree: sortedBtree.default<TreeKey, RowText>;
 
   constructor(name: string, fields: readonly KeyField[]) {
     const Tree = treeClass();
     this.name = name;
     this.keys = new KeyForm(fields, name);
     this.tree = new Tree(undefined, compareKeys, NODE_KEYS);
+  }
+
+  /** Takes the rows of another order, in constant time. Later changes of either do not reach the other. */
+  copyFrom(other: RowOrder): void {
+    this.tree = other.tree.clone();
   }
 
   /** Returns the rows of a range, and tells a query which keys it has looked at. */

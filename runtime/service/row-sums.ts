@@ -19,6 +19,12 @@ export class RowSums {
     return this.#digest;
   }
 
+  copyFrom(other: RowSums): void {
+    this.bytes = other.bytes;
+    this.#low = other.#low;
+    this.#high = other.#high;
+  }
+
   /** Adds a row with the sign 1, and removes it with -1. Logs contain digests of these sums, so the hash never changes. */
   count(row: RowText, sign: 1 | -1): void {
     let a = 0x811c9dc5 | 0;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { FamilyCodec, FlowDefinition, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
@@ -33,6 +34,19 @@ export class ServiceMessages {
     throw new Error(`the ${family} is not valid in ${schema} up to version ${versionInForce}, which is in force`, {
       cause,
     });
+  }
+
+  /** The same message in another version; `undefined` if the frame cannot be read, or that version cannot say all of it. */
+  reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
+    try {
+      const codec = this.codec(family);
+      const given = codec.decode(frame);
+      if (given.version === version) return frame;
+      const other = codec.encode(given.message, version);
+      return isDeepStrictEqual(codec.decode(other).message, given.message) ? other : undefined;
+    } catch {
+      return undefined;
+    }
   }
 
   /** Whether the answer is a refusal. Throws `TypeError` if it is no answer to the message. */

@@ -13,7 +13,7 @@ import type {
 } from "../protocol/replicated/state-machine.ts";
 import { checkHandlers, type ServiceOptions, type ServiceVersions, versionsOf } from "./check-service.ts";
 import { Database } from "./database.ts";
-import type { Message, ServiceDefinition, ServiceTypes } from "./definition.ts";
+import type { Message, ServiceDefinition, ServiceFamily, ServiceTypes } from "./definition.ts";
 import type {
   CommandHandlers,
   EventHandlers,
@@ -38,6 +38,8 @@ export interface Service<Types extends ServiceTypes = ServiceTypes> extends Stat
   schemaVersionOf(version: number): number;
   /** The memory of all rows as `limits.tablesBytesMax` counts it, and that limit. The server's metrics show both. */
   tableMemory(): { readonly bytes: number; readonly bytesMax: number };
+  /** @internal The same message in another version of the schema; `undefined` if that version cannot say all of it. */
+  reworded?(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined;
 }
 
 /**
@@ -196,6 +198,10 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
 
   tableMemory(): ReturnType<Service["tableMemory"]> {
     return { bytes: this.#database.sums.bytes, bytesMax: limits.tablesBytesMax };
+  }
+
+  reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
+    return this.#messages.reworded(family, frame, version);
   }
 
   /** Writes some rows in the version that is in force, and sets a timer for the next ones. */

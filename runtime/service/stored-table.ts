@@ -39,6 +39,12 @@ export class StoredTable {
     this.#sums = sums;
   }
 
+  /** Takes the rows and indexes of another table with the same definition. */
+  copyFrom(other: StoredTable): void {
+    this.rows.copyFrom(other.rows);
+    for (const [name, index] of this.indexes) index.copyFrom(other.indexes.get(name) as RowOrder);
+  }
+
   /** Throws `WireError` if the row does not fit that version of the schema. */
   encode(row: unknown, version: number): Uint8Array {
     const message = { type: this.definition.message, row };

@@ -2,7 +2,10 @@ import { limits as processLimits, type SessionTableLimits } from "./limits.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { ApplyContext } from "./state-machine.ts";
 
-type Name = keyof typeof FIRST_VALUES;
+type Name = Exclude<keyof SessionTableLimits, "cachedResponseBytesMax" | "serverRequestsPendingMax" | "workHeldMax">;
+
+/** The limits that the log carries. */
+export type LoggedValues = Readonly<Record<Name, number>>;
 
 /**
  * Keeps the limits on the size of the state the same on every member and in every replay. An operator raises such a limit
@@ -22,10 +25,20 @@ export class LoggedLimits {
     this.inForce = Object.create(own, Object.fromEntries(NAMES.map((name) => [name, getter(name)])));
   }
 
+  /** The values that this member was given. */
+  get own(): LoggedValues {
+    return valuesOf((name) => this.#own[name]);
+  }
+
+  /** The values that the log has put in force. */
+  get logged(): LoggedValues {
+    return valuesOf((name) => storable(this.#logged(name)));
+  }
+
   /** This member's values for a record `Limits`; `undefined` if the log has them. */
-  wanted(): Readonly<Record<string, number>> | undefined {
-    if (NAMES.every((name) => storable(this.#logged(name)) === storable(this.#own[name]))) return undefined;
-    return Object.fromEntries(NAMES.map((name) => [name, storable(this.#own[name])]));
+  wanted(): LoggedValues | undefined {
+    const own = storableValues(this.#own);
+    return areSame(own, this.logged) ? undefined : own;
   }
 
   /** A table with limits of its own, and not those of the process, begins with them. */
@@ -44,13 +57,27 @@ export function limitsOf(context: ApplyContext & Partial<WithLimits>): SessionTa
   return context.limits ?? processLimits;
 }
 
+export function storableValues(values: LoggedValues): LoggedValues {
+  return valuesOf((name) => storable(values[name]));
+}
+
+export function areSame(one: LoggedValues, other: LoggedValues): boolean {
+  return NAMES.every((name) => one[name] === other[name]);
+}
+
+function valuesOf(get: (name: Name) => number): LoggedValues {
+  const values = { ...FIRST_VALUES };
+  for (const name of NAMES) values[name] = get(name);
+  return values;
+}
+
 /** Programs may set any number, such as `Infinity`. */
 function storable(value: number): number {
   return value > 0 ? Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER) : 0;
 }
 
 /** The values before the first record `Limits`. They belong to format 2, and stay if the defaults change. */
-const FIRST_VALUES = {
+const FIRST_VALUES: LoggedValues = {
   workPendingMax: 100_000,
   workPendingBytesMax: 2 ** 28,
   timerNameBytesMax: 2 ** 10,

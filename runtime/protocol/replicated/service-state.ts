@@ -1,6 +1,7 @@
 import type { EpochStart, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
+import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
 
 /** The version of `schema/log.yaml` in which entries and snapshots are stored. */
 export type LogFormat = 1 | 2;
@@ -24,10 +25,23 @@ export class ServiceState {
   readonly checks: OutcomeChecks = new OutcomeChecks();
   #format: LogFormat = 1;
   #lastId = 0;
+  #identity: StoreIdentity | undefined;
 
   /** The newest format among the applied entries. It selects the rules, and never goes down. */
   get format(): LogFormat {
     return this.#format;
+  }
+
+  /** Whose data this is. A store of an earlier release gets an identity with its next entry in format 2. */
+  get identity(): StoreIdentity | undefined {
+    return this.#identity;
+  }
+
+  /** @internal Applies a record `Limits`. The identity stays if a leader of an earlier release writes one without it. */
+  putLimitsInForce(values: Readonly<Record<string, number>>): void {
+    const named = identityIn(values);
+    this.limits = named === undefined && this.#identity ? { ...values, ...identityValues(this.#identity) } : values;
+    this.#identity = named ?? this.#identity;
   }
 
   /** Begins an entry. */
@@ -79,6 +93,7 @@ export class ServiceState {
     this.epochs = record?.epochs ?? [];
     this.restoreIndex = record?.restoreIndex ?? 0;
     this.limits = record?.limits;
+    this.#identity = identityIn(this.limits);
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }

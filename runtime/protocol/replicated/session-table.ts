@@ -55,7 +55,8 @@ export type { TableEffect };
 export class SessionTable {
   /** The replicated state that belongs to no session. */
   readonly service: ServiceState = new ServiceState();
-  readonly #logged: LoggedLimits;
+  /** @internal */
+  readonly limits: LoggedLimits;
   readonly #entry = new PresentEntry();
   readonly #changes = new ChangeCollector();
   readonly #digest: OutcomeDigest;
@@ -97,8 +98,8 @@ export class SessionTable {
     crc32?: Crc32,
     hashSeed?: number,
   ) {
-    this.#logged = new LoggedLimits(withDefaults(givenLimits), this.service);
-    const ownLimits = this.#logged.inForce;
+    this.limits = new LoggedLimits(withDefaults(givenLimits), this.service);
+    const ownLimits = this.limits.inForce;
     this.#stateMachine = stateMachine;
     this.#limits = ownLimits;
     const { service } = this;
@@ -154,7 +155,7 @@ export class SessionTable {
 
   /** The values for a record `Limits`, if this member's limits differ from those that format 2 has in force. */
   get wantedLimits(): Readonly<Record<string, number>> | undefined {
-    return this.#logged.wanted();
+    return this.limits.wanted();
   }
 
   get figures(): TableFigures {
@@ -341,7 +342,7 @@ export class SessionTable {
         return;
       }
       case "Limits":
-        service.limits = record.values;
+        service.putLimitsInForce(record.values);
         return;
       case "Retire":
         service.isRetired = true;

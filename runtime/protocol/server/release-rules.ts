@@ -18,9 +18,10 @@ export function entryHead(
   versions: MachineVersions,
   firstFormat: LogFormat,
   service: readonly ServiceRecord[] | undefined,
+  limitsOf: () => Readonly<Record<string, number>> | undefined = () => table.wantedLimits,
 ): EntryHead {
   const head = headWithoutLimits(table, versions, firstFormat, service);
-  const values = head.format === 1 ? undefined : table.wantedLimits;
+  const values = head.format === 1 ? undefined : limitsOf();
   return values === undefined ? head : { ...head, service: [{ type: "Limits", values }, ...(head.service ?? [])] };
 }
 

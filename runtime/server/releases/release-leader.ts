@@ -1,8 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { LogRecord, MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../protocol/index.ts";
 import { isVersion, needsFormat2 } from "../../protocol/replicated/machine-versions.ts";
 import type { LogFormat } from "../../protocol/replicated/service-state.ts";
+import type { LeaderLimits } from "../../protocol/server/leader-limits.ts";
 import { type EntryHead, entryHead } from "../../protocol/server/release-rules.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
@@ -35,6 +36,7 @@ export interface LedServer {
   readonly state: ReplicatedState;
   readonly notes: NoteBoard;
   readonly guard: EntryGuard;
+  readonly limits: LeaderLimits;
   memberIds(): readonly MemberId[];
   /** Adds an entry without records of sessions. Resolves with its index when it is applied. */
   commit(service: readonly ServiceRecord[]): Promise<number>;
@@ -65,9 +67,10 @@ export class ReleaseLeader {
   }
 
   /** The format of the next entry, and what it has besides the records of sessions. */
-  head(service: readonly ServiceRecord[] | undefined): EntryHead {
+  head(service: readonly ServiceRecord[] | undefined, records: readonly LogRecord[]): EntryHead {
     const { table, versions } = this.#server.state;
-    return entryHead(table, versions, table.appliedIndex === 0 ? this.#firstFormat : 1, service);
+    const firstFormat = table.appliedIndex === 0 ? this.#firstFormat : 1;
+    return entryHead(table, versions, firstFormat, service, () => this.#server.limits.next({ records, service }));
   }
 
   /** Members of a new cluster may still run a released hawser, unless the program needs format 2. They are asked first. */

@@ -1,0 +1,52 @@
+import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { areSame, type LoggedValues, storableValues } from "../replicated/limits-in-force.ts";
+import type { SessionTable } from "../replicated/session-table.ts";
+import { identityValues, type StoreIdentity } from "../replicated/store-identity.ts";
+
+/** What the leader is about to propose. */
+export interface NextEntry {
+  readonly records: readonly LogRecord[];
+  readonly service: readonly ServiceRecord[] | undefined;
+}
+
+/** Returns the limits for the next entry: those that it is given, or a changed copy. It must have no other effect. */
+export type LimitRule = (limits: LoggedValues, entry: NextEntry) => LoggedValues;
+
+/**
+ * Chooses the limits under which the next entry is applied. They are the leader's own, unless a rule changes them. Every
+ * member obeys the record `Limits`, also one of an earlier release, so a rule needs no new format of the log.
+ */
+export class LeaderLimits {
+  readonly #table: SessionTable;
+  readonly #rules: readonly LimitRule[];
+  readonly #own: StoreIdentity | undefined;
+  /** The values of this leader's last record, which the table may not have applied yet. */
+  #proposed: LoggedValues | undefined;
+
+  /** `rules`: the last one has the last word. `own`: the identity for a store that has none, and the name of the service. */
+  constructor(table: SessionTable, rules: readonly LimitRule[], own?: StoreIdentity) {
+    this.#table = table;
+    this.#rules = rules;
+    this.#own = own;
+  }
+
+  /** The limits that this entry would get. */
+  of(entry: NextEntry): LoggedValues {
+    let limits = this.#table.limits.own;
+    for (const rule of this.#rules) limits = rule(limits, entry);
+    return storableValues(limits);
+  }
+
+  /** The values of the entry's record `Limits`; `undefined` if it needs none. */
+  next(entry: NextEntry): Readonly<Record<string, number>> | undefined {
+    const limits = this.of(entry);
+    const { identity } = this.#table.service;
+    const service = this.#own?.service ?? identity?.service;
+    const storeId = identity?.storeId ?? this.#own?.storeId;
+    const isNamed = storeId === identity?.storeId && service === identity?.service;
+    if (isNamed && areSame(limits, this.#table.limits.logged) && areSame(limits, this.#proposed ?? limits))
+      return undefined;
+    this.#proposed = limits;
+    return storeId === undefined ? limits : { ...limits, ...identityValues({ storeId, service }) };
+  }
+}
