@@ -119,7 +119,7 @@ export function encodeClientMessage(message: ClientMessage, version: ProtocolVer
   try {
     return slab.take(writeClientFrame(slab, start, message, version));
   } catch (error) {
-    throw wire.fromFrameStart(error, start);
+    throw wire.fromFrameStart(wire.forVersion(error, version), start);
   }
 }
 
@@ -1150,7 +1150,7 @@ export function encodeClientMessageInto(
   try {
     return writeClientFrame(wire.targetOf(target), offset, message, version);
   } catch (error) {
-    throw wire.fromFrameStart(error, offset);
+    throw wire.fromFrameStart(wire.forVersion(error, version), offset);
   }
 }
 
@@ -1164,7 +1164,7 @@ export function byteLengthOfClientMessage(message: ClientMessage, version: Proto
   try {
     return writeClientFrame(slab, start, message, version) - start;
   } catch (error) {
-    throw wire.fromFrameStart(error, start);
+    throw wire.fromFrameStart(wire.forVersion(error, version), start);
   }
 }
 
@@ -1856,7 +1856,7 @@ export function encodeServerMessage(message: ServerMessage, version: ProtocolVer
   try {
     return slab.take(writeServerFrame(slab, start, message, version));
   } catch (error) {
-    throw wire.fromFrameStart(error, start);
+    throw wire.fromFrameStart(wire.forVersion(error, version), start);
   }
 }
 
@@ -3608,7 +3608,7 @@ export function encodeServerMessageInto(
   try {
     return writeServerFrame(wire.targetOf(target), offset, message, version);
   } catch (error) {
-    throw wire.fromFrameStart(error, offset);
+    throw wire.fromFrameStart(wire.forVersion(error, version), offset);
   }
 }
 
@@ -3622,7 +3622,7 @@ export function byteLengthOfServerMessage(message: ServerMessage, version: Proto
   try {
     return writeServerFrame(slab, start, message, version) - start;
   } catch (error) {
-    throw wire.fromFrameStart(error, start);
+    throw wire.fromFrameStart(wire.forVersion(error, version), start);
   }
 }
 

@@ -209,6 +209,16 @@ export function notInVersion(path: string, offset: number, value: unknown, versi
   return new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, problem);
 }
 
+/**
+ * Names the version that was to be written in such an error. Versions with the same layout share a function, which knows only the first
+ * of them. Other errors are returned unchanged.
+ */
+export function forVersion(error: unknown, version: number): unknown {
+  if (!(error instanceof WireError) || error.code !== "ERR_WIRE_NOT_IN_VERSION") return error;
+  const problem = error.problem.replace(/\d+(?= has no place for it$)/, String(version));
+  return new WireError(error.code, error.path, error.offset, problem);
+}
+
 /** The longest part of a string that an error message repeats. */
 const describedCharactersMax = 60;
 

@@ -118,10 +118,10 @@ class Printer {
   // ------------------------------------------------------------- given values
 
   #refuseIfSet({ part, value }: WriteOperationOf<"refuseIfSet">): void {
-    const { file, version, family } = this.#context;
+    const { file, family } = this.#context;
     const context = { all: file.model.all, names: file.names, family };
     const differs = differsText(this.#fieldOf(part), part.default ?? null, part.step, context);
-    this.#values.refuse(differs, `notInVersion(${value.path}, len(b), "set", ${version.number})`);
+    this.#values.refuse(differs, `notInVersion(${value.path}, len(b), "set")`);
   }
 
   #padding({ part, value, to, isKept }: WriteOperationOf<"padding">): void {

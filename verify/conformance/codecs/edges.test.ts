@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +7,7 @@ import { lowerSchema } from "../../../codegen/model/lower.ts";
 import { awkwardBytes, awkwardTexts, encodingNames, encodingsSchema } from "../../../test/support/encoded-texts.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { run } from "../run-command.ts";
-import { writePackage } from "./language.ts";
+import { lacks, writePackage } from "./language.ts";
 import { runCodecs } from "./run-codecs.ts";
 import { type CheckedSchema, checkedSchema } from "./schemas.ts";
 
@@ -60,8 +59,6 @@ test("the three languages agree on each of them", async () => {
 
 const growing = checkedSchema("verify/conformance/schemas/growing.yaml", 0);
 const refusal = `ERR_WIRE_TOO_DEEP 202 Tree.root${".children[0]".repeat(100)}`;
-const lacks = (...[command = "", ...args]: readonly string[]) =>
-  process.env["CI"] === undefined && spawnSync(command, args).status !== 0;
 
 test.skipIf(lacks("python3", "--version"))("Python refuses a cyclic value, also with a small stack", async () => {
   writePackage("python", folder, growing);

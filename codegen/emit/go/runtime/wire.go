@@ -186,8 +186,16 @@ func refusedByFunction(path string, offset int, err error) *WireError {
 	return fail(CodeInvalidValue, path, offset, "%s", err.Error())
 }
 
-func notInVersion(path string, offset int, value string, version int) *WireError {
-	return fail(CodeNotInVersion, path, offset, "is %s, version %d has no place for it", value, version)
+// notInVersion leaves the version to forVersion, because versions with the same layout share a function.
+func notInVersion(path string, offset int, value string) *WireError {
+	return fail(CodeNotInVersion, path, offset, "is %s", value)
+}
+
+func (e *WireError) forVersion(version int) *WireError {
+	if e.Code == CodeNotInVersion {
+		e.Problem += ", version " + shown(version) + " has no place for it"
+	}
+	return e
 }
 
 func checkMagic(data []byte, magic string) *WireError {

@@ -193,6 +193,13 @@ def not_in_version(path: str, offset: int, value: object, version: int) -> WireE
     return WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, problem)
 
 
+def name_version(error: WireError, version: int) -> None:
+    """Names the right version. Those with the same layout share a function, which knows only the first."""
+    if error.code == "ERR_WIRE_NOT_IN_VERSION":
+        error.problem = re.sub(r"\d+(?= has no place for it\Z)", f"{version:.0f}", error.problem)
+        error.args = (error.code, error.path, error.offset, error.problem)
+
+
 def no_case_of(offset: int, value: object, union: str) -> WireError:
     """Only a dataclass has a type that can be wrong. Anything else is wrong as a whole."""
     path = ".type" if hasattr(value, "__dataclass_fields__") else ""
