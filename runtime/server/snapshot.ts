@@ -129,12 +129,8 @@ export async function restoreSnapshot(state: ReplicatedState, snapshot: Snapshot
 async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, records: StoredRecords): Promise<void> {
   const start = await records.next();
   if (start?.type !== "Start") throw corrupt(snapshot, "it has no start");
-  const sessions: SnapshotRecord[] = [];
   let record = await records.next();
-  for (; record !== undefined && record.type !== "State" && record.type !== "End"; record = await records.next()) {
-    sessions.push(record);
-  }
-  const version = sessions[0]?.type === "Service" ? sessions[0].version : 1;
+  const version = record?.type === "Service" ? record.version : 1;
   if (version > state.versions.version) {
     const problem = `the snapshot of entry ${start.appliedIndex} needs version ${version} of the state machine`;
     const advice = "start the newer code; to go back, let it put the older version in force first";
@@ -143,8 +139,14 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
       `${problem}, and this code has ${state.versions.version}: ${advice}`,
     );
   }
-  state.table.restore(start.appliedIndex, sessions);
-  let recordCount = sessions.length;
+  const table = state.table.restoring(start.appliedIndex);
+  let recordCount = 0;
+  while (record !== undefined && record.type !== "State" && record.type !== "End") {
+    recordCount += 1;
+    table.add(record);
+    record = records.present() ?? (await records.next());
+  }
+  table.end();
 
   async function* stateChunks(): AsyncGenerator<Uint8Array> {
     while (record?.type === "State") {

@@ -193,6 +193,8 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    // A member that has fallen behind has no room for its old rows beside the new ones.
+    this.#database = new Database(this.definition);
     this.#database = await restored(this.definition, chunks);
   }
 

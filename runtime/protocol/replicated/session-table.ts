@@ -24,7 +24,7 @@ import type { RunningAttempt, TableEffect } from "./table-effect.ts";
 import { TableView } from "./table-view.ts";
 import { TimerTable } from "./timer-table.ts";
 import { WorkAttempts } from "./work-attempts.ts";
-import { type SendWork, type WorkCounts, WorkQueue, type WorkRecord } from "./work-queue.ts";
+import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./work-queue.ts";
 
 export type { TableEffect };
 
@@ -237,6 +237,16 @@ export class SessionTable {
    * of memory that is used again.
    */
   restore(appliedIndex: number, records: Iterable<SnapshotRecord>): void {
+    const restoring = this.restoring(appliedIndex);
+    for (const record of records) restoring.add(record);
+    restoring.end();
+  }
+
+  /**
+   * Like `restore`, for records that arrive one by one. Millions of keys or pieces of work take several times their memory
+   * as records, so a member must not collect them first.
+   */
+  restoring(appliedIndex: number): Restoring<SnapshotRecord> {
     this.#sessions.clear();
     this.#timers.clear();
     this.#keys.clear();
@@ -244,8 +254,8 @@ export class SessionTable {
     this.#newestUnixMs = 0;
     this.service.restore(undefined);
     let session: Session | undefined;
-    const work: WorkRecord[] = [];
-    for (const record of records) {
+    const work = this.#work.restoring();
+    const add = (record: SnapshotRecord) => {
       if ("createdAt" in record) this.#newestUnixMs = Math.max(this.#newestUnixMs, record.createdAt);
       if (record.type === "Service") {
         this.service.restore(record);
@@ -272,10 +282,10 @@ export class SessionTable {
       } else if (record.type === "Key") {
         this.#keys.add(record);
       } else if (record.type !== "Start" && record.type !== "State" && record.type !== "End") {
-        work.push(record);
+        work.add(record);
       }
-    }
-    this.#work.restore(work);
+    };
+    return { add, end: work.end };
   }
 
   #begin({ index, proposedAt, format = 1, epoch, check }: AppliedEntry): void {

@@ -28,7 +28,13 @@ export interface WorkCounts {
 }
 
 /** The snapshot records that belong to the queue. */
-export type WorkRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" });
+type WorkRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" });
+
+/** Takes the records of a snapshot in their order. The state is whole after `end`. */
+export interface Restoring<Record> {
+  readonly add: (record: Record) => void;
+  readonly end: () => void;
+}
 
 /**
  * The unfinished pieces of work, with their stages and deadlines. `WorkRoutes` chooses the session for each piece, and
@@ -208,21 +214,22 @@ export class WorkQueue {
     if (this.#lastWorkId > 0) yield { type: "WorkEnd", lastWorkId: this.#lastWorkId, failedCount };
   }
 
-  /** Replaces the queue by the records of a snapshot. The sessions must already be restored. */
-  restore(records: readonly WorkRecord[]): void {
+  /** Replaces the queue by the records of a snapshot. The sessions must be restored before the end. */
+  restoring(): Restoring<WorkRecord> {
+    this.routes.clear();
     this.#pending.clear();
     this.#deadlines.clear();
     this.#counts.clear();
     this.#pendingBytes = 0;
-    const end = records.find((record) => record.type === "WorkEnd");
-    this.#lastWorkId = end?.lastWorkId ?? 0;
-    this.failedCount = end?.failedCount ?? 0;
+    this.#lastWorkId = 0;
+    this.failedCount = 0;
     const routes: RouteRecord[] = [];
-    for (const record of records) {
+    const add = (record: WorkRecord) => {
       if (record.type === "Work") this.#restorePiece(record);
       else if (record.type !== "WorkEnd") routes.push(record);
-    }
-    this.routes.restore(routes, [...this.#pending.values()]);
+      else [this.#lastWorkId, this.failedCount] = [record.lastWorkId, record.failedCount ?? 0];
+    };
+    return { add, end: () => this.routes.restore(routes, [...this.#pending.values()]) };
   }
 
   #restorePiece({ workId, capability, payload, holder, attempts }: WorkRecord & { type: "Work" }): void {
