@@ -5,6 +5,7 @@ import { limits, restoreBackup, type ServerOptions, type ServerReport, verifyBac
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, test, vi } from "vitest";
 import { ask, authorization, cleanup, open, serve, token } from "../support/admin-stage.ts";
+import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 
@@ -87,7 +88,7 @@ describe.each([1, 2] as const)("a backup of a log in format %i", (logFormatMax) 
 
   test("tells a client of the old store that it was restored", async () => {
     const { at, backup, restore } = operator();
-    const old = await start({ logFormatMax });
+    const old = await start({ logFormatMax, address: `tcp://127.0.0.1:${await freePort()}` });
     const { address } = old.server;
     const client = await open(old);
     await backup(old.admin.address, "--out", at("b"));

@@ -7,6 +7,7 @@ import { type Application, limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
 import { ask, changed, cleanup, serve } from "../support/admin-stage.ts";
+import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { until } from "../support/until.ts";
 import { answerOn, connected, talk } from "./raw-connection.ts";
@@ -97,7 +98,7 @@ describe("the end", () => {
       fail = application.onFatal;
       return engine.start(application);
     });
-    const { server, admin } = await serve({}, { engine: failing });
+    const { server, admin } = await serve({ address: `http://127.0.0.1:${await freePort()}` }, { engine: failing });
     const { address } = admin;
     fail(new Error("the disk is gone"));
     await expect(server.stopped).rejects.toThrow("the disk is gone");

@@ -6,6 +6,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
+import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 import { describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
@@ -34,8 +35,8 @@ describeWithEtcd("a restore into etcd", () => {
     const member = (memberId: string) =>
       etcdEngine({ endpoints, prefix, memberId, username: "hawser", password: "secret", mustExist: true });
 
-    const first = await start("a", lmdbEngine({ directory: at("first") }));
-    const { address } = first.server;
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const first = await start("a", lmdbEngine({ directory: at("first") }), { address });
     const client = await connect({ members: { a: address }, requestTimeoutMs: 300_000 });
     cleanup(() => client.close());
     const { sessionId } = client;

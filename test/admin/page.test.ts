@@ -6,6 +6,7 @@ import type { Browser, BrowserContext, BrowserContextOptions, Page } from "playw
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { changed, cleanup, open, type Served, serve, token } from "../support/admin-stage.ts";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
+import { freePort } from "../support/child-server.ts";
 import { Pinboard } from "../support/pinboard.ts";
 
 /** Tests of the page in a browser. */
@@ -326,7 +327,7 @@ describeWithBrowser("the page", () => {
   });
 
   test("says that the server is gone, since when, and shows it when it is back", async () => {
-    const served = await serve();
+    const served = await serve({ address: `http://127.0.0.1:${await freePort()}` });
     const page = await look(served);
     await page.getByRole("heading", { level: 1, name: "a", exact: true }).waitFor();
     await served.server.stop();

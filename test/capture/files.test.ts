@@ -121,6 +121,14 @@ test("each interface of pcapng has its link and its clock, and other blocks are 
   ]);
 });
 
+test("each section of pcapng has interfaces of its own", async () => {
+  const ethernet = Buffer.concat([hex("020000000002 020000000001 0800"), datagram(2)]);
+  const joined = Buffer.concat([pcapng([datagram(1)]), pcapng([ethernet], { linkType: 1, isNano: true })]);
+  const { lines, notes } = await decoded(mqtt, joined);
+  expect(notes).toEqual([]);
+  expect(lines.map(({ time }) => time)).toEqual(["2026-01-01T00:00:00.123456000Z", "2026-01-01T00:00:00.123456789Z"]);
+});
+
 const macs = "020000000002 020000000001";
 test.each([
   ["Ethernet", 1, `${macs} 0800`],

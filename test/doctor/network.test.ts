@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer as createHttpServer } from "node:http";
-import { createServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { afterEach, describe, expect, test } from "vitest";
 import { openSocket } from "../../runtime/doctor/network.ts";
 import { StepTime } from "../../runtime/doctor/step-time.ts";
+import { freePort } from "../support/child-server.ts";
 import { examineAt, Practice, verdict } from "../support/practice.ts";
 import { greeting } from "../support/zmtp.ts";
 import { startDeafListener } from "./deaf-listener.ts";
@@ -24,12 +24,7 @@ describe("the way there", () => {
   });
 
   test("a port at which nobody listens", async () => {
-    const server = createServer().listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const address = server.address();
-    server.close();
-    await once(server, "close");
-    const endpoint = `tcp://127.0.0.1:${typeof address === "object" ? address?.port : ""}`;
+    const endpoint = `tcp://127.0.0.1:${await freePort()}`;
     const found = await examineAt(endpoint);
     expect(verdict(found)).toBe("port-closed at connect");
     expect(found.healthy).toBe(false);

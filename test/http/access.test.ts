@@ -62,10 +62,16 @@ describe("users", () => {
   });
 
   test("another client of a single server cannot act for a user", async () => {
-    const { server, url } = await startBank({ user });
+    const { server, url, reports } = await startBank({ user });
     const { client } = await connectGateway({ members: { a: server.address } }, () => {});
     const command = encodeCommandMessage({ type: "Deposit", account: "ann", amount: 1 }, 2);
-    await expect(client.submit(command, { caller: "user ann", timeoutMs: 300 })).rejects.toThrow();
+    // The server drops the connection at each attempt, so the call ends only when the test gives it up.
+    const giveUp = new AbortController();
+    const call = client.submit(command, { caller: "user ann", signal: giveUp.signal });
+    const problem = expect.stringContaining("for other callers, from a client that is no gateway");
+    await expect.poll(() => reports).toContainEqual(expect.objectContaining({ type: "protocolViolation", problem }));
+    giveUp.abort();
+    await expect(call).rejects.toMatchObject({ code: "ERR_ABORTED" });
     await client.close();
     expect((await post(`${url}/queries/GetMine`, {}, as("ann"))).body).toEqual({ type: "Funds", balance: 0 });
   });
@@ -171,6 +177,24 @@ describe("limits", () => {
     await expect.poll(async () => (await post(`${url}/commands/Sign`)).status).toBe(429);
     socket.destroy();
     await expect.poll(async () => (await post(`${url}/commands/Sign`)).status).toBe(200);
+  });
+
+  test("requests and bodies that have ended leave the member's room free", async () => {
+    withLimits({ httpRequestsMax: 2, httpBodiesBytesMax: 100 });
+    const { url } = await startBank();
+    for (let count = 0; count < 10; count++) {
+      expect((await post(`${url}/commands/Deposit`, { account: "a", amount: 1 })).status).toBe(200);
+    }
+  });
+
+  test("a member has only so many watches, and one that is closed makes room for another caller", async () => {
+    withLimits({ httpWatchesMax: 1 });
+    const { url } = await startBank({ user });
+    const open = (name: string) => watch(`${url}/watch/GetMine`, as(name));
+    const first = await open("ann");
+    expect((await open("bob")).response.status).toBe(429);
+    first.close();
+    await expect.poll(async () => (await open("bob")).response.status).toBe(200);
   });
 
   test("a caller above its rate is told when to come again, and others go on", async () => {

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { noLeader } from "../../runtime/http/problem.ts";
+import { replyWithEvents } from "../../runtime/http/watch-events.ts";
 import { as, eventsOf, post, startBank, user, watch, withLimits } from "./stage.ts";
 
 const funds = (balance: number) => ({ type: "Funds", balance });
@@ -77,6 +79,22 @@ test("a watch whose token ends before the first answer gets no second", async ()
   const events = [];
   for await (const { event } of eventsOf(await fetch(`${url}/watch/GetMine`))) events.push(event);
   expect(events).toEqual(["message", "problem"]);
+});
+
+test("a watch whose next answer is always ready ends with its token, too", async () => {
+  const { body } = await replyWithEvents({
+    answers: { next: async () => ({ done: false, value: new Uint8Array() }) },
+    signal: new AbortController().signal,
+    firstTimeoutMs: 3_600_000,
+    until: new Date(0),
+    stop() {},
+    jsonOf: () => "{}",
+    admitAgain: () => Promise.reject(new Error("the token has ended")),
+    problemOf: () => noLeader(),
+  });
+  const events: string[] = [];
+  for await (const event of body as AsyncIterable<string>) if (events.push(event) === 100) break;
+  expect(events.map((event) => event.split(":")[0])).toEqual(["retry", "event"]);
 });
 
 test("a reader of a standard Response that waits skips answers, and one that cancels frees its watch", async () => {

@@ -6,6 +6,7 @@ import { connect } from "hawser/client";
 import { restoreBackup, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { freePort } from "../support/child-server.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -47,7 +48,7 @@ test.each([
   ["a restore", false],
 ])("timers, keys and running work outlast %s that takes half a day", async (_name, keepSessions) => {
   const events: string[] = [];
-  const old = await serve(newDirectory(), "tcp://127.0.0.1:0", events);
+  const old = await serve(newDirectory(), `tcp://127.0.0.1:${await freePort()}`, events);
   const members = { a: old.address };
   const finishers: (() => void)[] = [];
   const work = { job: () => new Promise<void>((resolve) => finishers.push(resolve)) };

@@ -19,6 +19,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { deliverReports } from "../../runtime/server/report-delivery.ts";
+import { freePort } from "../support/child-server.ts";
 import { Notebook } from "../support/notebook.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { until } from "../support/until.ts";
@@ -91,7 +92,10 @@ describe("a start", () => {
   test("that fails rejects with the cause, frees the address, and ends the server", async () => {
     const error = new EngineError("ERR_STORE_CORRUPT", "the log is damaged");
     const server = createServer(
-      optionsWith({ engine: Object.assign(memoryEngine(), { start: () => Promise.reject(error) }) }),
+      optionsWith({
+        address: `tcp://127.0.0.1:${await freePort()}`,
+        engine: Object.assign(memoryEngine(), { start: () => Promise.reject(error) }),
+      }),
     );
     await expect(server.start()).rejects.toBe(error);
     await expect(server.stopped).rejects.toBe(error);
@@ -106,7 +110,7 @@ describe("a start", () => {
   });
 
   test("can be stopped before the server listens", async () => {
-    const server = createServer(optionsWith({}));
+    const server = createServer(optionsWith({ address: `tcp://127.0.0.1:${await freePort()}` }));
     const started = server.start().catch((error: unknown) => error);
     await server.stop();
     expect(await started).toBeInstanceOf(UnavailableError);

@@ -6,6 +6,7 @@ import { createMemoryTransport } from "../../runtime/transport/memory.ts";
 import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import { createZmtpTransport, zmtp } from "../../runtime/transport/zmtp/index.ts";
+import { freePort } from "../support/child-server.ts";
 import { ClientEnd, ServerEnd } from "../support/ends.ts";
 
 /** Tests the guarantees that all transports share. */
@@ -205,7 +206,7 @@ describe.each(Object.entries(subjects))("%s", (_name, { transport, anywhere, bad
   });
 
   test("an address has one listener at a time", async () => {
-    const server = await listen();
+    const server = await listen({ address: anywhere.replace(":0", `:${await freePort()}`) });
     const { address } = server.listener;
     const refused = ServerEnd.listen(transport, address);
     await expect(refused).rejects.toThrow(ListenError);

@@ -5,6 +5,7 @@ import { type CurveOptions, generateKeyPair } from "../../runtime/security/index
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZmtpTransport, type ZmtpOptions, zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
+import { freePort } from "../support/child-server.ts";
 import { collectGarbage } from "../support/collect-garbage.ts";
 import { curveClient, curveServer } from "../support/curve-ends.ts";
 import type { ServerEnd } from "../support/ends.ts";
@@ -86,8 +87,11 @@ describe("with the right keys", () => {
   });
 
   test("a client comes back to a server that was started again", async () => {
-    const first = await serve();
-    const { address } = first.listener;
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const first = await stage.listen(
+      createZmtpTransport({ curve: { keys: serverKeys, clientKeys: [alice.publicKey] } }),
+      { echoes: true, address },
+    );
     const end = stage.connect(client(), address);
     expect(await end.echo("one")).toBe("one");
     await first.listener.close();
