@@ -31,7 +31,7 @@ beforeAll(() => {
   const somebody = ["-c", "user.name=somebody", "-c", "user.email=somebody@example.org"];
   execFileSync("git", [...files, "add", "--all"], { cwd: root });
   execFileSync("git", [...files, ...somebody, "commit", "--quiet", "--message", "All files"], { cwd: root });
-  execFileSync("git", ["clone", "--quiet", `file://${repository}`, clone]);
+  execFileSync("git", ["clone", "--quiet", repository, clone]);
   mkdirSync(tools);
   type(`npm install --prefix ${tools} pnpm@${PNPM} yarn@${YARN}`, tools);
   type(inClone, clone);
@@ -68,6 +68,12 @@ test("in a project, by a link to the clone", { timeout: minutes }, () => {
 test("the manual has a way for each package manager, by a file and from git", () => {
   const managers = ways.map(({ command = "" }) => /^(npm install|pnpm add|yarn add) /.exec(command)?.[1]);
   expect(managers).toEqual(["npm install", "pnpm add", "yarn add", "npm install", "pnpm add", "yarn add"]);
+});
+
+test("each way installs the packages that the README installs, but for the runner of TypeScript", () => {
+  const [, names = ""] = /^npm install \S+\.tgz (.*) tsx$/m.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
+  expect(names).toContain("lmdb");
+  for (const { command } of ways) expect(command).toContain(names);
 });
 
 /** Runs commands like a terminal. A failed command is repeated once, because the registry may not have answered. */
