@@ -1,7 +1,9 @@
 import { ExampleValues } from "../interpret/example-values.ts";
 import { hexOf, isList, isRecord, type Value } from "../interpret/value.ts";
-import type { Part, VersionModel } from "../model/model.ts";
-import { stepSearch } from "../model/step-search.ts";
+import { baseOf } from "../model/measure.ts";
+import type { Part, Step, VersionModel } from "../model/model.ts";
+import { stepSearch, stepsIn } from "../model/step-search.ts";
+import { hasNull } from "./records.ts";
 
 /** The JSON text that stands for a field which is left out. An optional field has none, because it is absent then. */
 export function defaultText({ step, default: given }: Part, all: VersionModel): string | undefined {
@@ -10,6 +12,19 @@ export function defaultText({ step, default: given }: Part, all: VersionModel): 
   if (given === undefined || step.kind === "optional") return undefined;
   const value = new ExampleValues(all).given(step, given);
   return value === undefined ? undefined : valueText(value, hasFunction(step, all));
+}
+
+/** Whether `null` means the same as leaving the field out. It does unless it can be a value of the field. */
+export function isNullAbsent(part: Part, all: VersionModel): boolean {
+  return (part.step.kind === "optional" || defaultText(part, all) !== undefined) && !takesNull(part.step, all);
+}
+
+function takesNull(step: Step, all: VersionModel): boolean {
+  const base = baseOf(step, all);
+  if (base.kind === "function" || hasNull(base)) return true;
+  const isWrapper = base.kind === "optional" || base.kind === "scope" || base.kind === "lacking";
+  const isChosen = base.kind === "choice" && base.by.kind === "part";
+  return (isWrapper || isChosen) && stepsIn(base).some((inner) => takesNull(inner, all));
 }
 
 const hasFunction = stepSearch(({ kind }) => kind === "function");

@@ -5,7 +5,7 @@ import type { ChoiceStep, Decider, ListStep, Model, Part, Step, VersionModel } f
 import { propertiesOf } from "../plan/fields.ts";
 import { choiceOf, type MessageStep, messagesIn, messagesOf } from "../plan/frame-parts.ts";
 import { isTag } from "../plan/framed-messages.ts";
-import { defaultText } from "./defaults.ts";
+import { defaultText, isNullAbsent } from "./defaults.ts";
 import {
   decidingValues,
   hasNull,
@@ -122,8 +122,7 @@ class Schemas {
     return {
       ...(doc === undefined ? {} : { description: doc }),
       ...(deprecated === undefined ? {} : { deprecated: true }),
-      ...this.of(step, record),
-      ...(isTag(part) ? tagsSchema(record) : {}),
+      ...orAbsent({ ...this.of(step, record), ...(isTag(part) ? tagsSchema(record) : {}) }, part, record),
       ...(otherwise === undefined ? {} : { default: JSON.parse(otherwise) }),
     };
   }
@@ -157,20 +156,37 @@ class Schemas {
   }
 
   /** Narrows a field with `by` to the type that another field of the record has chosen. */
-  #choiceRules({ name = "", step }: Part, record: JsonRecord): readonly JsonSchema[] {
+  #choiceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
+    const { name = "", step } = part;
     const choice = step.kind === "optional" ? step.step : step;
     if (choice.kind !== "choice" || choice.by.kind !== "part") return [];
     const { by, cases, otherwise } = choice;
     const conditions = cases.map((one) => conditionSchema(one, by, record));
     if (conditions.includes(undefined)) return [];
     const chosen = (one: Step | undefined) => ({
-      properties: { [name]: one === undefined ? false : this.of(one, record) },
+      properties: {
+        [name]:
+          one === undefined ? isNullAbsent(part, this.#all) && absent : orAbsent(this.of(one, record), part, record),
+      },
     });
     return [
       ...cases.map((one, index) => ({ anyOf: [{ not: conditions[index] }, chosen(one.step)] })),
       { anyOf: [...conditions, chosen(otherwise)] },
     ];
   }
+}
+
+/** The `null` that stands for a field which is left out. It is one object, so that it can be told from that of `null<n, T>`. */
+export const absent: JsonSchema = { type: "null" };
+
+function orAbsent(schema: JsonSchema, part: Part, { all }: JsonRecord): JsonSchema {
+  return isNullAbsent(part, all) ? { anyOf: [schema, absent] } : schema;
+}
+
+/** Holds if the record has a value for a field. */
+function present(part: Part, { all }: JsonRecord): JsonSchema {
+  const { name = "" } = part;
+  return { required: [name], ...(isNullAbsent(part, all) ? { properties: { [name]: { not: absent } } } : {}) };
 }
 
 function accepted(step: Step, { all, parts }: Surroundings): AcceptedValues {
@@ -190,18 +206,18 @@ function tagsSchema({ tags, family }: JsonRecord): JsonSchema {
 
 /** Says when a field with `when` is there. */
 function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
-  const { name = "", step } = part;
+  const { step } = part;
   if (step.kind !== "optional" || step.by.kind === "prefix") return [];
   const { by } = step;
   const earlier = propertiesOf(record.step).slice(0, propertiesOf(record.step).indexOf(part));
   const before = earlier.findLast(
     ({ step: other }) => other.kind === "optional" && JSON.stringify(other.by, noSteps) === JSON.stringify(by, noSteps),
   );
-  const isThere = { required: [name] };
+  const isThere = present(part, record);
   if (by.kind === "rest") {
     // Only the encoder knows whether it may leave out an earlier value that can take no bytes.
     const isNeeded = before !== undefined && leastBits(presentStep(before.step, record.all), record.all) > 0;
-    return isNeeded ? [{ dependentRequired: { [name]: [before.name] } }] : [];
+    return isNeeded ? [{ anyOf: [{ not: isThere }, present(before, record)] }] : [];
   }
   const isAny = by.is === undefined && by.ranges === undefined;
   const condition = conditionSchema(isAny ? { is: [0] } : by, by, record);
@@ -210,7 +226,7 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const flag = fieldsOf(record.step).find((one) => one.name === by.part);
   const base = flag && presentStep(flag.step, record.all);
   const isFlag = base?.kind === "number" && base.value === "boolean";
-  return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: { required: [before.name] } }, isThere] }];
+  return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: present(before, record) }, isThere] }];
 }
 
 function noSteps(key: string, value: unknown): unknown {
@@ -229,11 +245,12 @@ function conditionSchema(values: Values, by: Decider, record: JsonRecord): JsonS
     return isFlag ? one !== 0 : isEnum ? { unknown: one } : one;
   });
   const ranges = (values.ranges ?? []).map(({ min, max }) => ({ type: "integer", minimum: min, maximum: max }));
-  const options = [...(listed.length === 0 ? [] : [{ enum: listed }]), ...ranges];
+  const options: JsonSchema[] = [...(listed.length === 0 ? [] : [{ enum: listed }]), ...ranges];
   const { default: otherwise } = part;
   const isDefault =
     (typeof otherwise === "string" || typeof otherwise === "number" || typeof otherwise === "boolean") &&
     (listed.includes(otherwise) || isAmong(Number(otherwise), { ranges: values.ranges }));
+  if (isDefault && isNullAbsent(part, record.all)) options.push(absent);
   return [by.part, ...(by.path ?? [])].reduceRight<JsonSchema>(
     (inner, name) => ({ type: "object", properties: { [name]: inner }, ...(isDefault ? {} : { required: [name] }) }),
     options.length === 1 ? (options[0] ?? {}) : { anyOf: options },

@@ -13,7 +13,7 @@ import type {
 import { stepsIn } from "../model/step-search.ts";
 import { propertiesOf } from "../plan/fields.ts";
 import { type MessageStep, messagesIn, messagesOf } from "../plan/frame-parts.ts";
-import { defaultText } from "./defaults.ts";
+import { defaultText, isNullAbsent } from "./defaults.ts";
 import { decidingValues, hasNull, type JsonRecord, recordsOf, type Surroundings, surroundingsOf } from "./records.ts";
 
 /** What a value looks like in JSON. The runtimes of all languages read and write by it; `JsonShape` of hawser/wire explains it. */
@@ -57,6 +57,7 @@ interface RecordShape {
     readonly shape: Shape;
     readonly isOptional?: boolean;
     readonly default?: string;
+    readonly isNullAbsent?: boolean;
     readonly decides?: boolean;
   }[];
   readonly constants?: Readonly<Record<string, number | string>>;
@@ -114,6 +115,7 @@ function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>
       shape: shapeOf(step, record),
       ...(step.kind === "optional" ? { isOptional: true } : {}),
       ...(otherwise === undefined ? {} : { default: otherwise }),
+      ...(isNullAbsent(part, record.all) ? { isNullAbsent: true } : {}),
       ...(deciders.has(name) ? { decides: true } : {}),
     };
   });

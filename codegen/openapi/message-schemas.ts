@@ -1,6 +1,6 @@
 import { ExampleValues } from "../interpret/example-values.ts";
 import { valueText } from "../json/defaults.ts";
-import { jsonSchemaDefinitions } from "../json/json-schema.ts";
+import { absent, jsonSchemaDefinitions } from "../json/json-schema.ts";
 import type { JsonSchema } from "../json/scalar-schemas.ts";
 import type { Model, SequenceType } from "../model/model.ts";
 
@@ -55,6 +55,7 @@ export class MessageSchemas {
     const { properties = {}, required = [] } = this.#definitions[typeName] as Described;
     return Object.entries(properties)
       .filter(([name]) => name !== "type")
+      .map(([name, schema]) => [name, withoutAbsent(schema)] as const)
       .map(([name, schema]) => ({
         name,
         schema,
@@ -91,6 +92,12 @@ export class MessageSchemas {
 /** Whether the URL of a watch has a field's value as it is. Other values are JSON. */
 export function isText({ types }: Field): boolean {
   return types.has("string") && !["number", "object", "array"].some((type) => types.has(type));
+}
+
+/** A URL says that a field is absent by leaving its parameter out. */
+function withoutAbsent(schema: JsonSchema): JsonSchema {
+  const { anyOf, ...rest } = schema as Described;
+  return anyOf?.[1] === absent ? { ...rest, ...anyOf[0] } : schema;
 }
 
 interface Described {

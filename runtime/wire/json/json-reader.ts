@@ -132,8 +132,9 @@ export class JsonReader {
     }
     const values: Record<string, unknown> = type === undefined ? {} : { type };
     let deciders = withConstants(record, outer);
-    for (const { name, shape, isOptional, default: otherwise, decides } of record.fields) {
-      const given = json[name] === undefined && otherwise !== undefined ? parseJson(otherwise) : json[name];
+    for (const { name, shape, isOptional, default: otherwise, isNullAbsent, decides } of record.fields) {
+      const written = isNullAbsent && json[name] === null ? undefined : json[name];
+      const given = written === undefined && otherwise !== undefined ? parseJson(otherwise) : written;
       if (given !== undefined || !isOptional)
         values[name] = this.#inner(name, given, shape, `${path}.${name}`, deciders);
       if (decides) deciders = { name, value: values[name], outer: deciders };

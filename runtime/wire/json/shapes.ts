@@ -40,6 +40,8 @@ export interface JsonField {
   readonly isOptional?: boolean;
   /** The JSON text that stands for the field if it is left out. */
   readonly default?: string;
+  /** `null` means the same as leaving the field out. */
+  readonly isNullAbsent?: boolean;
   /** The type of a later value depends on this one. */
   readonly decides?: boolean;
 }

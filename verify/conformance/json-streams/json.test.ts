@@ -79,6 +79,7 @@ test("fields with a default can be left out", async () => {
   expect(defaults.toJson(defaults.fromJson('{"type":"Zoom"}'))).toBe(
     '{"type":"Zoom","single":0.1,"singles":[0.1],"place":{"x":0.1},"none":"NaN","nones":["NaN"],"minus":-0.0,"zero":0,"all":"-Infinity","bytes":""}',
   );
+  expect(defaults.fromJson('{"type":"Zoom","single":null,"place":null}')).toEqual(defaults.fromJson('{"type":"Zoom"}'));
 });
 
 test("a value that a function would write as another one is refused", async () => {

@@ -131,6 +131,12 @@ export const jsonAnswers: readonly Answer[] = [
     '[{"amuont":1}]': `${invalid} [0].amuont`,
     '[{"amount":1,"amount":1}]': `${invalid} json.value[0].amount`,
   }),
+  ...of("Search", {
+    '{"before":null,"mode":0,"limit":null}': '{"mode":0}',
+    '{"before":0,"owner":null,"mode":0}': '{"before":0,"owner":null,"mode":0}',
+    '{"mode":null}': `${invalid} .mode`,
+    '{"mode":1,"limit":null}': `${invalid} .limit`,
+  }),
   ...of("Grow", { [tree(100)]: tree(100), [tree(101)]: `ERR_WIRE_TOO_DEEP ${".children[0]".repeat(100)}` }),
   ['\ufeff\r\n\t{ "value" : 1, "type" : "Integer" }\r\n', '{"type":"Integer","value":1}'],
   ['{"type":"Integer","value":1,"__proto__":{}}', `${invalid} Integer.__proto__`],

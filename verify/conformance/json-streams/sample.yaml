@@ -16,6 +16,14 @@ types:
   Colour: { doc: "Of an item.", enum: u8, unknown: keep, values: { Red: { tag: 1, doc: "Like a rose." } } }
   Item: { doc: "A line of an order.", struct: { amount: { type: u16, range: 1..10, example: 1, doc: "How many." } } }
 
+  Page:
+    doc: Asks for some rows.
+    struct:
+      before: { type: u8?, example: 1, doc: "Absent for the first page." }
+      owner: { type: "null<-1, string<i8>>?", example: a, doc: "Absent for all, null for those of nobody." }
+      mode: { type: u8, example: 1, doc: "Unless it is 0 there is a limit." }
+      limit: { type: u8, when: mode, example: 1, doc: "How many." }
+
   Tree:
     depth: 100
     doc: Contains itself.
@@ -39,6 +47,7 @@ messages:
       fields: { value: { type: "list<u32, string<u8>>", example: [a], doc: "Any." } }
 
     Grow: { tag: 11, doc: "A tree.", fields: { value: Tree } }
+    Search: { tag: 12, doc: "Fields that can be absent.", fields: { value: Page } }
 
   counted:
     Payload: { tag: 1, doc: "Any bytes.", fields: { value: { type: bytes<rest>, example: a, doc: "Any." } } }

@@ -127,6 +127,10 @@ func (s *wireJSONShapes) readRecord(j *wireJSON, record *wireJSONShape, hasType 
 	}
 	deciders = record.withConstants(deciders)
 	for at, field := range record.fields {
+		if field.isNullAbsent && j.get(field.name).kind == 'n' {
+			null := slices.Index(j.keys, field.name)
+			j.keys, j.items = slices.Delete(j.keys, null, null+1), slices.Delete(j.items, null, null+1)
+		}
 		given, value := j.get(field.name), target.Field(at)
 		if given.kind == 0 && field.otherwise != "" {
 			given, _ = wireJSONParse([]byte(field.otherwise))

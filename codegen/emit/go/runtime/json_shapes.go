@@ -50,7 +50,7 @@ type wireJSONField struct {
 
 	shape *wireJSONShape
 
-	isOptional, decides bool
+	isOptional, isNullAbsent, decides bool
 
 	// otherwise is the JSON text that stands for the field if it is left out.
 	otherwise string
@@ -101,6 +101,7 @@ func (j *wireJSON) shape() *wireJSONShape {
 		shape.fields = append(shape.fields, wireJSONField{
 			name: field.get("name").text, shape: field.get("shape").shape(), otherwise: field.get("default").text,
 			isOptional: field.get("isOptional").kind == 't', decides: field.get("decides").kind == 't',
+			isNullAbsent: field.get("isNullAbsent").kind == 't',
 		})
 	}
 	if cases := j.get("cases"); shape.kind == "union" {

@@ -151,6 +151,8 @@ class JsonShapes:
         values = {}
         for field, attribute in zip(shape["fields"], shape["attributes"], strict=True):
             name = field["name"]
+            if "isNullAbsent" in field and value.get(name) is None:
+                value.pop(name, None)
             if name not in value and "default" in field:
                 value[name] = parse(field["default"])
             given = value.get(name, MISSING)
