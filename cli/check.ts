@@ -77,7 +77,7 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   const locked = await findingsAgainstLock(loaded, lock, older.length > 0);
   const others: Finding[] = [];
   for (const operand of older) {
-    const findings = await findingsAgainst(operand, loaded, output);
+    const findings = await findingsAgainst(operand, loaded, lock, output);
     if (findings === undefined) return 1;
     others.push(...findings);
   }
@@ -85,7 +85,13 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   const settled = settle([...locked, ...others], permissions, lock);
   const { exampleWarnings } = await import("../codegen/example-warnings.ts");
   const exitCode = await printFindings(settled, loaded, output, exampleWarnings(loaded));
-  if (exitCode !== 0 || !settled.some(({ isAllowedNow }) => isAllowedNow)) return exitCode;
+  if (exitCode !== 0) return exitCode;
+  if (!settled.some(({ isAllowedNow }) => isAllowedNow)) {
+    const version = locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;
+    if (version !== undefined)
+      output.print(`hawser freeze ${version} ${schema} records these changes, and ends the notes`);
+    return 0;
+  }
   if (lock === undefined) {
     output.print(`nothing is recorded: there is no ${state.path}`);
     return 0;
@@ -156,18 +162,22 @@ async function findingsAgainstLock(
   const { unlockedVersions } = await import("../codegen/evolution/unlocked-versions.ts");
   const compared = lock === undefined ? [] : compareSchemas(lockBaseline(lock), { document, source });
   const unlocked = unlockedVersions(document, lock, file);
-  return [...compared, ...(lock === undefined && hasOther ? [] : unlocked)];
+  // Indexes are not stored, so they concern no promise of the lock.
+  return [...compared.filter(({ rule }) => rule !== "C071"), ...(lock === undefined && hasOther ? [] : unlocked)];
 }
 
 async function findingsAgainst(
   operand: string,
   schema: LoadedSchema,
+  lock: Lock | undefined,
   output: CommandOutput,
 ): Promise<readonly Finding[] | undefined> {
   const { compareSchemas } = await requirePeers(() => import("../codegen/evolution/compare-schemas.ts"));
   const { schemaBaseline } = await requirePeers(() => import("../codegen/evolution/baseline.ts"));
   const older = await loadSchemaState(operand, schema.file, output);
-  return older === undefined ? undefined : compareSchemas(schemaBaseline(older.document), schema);
+  if (older === undefined) return undefined;
+  const { withRetiredVersionsOf } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  return compareSchemas(withRetiredVersionsOf(lock, schemaBaseline(older.document)), schema);
 }
 
 /**
@@ -188,8 +198,11 @@ async function withAllowances(
     const findings = locked.filter(({ version }) => version === number);
     const allowances = allowancesOf(findings, permissions);
     if (allowances.length === 0) continue;
-    if (settle(findings, permissions, lock).some(({ verdict }) => verdict === "warning")) {
-      output.printError(`version ${number} is not recorded: allow what is warned of as well`);
+    const warnings = settle(findings, permissions, lock).filter(({ verdict }) => verdict === "warning");
+    if (warnings.length > 0) {
+      const flags = [...new Set(warnings.map(({ rule }) => `--allow ${rule}`))].join(" ");
+      const reason = permissions.because === undefined ? " --because TEXT" : "";
+      output.printError(`version ${number} is not recorded: allow what is warned of as well, with ${flags}${reason}`);
       return undefined;
     }
     next = withVersion(next, document, number, allowances);

@@ -1,3 +1,4 @@
+import type { Finding } from "../codegen/evolution/findings.ts";
 import type { Lock } from "../codegen/evolution/lock.ts";
 import { isLibrary } from "../codegen/schema/document.ts";
 import { printFindings } from "./check.ts";
@@ -17,6 +18,7 @@ Usage:
 Options:
   --write    if the version is a draft, first change its status to frozen in the schema, and nothing else
 
+It also records the harmless changes of other locked versions, of which check prints notes until then.
 A locked version is never overwritten if check refuses or warns of a change. To allow a change, use:
 hawser check SCHEMA --allow RULE --because TEXT
 
@@ -84,11 +86,18 @@ async function lockVersion(number: number, schema: LoadedSchema, output: Command
   const state = await readLockOf(schema, output);
   if (state.kind === "unusable") return 1;
   const { path, lock } = state;
-  if (lock !== undefined && !(await isKept(lock, number, schema, output))) {
+  const findings = lock === undefined ? [] : await findingsAgainst(lock, schema);
+  // In the version whose entry is about to be overwritten, warnings count too.
+  const grave = findings.filter(
+    ({ verdict, version }) => verdict === "refused" || (verdict === "warning" && version === number),
+  );
+  if (grave.length > 0) {
+    await printFindings(grave, schema, output);
     output.printError(`${path} stays as it is`);
     return 1;
   }
-  const next = lockText(withVersion(lock, schema.document, number, []));
+  const current = onlyNoted(findings).reduce((all, version) => withVersion(all, schema.document, version, []), lock);
+  const next = lockText(withVersion(current, schema.document, number, []));
   if (lock !== undefined && next === lockText(lock)) {
     output.print(`version ${number} is locked in ${path} already`);
     return 0;
@@ -98,16 +107,14 @@ async function lockVersion(number: number, schema: LoadedSchema, output: Command
   return 0;
 }
 
-/**
- * Whether the schema agrees with the lock on every version. In version `number`, whose entry is about to be
- * overwritten, warnings count too.
- */
-async function isKept(lock: Lock, number: number, schema: LoadedSchema, output: CommandOutput): Promise<boolean> {
+async function findingsAgainst(lock: Lock, schema: LoadedSchema): Promise<readonly Finding[]> {
   const { compareSchemas } = await requirePeers(() => import("../codegen/evolution/compare-schemas.ts"));
   const { lockBaseline } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
-  const grave = compareSchemas(lockBaseline(lock), schema).filter(
-    ({ verdict, version }) => verdict === "refused" || (verdict === "warning" && version === number),
-  );
-  await printFindings(grave, schema, output);
-  return grave.length === 0;
+  return compareSchemas(lockBaseline(lock), schema);
+}
+
+/** The versions that have changed, and only in harmless ways. */
+function onlyNoted(findings: readonly Finding[]): readonly number[] {
+  const versions = new Set(findings.flatMap(({ version }) => version ?? []));
+  return [...versions].filter((one) => findings.every(({ version, verdict }) => version !== one || verdict === "note"));
 }

@@ -3,10 +3,11 @@ import { baseOf, fieldsOf } from "../model/measure.ts";
 import type { Part, Presence, SequenceStep, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
 import { canonicalJson } from "./canonical-json.ts";
-import { type Comparison, newVersionHint, removalHint, renameHint } from "./comparison.ts";
+import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 import type { LackProjection } from "./projection.ts";
+import { memberRenameHint } from "./service-renames.ts";
 import { textOf } from "./type-meaning.ts";
 import { wireOf, wireOfParts } from "./wire-view.ts";
 
@@ -81,7 +82,8 @@ function renamedFields(
     if (comparison.isDeclared(fieldPlace(owner, from.name).pointer)) return [];
     if (isStruct(from, comparison.before) !== isStruct(to, comparison.after)) return [];
     const change = `is the new name of ${from.name}: the bytes stay, programs that use ${from.name} no longer compile`;
-    comparison.findings.report("C030", "refused", fieldPlace(owner, to.name), change, renameHint(from.name));
+    const place = fieldPlace(owner, to.name);
+    comparison.findings.report("C030", "refused", place, change, memberRenameHint(comparison, place, from.name));
     return [[from, to] as const];
   });
 }

@@ -1,7 +1,8 @@
 import type { SequenceStep } from "../model/model.ts";
-import { type Comparison, newVersionHint, removalHint, renameHint } from "./comparison.ts";
+import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { TagProjection } from "./projection.ts";
+import { memberRenameHint } from "./service-renames.ts";
 import { isSameTag, showTag } from "./taken.ts";
 
 /** A message, a case of a union or a value of an enum. */
@@ -80,7 +81,7 @@ function replaceMember(
   const at = group.place(successor.name);
   if (successor.wire === gone.wire && !isElsewhere) {
     const change = `is the new name of ${gone.name} (tag ${showTag(gone.tag)}): the bytes stay, programs that use ${gone.name} no longer compile`;
-    findings.report("C030", "refused", at, change, renameHint(gone.name));
+    findings.report("C030", "refused", at, change, memberRenameHint(comparison, at, gone.name));
     return true;
   }
   const change = `has tag ${showTag(successor.tag)}, which is that of ${gone.name}`;

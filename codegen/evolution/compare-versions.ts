@@ -7,6 +7,7 @@ import { type Comparison, renameHint } from "./comparison.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
 import type { FieldProjection, FlowProjection } from "./projection.ts";
+import { renamedFlows } from "./renamed-flows.ts";
 import { compareServices } from "./service-changes.ts";
 import { digestsOf, messagesOf, type VersionDigests } from "./views.ts";
 import { wireOfParts } from "./wire-view.ts";
@@ -154,7 +155,8 @@ function compareFamily(comparison: Comparison, before: Family, after: Family): v
 
 /** C060. */
 function compareFlows({ before, after, findings }: Comparison): void {
-  for (const [name, from] of Object.entries(before.projection.flows)) {
+  const known = renamedFlows(before.projection, after.projection);
+  for (const [name, from] of Object.entries(known)) {
     const place = { label: `flow ${name}`, pointer: child("/flows", name) };
     const to = Object.hasOwn(after.projection.flows, name) ? after.projection.flows[name] : undefined;
     if (to === undefined) findings.report("C060", "warning", place, "is deleted", flowHint);
@@ -173,7 +175,7 @@ function compareFlows({ before, after, findings }: Comparison): void {
     }
   }
   for (const name of Object.keys(after.projection.flows)) {
-    if (Object.hasOwn(before.projection.flows, name)) continue;
+    if (Object.hasOwn(known, name)) continue;
     findings.report("C060", "note", { label: `flow ${name}`, pointer: child("/flows", name) }, "is new");
   }
 }

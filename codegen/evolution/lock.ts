@@ -122,6 +122,24 @@ export function lockBaseline(lock: Lock): Baseline {
   return { versions: new Map(versions), taken: lock.taken, document: undefined };
 }
 
+/**
+ * A schema may lose the parts of a retired version, so only the lock knows what this version was. That counts when the version
+ * is frozen again, as for a service that still stores something in it.
+ */
+export function withRetiredVersionsOf(lock: Lock | undefined, baseline: Baseline): Baseline {
+  if (lock === undefined) return baseline;
+  const retired = [...lockBaseline(lock).versions].filter(
+    ([number]) => baseline.versions.get(number)?.status === "retired",
+  );
+  if (retired.length === 0) return baseline;
+  const versions = retired.map(([number, version]) => [number, { ...version, status: "retired" }] as const);
+  return {
+    ...baseline,
+    versions: new Map([...baseline.versions, ...versions]),
+    taken: joinTaken(lock.taken, baseline.taken),
+  };
+}
+
 let compiled: ValidateFunction | undefined;
 
 function parseShape(text: string): Lock {

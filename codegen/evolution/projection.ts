@@ -18,6 +18,7 @@ import {
   type TypeDefinition,
   type VarintForm,
 } from "../schema/document.ts";
+import { answerFamilies, askFamilies, familiesIn } from "../schema/flow-messages.ts";
 import { parseRange } from "../schema/rules/integer-range.ts";
 import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";
@@ -151,7 +152,7 @@ export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" |
 export function projectVersion(document: SchemaDocument, number: number): VersionProjection {
   const version = new Projector(document, number).version();
   const all = () => lowerVersion(document, { number: 0, packing: "byte", doc: "" });
-  return { ...version, ...projectService(document, version.messages, all) };
+  return { ...version, ...projectService(document, number, version.messages, all) };
 }
 
 type Named<Value> = readonly (readonly [string, Value])[];
@@ -371,11 +372,17 @@ class Projector {
   }
 
   #flows(): VersionProjection["flows"] {
-    const members = Object.values(this.#document.messages).flatMap((family) => Object.entries(family));
-    const isThere = (name: string) => members.some(([one, message]) => one === name && this.#isPresent(message, 1));
-    const flows = Object.entries(this.#document.flows ?? {}).filter(([, { ask }]) => isThere(ask));
+    const familiesOf = familiesIn(this.#document);
+    const isIn = ([family = ""]: readonly string[], name: string) => {
+      const message = this.#document.messages[family]?.[name];
+      return message !== undefined && this.#isPresent(message, 1);
+    };
+    const flows = Object.entries(this.#document.flows ?? {}).filter(([, { ask }]) =>
+      isIn(askFamilies(ask, familiesOf), ask),
+    );
     return record(
       flows.toSorted(byName).map(([name, { ask, answer, refusal = [], match }]) => {
+        const isThere = (one: string) => isIn(answerFamilies(one, ask, familiesOf), one);
         const answers = [...answer, ...refusal].filter(isThere).toSorted();
         const refusals = refusal.some(isThere) ? { refusal: refusal.filter(isThere).toSorted() } : {};
         return [name, { ask, answer: answers, ...refusals, ...(match === undefined ? {} : { match }) }];

@@ -1,11 +1,11 @@
 import { child } from "../schema/schema-source.ts";
-import type { Comparison } from "./comparison.ts";
+import { type Comparison, removalHint, renameHint } from "./comparison.ts";
 import type { VersionProjection } from "./projection.ts";
 import { sorted, type TableProjection } from "./service-projection.ts";
 
 /** C070 to C072. The rules for messages explain tables that come, go, or get another name, tag or row. */
 export function compareServices(comparison: Comparison): void {
-  const { before, after, findings } = comparison;
+  const { before, after } = comparison;
   for (const [name, to] of sorted(after.projection.tables)) {
     const from = Object.values(before.projection.tables ?? {}).find(({ tag }) => tag === to.tag);
     if (from !== undefined) compareTable(comparison, name, from, to);
@@ -13,11 +13,38 @@ export function compareServices(comparison: Comparison): void {
   const [timersBefore, timersAfter] = [before, after].map(({ projection }) => new Map(sorted(projection.timers)));
   for (const name of new Set([...(timersBefore?.keys() ?? []), ...(timersAfter?.keys() ?? [])])) {
     const [from, to] = [timersBefore?.get(name), timersAfter?.get(name)];
-    const place = { label: `timer ${name}`, pointer: child("/timers", name) };
-    if (from === undefined) findings.report("C072", "note", place, "is new");
-    else if (to === undefined) findings.report("C072", "refused", place, "is deleted", TIMER_HINT);
-    else if (from !== to) findings.report("C072", "refused", place, `had the key ${from} and has ${to}`, TIMER_HINT);
+    if (from !== to) reportTimer(comparison, name, from, to);
   }
+}
+
+function reportTimer(comparison: Comparison, name: string, from: string | undefined, to: string | undefined): void {
+  const { findings, draftVersion } = comparison;
+  const place = { label: `timer ${name}`, pointer: child("/timers", name) };
+  if (from === undefined) {
+    const hint =
+      draftVersion === undefined ? undefined : `if older versions never set it, write since: ${draftVersion}`;
+    findings.report("C072", "note", place, "is new", hint);
+  } else if (to === undefined && comparison.isDeclared(place.pointer)) {
+    const hint = "leave it in; since and removed name versions that are drafts";
+    findings.report("C072", "refused", place, "is no longer in this version", hint);
+  } else if (to === undefined) {
+    const hint = `timers that are set would find no handler; ${removalHint(comparison)}`;
+    findings.report("C072", "refused", place, "is deleted", hint);
+  } else if (hasRenamedFields(from, to)) {
+    const change = `had the key ${from} and has ${to}: timers that are set stay, programs that use the old names no longer compile`;
+    findings.report("C030", "refused", place, change, renameHint("the names"));
+  } else {
+    const hint = `timers that are set have the old key; ${removalHint(comparison)}, and add a timer with since for the new key`;
+    findings.report("C072", "refused", place, `had the key ${from} and has ${to}`, hint);
+  }
+}
+
+/** A stored timer has the parts of its key by position, so new names are harmless unless a name moves. */
+function hasRenamedFields(from: string, to: string): boolean {
+  const fieldName = /\w+(?=:)/g;
+  const [before = [], after = []] = [from, to].map((key): readonly string[] => key.match(fieldName) ?? []);
+  const hasMoved = before.some((name, index) => after[index] !== name && after.includes(name));
+  return !hasMoved && from.replace(fieldName, "") === to.replace(fieldName, "");
 }
 
 function compareTable(
@@ -51,6 +78,3 @@ function keyPositions({ types }: VersionProjection, { row, key }: TableProjectio
 function listText(names: readonly string[]): string {
   return `[${names.join(", ")}]`;
 }
-
-const TIMER_HINT =
-  "timers that are set would find no handler; add another timer, and keep this one until all have fired";

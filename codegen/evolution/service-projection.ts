@@ -1,3 +1,4 @@
+import { lifetimeOf } from "../model/lower-parts.ts";
 import type { VersionModel } from "../model/model.ts";
 import { type KeyType, timerKeyOf } from "../model/service-model.ts";
 import type { SchemaDocument } from "../schema/document.ts";
@@ -21,6 +22,7 @@ export interface TableProjection {
 /** `all` has the types of all versions. `messages` are those of the projected version. */
 export function projectService(
   { tables, timers }: SchemaDocument,
+  number: number,
   messages: Readonly<Record<string, object>>,
   all: () => VersionModel,
 ): ServiceProjection {
@@ -28,7 +30,10 @@ export function projectService(
   const projected = present.map(([name, { tag, row, key, indexes }]) => {
     return [name, { tag, row, key, indexes: Object.fromEntries(sorted(indexes)) }] as const;
   });
-  const keys = sorted(timers).map(([name, timer]) => {
+  const living = sorted(timers).filter(
+    ([, timer]) => typeof timer === "string" || lifetimeOf(timer, 1, number).isPresent,
+  );
+  const keys = living.map(([name, timer]) => {
     const key = timerKeyOf(typeof timer === "string" ? timer : timer.key, all());
     const fields = [key].flat().map((field) => ("name" in field ? `${field.name}: ${field.kind}` : ""));
     return [name, isSingle(key) ? key.kind : `{ ${fields.join(", ")} }`] as const;

@@ -265,7 +265,7 @@ export interface TableDefinition extends Pick<Lifetime, "since" | "removed"> {
   readonly doc?: string;
 }
 
-export interface TimerDefinition {
+export interface TimerDefinition extends Pick<Lifetime, "since" | "removed"> {
   /** The name of the type whose values tell timers of this kind apart. */
   readonly key: string;
   readonly doc?: string;

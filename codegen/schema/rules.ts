@@ -240,7 +240,11 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary: "The examples of a message's fields give a valid frame. Otherwise it gets no vectors, and a warning.",
   },
 
-  F001: { topic: "flow", summary: "A flow names messages, each of which exists in exactly one family." },
+  F001: {
+    topic: "flow",
+    summary:
+      "A flow names messages, each of which exists in exactly one family. A service's answers may share their names.",
+  },
   F002: { topic: "flow", summary: "Every message of a flow has the field to match on." },
   F003: { topic: "flow", summary: "The field to match on has the same type everywhere and is never absent." },
   F004: { topic: "refusal", summary: "A message is an answer of a flow or a refusal, and work has no refusals." },
@@ -253,7 +257,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D001: { topic: "table", summary: "A schema with tables has no family `row`, no header and no trailer." },
   D002: { topic: "table", summary: "A row is a struct, and has the fields of its key and indexes." },
   D003: { topic: "key", summary: "The parts of a key are strings, bytes, UUIDs, integers, bools or enums." },
-  D004: { topic: "key", summary: "The fields of a key are required, and exist in every version of their table." },
+  D004: {
+    topic: "key",
+    summary: "The fields of a key are required, and exist in every version of their table or timer.",
+  },
   D005: { topic: "timer", summary: "The key of a timer is a named type." },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },

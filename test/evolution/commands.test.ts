@@ -226,7 +226,7 @@ describe("hawser check", () => {
     save(narrower.replace("1..9,", "1..10,"));
     const warned = await runHawser(["check", "shop.yaml", "--allow", "C002", "--because", "nobody sends more"]);
     expect(warned).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("C003") });
-    expect(warned.stderr).toContain("version 1 is not recorded: allow what is warned of as well\n");
+    expect(warned.stderr).toContain("version 1 is not recorded: allow what is warned of as well, with --allow C003\n");
     expect(readFileSync("shop.lock.json", "utf8")).toBe(before);
   });
 

@@ -1,7 +1,8 @@
 import type { Flow, Lifetime } from "../../model/model.ts";
+import { answerFamilies, askFamilies } from "../../schema/flow-messages.ts";
 import { anchorOfFlow, anchorOfMessage } from "./anchors.ts";
 import { type Arrow, type Block, code, joined, paragraph, type Section, section } from "./block.ts";
-import { isEverywhere, lifetimeText, type ManualSource, messagesNamed } from "./manual-source.ts";
+import { type FamilyMessage, isEverywhere, lifetimeText, type ManualSource, messagesNamed } from "./manual-source.ts";
 import { proseBlocks } from "./prose.ts";
 
 /** Shows which message asks and which ones answer. */
@@ -16,20 +17,37 @@ export function flowsSection(source: ManualSource): Section {
   );
 }
 
+/** The messages that the names of a flow mean. */
+export function messagesOfFlow(
+  { ask, answer }: Flow,
+  source: ManualSource,
+): { readonly ask: FamilyMessage; readonly answers: readonly FamilyMessage[] } {
+  const familiesOf = (name: string) => messagesNamed(name, source).map(({ family }) => family.name);
+  const found = (name: string, [meant]: readonly string[]) => {
+    const message = messagesNamed(name, source).find(({ family }) => family.name === meant);
+    if (message === undefined) throw new Error(`a flow names ${name}, which is no message`);
+    return message;
+  };
+  return {
+    ask: found(ask, askFamilies(ask, familiesOf)),
+    answers: answer.map((name) => found(name, answerFamilies(name, ask, familiesOf))),
+  };
+}
+
 function flowSection(name: string, flow: Flow, source: ManualSource): Section {
   const match =
     flow.match === undefined
       ? []
       : [paragraph("An answer belongs to the message with the same ", code(flow.match), ".")];
-  const asker = messagesNamed(flow.ask, source)[0]?.family.name ?? "";
-  const answerer = messagesNamed(flow.answer[0] ?? "", source)[0]?.family.name ?? "";
+  const { ask, answers } = messagesOfFlow(flow, source);
+  const [asker, answerer] = [ask.family.name, answers[0]?.family.name ?? ""];
   const sequence: Block = {
     kind: "sequence",
     caption: `Flow ${name}: ${flow.ask}, then ${flow.answer.join(" or ")}`,
     asker: asker === answerer ? "one side" : asker,
     answerer: asker === answerer ? "the other" : answerer,
-    ask: arrowOf(flow.ask, flow, source),
-    answers: flow.answer.map((answer) => arrowOf(answer, flow, source)),
+    ask: arrowOf(ask, flow, source),
+    answers: answers.map((answer) => arrowOf(answer, flow, source)),
   };
   const refusals = (flow.refusal ?? []).map((refusal) => [code(refusal)]);
   const refusal =
@@ -39,17 +57,17 @@ function flowSection(name: string, flow: Flow, source: ManualSource): Section {
   return section(anchorOfFlow(name), name, [...proseBlocks(flow.doc ?? ""), sequence, ...refusal, ...match]);
 }
 
-function arrowOf(name: string, { match, refusal = [] }: Flow, source: ManualSource): Arrow {
-  const [found] = messagesNamed(name, source);
-  const target = found === undefined ? "" : anchorOfMessage(found.family.name, name);
+function arrowOf({ family, message }: FamilyMessage, { match, refusal = [] }: Flow, source: ManualSource): Arrow {
+  const { name } = message;
+  const target = anchorOfMessage(family.name, name);
   const notes = [
     ...(refusal.includes(name) ? ["refusal"] : []),
     ...(match === undefined ? [] : [match]),
-    ...noteOf(found?.message, source),
+    ...noteOf(message, source),
   ];
   return { message: name, target, note: notes.join(", ") };
 }
 
-function noteOf(lifetime: Lifetime | undefined, source: ManualSource): readonly string[] {
-  return lifetime === undefined || isEverywhere(lifetime, source) ? [] : [`in ${lifetimeText(lifetime, source)}`];
+function noteOf(lifetime: Lifetime, source: ManualSource): readonly string[] {
+  return isEverywhere(lifetime, source) ? [] : [`in ${lifetimeText(lifetime, source)}`];
 }

@@ -14,9 +14,11 @@ import {
   section,
 } from "./block.ts";
 import { fieldTable } from "./field-table.ts";
+import { messagesOfFlow } from "./flow-sections.ts";
 import { headerOf } from "./frame-header.ts";
 import {
   type Described,
+  type FamilyMessage,
   hasVersions,
   holdsMessages,
   isVersioned,
@@ -25,7 +27,6 @@ import {
   type ManualSource,
   messageLayouts,
   messageLink,
-  messagesNamed,
   messagesOf,
   versionsText,
 } from "./manual-source.ts";
@@ -105,7 +106,7 @@ function messageSection(family: Family, message: Described, source: ManualSource
         ]
       : []),
     ...(isHolding ? [paragraph(holds)] : []),
-    ...flowBlocks(message, source),
+    ...flowBlocks(family, message, source),
     ...(fields.length === 0 ? [paragraph("It has no fields.")] : [fieldTable(message.name, anchor, owner, source)]),
     ...trimmedBlocks(message),
     ...rulerBlocks(family, message, source),
@@ -153,19 +154,20 @@ function rulerBlocks(family: Family, message: Described, source: ManualSource): 
 }
 
 /** Shows the flows in which a message asks or answers. */
-function flowBlocks(message: Described, source: ManualSource): Block[] {
-  const items = Object.entries(source.model.flows).flatMap(([name, { ask, answer }]): Phrase[] => {
+function flowBlocks(family: Family, message: Described, source: ManualSource): Block[] {
+  const isThis = (one: FamilyMessage) => one.family.name === family.name && one.message.name === message.name;
+  const others = (messages: readonly FamilyMessage[]): Phrase =>
+    joined(
+      messages.map((found): Phrase => [messageLink(found.family, found.message, source)]),
+      " or ",
+    );
+  const items = Object.entries(source.model.flows).flatMap(([name, one]): Phrase[] => {
+    if (one.ask !== message.name && !one.answer.includes(message.name)) return [];
     const flow = link(anchorOfFlow(name), name);
-    const others = (names: readonly string[]): Phrase =>
-      joined(
-        names
-          .flatMap((other) => messagesNamed(other, source))
-          .map((found): Phrase => [messageLink(found.family, found.message, source)]),
-        " or ",
-      );
+    const { ask, answers } = messagesOfFlow(one, source);
     return [
-      ...(ask === message.name ? [["Flow ", flow, ": answered by ", ...others(answer), "."]] : []),
-      ...(answer.includes(message.name) ? [["Flow ", flow, ": answers ", ...others([ask]), "."]] : []),
+      ...(isThis(ask) ? [["Flow ", flow, ": answered by ", ...others(answers), "."]] : []),
+      ...(answers.some(isThis) ? [["Flow ", flow, ": answers ", ...others([ask]), "."]] : []),
     ];
   });
   return items.length === 0 ? [] : [{ kind: "listing", items }];

@@ -130,5 +130,5 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   value: ["tag", ...lifetime, "doc"],
   flow: ["ask", "answer", "refusal", "match", "doc"],
   table: ["tag", "row", "key", "indexes", ...lifetime, "doc"],
-  timer: ["key", "doc"],
+  timer: ["key", "since", "removed", "doc"],
 };

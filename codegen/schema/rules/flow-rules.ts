@@ -3,6 +3,7 @@ import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import type { FlowDefinition, SchemaDocument } from "../document.ts";
+import { answerFamilies, askFamilies, familiesIn } from "../flow-messages.ts";
 import { child } from "../schema-source.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import type { RuleContext } from "./rule-context.ts";
@@ -11,13 +12,17 @@ import { propertiesOf } from "./value-fields.ts";
 /** F001 to F006: flows name existing messages, match on a field that all of them have, and cover a service. */
 export function checkFlows(context: RuleContext): void {
   const isService = describesService(context.document);
+  const familiesOf = familiesIn(context.document);
   for (const [name, flow] of Object.entries(context.document.flows ?? {})) {
     const pointer = child("/flows", name);
-    const ask = messageNamed(context, flow.ask, `${pointer}/ask`);
+    const ask = messageNamed(context, flow.ask, askFamilies(flow.ask, familiesOf), `${pointer}/ask`);
     const answers = (["answer", "refusal"] as const).flatMap((key) =>
       (flow[key] ?? []).map((answer, index) => {
         const at = `${pointer}/${key}/${index}`;
-        return { message: messageNamed(context, answer, at), pointer: at };
+        return {
+          message: messageNamed(context, answer, answerFamilies(answer, flow.ask, familiesOf), at),
+          pointer: at,
+        };
       }),
     );
     checkRefusals(context, flow, pointer, ask);
@@ -80,13 +85,17 @@ function checkCalls(context: RuleContext): void {
   }
 }
 
-function messageNamed(context: RuleContext, name: string, pointer: string): FieldSequence | undefined {
+function messageNamed(
+  context: RuleContext,
+  name: string,
+  families: readonly string[],
+  pointer: string,
+): FieldSequence | undefined {
   const messages = fieldSequences(context).filter(({ owner }) => owner.kind === "message");
-  const named = messages.filter(({ owner }) => owner.name === name);
+  const named = messages.filter(({ owner }) => owner.name === name && families.includes(owner.family ?? ""));
   if (named.length === 1) return named[0];
   if (named.length > 1) {
-    const families = named.map(({ owner }) => owner.family).join(" and ");
-    const message = `${name} is a message of ${families}, so it is not clear which one is meant`;
+    const message = `${name} is a message of ${families.join(" and ")}, so it is not clear which one is meant`;
     context.reportValue("F001", pointer, message, "rename one of them, or leave the flow out");
     return undefined;
   }

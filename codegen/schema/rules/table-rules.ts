@@ -1,6 +1,6 @@
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { didYouMean } from "../../nearest-name.ts";
-import type { TableDefinition } from "../document.ts";
+import type { TableDefinition, TimerDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
@@ -17,8 +17,8 @@ export function checkTables(context: RuleContext): void {
   for (const [name, timer] of Object.entries(timers)) {
     const pointer = child("/timers", name);
     checkName(context, name, pointer);
-    if (typeof timer === "string") checkTimerKey(context, timer, pointer);
-    else checkTimerKey(context, timer.key, `${pointer}/key`);
+    if (typeof timer === "string") checkTimerKey(context, { key: timer }, pointer);
+    else checkTimerKey(context, timer, `${pointer}/key`);
   }
 }
 
@@ -54,7 +54,7 @@ function checkTable(context: RuleContext, name: string, table: TableDefinition):
   const stored = context.groups.find((group) => group.family === rowFamily && group.name === rowMessageOf(name));
   for (const [field, at] of fieldsNamed(context, row, table.key, `${pointer}/key`)) {
     checkPart(context, field, at);
-    checkPresence(context, field, at, stored?.lifetime ?? row.owner.lifetime);
+    checkPresence(context, field, at, stored?.lifetime ?? row.owner.lifetime, "table");
   }
   for (const [index, names] of Object.entries(table.indexes ?? {})) {
     const at = child(`${pointer}/indexes`, index);
@@ -65,7 +65,8 @@ function checkTable(context: RuleContext, name: string, table: TableDefinition):
   }
 }
 
-function checkTimerKey(context: RuleContext, type: string, pointer: string): void {
+function checkTimerKey(context: RuleContext, timer: TimerDefinition, pointer: string): void {
+  const { key: type, since = 1, removed = Number.POSITIVE_INFINITY } = timer;
   if (context.typeNamed(type) === undefined) {
     const hint = didYouMean(type, Object.keys(context.document.types)) ?? "declare the key's type under types";
     context.reportValue("D005", pointer, `the key of a timer is a named type, and there is no type "${type}"`, hint);
@@ -78,9 +79,10 @@ function checkTimerKey(context: RuleContext, type: string, pointer: string): voi
     }
     return;
   }
+  const within = { since: Math.max(since, struct.owner.lifetime.since), removed };
   for (const field of propertiesOf(context, struct)) {
     checkPart(context, field, pointer);
-    checkPresence(context, field, pointer, struct.owner.lifetime);
+    checkPresence(context, field, pointer, within, "timer");
   }
 }
 
@@ -113,13 +115,19 @@ function checkPart(context: RuleContext, { name, definition, site }: Field, poin
   context.reportValue("D003", pointer, `"${name}" ${type}, which cannot be part of a key`, SORTABLE);
 }
 
-function checkPresence(context: RuleContext, field: Field, pointer: string, within: Field["lifetime"]): void {
+function checkPresence(
+  context: RuleContext,
+  field: Field,
+  pointer: string,
+  within: Field["lifetime"],
+  owner: keyof typeof KEY_HINTS,
+): void {
   if (field.site.optional || field.definition.when !== undefined) {
     const message = `"${field.name}" can be absent, so it cannot be part of a key`;
-    context.reportValue("D004", pointer, message, "make the field required; only an index may have optional fields");
+    context.reportValue("D004", pointer, message, KEY_HINTS[owner].absent);
   } else if (field.lifetime.since > within.since || field.lifetime.removed < within.removed) {
     const message = `some versions lack "${field.name}", and a key is the same in all versions`;
-    context.reportValue("D004", pointer, message, "for another key add a new table, or use an index");
+    context.reportValue("D004", pointer, message, KEY_HINTS[owner].lacking);
   }
 }
 
@@ -149,6 +157,17 @@ function checkName(context: RuleContext, name: string, pointer: string): void {
     context.reportKey("N002", pointer, `every object of JavaScript has a "${name}"`, "take another name");
   }
 }
+
+const KEY_HINTS = {
+  table: {
+    absent: "make the field required; only an index may have optional fields",
+    lacking: "for another key add a new table, or use an index",
+  },
+  timer: {
+    absent: "make the field required",
+    lacking: "for another key add a new type and a new timer with since, and write removed on this timer",
+  },
+} as const;
 
 const SORTABLE = "use a string, bytes, uuid, integer, bool, or an enum that refuses unknown values";
 

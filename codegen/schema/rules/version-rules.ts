@@ -104,7 +104,7 @@ interface LifetimeSite {
 /** Everything that can have `since`, `removed` or `deprecated`. */
 function* lifetimesOf(context: RuleContext): Generator<LifetimeSite> {
   const always = { since: 1, removed: Number.POSITIVE_INFINITY };
-  const { types, messages } = context.document;
+  const { types, messages, timers = {} } = context.document;
   for (const [name, type] of Object.entries(types)) {
     const pointer = child("/types", name);
     yield { pointer, definition: type, container: always };
@@ -119,6 +119,9 @@ function* lifetimesOf(context: RuleContext): Generator<LifetimeSite> {
     for (const [name, definition] of Object.entries(members)) {
       yield { pointer: child(child("/messages", family), name), definition, container: always };
     }
+  }
+  for (const [name, definition] of Object.entries(timers)) {
+    if (typeof definition !== "string") yield { pointer: child("/timers", name), definition, container: always };
   }
   for (const group of context.groups) {
     for (const field of group.fields) {

@@ -21,7 +21,7 @@
 # tables-shape.yaml:35:11 S010 shape: "starts" must be a text or a mapping, not a list
 #    |
 # 35 |   starts: [Seat]
-#    |           ^^^^^^ the name of the type of a timer's key, or a mapping with key and doc
+#    |           ^^^^^^ the name of the type of a timer's key, or a mapping with key, since, removed and doc
 protocol: bad
 doc: A service.
 versions:

@@ -71,12 +71,12 @@
 # tables.yaml:106:10 D004 key: "parent" can be absent, so it cannot be part of a key
 #     |
 # 106 |   whole: Order
-#     |          ^^^^^ make the field required; only an index may have optional fields
+#     |          ^^^^^ make the field required
 #
 # tables.yaml:106:10 D004 key: some versions lack "shop", and a key is the same in all versions
 #     |
 # 106 |   whole: Order
-#     |          ^^^^^ for another key add a new table, or use an index
+#     |          ^^^^^ for another key add a new type and a new timer with since, and write removed on this timer
 protocol: bad
 doc: A service.
 versions:

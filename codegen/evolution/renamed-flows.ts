@@ -1,0 +1,38 @@
+import { answerFamilies, askFamilies, familiesIn } from "../schema/flow-messages.ts";
+import type { FlowProjection, VersionProjection } from "./projection.ts";
+import { isSameTag } from "./taken.ts";
+
+/**
+ * The flows of `before`, with the names that their messages and fields have in `after`. C030 reports each rename, and a flow
+ * that only follows it has not changed. A flow may get a new name together with its ask.
+ */
+export function renamedFlows(before: VersionProjection, after: VersionProjection): VersionProjection["flows"] {
+  const familiesOf = familiesIn(before);
+  const newName = ([family = ""]: readonly string[], name: string): string => {
+    const [known = {}, present = {}] = [before.messages[family], after.messages[family]];
+    const tag = known[name]?.tag;
+    if (tag === undefined || Object.hasOwn(present, name)) return name;
+    const added = Object.entries(present).filter(([other]) => !Object.hasOwn(known, other));
+    return added.find(([, other]) => other.tag !== undefined && isSameTag(tag, other.tag))?.[0] ?? name;
+  };
+  const flows = Object.entries(before.flows).map(([name, flow]): [string, FlowProjection] => {
+    const [family = ""] = askFamilies(flow.ask, familiesOf);
+    const ask = newName([family], flow.ask);
+    const answers = (names: readonly string[]) =>
+      names.map((one) => newName(answerFamilies(one, flow.ask, familiesOf), one));
+    const [known = [], present = []] = [before.messages[family]?.[flow.ask], after.messages[family]?.[ask]].map(
+      (message) => message?.fields.map((field) => field.name),
+    );
+    const match =
+      flow.match && (present.includes(flow.match) ? flow.match : (present[known.indexOf(flow.match)] ?? flow.match));
+    const isGone = ask !== flow.ask && !Object.hasOwn(after.flows, name);
+    const successor = Object.keys(after.flows).find(
+      (one) => isGone && after.flows[one]?.ask === ask && !Object.hasOwn(before.flows, one),
+    );
+    return [
+      successor ?? name,
+      { ask, answer: answers(flow.answer), refusal: answers(flow.refusal ?? []), ...(match && { match }) },
+    ];
+  });
+  return Object.fromEntries(flows);
+}

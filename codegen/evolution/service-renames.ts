@@ -1,0 +1,43 @@
+import type { Step, VersionModel } from "../model/model.ts";
+import { answeringFamilies, callKinds } from "../model/service-model.ts";
+import { stepsIn } from "../model/step-search.ts";
+import { type Comparison, renameHint } from "./comparison.ts";
+import type { Place } from "./findings.ts";
+
+/**
+ * The advice for a renamed message, field, case or enum value. A service also has these names in its routes, in its JSON and
+ * in its stored jobs, so there a rename breaks more than programs that are compiled again.
+ */
+export function memberRenameHint({ after }: Comparison, place: Place, oldName: string): string {
+  const isService = Object.values(after.projection.flows).some(({ ask }) =>
+    callKinds.some((kind) => Object.hasOwn(after.projection.messages[kind] ?? {}, ask)),
+  );
+  const harm = isService ? harmOf(after.version, place, oldName) : undefined;
+  return harm === undefined ? renameHint(oldName) : `${harm}; keep ${oldName}, or allow it with --allow-source`;
+}
+
+function harmOf(version: VersionModel, { pointer }: Place, name: string): string | undefined {
+  const [, section, owner = "", ...rest] = pointer.split("/");
+  const isInJson = section === "types" ? typesInJson(version).has(owner) : familiesInJson.includes(owner);
+  if (!isInJson) return undefined;
+  if (rest.at(-2) === "fields" || rest.at(-2) === "struct") return `callers in JSON lose the field "${name}"`;
+  if (section === "types") return `callers in JSON lose the value "${name}"`;
+  if (owner === "command") return `callers over HTTP lose the route /commands/${name}`;
+  if (owner === "query") return `callers over HTTP lose the routes /queries/${name} and /watch/${name}`;
+  if (owner !== "work") return `callers in JSON lose the type "${name}"`;
+  return `workers lose the route /work/${name}, and jobs that wait as ${name} must end before the release`;
+}
+
+/** The named types that calls and their answers use. */
+function typesInJson({ families, types }: VersionModel): ReadonlySet<string> {
+  const names = new Set<string>();
+  const visit = (step: Step): void => {
+    if (step.kind === "named") names.add(step.name);
+    for (const inner of stepsIn(step)) visit(inner);
+  };
+  for (const { name, frame } of families) if (familiesInJson.includes(name)) visit(frame);
+  for (const name of names) for (const type of types) if (type.name === name) visit(type.step);
+  return names;
+}
+
+const familiesInJson: readonly string[] = Object.entries(answeringFamilies).flat();
