@@ -233,10 +233,11 @@ describeWithEtcd("the start, with etcd", () => {
 async function check(
   endpoints: readonly string[],
   { prefix = "test/", timeoutMs = 30_000 }: { readonly prefix?: string; readonly timeoutMs?: number } = {},
-): Promise<CheckedStore> {
+): Promise<Pick<CheckedStore, "barrier">> {
   const client = new EtcdClient({ endpoints, tls: {}, user: undefined });
   onTestFinished(() => client.close());
-  return checkStore({ client, prefix, timeoutMs, signal: new AbortController().signal });
+  const { barrier } = await checkStore({ client, prefix, timeoutMs, signal: new AbortController().signal });
+  return { barrier };
 }
 
 /** Starts an engine that is expected to fail. */

@@ -91,7 +91,7 @@ interface Store {
 
 function startUpkeep(): Store {
   const store: Store = {
-    status: { version: "3.5.28", clusterId: 1, revision: 1, storageBytes: 0, isLeader: true },
+    status: { version: "3.5.28", clusterId: 1, revision: 1, storageBytes: 0, memberId: 1, leaderId: 1 },
     isLeading: true,
     lacksCopies: false,
     failure: undefined,
@@ -109,7 +109,6 @@ function startUpkeep(): Store {
     compaction: new HistoryCompaction({ compact }, onReport),
     storageQuotaBytes: 1_000,
     onReport,
-    onStatus: () => {},
     isLeading: () => store.isLeading,
     lacksCopies: () => store.lacksCopies,
   });

@@ -7,6 +7,7 @@ import { Alarm } from "../../shell/alarm.ts";
 import {
   type Application,
   type ConsensusEngine,
+  EngineError,
   type EngineFigures,
   type Entry,
   type Leadership,
@@ -19,9 +20,10 @@ import {
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
 import { EntryDelivery } from "../entry-delivery.ts";
 import type { ClusterSnapshot } from "../stored-records.ts";
-import { EtcdClient, type EtcdStatus } from "./client/etcd-client.ts";
+import { EtcdClient } from "./client/etcd-client.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
 import type { EtcdWatch } from "./client/etcd-watch.ts";
+import { EndpointSurvey } from "./endpoint-survey.ts";
 import { limits } from "./limits.ts";
 import { Member } from "./member/member.ts";
 import type { MemberEffect, MemberEvent } from "./member/member-events.ts";
@@ -37,7 +39,7 @@ import type { SnapshotFile } from "./store/copy-records.ts";
 import { StoreKeys } from "./store/store-keys.ts";
 import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
-import { checkStore } from "./store-check.ts";
+import { type CheckedStore, checkStore } from "./store-check.ts";
 import { storedNotes } from "./stored-notes.ts";
 
 /**
@@ -59,6 +61,7 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #compaction: HistoryCompaction;
   readonly #snapshotWriter: SnapshotWriter;
   readonly #storageUpkeep: StorageUpkeep;
+  readonly #survey: EndpointSurvey;
   readonly #ending: AbortController = new AbortController();
   readonly #alarm: Alarm = new Alarm(() => this.#step({ type: "deadline" }));
   readonly #delivery: EntryDelivery = new EntryDelivery(
@@ -89,10 +92,16 @@ export class EtcdEngine implements ConsensusEngine {
   #lastIndex = 0;
   #snapshotIndex = 0;
   #isSavingSnapshot = false;
+  /** The error of the last call for the log, if it failed. */
+  #callFailure: string | undefined;
 
   constructor(options: CheckedEtcdEngineOptions) {
     this.#options = options;
-    this.#client = new EtcdClient(options.client);
+    this.#client = new EtcdClient(options.client, {
+      strange: (problem) => this.#reportProblem(`${problem}. It is not used: replace that member of etcd`),
+      outvoted: (endpoints) => this.#step({ type: "broken", error: replacedCluster(endpoints) }),
+    });
+    this.#survey = new EndpointSurvey(this.#client, (problem) => this.#reportProblem(problem));
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
     this.#requests = new PatientRequests(this.#client, this.#ending.signal);
     const { storageQuotaBytes, snapshots, memberId } = options;
@@ -106,12 +115,13 @@ export class EtcdEngine implements ConsensusEngine {
     this.#snapshotWriter = new SnapshotWriter(this.#requests, this.#transactions, compaction);
     const isLeading = () => this.#leadership.role === "leader";
     const lacksCopies = () => this.#member?.lackOfCopies !== undefined;
-    const onStatus = ({ isLeader }: EtcdStatus) => {
-      if (isLeader === false) void client.turnToLeader(limits.etcdAttemptTimeoutMs);
-    };
     this.#storageUpkeep = new StorageUpkeep({
-      ...{ client, compaction, storageQuotaBytes, onReport, onStatus },
-      ...{ isLeading, lacksCopies },
+      client,
+      compaction,
+      storageQuotaBytes,
+      onReport,
+      isLeading,
+      lacksCopies,
     });
   }
 
@@ -203,7 +213,7 @@ export class EtcdEngine implements ConsensusEngine {
 
   async #load(): Promise<void> {
     try {
-      const { barrier } = await checkStore({
+      const checked = await checkStore({
         client: this.#client,
         prefix: this.#options.prefix,
         timeoutMs: limits.etcdStartTimeoutMs,
@@ -214,12 +224,13 @@ export class EtcdEngine implements ConsensusEngine {
       // Only members with snapshots of their own have a choice. If etcd fails here, the member's start says so.
       const refusedIndex = snapshots && (await this.#application?.refusedIndex?.().catch(() => 0));
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
+      this.#survey.start(checked.statuses);
       this.#member = new Member({
         memberId,
         hosts: () => this.#application?.members?.() ?? NOBODY,
         prefix,
         electionTimeoutMs,
-        barrier,
+        barrier: checked.barrier,
         newStoreId: randomUUID,
         mustExist,
         refusedIndex,
@@ -230,12 +241,26 @@ export class EtcdEngine implements ConsensusEngine {
         this.#started = { resolve, reject };
         this.#step({ type: "start" });
       });
+      void this.#settleIn(checked);
     } catch (error) {
       this.#state = "failed";
       this.#release(error);
       await this.#own?.close();
       throw error;
     }
+  }
+
+  /** Records the store's cluster of etcd, so that a later start can tell a copy. If that fails, the next start does it. */
+  async #settleIn({ home }: CheckedStore): Promise<void> {
+    if (home === "this" || !this.#isAlive()) return;
+    if (home === "other") {
+      this.#reportProblem(
+        "the store was copied from another cluster of etcd. That is right after a restore of etcd. If the original " +
+          "still runs, stop this server and correct its endpoints",
+      );
+    }
+    const write = this.#transactions.writeHome(this.#member?.storeId ?? "", this.#client.cluster.id ?? 0);
+    await this.#client.transact(write, limits.etcdAttemptTimeoutMs).catch(ignoreHandledElsewhere);
   }
 
   async #shutDown(): Promise<void> {
@@ -258,6 +283,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#ending.abort();
     this.#alarm.clear();
     this.#storageUpkeep.stop();
+    this.#survey.stop();
     this.#delivery.end(reason);
     for (const watch of this.#watches.values()) watch.cancel();
     this.#watches.clear();
@@ -340,8 +366,7 @@ export class EtcdEngine implements ConsensusEngine {
         this.#report({ type: "storeCreated", place: `the prefix ${this.#options.prefix} in etcd` });
         return;
       case "leadership":
-        this.#leadership = effect.leadership;
-        this.#application?.onLeadership(effect.leadership);
+        this.#changeRole(effect.leadership);
         return;
       case "settle": {
         const { proposalId, outcome } = effect;
@@ -370,10 +395,23 @@ export class EtcdEngine implements ConsensusEngine {
     }
   }
 
+  #changeRole(leadership: Leadership): void {
+    const stepsDown = this.#leadership.role === "leader" && this.#stopping === undefined;
+    if (stepsDown && this.#callFailure !== undefined) {
+      this.#reportProblem(`this member no longer leads, and its last request has failed: ${this.#callFailure}`);
+    }
+    this.#leadership = leadership;
+    this.#application?.onLeadership(leadership);
+  }
+
   #call({ callId, transaction, timeoutMs }: MemberEffect & { readonly type: "call" }): void {
     this.#client.transact(transaction, timeoutMs).then(
-      (result) => this.#step({ type: "answered", callId, result }),
+      (result) => {
+        this.#callFailure = undefined;
+        this.#step({ type: "answered", callId, result });
+      },
       (error: unknown) => {
+        this.#callFailure = errorOf(error).message;
         if (error instanceof EtcdRequestError) this.#step({ type: "failed", callId, failure: error.failure });
         else this.#step({ type: "broken", error: errorOf(error) });
       },
@@ -465,7 +503,7 @@ export class EtcdEngine implements ConsensusEngine {
         this.#snapshotIndex = Math.min(this.#snapshotIndex, index - 1);
         this.#report({ type: "snapshotDamaged", index });
       },
-      problem: (problem) => this.#report({ type: "engineProblem", problem }),
+      problem: (problem) => this.#reportProblem(problem),
       progress: (progress) => this.#application?.onProgress?.(progress),
     });
   }
@@ -533,6 +571,10 @@ export class EtcdEngine implements ConsensusEngine {
     if (this.#isAlive()) this.#report({ type: "cleanupFailed", error: errorOf(error) });
   }
 
+  #reportProblem(problem: string): void {
+    this.#report({ type: "engineProblem", problem });
+  }
+
   #report(report: EngineReport): void {
     this.#application?.onReport?.(report);
     // The engine's own `onReport` gets only the kinds that `EtcdEngineReport` has always had.
@@ -585,6 +627,13 @@ const PROMISE_POLL_MS = 5;
 const POSTPONEMENT_MIN_MS = 50;
 
 const NOBODY: readonly Host[] = [];
+
+function replacedCluster(endpoints: readonly string[]): EngineError {
+  const problem = `most endpoints answer for another cluster of etcd than at this member's start: ${endpoints.join(", ")}`;
+  const advice =
+    "If etcd was restored, start the member again to use the present store. Otherwise correct the endpoints";
+  return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
+}
 
 function errorOf(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error), { cause: error });

@@ -9,8 +9,6 @@ export interface StorageUpkeepOptions {
   readonly compaction: HistoryCompaction;
   readonly storageQuotaBytes: number;
   readonly onReport: (report: EngineReport) => void;
-  /** Called with each status that a check receives. */
-  readonly onStatus: (status: EtcdStatus) => void;
   readonly isLeading: () => boolean;
   /** Whether the log grows because too few members store snapshots on their own disks. */
   readonly lacksCopies: () => boolean;
@@ -63,7 +61,6 @@ export class StorageUpkeep {
     // A failed request is ignored here, because other parts of the engine notice when etcd does not answer.
     const status = await this.#options.client.status(limits.etcdRequestTimeoutMs).catch(() => undefined);
     if (status === undefined || this.#timer === undefined) return;
-    this.#options.onStatus(status);
     this.#storageBytes = status.storageBytes;
     if (status.storageBytes === undefined) this.#reportSecrecy();
     this.#reportSize();

@@ -1,9 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError, UnavailableError } from "../consensus.ts";
 import type { RequestFailure } from "./client/etcd-api.ts";
-import type { EtcdClient, EtcdStatus } from "./client/etcd-client.ts";
+import type { EndpointStatus, EtcdClient, EtcdStatus } from "./client/etcd-client.ts";
 import { EtcdRequestError, neverSent } from "./client/etcd-failure.ts";
+import { limits } from "./limits.ts";
 import { testGuard } from "./self-test.ts";
+import { StoreKeys } from "./store/store-keys.ts";
+import { pageOf, StoreTransactions } from "./store/store-transactions.ts";
 import { noSpaceAdvice } from "./store/unavailable.ts";
 
 /** Options of `checkStore`. */
@@ -20,29 +23,55 @@ export interface StoreCheck {
 export interface CheckedStore {
   /** The value for `MemberOptions.barrier`. */
   readonly barrier: "write" | "read";
+  readonly statuses: readonly EndpointStatus[];
+  /** The cluster of etcd in which a member last started on this store. */
+  readonly home: "this" | "other" | "none";
 }
 
 /**
  * Checks the endpoints, and tests that etcd is suitable for a log, before the log is read or written.
  *
- * One endpoint that answers is enough.
+ * One endpoint that answers is enough, and from then on the client believes only its cluster. But if the store was copied
+ * into that cluster, most endpoints must answer, because the silent ones may still have the original.
  *
  * Errors: `EngineError` with `ERR_STORE_UNAVAILABLE`, `ERR_STORE_DENIED` or `ERR_STORE_UNSUITABLE`.
  */
 export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
   const { client, prefix } = check;
   return untilItAnswers(check, async () => {
-    const answers = await client.statuses(STATUS_TIMEOUT_MS);
+    client.cluster.id = undefined;
+    const answers = await client.statuses();
     const statuses = answers.flatMap(({ endpoint, status }) => (status instanceof Error ? [] : [{ endpoint, status }]));
     const errors = answers.flatMap(({ status }) => (status instanceof Error ? [status] : []));
     if (statuses.length === 0) throw errors.find(isFinal) ?? new NobodyAnswers(errors);
     for (const { endpoint, status } of statuses) assertVersion(endpoint, status);
-    assertOneCluster(statuses);
+    client.cluster.id = clusterOf(answers);
     await testGuard(client, prefix);
+    const home = await homeOf(check);
+    if (home === "other" && statuses.length <= errors.length) throw new TooFewAnswer(errors);
     // A member that does not answer may run an older version.
     const isTrusted = errors.length === 0 && statuses.every(({ status }) => hasTrueReads(status.version));
-    return { barrier: isTrusted ? "read" : "write" };
+    return { barrier: isTrusted ? "read" : "write", statuses: answers, home };
   });
+}
+
+/** The cluster of all endpoints that have answered. Throws `ERR_STORE_UNSUITABLE` if they name several. */
+export function clusterOf(answers: readonly EndpointStatus[]): number | undefined {
+  const ids = answers.flatMap(({ endpoint, status }) =>
+    status instanceof Error ? [] : [{ endpoint, id: status.clusterId }],
+  );
+  const [first] = ids;
+  const stranger = ids.find(({ id }) => id !== first?.id);
+  if (first === undefined || stranger === undefined) return first?.id;
+  const problem = `the endpoints ${first.endpoint} and ${stranger.endpoint} belong to different etcd clusters`;
+  throw new EngineError("ERR_STORE_UNSUITABLE", `${problem}: name members of one cluster only`);
+}
+
+async function homeOf({ client, prefix }: StoreCheck): Promise<CheckedStore["home"]> {
+  const transactions = new StoreTransactions(new StoreKeys(prefix));
+  const [home] = pageOf(await client.transact(transactions.readHome(), limits.etcdRequestTimeoutMs));
+  if (home === undefined) return "none";
+  return home.key === transactions.keys.cluster(client.cluster.id ?? 0) ? "this" : "other";
 }
 
 async function untilItAnswers<Value>(check: StoreCheck, attempt: () => Promise<Value>): Promise<Value> {
@@ -84,6 +113,11 @@ function isFinal(error: unknown): boolean {
 }
 
 function engineErrorOf(error: unknown, timeoutMs: number): unknown {
+  if (error instanceof TooFewAnswer) {
+    const problem = `the store was copied from another cluster of etcd, and the endpoints that may have the original have not answered within ${timeoutMs} ms: ${error.message}`;
+    const advice = "Start them. If the copy is to replace the original, name only its endpoints";
+    return new EngineError("ERR_STORE_UNAVAILABLE", `${problem}. ${advice}`, { cause: error });
+  }
   if (error instanceof NobodyAnswers) {
     const problem = `no endpoint has answered within ${timeoutMs} ms: ${error.message}`;
     const isDistrust = error.message.includes("certificate");
@@ -121,6 +155,9 @@ class NobodyAnswers extends Error {
   }
 }
 
+/** Too few endpoints have answered to believe a copy of the store. */
+class TooFewAnswer extends NobodyAnswers {}
+
 function assertVersion(endpoint: string, { version }: EtcdStatus): void {
   // Only recent versions keep their number to themselves.
   if (version === undefined) return;
@@ -128,16 +165,6 @@ function assertVersion(endpoint: string, { version }: EtcdStatus): void {
   if (major > 3 || (major === 3 && minor >= 4)) return;
   const problem = `etcd at ${endpoint} has version ${version === "" ? "unknown" : version}`;
   throw new EngineError("ERR_STORE_UNSUITABLE", `${problem}, at least 3.4 is needed: upgrade etcd`);
-}
-
-function assertOneCluster(
-  statuses: readonly { readonly endpoint: string; readonly status: { readonly clusterId: number } }[],
-): void {
-  const [first] = statuses;
-  const stranger = statuses.find(({ status }) => status.clusterId !== first?.status.clusterId);
-  if (first === undefined || stranger === undefined) return;
-  const problem = `the endpoints ${first.endpoint} and ${stranger.endpoint} belong to different etcd clusters`;
-  throw new EngineError("ERR_STORE_UNSUITABLE", `${problem}: name members of one cluster only`);
 }
 
 /** Whether a read-only transaction of this version never gets a stale answer. Earlier versions have a bug there. */
@@ -155,6 +182,4 @@ function numbersOf(version: string): readonly number[] {
 /** Failures after which another attempt may succeed. */
 const passing: readonly RequestFailure["reason"][] = ["unavailable", "noSpace"];
 
-/** Time limit for a status, which a working member answers from memory. */
-const STATUS_TIMEOUT_MS = 2_000;
 const PAUSE_MS = 200;

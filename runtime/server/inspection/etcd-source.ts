@@ -6,6 +6,7 @@ import { limits } from "../etcd/limits.ts";
 import { checkEtcdEngineOptions, type EtcdEngineOptions } from "../etcd/options.ts";
 import { StoreKeys } from "../etcd/store/store-keys.ts";
 import { entryOf, goneIndexOf, pageOf, StoreTransactions, viewOf } from "../etcd/store/store-transactions.ts";
+import { clusterOf } from "../etcd/store-check.ts";
 import { type ClusterSnapshot, DamagedRecordError, decodeChunk } from "../stored-records.ts";
 import type { LogSource } from "./log-source.ts";
 
@@ -15,8 +16,10 @@ import type { LogSource } from "./log-source.ts";
  */
 export async function openEtcdSource(options: Omit<EtcdEngineOptions, "memberId">): Promise<LogSource> {
   const { client, prefix } = checkEtcdEngineOptions({ ...options, memberId: "reader" });
-  const reader = new Reader(new EtcdClient(client), client.endpoints.length, prefix);
+  const etcd = new EtcdClient(client);
+  const reader = new Reader(etcd, client.endpoints.length, prefix);
   try {
+    etcd.cluster.id = clusterOf(await etcd.statuses());
     return await reader.open();
   } catch (error) {
     reader.close();

@@ -5,9 +5,10 @@ import type { Transaction, TransactionResult } from "./etcd-api.ts";
 import { EtcdAuthentication } from "./etcd-authentication.ts";
 import { EtcdConnection, ipAddressOf } from "./etcd-connection.ts";
 import { EtcdRequestError, isPermissionRefusal } from "./etcd-failure.ts";
-import { type Method, methods, transactionResultOf, txnRequestOf } from "./etcd-messages.ts";
+import { type Headed, type Method, methods, transactionResultOf, txnRequestOf } from "./etcd-messages.ts";
 import { grpc } from "./etcd-packages.ts";
 import { EtcdWatch, type WatchedRange, type WatchHandlers } from "./etcd-watch.ts";
+import { type ClusterObserver, KnownCluster } from "./known-cluster.ts";
 
 /** How to connect to etcd. */
 export interface EtcdClientOptions {
@@ -27,7 +28,7 @@ export interface EtcdTls {
 }
 
 /**
- * A member of etcd, as it describes itself. Some versions tell `version`, `storageBytes` and `isLeader` only to root,
+ * A member of etcd, as it describes itself. Some versions tell `version`, `storageBytes` and `leaderId` only to root,
  * among them 3.5.28 and 3.6.0 to 3.6.11.
  */
 export interface EtcdStatus {
@@ -37,44 +38,58 @@ export interface EtcdStatus {
   /** The store's revision, as far as this member knows it. */
   readonly revision: number;
   readonly storageBytes: number | undefined;
-  /** Whether this member leads etcd. */
-  readonly isLeader: boolean | undefined;
+  readonly memberId: number;
+  /** The member that leads etcd, as far as this one knows. */
+  readonly leaderId: number | undefined;
+}
+
+/** The status of an endpoint, or the error if it does not answer. */
+export interface EndpointStatus {
+  readonly endpoint: string;
+  readonly status: EtcdStatus | Error;
 }
 
 /**
- * Sends requests to a cluster of etcd. Every request goes to the same member until `rotate` or `turnToLeader` chooses
+ * Sends requests to a cluster of etcd. Every request goes to the same member until `rotate` or `turnToBest` chooses
  * another. Calls and watches each have their own present member. No request is repeated, except one that was refused
- * because of an outdated token.
+ * because of an outdated token. Once `cluster.id` is set, an answer of another cluster counts as no answer.
  *
  * Errors: `EtcdRequestError`, which describes the outcome of the request.
  */
 export class EtcdClient {
+  readonly cluster: KnownCluster;
   readonly #connections: readonly EtcdConnection[];
   readonly #authentication: EtcdAuthentication | undefined;
   readonly #current: { calls: number; watches: number } = { calls: 0, watches: 0 };
 
   /** Throws `InvalidArgumentError` for invalid certificates. */
-  constructor({ endpoints, tls, user }: EtcdClientOptions) {
-    this.#connections = endpoints.map((endpoint) => new EtcdConnection(endpoint, credentialsFor(endpoint, tls)));
+  constructor({ endpoints, tls, user }: EtcdClientOptions, observer?: ClusterObserver) {
+    this.cluster = new KnownCluster(endpoints, observer);
+    this.#connections = endpoints.map(
+      (endpoint) => new EtcdConnection(endpoint, credentialsFor(endpoint, tls), this.cluster),
+    );
     this.#authentication = user === undefined ? undefined : new EtcdAuthentication(user.name, user.password);
   }
 
-  /** Sends later calls, or later watches, to the next endpoint. */
+  /** Sends later calls, or later watches, to the next endpoint. Those of another cluster are skipped, unless all are. */
   rotate(of: "calls" | "watches"): void {
-    this.#current[of] = (this.#current[of] + 1) % this.#connections.length;
+    const { length } = this.#connections;
+    const following = this.#connections.map((_, distance) => (this.#current[of] + 1 + distance) % length);
+    const isOwn = (position: number) => !this.cluster.isStranger(this.#connections[position]?.endpoint ?? "");
+    this.#current[of] = following.find(isOwn) ?? following[0] ?? 0;
   }
 
   /**
-   * Sends later calls to etcd's leader, if that is an endpoint and answers within `timeoutMs`. Any other member has to
-   * pass each call on to the leader, which costs a further round trip.
+   * Sends later calls to etcd's leader, if that is an endpoint. Any other member has to pass each call on to the leader,
+   * which costs a further round trip. Only the present member is asked who leads, because a member that was split off
+   * names itself. If the present one has failed, the calls go to one that has answered.
    */
-  async turnToLeader(timeoutMs: number): Promise<void> {
-    await Promise.all(
-      this.#connections.map(async (connection, position) => {
-        const status = await this.#status(connection, timeoutMs).catch(() => undefined);
-        if (status?.isLeader === true) this.#current.calls = position;
-      }),
-    );
+  turnToBest(statuses: readonly EndpointStatus[]): void {
+    const answers = statuses.map(({ status }) => (status instanceof Error ? undefined : status));
+    const present = answers[this.#current.calls] ?? answers.find((answer) => answer !== undefined);
+    if (present === undefined) return;
+    const leader = answers.find((answer) => answer !== undefined && answer.memberId === present.leaderId);
+    this.#current.calls = answers.indexOf(present.memberId === present.leaderId ? present : (leader ?? present));
   }
 
   async transact(transaction: Transaction, timeoutMs: number): Promise<TransactionResult> {
@@ -87,8 +102,8 @@ export class EtcdClient {
     await this.#call(this.#connectionFor("calls"), methods.compact, { revision }, timeoutMs);
   }
 
-  /** The status of each endpoint, or the error if it does not answer. */
-  statuses(timeoutMs: number): Promise<readonly { readonly endpoint: string; readonly status: EtcdStatus | Error }[]> {
+  /** Asks all endpoints at once. */
+  statuses(timeoutMs: number = STATUS_TIMEOUT_MS): Promise<readonly EndpointStatus[]> {
     return Promise.all(
       this.#connections.map(async (connection) => {
         const { endpoint } = connection;
@@ -105,7 +120,7 @@ export class EtcdClient {
 
   watch(range: WatchedRange, handlers: WatchHandlers): EtcdWatch {
     const connection = this.#connectionFor("watches");
-    const watch = new EtcdWatch(connection.endpoint, {
+    const watch = new EtcdWatch(connection.endpoint, this.cluster, {
       ...handlers,
       events: (events) => {
         connection.answered();
@@ -151,12 +166,18 @@ export class EtcdClient {
         return { header: answer.header, version: undefined, dbSize: undefined, leader: undefined };
       },
     );
-    const { clusterId = 0, revision = 0, memberId } = header ?? {};
-    const isLeader = leader === undefined ? undefined : leader !== 0 && leader === memberId;
-    return { version, clusterId, revision, storageBytes: dbSize, isLeader };
+    const { clusterId = 0, revision = 0, memberId = 0 } = header ?? {};
+    return {
+      version,
+      clusterId,
+      revision,
+      storageBytes: dbSize,
+      memberId,
+      leaderId: leader === 0 ? undefined : leader,
+    };
   }
 
-  async #call<Request, Response>(
+  async #call<Request, Response extends Headed>(
     connection: EtcdConnection,
     method: Method<Request, Response>,
     request: Request,
@@ -202,3 +223,5 @@ function pem(name: string, value: string | Uint8Array | undefined): Buffer | nul
  * Time limit for the token of a watch. This is longer than for a call, because a watch has no time limit of its own.
  */
 const TOKEN_TIMEOUT_MS = 5_000;
+/** Time limit for a status, which a working member answers from memory. */
+const STATUS_TIMEOUT_MS = 2_000;

@@ -3,8 +3,9 @@ import type { CallOptions, ChannelCredentials, Client, ClientDuplexStream, Metad
 import { limits } from "../limits.ts";
 import { hostOf, portOf } from "./addresses.ts";
 import { requestErrorOf } from "./etcd-failure.ts";
-import type { Method } from "./etcd-messages.ts";
+import type { Headed, Method } from "./etcd-messages.ts";
 import { grpc } from "./etcd-packages.ts";
+import type { KnownCluster } from "./known-cluster.ts";
 
 /**
  * The connection to one member of etcd. It is opened for the first call and then kept.
@@ -18,17 +19,19 @@ import { grpc } from "./etcd-packages.ts";
 export class EtcdConnection {
   readonly endpoint: string;
   readonly #credentials: ChannelCredentials;
+  readonly #cluster: KnownCluster;
   #client: Client | undefined;
   #isClosed = false;
   #unansweredSince: number | undefined;
 
-  constructor(endpoint: string, credentials: ChannelCredentials) {
+  constructor(endpoint: string, credentials: ChannelCredentials, cluster: KnownCluster) {
     this.endpoint = endpoint;
     this.#credentials = credentials;
+    this.#cluster = cluster;
   }
 
   /** Makes one call. It settles within `timeoutMs`. */
-  call<Request, Response>(
+  call<Request, Response extends Headed>(
     method: Method<Request, Response>,
     request: Request,
     timeoutMs: number,
@@ -42,7 +45,9 @@ export class EtcdConnection {
       client.makeUnaryRequest(path, serialize, deserialize, request, metadataOf(token), options, (error, response) => {
         if (error === null && response !== undefined) {
           this.answered();
-          resolve(response);
+          const refusal = this.#cluster.refusalOf(this.endpoint, response.header);
+          if (refusal === undefined) resolve(response);
+          else reject(refusal);
           return;
         }
         const failure = requestErrorOf(error ?? NO_ANSWER, this.endpoint);

@@ -20,15 +20,18 @@ export interface ResponseHeader {
   readonly revision: number;
 }
 
-export interface StatusResponse {
+/** What every answer of etcd has. */
+export interface Headed {
   readonly header: ResponseHeader | null;
+}
+
+export interface StatusResponse extends Headed {
   readonly version: string;
   readonly dbSize: number;
   readonly leader: number;
 }
 
-export interface WatchResponse {
-  readonly header: ResponseHeader | null;
+export interface WatchResponse extends Headed {
   readonly created: boolean;
   readonly canceled: boolean;
   readonly compactRevision: number;
@@ -47,8 +50,7 @@ export type WatchRequest =
     }
   | { readonly progressRequest: Record<string, never> };
 
-interface TxnResponse {
-  readonly header: ResponseHeader | null;
+interface TxnResponse extends Headed {
   readonly succeeded: boolean;
   readonly responses: readonly {
     readonly responseRange?: { readonly keyValues: readonly KeyValue[]; readonly more: boolean };
@@ -63,10 +65,13 @@ const definition = protoLoader.fromJSON(etcdProto, {
 
 export const methods: {
   readonly txn: Method<object, TxnResponse>;
-  readonly compact: Method<{ readonly revision: number }, object>;
+  readonly compact: Method<{ readonly revision: number }, Headed>;
   readonly watch: Method<WatchRequest, WatchResponse>;
   readonly status: Method<object, StatusResponse>;
-  readonly authenticate: Method<{ readonly name: string; readonly password: string }, { readonly token: string }>;
+  readonly authenticate: Method<
+    { readonly name: string; readonly password: string },
+    Headed & { readonly token: string }
+  >;
 } = {
   txn: methodOf("KV", "Txn"),
   compact: methodOf("KV", "Compact"),

@@ -2,6 +2,7 @@ import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { RequestFailure, WatchEvent } from "./etcd-api.ts";
 import { EtcdRequestError, isPermissionRefusal, isTokenRefusal, requestErrorOf } from "./etcd-failure.ts";
 import type { WatchRequest, WatchResponse } from "./etcd-messages.ts";
+import type { KnownCluster } from "./known-cluster.ts";
 
 /** The keys to watch, and the revision at which to begin. */
 export interface WatchedRange {
@@ -26,13 +27,15 @@ type WatchStream = ClientDuplexStream<WatchRequest, WatchResponse>;
 export class EtcdWatch {
   readonly #handlers: WatchHandlers;
   readonly #endpoint: string;
+  readonly #cluster: KnownCluster;
   #stream: WatchStream | undefined;
   #isOver = false;
   /** Called when etcd no longer accepts the token that opened the stream. */
   #tokenRefused: () => void = () => {};
 
-  constructor(endpoint: string, handlers: WatchHandlers) {
+  constructor(endpoint: string, cluster: KnownCluster, handlers: WatchHandlers) {
     this.#endpoint = endpoint;
+    this.#cluster = cluster;
     this.#handlers = handlers;
   }
 
@@ -73,6 +76,11 @@ export class EtcdWatch {
 
   #received(response: WatchResponse): void {
     if (this.#isOver) return;
+    const refusal = this.#cluster.refusalOf(this.#endpoint, response.header);
+    if (refusal !== undefined) {
+      this.#end(refusal.failure);
+      return;
+    }
     if (response.canceled) {
       this.#cancelled(response);
       return;

@@ -3,6 +3,7 @@
  * contains the keys that members watch, and no others.
  *
  * - `chunk/<number>/<position>`: the chunks of snapshots.
+ * - `cluster/<id>`: names the cluster of etcd in which a member last started. In a restored copy it names the original.
  * - `head`: the length of the log. Every append compares and writes it.
  * - `heartbeat`: written by a leader that has nothing else to write.
  * - `hosts`: the addresses at which clients reach the service's members, as the last leader knew them.
@@ -37,6 +38,7 @@ export class StoreKeys {
   readonly end: string;
   readonly #log: string;
   readonly #chunk: string;
+  readonly #cluster: string;
   readonly #copy: string;
   readonly #note: string;
 
@@ -52,6 +54,7 @@ export class StoreKeys {
     this.store = `${prefix}store`;
     this.#log = `${prefix}log/`;
     this.#chunk = `${prefix}chunk/`;
+    this.#cluster = `${prefix}cluster/`;
     this.#copy = `${prefix}snapshots/`;
     this.#note = `${prefix}member/`;
     this.watchedFrom = this.heartbeat;
@@ -80,6 +83,16 @@ export class StoreKeys {
   /** The range of all chunks of snapshots with a lower number. */
   chunksBelow(number: number): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#chunk, rangeEnd: `${this.#chunk}${padded(number)}` };
+  }
+
+  /** The key that says that the store is at home in this cluster of etcd. */
+  cluster(clusterId: number): string {
+    return `${this.#cluster}${BigInt(clusterId)}`;
+  }
+
+  /** The range of the keys of `cluster`. */
+  get clusters(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#cluster, rangeEnd: `${this.#cluster.slice(0, -1)}0` };
   }
 
   /** The key of a member's note. */

@@ -258,6 +258,23 @@ export class StoreTransactions {
     return { compare, success: [{ type: "range", ...this.keys.notes }], failure: [] };
   }
 
+  /** Reads the keys that name the store's cluster of etcd; `pageOf` reads the answer. */
+  readHome(): Transaction {
+    return { compare: [], success: [{ type: "range", ...this.keys.clusters }], failure: [] };
+  }
+
+  /** Records that the store is at home in this cluster of etcd, and in no other one. */
+  writeHome(storeId: string, clusterId: number): Transaction {
+    const key = this.keys.cluster(clusterId);
+    const { key: first, rangeEnd } = this.keys.clusters;
+    // etcd refuses a transaction that deletes a key and puts it.
+    const others: readonly Operation[] = [
+      { type: "delete", key: first, rangeEnd: key },
+      { type: "delete", key: `${key}\0`, rangeEnd },
+    ];
+    return { compare: [this.#isStore(storeId)], success: [...others, { type: "put", key, value: EMPTY }], failure: [] };
+  }
+
   /** Appends a record after entry `head`. Fails with a view, and the entry that is in its place. */
   append(guard: readonly Compare[], head: number, record: Uint8Array): Transaction {
     const { keys } = this;

@@ -1,0 +1,54 @@
+import { limits } from "../limits.ts";
+import { EtcdRequestError } from "./etcd-failure.ts";
+import type { ResponseHeader } from "./etcd-messages.ts";
+
+/** Learns of endpoints that answer for another cluster. */
+export interface ClusterObserver {
+  /** An endpoint has begun to do so. */
+  strange(problem: string): void;
+  /** Most endpoints have done so for a while, so the known cluster is gone or was the wrong one. */
+  outvoted(endpoints: readonly string[]): void;
+}
+
+/**
+ * The cluster of etcd whose answers are believed. An endpoint can come to belong to another one at any time, for example
+ * when its member is restored by itself. Such a copy has the store's keys and accepts the leader's writes, so only the id
+ * in each answer gives it away.
+ */
+export class KnownCluster {
+  /** `undefined` until the endpoints were compared. */
+  id: number | undefined;
+  readonly #endpointCount: number;
+  readonly #observer: ClusterObserver | undefined;
+  /** The endpoints whose last answer was of another cluster, and since when, in monotonic milliseconds. */
+  readonly #strangers = new Map<string, number>();
+
+  constructor(endpoints: readonly string[], observer: ClusterObserver | undefined) {
+    this.#endpointCount = new Set(endpoints).size;
+    this.#observer = observer;
+  }
+
+  isStranger(endpoint: string): boolean {
+    return this.#strangers.has(endpoint);
+  }
+
+  /** The error that takes the place of an answer of another cluster. A proxy may leave the id out of its own answers. */
+  refusalOf(endpoint: string, header: ResponseHeader | null | undefined): EtcdRequestError | undefined {
+    const clusterId = header?.clusterId ?? 0;
+    if (this.id === undefined || clusterId === 0) return undefined;
+    if (clusterId === this.id) {
+      this.#strangers.delete(endpoint);
+      return undefined;
+    }
+    const message = `etcd at ${endpoint} answers for another cluster than the one that has this member's store`;
+    const now = performance.now();
+    if (!this.#strangers.has(endpoint)) {
+      this.#strangers.set(endpoint, now);
+      this.#observer?.strange(message);
+    }
+    const lasting = [...this.#strangers].filter(([, sinceMs]) => now - sinceMs >= limits.etcdSilenceMaxMs);
+    if (2 * lasting.length > this.#endpointCount) this.#observer?.outvoted(lasting.map(([stranger]) => stranger));
+    // The other cluster may have taken the request, and may be the one that remains.
+    return new EtcdRequestError({ outcome: "unknown", reason: "unavailable", message });
+  }
+}
