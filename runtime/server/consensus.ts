@@ -102,6 +102,11 @@ export interface Application {
    * entry. An engine asks at the beginning of `saveSnapshot`. Default: `true`.
    */
   snapshotNeedsEntry?(): boolean;
+  /**
+   * The payload of entry 1, if this start creates the store. The engine writes both at once, so that no kill leaves an empty
+   * store. An engine that cannot do this ignores the property.
+   */
+  readonly firstPayload?: Uint8Array | undefined;
   /** Called when another process already runs under this member's name, and again when it no longer does. */
   onNameTaken?(isTaken: boolean): void;
   /**

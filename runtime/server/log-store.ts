@@ -18,9 +18,9 @@ export interface LogStore {
   /**
    * Records durably that this process leads in `term`, which must be one above the stored term. From then on no other
    * process can write, so the newest entry is certain, and the promise resolves with its index. That index is above the
-   * one from `open` if another process wrote in between.
+   * one from `open` if another process wrote in between. `first`: entry 1 of a new store, written together with it.
    */
-  claim(term: number): Promise<number>;
+  claim(term: number, first?: Entry): Promise<number>;
   /** Throws if the store holds a later claim than this process's own, or if its files were removed. Each query calls it. */
   confirmClaim(): void;
   /** Makes an entry durable. If this rejects, either it was not written or the outcome is unknown, as the error says. */

@@ -140,7 +140,8 @@ export class SingleMemberEngine implements ConsensusEngine {
         this.#delivery.restored(stored.snapshot.index);
       }
       await this.#replay(stored.lastIndex);
-      this.#lastIndex = await this.#store.claim(stored.term + 1);
+      const payload = stored.term === 0 ? application.firstPayload : undefined;
+      this.#lastIndex = await this.#store.claim(stored.term + 1, payload && { index: 1, term: 1, payload });
       await this.#replay(this.#lastIndex);
       this.#assertStarting();
       this.#term = stored.term + 1;

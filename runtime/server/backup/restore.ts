@@ -20,7 +20,7 @@ export interface RestoreOptions {
 
 /**
  * Fills the empty store of a new engine from a backup, and stops the engine. No server may run on that store meanwhile. After
- * a failure or a kill the store is still empty, or servers refuse it until this function has succeeded.
+ * a failure or a kill the store is as it was, or servers refuse it until this function has succeeded.
  *
  * Rejects with `ERR_STORE_NOT_EMPTY`, with the errors of `verifyBackup`, and with those of the engine.
  */
@@ -67,7 +67,10 @@ function chunkOf(records: readonly SnapshotRecord[]): Uint8Array {
 
 async function fill(engine: ConsensusEngine, chunks: AsyncIterable<Uint8Array>): Promise<void> {
   let failure: Error | undefined;
+  const record = { type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] } as const;
+  const mark = encodeLogMessage(record, 2);
   await engine.start({
+    firstPayload: mark,
     onEntry(entry) {
       if (readLogEntry(entry).service?.[0]?.type !== "Restoring") throw notEmpty("it has entries");
     },
@@ -86,9 +89,9 @@ async function fill(engine: ConsensusEngine, chunks: AsyncIterable<Uint8Array>):
       if (performance.now() >= endsAt) throw notEmpty(`the server ${engine.leadership.leader ?? ""} runs on it`);
       await delay(20);
     }
-    // Engines count from 1. The snapshot replaces this entry and names its own index, and servers add the difference.
-    const mark = { type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] } as const;
-    const { index } = await engine.propose(encodeLogMessage(mark, 2));
+    // A store that was there before has no mark yet. The snapshot replaces the marks and names its own index, and servers
+    // add the difference, because engines count from 1.
+    const { index } = await engine.propose(mark);
     await engine.readBarrier();
     await engine.saveSnapshot(index, chunks);
   } catch (error) {

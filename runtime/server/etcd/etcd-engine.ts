@@ -233,6 +233,7 @@ export class EtcdEngine implements ConsensusEngine {
         barrier: checked.barrier,
         newStoreId: randomUUID,
         mustExist,
+        firstPayload: this.#application?.firstPayload,
         refusedIndex,
         random: Math.random,
         snapshots: this.#own?.known,

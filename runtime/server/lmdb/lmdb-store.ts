@@ -96,9 +96,9 @@ export class LmdbStore {
     });
   }
 
-  async claim(term: number): Promise<number> {
+  async claim(term: number, first?: Entry): Promise<number> {
     if (this.#damage !== undefined) throw this.#damage;
-    const { member, directory } = this.#opened();
+    const { member, log, directory } = this.#opened();
     let isOurs: boolean;
     try {
       isOurs = await member.transaction(() => {
@@ -107,6 +107,7 @@ export class LmdbStore {
         // The former process may have named other files since the store was opened.
         if (former !== undefined) this.#writeAheadFiles = records.decodeMember(former.value).files;
         void member.put(claimKey, this.#memberRecord(term, this.#writeAheadFiles), term);
+        if (first !== undefined) void log.put(first.index, asBuffer(records.encodeEntry(first)));
         return true;
       });
     } catch (error) {

@@ -102,10 +102,10 @@ export class WriteAheadStore implements LogStore {
     return { index, term: entry.term, payload: keptBytes(entry.payload) };
   }
 
-  async claim(term: number): Promise<number> {
+  async claim(term: number, first?: Entry): Promise<number> {
     const found = await this.#list();
     // The former process may have written until now.
-    await this.#recover(await this.#store.claim(term));
+    await this.#recover(await this.#store.claim(term, first));
     for (const id of found) if (!this.#store.writeAheadFiles.includes(id)) this.#obsolete.add(id);
     await this.#secureRecovered();
     this.#timer = setInterval(() => this.#check(), lmdbLimits.diskCheckIntervalMs).unref();

@@ -75,6 +75,7 @@ export class Member {
       fileFound: (file, formerIndex) => this.#keeper?.has(file, file.index, formerIndex),
       refusedIndex: options.refusedIndex ?? 0,
       newStoreId: options.newStoreId,
+      firstPayload: options.firstPayload,
       mustExist: options.mustExist === true,
       committed: (entry) => this.#committed(entry),
       leaderWritten: (keyValue) => this.#leaderWritten(keyValue),

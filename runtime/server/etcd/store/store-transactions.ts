@@ -8,6 +8,7 @@ import {
   decodeLeader,
   encodeChunk,
   encodeClusterSnapshot,
+  encodeEntry,
   encodeHead,
   encodeIdentity,
   encodeLeader,
@@ -113,15 +114,17 @@ export class StoreTransactions {
 
   /**
    * Creates the store if there is none, for the service with these hosts. Fails with a view of the existing store
-   * otherwise.
+   * otherwise. `first`: the payload of entry 1, which then belongs to no term.
    */
-  create(storeId: string, hosts?: Uint8Array | undefined): Transaction {
+  create(storeId: string, hosts?: Uint8Array | undefined, first?: Uint8Array | undefined): Transaction {
     const { store, head, leader } = this.keys;
+    const entries = first === undefined ? [] : [encodeEntry({ index: 1, term: 0, payload: first })];
     return {
       compare: [store, head, leader].map((key) => ({ key, createRevision: 0 })),
       success: [
         { type: "put", key: store, value: encodeIdentity(storeId) },
-        { type: "put", key: head, value: encodeHead(0) },
+        { type: "put", key: head, value: encodeHead(entries.length) },
+        ...entries.map((value): Operation => ({ type: "put", key: this.keys.entry(1), value })),
         ...this.#putHosts(hosts),
       ],
       failure: this.#view,
