@@ -1,12 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished, test } from "vitest";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
-import { contentOf, expectEverything, fixtures, unpack } from "./open-store.ts";
-import { isLogCut, restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
+import { contentOf, etcdWith, expectEverything, unpack } from "./open-store.ts";
+import { isLogCut } from "./programs/etcd-dump.ts";
 import { Ledger } from "./programs/ledger.ts";
 import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
@@ -54,11 +54,3 @@ describeWithEtcd("a store in etcd", () => {
     });
   });
 });
-
-/** Starts an etcd with the keys of a fixture, and returns its endpoint. */
-async function etcdWith(store: string): Promise<string> {
-  const keys: readonly StoredKey[] = JSON.parse(readFileSync(join(fixtures, store, "store.json"), "utf8"));
-  const [endpoint = ""] = (await startEtcd(1)).endpoints;
-  await restoreEtcd(endpoint, keys);
-  return endpoint;
-}

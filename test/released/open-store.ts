@@ -5,6 +5,8 @@ import { gunzipSync } from "node:zlib";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type ConsensusEngine, type Server, startServer } from "hawser/server";
 import { expect, onTestFinished } from "vitest";
+import { startEtcd } from "../support/real-etcd.ts";
+import { restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
 import { curveOfClient, curveOfServer } from "./programs/key-files.ts";
 import { bytesOf, Ledger, textOf } from "./programs/ledger.ts";
 import { type StoreContent, type StoredClient, shortened, storedSessions } from "./programs/store-content.ts";
@@ -14,7 +16,7 @@ import { RawClient } from "./raw-client.ts";
 export const fixtures: string = join(import.meta.dirname, "fixtures");
 
 /** The recorded content of a store in the fixtures. */
-export function contentOf(store: string): StoreContent {
+export function contentOf<Content = StoreContent>(store: string): Content {
   return JSON.parse(readFileSync(join(fixtures, store, "content.json"), "utf8"));
 }
 
@@ -26,6 +28,14 @@ export function unpack(store: string): string {
     writeFileSync(join(directory, name.slice(0, -3)), gunzipSync(readFileSync(join(fixtures, store, name))));
   }
   return directory;
+}
+
+/** Starts an etcd with the keys of a fixture, and returns its endpoint. */
+export async function etcdWith(store: string): Promise<string> {
+  const keys: readonly StoredKey[] = JSON.parse(readFileSync(join(fixtures, store, "store.json"), "utf8"));
+  const [endpoint = ""] = (await startEtcd(1)).endpoints;
+  await restoreEtcd(endpoint, keys);
+  return endpoint;
 }
 
 /**

@@ -13,6 +13,8 @@ test.each([
   ["e0564ad/lmdb-stopped", "of a server that was stopped, with keys"],
   ["e0564ad/lmdb-killed", "of a process that was killed in the middle of a snapshot"],
   ["e0564ad/lmdb-write-ahead", "of a process that was killed after its last answer"],
+  ["8c7fee1/lmdb-stopped", "of a server that was stopped, with keys"],
+  ["8c7fee1/lmdb-killed", "of a process that was killed in the middle of a snapshot"],
 ])("%s: the data directory %s", async (store) => {
   const keys = store.endsWith("stopped") ? copyKeys() : undefined;
   const directory = unpack(store);

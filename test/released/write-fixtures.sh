@@ -2,7 +2,7 @@
 # Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad}
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 keys=$here/fixtures/keys
@@ -32,10 +32,18 @@ if [ "$commit" = fcb8afe ]; then
     done
   fi
   write_store etcd "$fixtures/etcd"
-else
+elif [ "$commit" = e0564ad ]; then
   run cli/project/generate.ts >/dev/null
   write_store write-ahead "$fixtures/lmdb-write-ahead" || [ $? -eq 137 ]
   write_store member-snapshots "$fixtures/etcd-member-snapshots"
+else
+  run cli/project/generate.ts >/dev/null
+  stock=test/released/programs/stock
+  run cli/main.ts generate $stock/stock.yaml --out $stock/generated --import-extension .ts >/dev/null
+  cp -r $stock/generated "$root/$stock"
+  for kind in stopped killed etcd backup final-backup; do
+    run $stock/write-stock.child.ts $kind "$fixtures/stock-$kind" || [ $? -eq 137 ]
+  done
 fi
 chmod 600 "$keys"/*.key
 write_store stopped "$fixtures/lmdb-stopped" "$keys"
