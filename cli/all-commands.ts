@@ -1,5 +1,6 @@
 import { backupCommand } from "./backup.ts";
 import { checkCommand } from "./check.ts";
+import { clockCommand } from "./clock.ts";
 import type { Command } from "./command.ts";
 import { decodeCommand } from "./decode.ts";
 import { diffCommand } from "./diff.ts";
@@ -36,6 +37,7 @@ export const allCommands: readonly Command[] = [
   doctorCommand,
   logCommand,
   upgradeCommand,
+  clockCommand,
   backupCommand,
   restoreCommand,
 ];

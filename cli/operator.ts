@@ -16,6 +16,7 @@ export interface Leader {
   readonly memberId: string;
   readonly isRetired: boolean;
   read(path: string): Promise<AsyncIterable<Uint8Array>>;
+  get(path: string): Promise<Readonly<Record<string, unknown>>>;
   post(path: string): Promise<Readonly<Record<string, unknown>>>;
 }
 
@@ -52,8 +53,9 @@ export async function findLeader(command: string, urls: readonly string[], value
       const role = leader === null ? "knows no leader" : `follows the leader ${leader}`;
       if (!isLeader) throw new CommandError(`${memberId} at ${endpoint.origin} ${role}`);
       const working = { endpoint, token, timeoutMs };
+      const get = async (path: string) => jsonOf(await ask(working, "GET", path), endpoint);
       const post = async (path: string) => jsonOf(await ask(working, "POST", path), endpoint);
-      return { memberId, isRetired, read: (path) => ask(working, "GET", path), post };
+      return { memberId, isRetired, read: (path) => ask(working, "GET", path), get, post };
     };
     try {
       return await Promise.any(endpoints.map(leaderAt));
@@ -124,7 +126,7 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
 }
 
 function noEndpoint({ origin }: URL): CommandError {
-  return new CommandError(`${origin} is no admin endpoint of hawser, or one of a version without backups`);
+  return new CommandError(`${origin} is no admin endpoint of hawser, or one of a version without this command`);
 }
 
 /** A path is kept, because a proxy may serve the endpoint under one. */

@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
+import { roughDuration } from "../runtime/protocol/shared/rough-duration.ts";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import type { ConsensusEngine } from "../runtime/server/consensus.ts";
 import { describeBackup, forPeople, Progress } from "./backup-progress.ts";
@@ -70,7 +71,7 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
   if (file.isDirectory()) throw new CommandError(`${path} is a directory, and a backup is one file`);
   // A pipe can be read once only. Its damage is then found during the restore, which stays unfinished.
   const checksFirst = file.isFile() || engine === undefined;
-  const read = (step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<BackupInfo>) => {
+  const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) => {
     const progress = new Progress(step, output, file.isFile() ? file.size : undefined);
     return use(progress.counting(contentOf(path))).finally(() => progress.end());
   };
@@ -80,7 +81,13 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
     if (engine !== undefined) checkKind(info, move, endsSessions);
   }
   if (engine === undefined) return 0;
-  await read("restoring", (bytes) => restoreBackup(engine, bytes, { keepSessions: move }));
+  const { timeRepair } = await read("restoring", (bytes) => restoreBackup(engine, bytes, { keepSessions: move }));
+  if (timeRepair !== undefined) {
+    const kept = timeRepair.movesDeadlines ? "their remaining time" : "their dates";
+    output.print(
+      `Its time was ${roughDuration(timeRepair.backMs)} ahead of this machine's clock, and is set back. Timers, work and keys keep ${kept}.`,
+    );
+  }
   output.print(`The store is filled. Start the servers now; ${move ? "the sessions go on" : "all sessions then end"}.`);
   return 0;
 }

@@ -152,11 +152,16 @@ groups:
         for: 15m
         annotations:
           description: "Work has been waiting all the time: workers are missing, or too few. The admin page names the capability."
+      - alert: ClockDiffers
+        expr: max by (job, member) (abs(hawser_server_time_ahead_seconds)) > 0
+        for: 1m
+        annotations:
+          description: The service's time does not follow this member's clock. Correct the clock before the member restarts. If the clock is right, run hawser clock --set.
       - alert: DeadlinesAreLate
         expr: min by (job) (hawser_server_deadlines_overdue_seconds) > 10
         for: 2m
         annotations:
-          description: "Timers do not fire in time: nothing is committed, too many are due at once, or the leader's clock is behind."
+          description: "Timers do not fire in time: nothing is committed, or too many are due at once."
       - alert: MemoryFillsUp
         expr: max by (job, part) (hawser_server_memory_size_bytes / hawser_server_memory_limit_bytes) > 0.8
         for: 5m

@@ -227,6 +227,7 @@ const layers: readonly Layer[] = [
       "runtime/doctor",
       "runtime/protocol/client/limits.ts",
       "runtime/protocol/shared/errors.ts",
+      "runtime/protocol/shared/rough-duration.ts",
       "runtime/security",
       "runtime/server",
       "runtime/wire",

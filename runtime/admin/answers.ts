@@ -78,7 +78,7 @@ export interface Readiness {
   readonly ready: boolean;
   /** Why the member is not ready; `null` if it is. */
   readonly reason: string | null;
-  /** Why commands are not committed at present. The member stays ready, because it answers queries. */
+  /** Why commands are not committed at present, or that the clock differs. The member stays ready, because it answers queries. */
   readonly problem?: string;
 }
 

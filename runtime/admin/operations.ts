@@ -30,6 +30,10 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
     "/api/backup": route("GET", (_, response) => backup(response)),
     "/api/snapshot": route("POST", async () => json(200, await server.snapshot())),
     "/api/upgrade": route("POST", async (parameters) => json(200, await server.upgrade(upgradeOf(parameters)))),
+    "/api/time": route("GET", async () =>
+      json(200, { wallUnixMs: Date.now(), aheadMs: server.status().timeAheadMs ?? 0 }),
+    ),
+    "/api/set-time": route("POST", async (parameters) => json(200, await server.setTime(forceOf(parameters)))),
     "/api/retire": route("POST", async () => json(200, await server.retire())),
   };
 }
@@ -56,6 +60,12 @@ function upgradeOf(parameters: URLSearchParams): { readonly version?: number } {
   const version = parameters.get("version") ?? "";
   if (parameters.size === 1 && /^\d{1,10}$/.test(version)) return { version: Number(version) };
   throw new InvalidArgumentError("the only parameter is version, a whole number");
+}
+
+function forceOf(parameters: URLSearchParams): { readonly force: boolean } {
+  const force = parameters.get("force") === "";
+  if (parameters.size === (force ? 1 : 0)) return { force };
+  throw new InvalidArgumentError("the only parameter is force, without a value");
 }
 
 /** A backup that fails halfway ends without HTTP's last chunk, so that every client of HTTP notices. */

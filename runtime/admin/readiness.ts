@@ -1,4 +1,5 @@
 import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
+import { roughDuration } from "../protocol/shared/rough-duration.ts";
 import type { Loading, ServerStatus } from "../server/server-status.ts";
 import type { Readiness } from "./answers.ts";
 import { limits } from "./limits.ts";
@@ -17,8 +18,14 @@ export function readinessOf(status: ServerStatus): Readiness {
     leaderProblem(status) ??
     lagProblem(status);
   const { commitProblem } = status;
-  const problem = commitProblem && { problem: COMMIT_PROBLEMS[commitProblem] };
-  return { ready: reason === undefined, reason: reason ?? null, ...problem };
+  const problem = commitProblem === undefined ? clockProblem(status) : COMMIT_PROBLEMS[commitProblem];
+  return { ready: reason === undefined, reason: reason ?? null, ...(problem !== undefined && { problem }) };
+}
+
+function clockProblem({ timeAheadMs }: ServerStatus): string | undefined {
+  if (timeAheadMs === undefined) return undefined;
+  const relation = `${roughDuration(timeAheadMs)} ${timeAheadMs > 0 ? "ahead of" : "behind"}`;
+  return `the service's time is ${relation} this member's clock: correct the clock, or run hawser clock --set if it is right`;
 }
 
 function phaseProblem(status: ServerStatus): string | undefined {

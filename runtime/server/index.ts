@@ -25,6 +25,7 @@ export type { StateMachineReport } from "../protocol/replicated/state-machine-re
 export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";
+export type { ClockCause, ClockReport } from "../protocol/server/entry-clock.ts";
 export type { RateName, Rates } from "../protocol/server/rates.ts";
 export type { ServerReport } from "../protocol/server/server-events.ts";
 export type { WatchLoad } from "../protocol/server/server-load.ts";
@@ -74,7 +75,8 @@ export type {
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
-export { type RestoreOptions, restoreBackup } from "./backup/restore.ts";
+export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
+export type { TimeRepair } from "./backup/restored-time.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export {
   AmbiguousCommitError,
@@ -98,6 +100,7 @@ export type { ServerOptions } from "./options.ts";
 export type { Upgrade, UpgradeOptions } from "./releases/release-leader.ts";
 export { createServer, type Server, startServer } from "./server.ts";
 export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";
+export type { SetTimeOptions, TimeSet } from "./service-clock.ts";
 export type { FailedAttempt, ServiceStatus, UnfinishedWork } from "./service-status.ts";
 export {
   type ChunkOf,

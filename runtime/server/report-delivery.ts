@@ -1,4 +1,5 @@
 import type { ServerReport } from "../protocol/server/server-events.ts";
+import { roughDuration } from "../protocol/shared/rough-duration.ts";
 import { harmlessly, textOfThrown, warn as warnOnStandardError } from "../shell/harmless.ts";
 
 type Taker = (report: ServerReport) => void;
@@ -64,6 +65,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return `the last leader ended without a check of the entries ${report.from} to ${report.to}; changed code may have decided them again`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
+    case "clockDiffers":
+      return `the service's time is ${roughDuration(report.aheadMs)} ${report.aheadMs > 0 ? "ahead of" : "behind"} this machine's clock: correct the clock before a restart, or run hawser clock --set if it is right`;
     case "retired":
       return "the service has moved: this store serves no client, and only gives its final backup";
     case "ledByStranger":

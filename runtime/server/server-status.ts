@@ -41,6 +41,11 @@ export interface ServerStatus {
   readonly divergedIndex?: number;
   /** Whether the service has moved to another store, so that it serves no client. Left out otherwise. */
   readonly isRetired?: boolean;
+  /**
+   * By how much the service's time is ahead of this member's wall clock; negative if it is behind. Left out while the time
+   * follows that clock.
+   */
+  readonly timeAheadMs?: number;
   /** Index of the last log entry that the member has applied. */
   readonly appliedIndex: number;
   /** Index of the newest entry that the member knows to be committed; `undefined` if the engine cannot tell. */

@@ -90,7 +90,7 @@ export class ServerTelemetry {
     this.#collectLog(observe);
     this.#collectHealth(observe);
     this.#collectConnections(observe);
-    collectService(observe, this.#server.serviceStatus(), tally);
+    collectService(observe, this.#server.serviceStatus(), tally, Date.now() + (this.#server.status().timeAheadMs ?? 0));
     this.#counts.collect(observe);
     for (const outcome of keysOf(tally.requests)) {
       observe("hawser.server.requests", tally.requests[outcome], { outcome });
@@ -144,6 +144,7 @@ export class ServerTelemetry {
     const { storageBytes, storageQuotaBytes, lacksCopies } = this.#engine.figures();
     if (storageBytes !== undefined) observe("hawser.server.storage.size", storageBytes);
     if (storageQuotaBytes !== undefined) observe("hawser.server.storage.limit", storageQuotaBytes);
+    observe("hawser.server.time.ahead", (status.timeAheadMs ?? 0) / 1e3);
     observe("hawser.server.loading", status.loading === undefined ? 0 : 1);
     const problems: Record<AttributesOf<"hawser.server.problems">["problem"], boolean | undefined> = {
       storage_full: status.commitProblem === "storageFull",

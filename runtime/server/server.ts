@@ -7,7 +7,6 @@ import type { MemberId } from "../protocol/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../protocol/replicated/session-table.ts";
 import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
-import { EntryClock } from "../protocol/server/entry-clock.ts";
 import { LeaderLimits, type LimitRule } from "../protocol/server/leader-limits.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent } from "../protocol/server/server-events.ts";
@@ -46,6 +45,7 @@ import { NoteBoard } from "./releases/note-board.ts";
 import { ReleaseLeader, type Upgrade, type UpgradeOptions } from "./releases/release-leader.ts";
 import { isLedByStranger, type ServedSession, type ServerStatus } from "./server-status.ts";
 import { type MeasuredServer, ServerTelemetry } from "./server-telemetry.ts";
+import { ServiceClock, type SetTimeOptions, type TimeSet } from "./service-clock.ts";
 import { ServiceMonitor, type ServiceStatus } from "./service-status.ts";
 import type { ReplicatedState } from "./snapshot.ts";
 import { WatchTurns } from "./watch-turns.ts";
@@ -76,6 +76,7 @@ export class Server implements AsyncDisposable {
   readonly #state: ReplicatedState;
   readonly #endpoint: ServerEndpoint;
   readonly #monitor: ServiceMonitor;
+  readonly #clock: ServiceClock;
   readonly #batcher: Batcher;
   readonly #watchTurns: WatchTurns;
   readonly #applier: EntryApplier;
@@ -134,15 +135,14 @@ export class Server implements AsyncDisposable {
       commit: (service) => this.#commit(service),
       snapshot: (index) => this.#snapshot(index),
     });
-    const clock = new EntryClock();
-    const entryUnixMs = () => clock.next(Date.now(), performance.now(), table.newestUnixMs);
+    this.#clock = new ServiceClock(table, this.#options.onReport);
     this.#endpoint = new ServerEndpoint({
       ...options,
       table,
       authorizes: options.authorize !== undefined,
       isGateway: (client) => this.#door.admits(client),
       unixMs: Date.now,
-      entryUnixMs,
+      entryUnixMs: this.#clock.read,
       expectsFormat2: () => this.#releases.expectsFormat2,
       newSessionId: randomUUID,
       isSending: (connectionId) => this.#listener?.isSending?.(connectionId) ?? false,
@@ -151,7 +151,7 @@ export class Server implements AsyncDisposable {
     this.#loading = new LoadWatch(this.#options.onReport);
     this.#batcher = new Batcher({
       engine: this.#options.engine,
-      unixMs: entryUnixMs,
+      unixMs: this.#clock.next,
       head: (service, records) => this.#releases.head(service, records),
       failed: (record, error) => {
         this.#reportCommitFailure(error);
@@ -193,6 +193,7 @@ export class Server implements AsyncDisposable {
       },
       applied: (effects) => {
         this.#commitFailure = undefined;
+        this.#clock.applied();
         const now = performance.now();
         if (this.#state.table.changes.hasCalls) this.#watchTurns.applied(now);
         this.#step({ type: "applied", effects }, now);
@@ -253,6 +254,7 @@ export class Server implements AsyncDisposable {
     const commitProblem = this.#commitProblem(figures);
     const { version, format, isRetired } = this.#state.table.service;
     const { divergedIndex } = this.#guard;
+    const timeAheadMs = this.#clock.aheadMs;
     return {
       memberId,
       address: this.address,
@@ -267,6 +269,7 @@ export class Server implements AsyncDisposable {
       logFormat: format,
       ...(divergedIndex !== undefined && { divergedIndex }),
       ...(isRetired && { isRetired }),
+      ...(timeAheadMs !== undefined && { timeAheadMs }),
       appliedIndex: this.appliedIndex,
       committedIndex: engine.committedIndex === undefined ? undefined : this.#applier.indexBase + engine.committedIndex,
       sessionCount: this.sessionCount,
@@ -364,6 +367,16 @@ export class Server implements AsyncDisposable {
     };
   }
 
+  /**
+   * Sets the service's time to this member's wall clock, if it does not follow that clock. Only the leader can. Timers, work
+   * and keys keep their dates, so a large move rejects with `InvalidArgumentError` while there are some, unless it is forced.
+   */
+  async setTime(options: SetTimeOptions = {}): Promise<TimeSet> {
+    this.#assertServing();
+    this.#termAsLeader();
+    return this.#clock.set(options, () => this.#commit([]));
+  }
+
   /** @internal Lets the HTTP API of this member, and those of the others, act for their callers. */
   openGateway(): GatewayRoute {
     return this.#door.open();
@@ -418,6 +431,7 @@ export class Server implements AsyncDisposable {
     }
     this.#loading.ended();
     this.#phase = "serving";
+    this.#clock.started();
     this.#releases.started();
     void this.#notes.post(this.appliedIndex);
     this.#applier.started();
@@ -501,6 +515,7 @@ export class Server implements AsyncDisposable {
   async #close(): Promise<void> {
     this.#phase = "stopped";
     this.#alarm.clear();
+    this.#clock.stop();
     this.#watchTurns.stop();
     this.#backlog.stop();
     this.#applier.snapshots.stop();
@@ -594,6 +609,7 @@ export class Server implements AsyncDisposable {
       onEntry: (entry) => this.#applier.apply(entry),
       onLeadership: (leadership) => {
         this.#batcher.discard();
+        this.#clock.roleChanged(leadership.role === "leader");
         this.#commitFailure = undefined;
         this.#onLeadership(leadership);
         if (isLedByStranger(leadership, this.#members)) {

@@ -4,8 +4,13 @@ import type { ServerTally } from "../protocol/server/server-tally.ts";
 import type { Observe } from "../telemetry/telemetry.ts";
 import type { ServiceStatus } from "./service-status.ts";
 
-/** Reads the metrics of timers, work, idempotency keys and watches. */
-export function collectService(observe: Observe, status: ServiceStatus, tally: Readonly<ServerTally>): void {
+/** Reads the metrics of timers, work, idempotency keys and watches. `nowUnixMs`: the service's time. */
+export function collectService(
+  observe: Observe,
+  status: ServiceStatus,
+  tally: Readonly<ServerTally>,
+  nowUnixMs: number,
+): void {
   for (const state of ["delayed", "waiting", "running"] as const) {
     const count = status.work.reduce((sum, work) => sum + work[state], 0);
     observe("hawser.server.work", count, { state });
@@ -15,7 +20,7 @@ export function collectService(observe: Observe, status: ServiceStatus, tally: R
   }
   observe("hawser.server.work.failed", status.workFailed);
   observe("hawser.server.timers", status.timers);
-  const overdueMs = Date.now() - (status.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY);
+  const overdueMs = nowUnixMs - (status.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY);
   observe("hawser.server.deadlines.overdue", Math.max(0, overdueMs) / 1e3);
   observe("hawser.server.deadlines.wakes", tally.wakes);
   observe("hawser.server.idempotency_keys", status.keys);

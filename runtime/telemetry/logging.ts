@@ -222,6 +222,23 @@ const serverLines: Lines<ServerReport> = {
     message: "a version of the state machine begins",
     fields: ({ index, version }) => ({ index, version }),
   },
+  clockDiffers: {
+    level: "error",
+    message:
+      "the service's time does not follow this member's clock: correct the clock before a restart, or run hawser clock --set if it is right",
+    fields: ({ cause, aheadMs }) => ({ cause, aheadMs }),
+  },
+  clockAgrees: { level: "info", message: "the service's time follows this member's clock again" },
+  timeSkipped: {
+    level: "info",
+    message: "the newest entry is old by this member's clock, and the service's time follows that clock",
+    fields: ({ skippedMs }) => ({ skippedMs }),
+  },
+  timeSet: {
+    level: "warn",
+    message: "an operator has set the service's time to this member's clock",
+    fields: ({ index, movedMs }) => ({ index, movedMs }),
+  },
   entryRefused: {
     level: "warn",
     message: "a log entry was refused because of the option refuseEntries",

@@ -257,6 +257,13 @@ export const serverMetrics = {
     description: "The size at which the store refuses commands: the quota of etcd, or what fits on the disk.",
     attributes: {},
   },
+  "hawser.server.time.ahead": {
+    kind: "gauge",
+    unit: "s",
+    description:
+      "By how much the service's time is ahead of this member's wall clock; negative if it is behind. 0 while it follows that clock.",
+    attributes: {},
+  },
   "hawser.server.problems": {
     kind: "gauge",
     unit: "{problem}",

@@ -30,7 +30,7 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "s",
     description:
-      "How long ago the earliest deadline of a timer or of work was due, by this member's clock. 0 if none is due.",
+      "How long ago the earliest deadline of a timer or of work was due, by the service's time. 0 if none is due.",
     attributes: {},
   },
   "hawser.server.deadlines.wakes": {

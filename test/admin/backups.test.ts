@@ -27,6 +27,8 @@ describe("the operator's routes", () => {
     ["GET", "/api/backup"],
     ["POST", "/api/snapshot"],
     ["POST", "/api/upgrade"],
+    ["GET", "/api/time"],
+    ["POST", "/api/set-time"],
     ["POST", "/api/retire"],
   ] as const;
 

@@ -226,6 +226,7 @@ describe("hawser", () => {
       "doctor",
       "log",
       "upgrade",
+      "clock",
       "backup",
       "restore",
     ]);

@@ -39,11 +39,16 @@ const HOUR_MS = 3_600_000;
 /** No entry comes for the end of a session while a test runs. */
 const PATIENT = { sessionTimeoutMs: HOUR_MS };
 
-/** Moves the wall clock of this process ahead. */
+/** Moves the wall clock of this process ahead, and lets servers follow so long a step. */
 function skip(durationMs: number): void {
   const real = Date.now.bind(Date);
   const spy = vi.spyOn(Date, "now").mockImplementation(() => real() + durationMs);
-  onTestFinished(() => spy.mockRestore());
+  const { clockStepMaxMs } = limits;
+  Object.assign(limits, { clockStepMaxMs: 2 * durationMs });
+  onTestFinished(() => {
+    spy.mockRestore();
+    Object.assign(limits, { clockStepMaxMs });
+  });
 }
 
 function keyed(client: Client, command: string, idempotencyKey: string): Promise<string> {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "hawser/client";
 import { backupCommand } from "../../cli/backup.ts";
+import { clockCommand } from "../../cli/clock.ts";
 import { runCommand } from "../../cli/command.ts";
 import { restoreCommand } from "../../cli/restore.ts";
 import { upgradeCommand } from "../../cli/upgrade.ts";
@@ -21,7 +22,7 @@ interface Ran {
 type Run = (...args: string[]) => Promise<Ran>;
 
 /** A folder that is removed after the test, and the operator's commands with a token from a file in it. */
-export function operator(): { at(name: string): string; backup: Run; restore: Run; upgrade: Run } {
+export function operator(): { at(name: string): string; backup: Run; clock: Run; restore: Run; upgrade: Run } {
   const folder = mkdtempSync(join(tmpdir(), "hawser-operator-"));
   cleanup(() => rmSync(folder, { recursive: true }));
   const at = (name: string) => join(folder, name);
@@ -40,6 +41,7 @@ export function operator(): { at(name: string): string; backup: Run; restore: Ru
   return {
     at,
     backup: runner(backupCommand, ...token),
+    clock: runner(clockCommand, ...token),
     restore: runner(restoreCommand),
     upgrade: runner(upgradeCommand, ...token),
   };

@@ -111,6 +111,17 @@ export const alertScenarios: readonly AlertScenario[] = [
     silentAt: [9, 16, 29, 41],
   },
   {
+    alert: "ClockDiffers",
+    title: "the clock of one member is a day ahead for some minutes",
+    series: {
+      'hawser_server_time_ahead_seconds{job="kv",member="a"}': level([10, 0], [5, -86_400], [5, 0]),
+      'hawser_server_time_ahead_seconds{job="kv",member="b"}': level([20, 0]),
+    },
+    labels: { job: "kv", member: "a" },
+    heardAt: [12, 14],
+    silentAt: [9, 16],
+  },
+  {
     alert: "DeadlinesAreLate",
     title: "one follower is behind all the time, and for some minutes the leader is too",
     series: {

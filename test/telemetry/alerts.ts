@@ -247,12 +247,19 @@ export const alerts: readonly Alert[] = [
       "Work has been waiting all the time: workers are missing, or too few. The admin page names the capability.",
   },
   {
+    name: "ClockDiffers",
+    metric: "hawser.server.time.ahead",
+    expression: "max by (job, member) (abs(hawser_server_time_ahead_seconds)) > 0",
+    for: "1m",
+    meaning:
+      "The service's time does not follow this member's clock. Correct the clock before the member restarts. If the clock is right, run hawser clock --set.",
+  },
+  {
     name: "DeadlinesAreLate",
     metric: "hawser.server.deadlines.overdue",
     expression: "min by (job) (hawser_server_deadlines_overdue_seconds) > 10",
     for: "2m",
-    meaning:
-      "Timers do not fire in time: nothing is committed, too many are due at once, or the leader's clock is behind.",
+    meaning: "Timers do not fire in time: nothing is committed, or too many are due at once.",
   },
   {
     name: "MemoryFillsUp",

@@ -46,7 +46,7 @@ const groups: readonly { readonly title: string; readonly names: () => readonly 
   },
   {
     title: "Work, timers, keys and watches",
-    names: () => ofServer(/^(work|timers|deadlines|idempotency|watches|memory)/),
+    names: () => ofServer(/^(work|time|deadlines|idempotency|watches|memory)/),
   },
   { title: "Connections", names: () => ofServer(/^(connections|frames|io|send_queue)/) },
   { title: "Clients", names: () => namesOf("hawser.client.") },

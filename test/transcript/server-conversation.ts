@@ -29,6 +29,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *                             the log (2). A client with the capability `gateway` is one
  *     turn                    watches are served until none is due; each run of a query is shown
  *     clock 10s, clock -10s   the wall clock jumps
+ *     clock set               an operator sets the time of entries to the wall clock
  *     lead TERM               the engine makes this member the leader
  *     follow [MEMBER]         the engine makes it a follower, of MEMBER if that is known
  *     1 -> MESSAGE            a client's message arrives on connection 1, in version 1
@@ -65,10 +66,10 @@ export function serverConversation(): (command: string) => readonly string[] {
   let format: 1 | 2 = 1;
   let wantsWake = false;
   let clockErrorMs = 0;
-  let clock = new EntryClock();
   let machine: Notebook | Pinboard = new Notebook();
   let table = new SessionTable(machine);
-  const entryUnixMs = () => clock.next(now + clockErrorMs, now, table.newestUnixMs);
+  let clock = newClock();
+  const entryUnixMs = () => clock.next(now + clockErrorMs, now);
   let options: ServerEndpointOptions = {
     table,
     memberId: "node-1",
@@ -88,7 +89,13 @@ export function serverConversation(): (command: string) => readonly string[] {
   };
   let endpoint = new ServerEndpoint(options);
 
+  function newClock(): EntryClock {
+    return new EntryClock({ table, limits, report() {} }, now);
+  }
+
   function step(event: ServerEvent): string[] {
+    if (event.type === "leadership") clock.roleChanged(event.leadership.role === "leader", now + clockErrorMs, now);
+    if (event.type === "applied") clock.applied(now + clockErrorMs, now);
     return endpoint.step(event, now).map((effect) => {
       if (effect.type === "propose") proposals.push(effect.record);
       if (effect.type === "wake") wantsWake = true;
@@ -129,7 +136,7 @@ export function serverConversation(): (command: string) => readonly string[] {
   function changeMember(memberId: string): void {
     const sessions = [...table.snapshot()];
     table = new SessionTable(machine);
-    clock = new EntryClock();
+    clock = newClock();
     wantsWake = false;
     table.restore(index, sessions);
     options = { ...options, table, memberId };
@@ -179,12 +186,17 @@ export function serverConversation(): (command: string) => readonly string[] {
         format = argument === "1" ? 1 : 2;
         machine = new Pinboard();
         table = new SessionTable(machine);
+        clock = newClock();
         options = { ...options, table, members: [], protocolVersionMax: 3, isGateway: (_, { gateway }) => !!gateway };
         endpoint = new ServerEndpoint(options);
         return [];
       case "turn":
         return turn();
       case "clock":
+        if (argument === "set") {
+          clock.set(now + clockErrorMs, now);
+          return [];
+        }
         clockErrorMs += argument?.startsWith("-") ? -parseDuration(argument.slice(1)) : parseDuration(argument ?? "");
         return [];
       case "rates": {

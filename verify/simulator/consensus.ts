@@ -3,6 +3,7 @@ import type { LogRecord } from "../../generated/log/messages.ts";
 import type { EntryHead } from "../../runtime/protocol/server/release-rules.ts";
 import type { ProposalFailure } from "../../runtime/protocol/server/server-events.ts";
 import type { MemberProcess } from "./member-process.ts";
+import { check } from "./violation.ts";
 import type { World } from "./world.ts";
 
 /** One committed entry of the simulated log. */
@@ -38,6 +39,7 @@ export class Consensus {
   readonly #world: World;
   #open: Proposal[] = [];
   #electionDue = false;
+  #newestUnixMs = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -175,6 +177,9 @@ export class Consensus {
     this.#settle(proposal);
     const { proposedAt, records, member, term } = proposal;
     const { format, ...head } = proposal.head;
+    const backMs = this.#newestUnixMs - proposedAt;
+    check(backMs <= 0, "steady time", () => `the time of ${member.memberId}'s entry goes back by ${backMs} ms`);
+    this.#newestUnixMs = proposedAt;
     // No store of this world is restored, so a term is as unique as a random epoch.
     const epoch = format > 1 ? term : undefined;
     const index = this.log.length + 1;

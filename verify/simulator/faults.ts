@@ -71,7 +71,7 @@ function inject(world: World, kind: FaultKind): boolean {
       if (chance.happens(0.7)) leadBack(world, client);
       return true;
     case "wall clock set":
-      member.setWallClock(chance.between(-60_000, 60_000));
+      member.wallClock.step(chance.between(-60_000, 60_000));
       return true;
     case "snapshot installed": {
       const snapshot = chance.pickIfAny(world.members)?.stored;

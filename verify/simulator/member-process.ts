@@ -5,7 +5,6 @@ import { limits } from "../../runtime/limits.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
 import { holdsCommands } from "../../runtime/protocol/server/commands.ts";
-import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
 import { divergence, entryHead } from "../../runtime/protocol/server/release-rules.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
 import type {
@@ -23,6 +22,7 @@ import type { Proposal } from "./consensus.ts";
 import { decide } from "./decide.ts";
 import { describe } from "./describe.ts";
 import { Leases } from "./leases.ts";
+import { MemberClock } from "./member-clock.ts";
 import type { Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
 import { check, Violation } from "./violation.ts";
@@ -43,6 +43,7 @@ export class MemberProcess extends SimulatedProcess {
   readonly memberId: string;
   readonly versionMax: ProtocolVersion;
   readonly leases: Leases;
+  readonly wallClock: MemberClock;
   /** Open connections, by id. */
   readonly links: Map<number, Link> = new Map();
   stored: StoredSnapshot | undefined;
@@ -66,19 +67,18 @@ export class MemberProcess extends SimulatedProcess {
   #isSaving = false;
   #elected: { readonly term: number; readonly index: number } | undefined;
   #barriers: { readonly readId: number; readonly index: number }[] = [];
-  #entryClock = new EntryClock();
   /** Whether the endpoint has asked for an entry in which deadlines pass. */
   #wantsWake = false;
   /** Whether the proposal in progress is that entry. */
   #isWaking = false;
   #hasWatchTurn = false;
-  #wallClockOffsetMs = 1_700_000_000_000;
 
   constructor(world: World, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {
     super(world, clock);
     this.memberId = memberId;
     this.versionMax = versionMax;
     this.leases = new Leases(this);
+    this.wallClock = new MemberClock(this);
     this.#boot();
   }
 
@@ -120,10 +120,6 @@ export class MemberProcess extends SimulatedProcess {
     if (this.world.consensus.leader === undefined) this.world.consensus.electSoon();
   }
 
-  setWallClock(byMs: number): void {
-    this.#wallClockOffsetMs += byMs;
-  }
-
   /** Gives a follower that is behind the snapshot of another member. Returns false if this would change nothing. */
   install(snapshot: StoredSnapshot): boolean {
     const isBehind = snapshot.index > this.table.appliedIndex && snapshot.index <= this.#fenceIndex;
@@ -149,8 +145,8 @@ export class MemberProcess extends SimulatedProcess {
       resendAfterMs: profile.resendAfterMs,
       admission: profile.access?.admission,
       authorizes: profile.access?.authorizes ?? false,
-      unixMs: () => this.nowMs + this.#wallClockOffsetMs,
-      entryUnixMs: () => this.#entryUnixMs(),
+      unixMs: () => this.wallClock.unixMs,
+      entryUnixMs: () => this.wallClock.read(),
       idempotencyKeptMs: profile.idempotencyKeptMs,
       isSending: () => !this.world.isCalm && this.world.chance.happens(profile.sendingShare ?? 0),
       isGateway: (_, capabilities) => "gateway" in capabilities,
@@ -162,7 +158,7 @@ export class MemberProcess extends SimulatedProcess {
     this.#knownIndex = 0;
     this.#fenceIndex = Number.POSITIVE_INFINITY;
     this.#isApplying = false;
-    this.#entryClock = new EntryClock();
+    this.wallClock.booted(members.length === 0 ? 0 : this.world.consensus.committedIndex);
     this.#wantsWake = false;
     this.#hasWatchTurn = false;
     this.#isSaving = false;
@@ -320,6 +316,7 @@ export class MemberProcess extends SimulatedProcess {
     );
     const effects = this.table.applyEntry(decoded);
     this.world.checks.applied(this, index);
+    this.wallClock.applied();
     this.#step({ type: "applied", effects });
     if (index % this.world.profile.snapshotEntries === 0) this.#save();
     const ready = this.#barriers.filter((barrier) => barrier.index <= index);
@@ -330,6 +327,7 @@ export class MemberProcess extends SimulatedProcess {
 
   #lead(role: Role): void {
     this.#role = role;
+    this.wallClock.roleChanged(role.role === "leader");
     this.world.note(() => `${this.memberId} is told: ${JSON.stringify(role)}`);
     this.#barriers = [];
     // Waiting records belong to the previous term. As in the real batcher, their failure is not reported.
@@ -443,14 +441,10 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #wakeSoon(): void {
-    const earlyMs = (this.table.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) - this.#entryUnixMs();
+    const earlyMs = (this.table.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) - this.wallClock.read();
     check(earlyMs <= 0, "no ticks", () => `${this.memberId} wants an entry ${earlyMs} ms before the next deadline`);
     this.#wantsWake = true;
     this.after(0, () => this.#proposeNext());
-  }
-
-  #entryUnixMs(): number {
-    return this.#entryClock.next(this.nowMs + this.#wallClockOffsetMs, this.nowMs, this.table.newestUnixMs);
   }
 
   #send({ connectionId, version, message: own }: ServerEffect & { type: "send" }): void {
@@ -486,7 +480,7 @@ export class MemberProcess extends SimulatedProcess {
     }
     const { term } = this.#role;
     const { incarnation } = this;
-    const proposedAt = this.#entryUnixMs();
+    const proposedAt = this.wallClock.next();
     const firstFormat = this.world.profile.format2From === 1 ? 2 : 1;
     const service = records.length === 0 ? ([{ type: "Wake" }] as const) : this.#upgrade();
     const head = entryHead(this.table, versionsOf({}), firstFormat, service);

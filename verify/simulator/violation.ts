@@ -46,6 +46,7 @@ export type PromiseName =
   | "handlers obeyed"
   | "timers"
   | "no ticks"
+  | "steady time"
   | "attempts"
   | "worker's limit"
   | "idempotency"

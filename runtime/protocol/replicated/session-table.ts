@@ -123,7 +123,7 @@ export class SessionTable {
   }
 
   /**
-   * The newest time in the applied entries, in milliseconds since the Unix epoch. A snapshot in format 1 holds only the
+   * The time of the newest applied entry, in milliseconds since the Unix epoch. A snapshot in format 1 holds only the
    * times of its sessions and server requests, so after it this value may be too early until the next entry.
    */
   get newestUnixMs(): number {
@@ -256,7 +256,8 @@ export class SessionTable {
     let session: Session | undefined;
     const work = this.#work.restoring();
     const add = (record: SnapshotRecord) => {
-      if ("createdAt" in record) this.#newestUnixMs = Math.max(this.#newestUnixMs, record.createdAt);
+      if (this.service.format === 1 && "createdAt" in record)
+        this.#newestUnixMs = Math.max(this.#newestUnixMs, record.createdAt);
       if (record.type === "Service") {
         this.service.restore(record);
         this.#newestUnixMs = record.newestAt;
@@ -295,7 +296,7 @@ export class SessionTable {
     this.#entry.atUnixMs = proposedAt;
     this.#entry.effects = [];
     this.#changes.begin();
-    this.#newestUnixMs = Math.max(this.#newestUnixMs, proposedAt);
+    this.#newestUnixMs = proposedAt;
     service.begin(index, format, epoch);
     if (check !== undefined) service.checks.cover(check);
     this.#digest.begin(service.format > 1);

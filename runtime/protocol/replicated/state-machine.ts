@@ -117,8 +117,8 @@ export interface ApplyContext {
   readonly version: number;
   /**
    * The time of this entry, in milliseconds since the Unix epoch, by the clock of the leader that proposed it. It is
-   * never earlier than the time of the entry before. If the leader's clock is behind that time, because the clock was
-   * set back or another leader's was ahead, the entries' time advances at half speed until the clock has caught up.
+   * never earlier than the time of the entry before, unless an operator sets it back. It does not follow a large step of
+   * the leader's clock.
    */
   readonly atUnixMs: number;
   /**
@@ -146,7 +146,8 @@ export interface ApplyContext {
 export interface Timers {
   /**
    * Sets a timer, or moves the one with this name. It fires in the first entry whose time is at least `atUnixMs`, but
-   * no earlier than a millisecond after the present entry. Timers with the same time fire in the order of their names.
+   * no earlier than a millisecond after the present entry. Timers with the same time fire in the order of their names
+   * as text.
    *
    * Throws `RangeError` for a name over `limits.timerNameBytesMax`, and if all timers together would exceed
    * `limits.timersBytesMax`.

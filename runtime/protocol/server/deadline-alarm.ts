@@ -6,7 +6,7 @@ import type { ServerOutput } from "./server-output.ts";
  * Asks for a log entry when the earliest deadline of a timer or of work has come, because deadlines pass only in
  * entries. It asks for one entry at a time, and for none before the deadline.
  *
- * Deadlines are in the time of entries, which may run at half speed or jump with the wall clock. So the alarm does not
+ * Deadlines are in the time of entries, which may run slower or faster than the monotonic clock, or be set. So the alarm does not
  * trust one long wait: it reads that time again after at most `limits.deadlineLookMs`.
  */
 export class DeadlineAlarm {
@@ -49,8 +49,12 @@ export class DeadlineAlarm {
     if (!this.#isOn) return;
     const { nextDeadlineUnixMs, newestUnixMs } = this.#table;
     const asked = this.#askedUnixMs;
-    // An entry from before the request is not the answer to it.
-    if (asked === undefined ? nextDeadlineUnixMs !== this.#dueUnixMs : newestUnixMs >= asked) this.#look(now);
+    if (asked === undefined) {
+      if (nextDeadlineUnixMs !== this.#dueUnixMs) this.#look(now);
+      return;
+    }
+    // An entry from before the request is not the answer to it. If the time was set back, no entry is.
+    if (newestUnixMs >= asked || this.#entryUnixMs() < asked) this.#look(now);
   }
 
   /** Notes that the requested entry may not have reached the log. */

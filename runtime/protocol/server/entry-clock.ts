@@ -1,21 +1,170 @@
+import type { SessionTable } from "../replicated/session-table.ts";
+import type { ServerEndpointLimits } from "./limits.ts";
+
+/** What a member reports about its wall clock and the service's time. */
+export type ClockReport =
+  /**
+   * The service's time does not follow this member's wall clock. `aheadMs`: by how much it is ahead of that clock; negative
+   * if it is behind. `cause`: the clock has made a step; it did not fit the log at the start; or it does not fit the entries of
+   * another leader.
+   */
+  | { readonly type: "clockDiffers"; readonly cause: ClockCause; readonly aheadMs: number }
+  /** The service's time follows this member's wall clock again. */
+  | { readonly type: "clockAgrees" }
+  /** At the start the newest entry was this old by the wall clock, and the service's time follows that clock. */
+  | { readonly type: "timeSkipped"; readonly skippedMs: number }
+  /** An operator has set the service's time to this leader's wall clock. `movedMs` is negative if the time went back. */
+  | { readonly type: "timeSet"; readonly index: number; readonly movedMs: number };
+
+export type ClockCause = "step" | "start" | "entries";
+
+/** What `EntryClock` needs of its member. */
+export interface EntryClockOptions {
+  readonly table: Pick<SessionTable, "newestUnixMs">;
+  readonly limits: Pick<ServerEndpointLimits, "clockStepMaxMs" | "clockCatchUpMaxMs" | "clockStopMaxMs">;
+  readonly report: (report: ClockReport) => void;
+}
+
 /**
- * Gives each log entry its time, which state machines see. The time follows the leader's wall clock but never goes
- * back, even if that clock is set back, or if the next leader's clock is behind. Until the clock has caught up, the
- * entries' time advances at half speed, so a state machine that waits for an instant still reaches it.
+ * The service's time, which a leader gives to its entries, and which timers, attempts and keys go by.
  *
- * Units: `unixMs` is milliseconds since the Unix epoch, `now` monotonic milliseconds.
+ * Theory of operation. What a step forward has fired or expired cannot be taken back, and a late timer can still fire. So
+ * the wall clock is believed only while it stays within `clockStepMaxMs` of what the monotonic clock expects. Otherwise the
+ * time goes on by the monotonic clock, until the wall clock is back or an operator calls `set`. A difference of up to
+ * `clockCatchUpMaxMs` closes by itself, because the time runs a tenth faster or slower.
+ *
+ * Followers keep the time too, so that they know it when they lead. A start has no witness besides the log: it believes
+ * a clock that is not before the newest entry, and at most `clockStopMaxMs` after it.
+ *
+ * Only `set` makes the time of entries go back.
+ *
+ * Units: `wallUnixMs` is the wall clock in milliseconds since the Unix epoch. `now` is monotonic milliseconds, which
+ * must count the time for which the machine was suspended.
  */
 export class EntryClock {
-  #lastUnixMs = Number.NEGATIVE_INFINITY;
-  #lastNow = 0;
+  readonly #options: EntryClockOptions;
+  readonly #createdAt: number;
+  /** The service's time at `#readAt`; `undefined` while the member loads its store. */
+  #unixMs: number | undefined;
+  #readAt = 0;
+  /** By how much that time was ahead of the wall clock. */
+  #aheadMs = 0;
+  #isLeader = false;
+  /** The time of the newest entry that was compared. */
+  #newestUnixMs = 0;
+  /** Whether no entry has got or confirmed a time since the start, so that a better clock may replace that of the start. */
+  #isUnused = true;
+  /** Whether the clock was far off at the start and ever since, so that the length of the stop is still unknown. */
+  #lacksStart = false;
 
-  /** The time of the next entry. `unixMs`: the wall clock. `newestUnixMs`: the newest time in the log. */
-  next(unixMs: number, now: number, newestUnixMs: number): number {
-    const slowUnixMs = this.#lastUnixMs + (now - this.#lastNow) * SPEED_WHILE_AHEAD;
-    this.#lastUnixMs = Math.max(unixMs, newestUnixMs, slowUnixMs);
-    this.#lastNow = now;
-    return Math.floor(this.#lastUnixMs);
+  /** `now` must be before the member opens its store. */
+  constructor(options: EntryClockOptions, now: number) {
+    this.#options = options;
+    this.#createdAt = now;
+  }
+
+  /** By how much the time was ahead of the wall clock at the last reading; `undefined` while it follows that clock. */
+  get aheadMs(): number | undefined {
+    return this.#isLarge(this.#aheadMs) ? Math.round(this.#aheadMs) : undefined;
+  }
+
+  /** Notes that the table has all entries which were committed when the member opened its store. */
+  loaded(wallUnixMs: number, now: number): void {
+    if (this.#unixMs !== undefined) return;
+    this.#newestUnixMs = this.#options.table.newestUnixMs;
+    this.#isUnused = this.#newestUnixMs > 0;
+    this.#begin(wallUnixMs, now);
+  }
+
+  /** Notes this member's role. A leader has applied all entries of other leaders. */
+  roleChanged(isLeader: boolean, wallUnixMs: number, now: number): void {
+    if (isLeader) this.loaded(wallUnixMs, now);
+    // A snapshot may have replaced the table.
+    if (isLeader && this.#options.table.newestUnixMs !== this.#newestUnixMs) this.applied(wallUnixMs, now);
+    this.#isLeader = isLeader;
+  }
+
+  /**
+   * Notes that the table has applied an entry. A follower takes its time if its own is certainly wrong or in doubt. The
+   * entry may have been long on its way, but it was not in the log when this member opened its store.
+   */
+  applied(wallUnixMs: number, now: number): void {
+    const before = this.#newestUnixMs;
+    const { newestUnixMs } = this.#options.table;
+    this.#newestUnixMs = newestUnixMs;
+    if (this.#isLeader || this.#unixMs === undefined) return;
+    const unixMs = this.next(wallUnixMs, now);
+    const latestUnixMs = newestUnixMs + (now - this.#createdAt) + this.#options.limits.clockStepMaxMs;
+    const isWrong = unixMs < newestUnixMs || unixMs > latestUnixMs || newestUnixMs < before;
+    this.#lacksStart = false;
+    if (isWrong || this.aheadMs !== undefined) this.#take(newestUnixMs, wallUnixMs, now, "entries");
+  }
+
+  /** The time of the next entry. */
+  next(wallUnixMs: number, now: number): number {
+    const unixMs = this.read(wallUnixMs, now);
+    this.#isUnused = false;
+    return unixMs;
+  }
+
+  /** The time that an entry would get now. */
+  read(wallUnixMs: number, now: number): number {
+    if (this.#unixMs === undefined) return Math.max(Math.floor(wallUnixMs), this.#options.table.newestUnixMs);
+    const passedMs = Math.max(0, now - this.#readAt);
+    const stepMs = wallUnixMs - (this.#unixMs - this.#aheadMs + passedMs);
+    // Many machines start with a wrong clock, and correct it soon.
+    if (this.#isLarge(stepMs) && (this.#lacksStart || (stepMs < 0 && this.#isUnused))) this.#begin(wallUnixMs, now);
+    else this.#take(this.#after(this.#unixMs, passedMs, wallUnixMs), wallUnixMs, now, "step");
+    return Math.floor(this.#unixMs);
+  }
+
+  /** Believes the wall clock, because an operator says that it is right. */
+  set(wallUnixMs: number, now: number): void {
+    this.#take(wallUnixMs, wallUnixMs, now, "step");
+  }
+
+  #begin(wallUnixMs: number, now: number): void {
+    const { limits, report } = this.#options;
+    const skippedMs = this.#newestUnixMs === 0 ? 0 : wallUnixMs - this.#newestUnixMs;
+    const isBelieved = skippedMs >= 0 && skippedMs <= limits.clockStopMaxMs;
+    const isFar = Math.abs(skippedMs) > limits.clockCatchUpMaxMs;
+    const leastUnixMs = this.#isUnused ? this.#newestUnixMs : (this.#unixMs ?? wallUnixMs);
+    this.#lacksStart = isFar && !isBelieved;
+    this.#take(isBelieved ? Math.max(wallUnixMs, leastUnixMs) : leastUnixMs, wallUnixMs, now, "start");
+    if (isFar && isBelieved) report({ type: "timeSkipped", skippedMs });
+  }
+
+  #after(lastUnixMs: number, passedMs: number, wallUnixMs: number): number {
+    const expectedUnixMs = lastUnixMs + passedMs;
+    const gapMs = wallUnixMs - expectedUnixMs;
+    if (!this.#isLarge(gapMs)) return Math.max(wallUnixMs, lastUnixMs + passedMs * SPEED_WHILE_JUST_AHEAD);
+    // A follower that hurried after its own wrong clock would bring a step into the log when it leads.
+    const mayCatchUp = Math.abs(gapMs) <= this.#options.limits.clockCatchUpMaxMs && (gapMs < 0 || this.#isLeader);
+    const isNew = this.#isLarge(gapMs + this.#aheadMs);
+    if (!mayCatchUp || isNew) return expectedUnixMs;
+    return expectedUnixMs + Math.sign(gapMs) * Math.min(Math.abs(gapMs), passedMs * CATCH_UP_SHARE);
+  }
+
+  #take(unixMs: number, wallUnixMs: number, now: number, cause: ClockCause): void {
+    const beforeMs = this.#aheadMs;
+    this.#unixMs = unixMs;
+    this.#readAt = now;
+    this.#aheadMs = unixMs - wallUnixMs;
+    const { aheadMs } = this;
+    if (aheadMs === undefined) {
+      this.#lacksStart = false;
+      if (this.#isLarge(beforeMs)) this.#options.report({ type: "clockAgrees" });
+    } else if (!this.#isLarge(beforeMs) || this.#isLarge(aheadMs - beforeMs)) {
+      this.#options.report({ type: "clockDiffers", cause, aheadMs });
+    }
+  }
+
+  #isLarge(differenceMs: number): boolean {
+    return Math.abs(differenceMs) > this.#options.limits.clockStepMaxMs;
   }
 }
 
-const SPEED_WHILE_AHEAD = 0.5;
+/** The time must not stop, or a state machine that waits for an instant would not reach it. */
+const SPEED_WHILE_JUST_AHEAD = 0.5;
+/** Near the fastest rate at which programs for NTP correct a clock without a step. */
+const CATCH_UP_SHARE = 0.1;

@@ -55,8 +55,17 @@ export class ServerEndpointLimits {
   /** Bytes of results after which such a turn ends, so that a full connection is noticed before it overflows. */
   readonly watchBytesPerTurn: number = 256 * KiB;
 
-  /** How often a leader that waits for a timer reads the wall clock. A timer is this late at most if that clock jumps. */
+  /** How often an idle member reads its wall clock. A timer is this late at most if the service's time jumps. */
   readonly deadlineLookMs: number = 1_000;
+  /** The largest step of a wall clock that the service's time follows. Clocks that use NTP differ by far less. */
+  readonly clockStepMaxMs: number = 10_000;
+  /**
+   * The largest difference from the leader's clock that the service's time closes by itself, at a tenth of its speed. This
+   * takes less than a day. A larger one needs `hawser clock --set`.
+   */
+  readonly clockCatchUpMaxMs: number = 7_200_000;
+  /** The longest stop that a start believes: five years. After a longer one the time goes on from the newest entry. */
+  readonly clockStopMaxMs: number = 1_826 * 86_400_000;
   /** Default of the server's `idempotencyKeptMs`: a day, which covers the retries of most callers. */
   readonly idempotencyKeptMs: number = 86_400_000;
 

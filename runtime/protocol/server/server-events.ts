@@ -17,6 +17,7 @@ import type { TraceContext } from "../shared/trace-context.ts";
 import type { AuthorizationRequest } from "./authorization.ts";
 import type { ClientIdentity } from "./client-identity.ts";
 import type { EngineReport } from "./engine-report.ts";
+import type { ClockReport } from "./entry-clock.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { Admission, RateName } from "./rates.ts";
 
@@ -284,6 +285,7 @@ export type ServerReport =
    */
   | { readonly type: "commitFailed"; readonly error: unknown }
   | EngineReport
+  | ClockReport
   /** The member loads its state, and this step has not advanced for `idleMs`. */
   | { readonly type: "loadingStalls"; readonly step: string; readonly idleMs: number }
   /** The server has stopped because of an error. */

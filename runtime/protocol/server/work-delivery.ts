@@ -93,7 +93,7 @@ export class WorkDelivery {
       }
       line.pauseMs = 0;
       this.#stepBytes.set(sessionId, stepBytes + payload.length);
-      const timeout = Math.max(0, Math.floor(endsAtUnixMs - entryUnixMs()));
+      const timeout = Math.min(Math.max(0, Math.floor(endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
       output.send(recipient, requestFor(first, payload, timeout, table.appliedIndex));
     }
     this.#lines.delete(sessionId);
@@ -112,3 +112,6 @@ interface Line {
   readonly attempts: Fifo<RunningAttempt>;
   pauseMs: number;
 }
+
+/** What fits into a `WorkRequest`. An attempt has more time left only if an operator has set the time back. */
+const TIMEOUT_MAX_MS = 2 ** 32 - 1;

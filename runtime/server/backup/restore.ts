@@ -8,6 +8,7 @@ import { limits } from "../limits.ts";
 import { readLogEntry } from "../log-reading.ts";
 import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
 import { restoredHead } from "./restored-head.ts";
+import { repaired, type TimeRepair, timeRepair } from "./restored-time.ts";
 
 /** Options of `restoreBackup`. */
 export interface RestoreOptions {
@@ -16,6 +17,12 @@ export interface RestoreOptions {
    * Default: false, so all sessions end, and indexes and ids jump ahead.
    */
   readonly keepSessions?: boolean | undefined;
+}
+
+/** What `restoreBackup` has restored. */
+export interface RestoredBackup extends BackupInfo {
+  /** Left out unless the backup's time was ahead of this machine's clock. */
+  readonly timeRepair?: TimeRepair;
 }
 
 /**
@@ -28,7 +35,7 @@ export async function restoreBackup(
   engine: ConsensusEngine,
   backup: BackupBytes,
   options: RestoreOptions = {},
-): Promise<BackupInfo> {
+): Promise<RestoredBackup> {
   withMethods("engine", engine, ["start", "propose", "saveSnapshot", "stop"]);
   checkKeys(options, ["keepSessions"], "the options of restoreBackup");
   const keepSessions = options.keepSessions !== undefined && flag("keepSessions", options.keepSessions);
@@ -45,6 +52,9 @@ export async function restoreBackup(
     const [, second] = first.records;
     const service = second?.type === "Service" ? second : undefined;
     const head = restoredHead({ ...info, service }, { keepSessions, nowUnixMs: Date.now() });
+    const repair = timeRepair(service?.newestAt ?? info.takenAtUnixMs, info.takenAtUnixMs, Date.now());
+    const chunkOf = (records: readonly SnapshotRecord[]) =>
+      encodeSnapshotMessage({ type: "SnapshotChunk", records: records.map((record) => repaired(record, repair)) }, 2);
     const counted = (record: SnapshotRecord) =>
       record.type === "End" && service === undefined ? { ...record, recordCount: record.recordCount + 1 } : record;
     async function* chunks(): AsyncGenerator<Uint8Array> {
@@ -55,14 +65,10 @@ export async function restoreBackup(
       info = next.value as BackupInfo;
     }
     await fill(engine, chunks());
-    return info;
+    return { ...info, ...(repair && { timeRepair: repair }) };
   } finally {
     await parts.return(undefined);
   }
-}
-
-function chunkOf(records: readonly SnapshotRecord[]): Uint8Array {
-  return encodeSnapshotMessage({ type: "SnapshotChunk", records }, 2);
 }
 
 async function fill(engine: ConsensusEngine, chunks: AsyncIterable<Uint8Array>): Promise<void> {

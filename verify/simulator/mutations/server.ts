@@ -188,6 +188,21 @@ export const serverMutations: readonly Mutation[] = [
     mutated: "this.#live.looked(false, this.#now);",
   },
   {
+    name: "time-follows-step",
+    doc: "the time of entries follows any step of the wall clock forward",
+    file: "server/entry-clock.ts",
+    original: "if (!this.#isLarge(gapMs)) return",
+    mutated: "if (gapMs > 0 || !this.#isLarge(gapMs)) return",
+  },
+  {
+    name: "follower-keeps-own-time",
+    seed: 84,
+    doc: "a member that has started with a wrong clock ignores the time of the entries that it follows",
+    file: "server/entry-clock.ts",
+    original: " || unixMs > latestUnixMs",
+    mutated: "",
+  },
+  {
     name: "commands-overtake",
     doc: "a command is accepted although an earlier one was refused and may come again",
     file: "server/live-session.ts",

@@ -1,0 +1,18 @@
+import type { TableFigures } from "../replicated/session-table.ts";
+import { roughDuration } from "../shared/rough-duration.ts";
+
+/** What it would do to the state, in words, if the service's time moved by `movedMs`; `undefined` if it does nothing. */
+export function effectOfMove(
+  movedMs: number,
+  figures: Pick<TableFigures, "timers" | "keys" | "work">,
+): string | undefined {
+  const { timers, keys, work } = figures;
+  let pieces = 0;
+  for (const { delayed, running } of work.values()) pieces += delayed + running;
+  if (timers + pieces + keys === 0) return undefined;
+  const counts = `timers: ${timers}, delayed or running pieces of work: ${pieces}, idempotency keys: ${keys}`;
+  const span = roughDuration(movedMs);
+  return movedMs > 0
+    ? `the time would go forward by ${span}, and each deadline within that span would pass at once (${counts})`
+    : `the time would go back by ${span}, and each deadline would keep its date and so come that much later (${counts}); a backup and a restore move the deadlines back too`;
+}
