@@ -49,6 +49,8 @@ export interface FlowDefinition {
   /** The answers that are no refusals. */
   readonly answers: readonly string[];
   readonly refusals: readonly string[];
+  /** For work in a schema with several versions: the oldest version from which on the answers have not changed. */
+  readonly answersSince?: number;
 }
 
 export interface TableDefinition {

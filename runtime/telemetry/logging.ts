@@ -215,6 +215,12 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ workId, capability, attempt, isLast }) => ({ workId, capability, attempt, isLast }),
     isFrequent: true,
   },
+  workUnreadable: {
+    level: "warn",
+    message: "a piece of work waits for a worker that reads its version of the schema",
+    fields: ({ workId, capability, versions }) => ({ workId, capability, versions: versions.join(", ") }),
+    isFrequent: true,
+  },
   backupTaken: { level: "info", message: "a backup was given out", fields: ({ index }) => ({ index }) },
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },
   versionChanged: {

@@ -41,6 +41,17 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     return this.#heap.slice();
   }
 
+  /** The items whose time has come, in no order. The schedule must not change meanwhile. */
+  *due(nowUnixMs: number): Generator<Item, void, undefined> {
+    const positions = [0];
+    for (let position = positions.pop(); position !== undefined; position = positions.pop()) {
+      const item = this.#heap[position];
+      if (item === undefined || item.atUnixMs > nowUnixMs) continue;
+      yield item;
+      positions.push(2 * position + 2, 2 * position + 1);
+    }
+  }
+
   /** Adds an item. Returns the item with the same name that it has replaced. */
   set(item: Item): Item | undefined {
     const replaced = this.#byName.get(item.name);

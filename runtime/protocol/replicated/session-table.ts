@@ -158,6 +158,11 @@ export class SessionTable {
     return this.limits.wanted();
   }
 
+  /** @internal The work, for the leader's decisions about it. */
+  get work(): Pick<WorkQueue, "get" | "overdue" | "routes"> {
+    return this.#work;
+  }
+
   get figures(): TableFigures {
     return {
       timers: this.#timers.size,

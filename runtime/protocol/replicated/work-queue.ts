@@ -106,6 +106,14 @@ export class WorkQueue {
     return pieces.sort(byId).flatMap(({ workId }) => this.attempt(workId) ?? []);
   }
 
+  /** The running attempts that have reached their time limit, and that no entry has ended yet. */
+  *overdue(nowUnixMs: number): Generator<RunningAttempt, void, undefined> {
+    for (const { name } of this.#deadlines.due(nowUnixMs)) {
+      const attempt = this.attempt(name);
+      if (attempt !== undefined) yield attempt;
+    }
+  }
+
   skipIds(count: number): void {
     this.#lastWorkId += count;
   }

@@ -10,7 +10,7 @@ import type {
   SessionId,
 } from "../../../generated/protocol/messages.ts";
 import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
-import type { SessionEndReason } from "../replicated/state-machine.ts";
+import type { SessionEndReason, StateMachine } from "../replicated/state-machine.ts";
 import type { StateMachineReport } from "../replicated/state-machine-report.ts";
 import type { FrameLengths, RequestHead } from "../shared/message-head.ts";
 import type { TraceContext } from "../shared/trace-context.ts";
@@ -25,6 +25,8 @@ import type { Admission, RateName } from "./rates.ts";
 export interface ServerEndpointOptions {
   /** The replicated sessions of this member. The endpoint reads the table and never changes it. */
   readonly table: SessionTable;
+  /** The table's state machine. If `service()` has made it, workers get their pieces in a version that they read. */
+  readonly stateMachine?: StateMachine | undefined;
   /** This member's name. */
   readonly memberId: MemberId;
   /**
@@ -243,6 +245,16 @@ export type ServerReport =
       readonly attempt: number;
       readonly isLast: boolean;
       readonly problem: string;
+    }
+  /**
+   * A piece of work waits, because the workers that it was offered to cannot read it. `versions`: those of the schema that
+   * can say it. Only the leader reports it, once for each piece.
+   */
+  | {
+      readonly type: "workUnreadable";
+      readonly workId: number;
+      readonly capability: string;
+      readonly versions: readonly number[];
     }
   /**
    * The operator's settings made the server skip a log entry. The state machine did not receive the entry's commands,

@@ -1,6 +1,7 @@
 import { commentText } from "../../../model/documentation.ts";
 import type { Model, Table } from "../../../model/model.ts";
 import {
+  answersSince,
   type Call,
   type CallKind,
   familyNamed,
@@ -72,9 +73,11 @@ function tableType({ row, key, indexes }: Table): string {
 
 function layoutText(model: Model, calls: readonly Call[]): string {
   const names = (messages: Call["answers"]) => messages.map(({ name }) => name);
-  const flows = calls.map(({ name, kind, ask, answers, refusals }) =>
-    literal({ name, kind, ask: ask.name, answers: names(answers), refusals: names(refusals) }),
-  );
+  const flows = calls.map((call) => {
+    const { name, kind, ask, answers, refusals } = call;
+    const since = kind === "work" && model.versions.length > 1 ? { answersSince: answersSince(model, call) } : {};
+    return literal({ name, kind, ask: ask.name, answers: names(answers), refusals: names(refusals), ...since });
+  });
   const tables = Object.entries(model.tables ?? {}).map(([name, table]) => tableData(model, name, table));
   const timers = Object.entries(model.timers ?? {}).map(([name, { key }]) =>
     literal({ name, key: timerKeyOf(key, model.all) }),
