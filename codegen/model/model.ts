@@ -125,6 +125,9 @@ export interface Table extends Lifetime {
 export interface Timer {
   /** The name of a type. */
   readonly key: string;
+  /** Absent if the timer has been there from the first version on. */
+  readonly since?: number | undefined;
+  readonly removed?: number | undefined;
   readonly doc?: string | undefined;
 }
 

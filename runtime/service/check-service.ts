@@ -50,7 +50,25 @@ export function checkHandlers(definition: ServiceDefinition, handlers: object): 
     if (unknown !== undefined) {
       throw new InvalidArgumentError(`${section}.${unknown} is not in the schema; generate again if you have added it`);
     }
-    for (const name of names) checkHandler(section, name, Reflect.get(group, name));
+    for (const name of names) {
+      const handler = Reflect.get(group, name);
+      const isRemoved = section === "timers" && definition.timers.some((one) => one.name === name && one.removed);
+      if (handler !== undefined || !isRemoved) checkHandler(section, name, handler);
+    }
+  }
+}
+
+/** While a version that has a removed timer is in force, members of the release before still call its handler. */
+export function checkRemovedTimers(
+  { timers }: ServiceDefinition,
+  handlers: { readonly timers?: object },
+  { oldestVersion, schemaVersionOf }: ServiceVersions,
+): void {
+  for (const { name, removed = 0 } of timers) {
+    if (schemaVersionOf(oldestVersion) >= removed || Reflect.get(handlers.timers ?? {}, name) !== undefined) continue;
+    throw new InvalidArgumentError(
+      `the handler timers.${name} is missing; oldestVersion is ${oldestVersion}, which still has this timer`,
+    );
   }
 }
 

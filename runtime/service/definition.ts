@@ -72,6 +72,10 @@ export interface TimerDefinition {
   readonly name: string;
   /** The type of the timer's key, or the fields of the key if it is a struct. */
   readonly key: KeyType | readonly KeyField[];
+  /** The first version of the schema in which the timer can be set. Default: 1. */
+  readonly since?: number;
+  /** The first version in which it can no longer be set. Timers from earlier versions still fire. */
+  readonly removed?: number;
 }
 
 /** How a value is checked and sorted in a key. An enum has the tags of its values, by which it sorts. */
@@ -90,6 +94,8 @@ export interface ServiceTypes {
   readonly tables: Readonly<Record<string, TableTypes>>;
   /** The key of each kind of timer. */
   readonly timers: Readonly<Record<string, unknown>>;
+  /** The names of the timers that a version of the schema has removed. */
+  readonly removedTimers?: string;
   readonly serverRequest: unknown;
 }
 

@@ -15,7 +15,7 @@ import type { FlowTypes, ServiceTypes, TableTypes } from "./definition.ts";
  */
 export type Handlers<Types extends ServiceTypes> = Section<"commands", CommandHandlers<Types>> &
   Section<"queries", QueryHandlers<Types>> &
-  Section<"timers", TimerHandlers<Types>> &
+  TimerSection<Types> &
   Section<"work", WorkHandlers<Types>> &
   EventHandlers<Types>;
 
@@ -23,6 +23,15 @@ export type Handlers<Types extends ServiceTypes> = Section<"commands", CommandHa
 export type Section<Name extends string, Group> = keyof Group extends never
   ? { readonly [Key in Name]?: Record<string, never> }
   : { readonly [Key in Name]: Group };
+
+/** The handlers of timers. That of a removed timer may be left out; its timers then end without effect. */
+export type TimerSection<Types extends ServiceTypes> = Types extends {
+  readonly removedTimers: infer Removed extends keyof Types["timers"];
+}
+  ? { readonly timers?: Partial<TimerHandlers<Types>> } & (keyof Types["timers"] extends Removed
+      ? unknown
+      : { readonly timers: Omit<TimerHandlers<Types>, Removed> })
+  : Section<"timers", TimerHandlers<Types>>;
 
 /** Each returns one of its flow's answers. A refusal undoes the handler's changes, and is the command's result. */
 export type CommandHandlers<Types extends ServiceTypes> = {

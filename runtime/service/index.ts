@@ -36,6 +36,7 @@ export type {
   Tables,
   Timer,
   TimerHandlers,
+  TimerSection,
   WithSession,
   WorkHandler,
   WorkHandlers,

@@ -1,5 +1,5 @@
 import type { ApplyContext, WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
-import type { Message, ServiceDefinition, ServiceTypes } from "./definition.ts";
+import type { Message, ServiceDefinition, ServiceTypes, TimerDefinition } from "./definition.ts";
 import type { ServiceContext } from "./handlers.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import { timerName } from "./timer-names.ts";
@@ -23,7 +23,7 @@ export class ServiceActions implements Actions {
       definition.timers.map((timer) => [
         timer.name,
         {
-          set: (key: unknown, atUnixMs: number) => this.#running().timers.set(timerName(timer, key), atUnixMs),
+          set: (key: unknown, atUnixMs: number) => this.#setTimer(timer, key, atUnixMs),
           cancel: (key: unknown) => this.#running().timers.cancel(timerName(timer, key)),
         },
       ]),
@@ -43,6 +43,15 @@ export class ServiceActions implements Actions {
 
   end(): void {
     this.#context = undefined;
+  }
+
+  #setTimer(timer: TimerDefinition, key: unknown, atUnixMs: number): void {
+    const { timers } = this.#running();
+    const { name, since = 1, removed = Number.POSITIVE_INFINITY } = timer;
+    if (this.#schemaVersion < since || this.#schemaVersion >= removed) {
+      throw new TypeError(`the timer ${name} cannot be set: version ${this.#schemaVersion} of the schema lacks it`);
+    }
+    timers.set(timerName(timer, key), atUnixMs);
   }
 
   #addWork(piece: Message, options: WorkOptions | undefined): WorkId {

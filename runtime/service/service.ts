@@ -11,7 +11,13 @@ import type {
   WorkContext,
   WorkDoneContext,
 } from "../protocol/replicated/state-machine.ts";
-import { checkHandlers, type ServiceOptions, type ServiceVersions, versionsOf } from "./check-service.ts";
+import {
+  checkHandlers,
+  checkRemovedTimers,
+  type ServiceOptions,
+  type ServiceVersions,
+  versionsOf,
+} from "./check-service.ts";
 import { Database } from "./database.ts";
 import type { Message, ServiceDefinition, ServiceFamily, ServiceTypes } from "./definition.ts";
 import type {
@@ -56,8 +62,10 @@ export function service<Types extends ServiceTypes>(
   options: ServiceOptions = {},
 ): Service<Types> {
   checkHandlers(definition, handlers);
+  const versions = versionsOf(definition, options);
+  checkRemovedTimers(definition, handlers, versions);
   // The generated types ensure that each handler takes the messages and tables that the definition leads to it.
-  return new TableService(definition, handlers as unknown as AnyHandlers, versionsOf(definition, options));
+  return new TableService(definition, handlers as unknown as AnyHandlers, versions);
 }
 
 interface AnyHandlers extends EventHandlers<ServiceTypes> {

@@ -11,10 +11,11 @@ import {
   type Section,
   section,
 } from "./block.ts";
-import type { ManualSource } from "./manual-source.ts";
+import { isEverywhere, lifetimeText, type ManualSource } from "./manual-source.ts";
 
 /** Shows what a service stores: its tables, and its kinds of timers. Other schemas get no section. */
-export function storageSections({ model }: ManualSource): readonly Section[] {
+export function storageSections(source: ManualSource): readonly Section[] {
+  const { model } = source;
   const tables = Object.entries(model.tables ?? {}).map(([name, { row: type, message, key, indexes, doc }]) =>
     row(
       [[codeLink(anchorOfMessage("row", message), name)]],
@@ -24,9 +25,11 @@ export function storageSections({ model }: ManualSource): readonly Section[] {
       [[doc ?? ""]],
     ),
   );
-  const timers = Object.entries(model.timers ?? {}).map(([name, { key, doc }]) =>
-    row([[code(name)]], [[codeLink(anchorOfType(key), key)]], [[doc ?? ""]]),
-  );
+  const timers = Object.entries(model.timers ?? {}).map(([name, { key, since = 1, removed, doc = "" }]) => {
+    const lifetime = { since, removed };
+    const versions = isEverywhere(lifetime, source) ? [] : [[`It can be set in ${lifetimeText(lifetime, source)}.`]];
+    return row([[code(name)]], [[codeLink(anchorOfType(key), key)]], [[doc], ...versions]);
+  });
   return [
     ...listSection("Tables", TABLES, ["Table", "Row", "Key", "Indexes", "Meaning"], tables),
     ...listSection("Timers", TIMERS, ["Timer", "Key", "Meaning"], timers),

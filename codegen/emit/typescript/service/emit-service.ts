@@ -52,6 +52,9 @@ function typesText(model: Model, calls: readonly Call[]): string {
       });
   const tables = Object.entries(model.tables ?? {}).map(([name, table]) => `${name}: ${tableType(table)};`);
   const timers = Object.entries(model.timers ?? {}).map(([name, { key }]) => `${name}: messages.${key};`);
+  const removedTimers = Object.entries(model.timers ?? {}).flatMap(([name, { removed }]) =>
+    removed === undefined ? [] : [literal(name)],
+  );
   const serverRequest = familyNamed(model, "serverRequest");
   return block([
     `commands: ${typeBlock(flows("command"))};`,
@@ -59,6 +62,7 @@ function typesText(model: Model, calls: readonly Call[]): string {
     `work: ${typeBlock(flows("work"))};`,
     `tables: ${typeBlock(tables)};`,
     `timers: ${typeBlock(timers)};`,
+    ...(removedTimers.length === 0 ? [] : [`removedTimers: ${removedTimers.join(" | ")};`]),
     `serverRequest: ${serverRequest === undefined ? "never" : `messages.${serverRequest.typeName}`};`,
   ]);
 }
@@ -79,8 +83,8 @@ function layoutText(model: Model, calls: readonly Call[]): string {
     return literal({ name, kind, ask: ask.name, answers: names(answers), refusals: names(refusals), ...since });
   });
   const tables = Object.entries(model.tables ?? {}).map(([name, table]) => tableData(model, name, table));
-  const timers = Object.entries(model.timers ?? {}).map(([name, { key }]) =>
-    literal({ name, key: timerKeyOf(key, model.all) }),
+  const timers = Object.entries(model.timers ?? {}).map(([name, { key, since, removed }]) =>
+    literal({ name, key: timerKeyOf(key, model.all), ...(since && { since }), ...(removed && { removed }) }),
   );
   return block([
     `name: ${literal(model.protocol)},`,
