@@ -7,29 +7,33 @@ export const upgradeCommand: Command = discreet({
   summary: "put a new version of the state machine in force on all members",
   usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
 machine, and to the newest format of the log. If a member cannot run the version or does not answer, nothing changes.
-Give the admin endpoints of all members.
+The change of a service is tried on a copy first, and nothing changes if it fails or would lose data. The command then waits
+until all rows are written anew. Give the admin endpoints of all members.
 
 Usage:
-  hawser upgrade URL... [--to VERSION]
+  hawser upgrade URL... [--to VERSION] [--accept-loss]
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the leader's code declares
+  --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
 ${operatorUsage}
 
-Exit codes: 0 the version is in force; 2 it is not, or the answer was lost. You may repeat the command.
+Exit codes: 0 the change is complete; 2 it is not, or the answer was lost. You may repeat the command.
 
 Example:
   hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
 
   async run(args, output) {
-    const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, to: { type: "string" } });
+    const own = { to: { type: "string" }, "accept-loss": { type: "boolean" } } as const;
+    const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, ...own });
     const { to } = values;
     if (to !== undefined && !/^[1-9]\d{0,9}$/.test(to)) {
       throw new CommandError(`--to is "${to}", it must be a whole number from 1`);
     }
     const leader = await findLeader("upgrade", positionals, values);
     output.printError(`${leader.memberId} leads, and asks all members`);
-    const { index, version } = await leader.post(to === undefined ? "api/upgrade" : `api/upgrade?version=${to}`);
+    const parameters = [to && `version=${to}`, values["accept-loss"] && "accept-loss"].filter(Boolean);
+    const { index, version } = await leader.post(`api/upgrade?${parameters.join("&")}`);
     output.print(`version ${version} is in force from entry ${index} on`);
     return 0;
   },

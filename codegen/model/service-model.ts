@@ -62,32 +62,6 @@ export function serviceOf(model: Model): readonly Call[] | undefined {
   return hasParts && calls.length === count ? calls : undefined;
 }
 
-/** The oldest version from which on all versions have the same answers to a call. */
-export function answersSince(model: Model, { kind, answers, refusals }: Call): number {
-  const names = [...answers, ...refusals].map(({ name }) => name);
-  const texts = model.versions.map((version) => {
-    const frame = version.families.find((family) => family.name === answeringFamilies[kind])?.frame;
-    const messages = frame === undefined ? [] : sequencesOf(frame);
-    const own = messages.filter(({ type }) => names.includes(type?.name ?? ""));
-    return textWithTypes(own, version);
-  });
-  const lastOther = texts.findLastIndex((text) => text !== texts.at(-1));
-  return model.versions[lastOther + 1]?.number ?? 1;
-}
-
-/** A text that differs if the steps differ, or a named type that they use. */
-function textWithTypes(steps: readonly Step[], version: VersionModel): string {
-  const used = new Set<string>();
-  const noting = (_key: string, value: unknown) => {
-    const { kind, name } = (value ?? {}) as { readonly kind?: unknown; readonly name?: unknown };
-    if (kind === "named" && typeof name === "string") used.add(name);
-    return typeof value === "bigint" ? String(value) : value;
-  };
-  let text = JSON.stringify(steps, noting);
-  for (const name of used) text += JSON.stringify(version.types.find((type) => type.name === name)?.step, noting);
-  return text;
-}
-
 export function familyNamed(model: Model, name: string): Family | undefined {
   return model.all.families.find((family) => family.name === name);
 }

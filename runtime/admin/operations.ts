@@ -55,11 +55,13 @@ function leaderOf(server: Server): LeaderAnswer {
 }
 
 /** A misspelt parameter must not put another version in force than the operator meant. */
-function upgradeOf(parameters: URLSearchParams): { readonly version?: number } {
-  if (parameters.size === 0) return {};
-  const version = parameters.get("version") ?? "";
-  if (parameters.size === 1 && /^\d{1,10}$/.test(version)) return { version: Number(version) };
-  throw new InvalidArgumentError("the only parameter is version, a whole number");
+function upgradeOf(parameters: URLSearchParams): { readonly version?: number; readonly acceptLoss: boolean } {
+  const version = /^\d{1,10}$/.exec(parameters.get("version") ?? "")?.[0];
+  const acceptLoss = parameters.get("accept-loss") === "";
+  if (parameters.size === Number(version !== undefined) + Number(acceptLoss)) {
+    return { ...(version !== undefined && { version: Number(version) }), acceptLoss };
+  }
+  throw new InvalidArgumentError("the only parameters are version, a whole number, and accept-loss, without a value");
 }
 
 function forceOf(parameters: URLSearchParams): { readonly force: boolean } {

@@ -3,7 +3,7 @@ import { parseJson, WireError } from "../wire/index.ts";
 import type { ApiDefinition, FamilyJson } from "./api-definition.ts";
 import type { Reply } from "./exchange.ts";
 import { type Format, mediaTypes } from "./headers.ts";
-import { Problem } from "./problem.ts";
+import { Problem, unknownVersion } from "./problem.ts";
 
 /** The body of a request. */
 export interface Body {
@@ -14,28 +14,37 @@ export interface Body {
 /** Turns bodies and URLs into the frames of a service's schema, and frames into replies. Wrong input throws a `Problem`. */
 export class Messages {
   readonly #api: ApiDefinition;
-  readonly #versionInForce: () => number;
 
-  /** `versionInForce`: the version of the schema in which JSON is passed on. */
-  constructor(api: ApiDefinition, versionInForce: () => number) {
+  constructor(api: ApiDefinition) {
     this.#api = api;
-    this.#versionInForce = versionInForce;
   }
 
-  /** The frame of one of the messages `names`. A body that is a frame is passed on as it is, so it is answered in its version. */
-  frameOf({ format, bytes }: Body, family: ServiceFamily, names: readonly string[]): Uint8Array {
+  /**
+   * The frame of one of the messages `names`. JSON is passed on in the version of the schema that is `inForce`, if that can say
+   * it. A body that is a frame is passed on as it is, so it is answered in its version.
+   */
+  frameOf({ format, bytes }: Body, family: ServiceFamily, names: readonly string[], inForce: number): Uint8Array {
     return checked(() => {
-      if (format === "json") return this.#frameOfJson(bytes.length === 0 ? {} : parseJson(bytes), family, names);
+      if (format === "json")
+        return this.#frameOfJson(bytes.length === 0 ? {} : parseJson(bytes), family, names, inForce);
       expectOneOf(names, this.#codec(family).decode(bytes).message);
       return bytes;
     });
   }
 
   /** The frame of a query whose fields are the parameters of a URL: strings as they are, and other values as JSON. */
-  frameOfUrl(parameters: ReadonlyMap<string, string>, query: string): Uint8Array {
+  frameOfUrl(parameters: ReadonlyMap<string, string>, query: string, inForce: number): Uint8Array {
     const texts = this.#api.textFields[query] ?? [];
     const fields = [...parameters].map(([name, text]) => [name, texts.includes(name) ? text : jsonOrText(text)]);
-    return checked(() => this.#frameOfJson(Object.fromEntries(fields), "query", [query]));
+    return checked(() => this.#frameOfJson(Object.fromEntries(fields), "query", [query], inForce));
+  }
+
+  /** The command in the version that is in force, or an older one. Throws a `Problem` if only a newer version can say it. */
+  commandUpTo(command: Uint8Array, inForce: number): Uint8Array {
+    const { message } = this.#codec("command").decode(command);
+    const advice = `; version ${inForce} is in force until the operator runs hawser upgrade`;
+    const versions = this.#api.definition.versions.filter((version) => version <= inForce).reverse();
+    return checked(() => this.#firstFrame("command", message, versions), advice);
   }
 
   /** The frames that say the same as this command in the schema's other versions. */
@@ -80,18 +89,29 @@ export class Messages {
     return { status, headers: { "content-type": mediaTypes[format], ...headers }, body };
   }
 
-  /** A field that the version in force has removed needs an older version. */
-  #frameOfJson(json: unknown, family: ServiceFamily, names: readonly string[]): Uint8Array {
+  /**
+   * A field that the version in force has removed needs an older version. What only a newer one can say is passed on too, because
+   * this member may not have heard yet that it has begun.
+   */
+  #frameOfJson(json: unknown, family: ServiceFamily, names: readonly string[], inForce: number): Uint8Array {
     const message = this.#json(family).fromJsonValue(json, { type: names.length === 1 ? names[0] : undefined });
     expectOneOf(names, message);
-    const inForce = this.#versionInForce();
-    const frame = inVersion(this.#codec(family), message, inForce);
-    if (!(frame instanceof WireError)) return frame;
-    for (const older of this.#api.definition.versions.filter((version) => version < inForce).reverse()) {
-      const olderFrame = inVersion(this.#codec(family), message, older);
-      if (!(olderFrame instanceof WireError)) return olderFrame;
+    const { versions } = this.#api.definition;
+    const older = versions.filter((version) => version <= inForce).reverse();
+    // A result that the cluster refuses would cost its piece an attempt.
+    const newer = family === "workResult" ? [] : versions.filter((version) => version > inForce);
+    return this.#firstFrame(family, message, [...older, ...newer]);
+  }
+
+  /** Throws the `WireError` of the first version if none can say the message. */
+  #firstFrame(family: ServiceFamily, message: Message, versions: readonly number[]): Uint8Array {
+    let error: WireError | undefined;
+    for (const version of versions) {
+      const frame = inVersion(this.#codec(family), message, version);
+      if (!(frame instanceof WireError)) return frame;
+      error ??= frame;
     }
-    throw frame;
+    throw error ?? unknownVersion();
   }
 
   #decoded(frame: Uint8Array, family: ServiceFamily): Message {
@@ -154,7 +174,7 @@ function jsonOrText(text: string): unknown {
   }
 }
 
-function checked<Result>(read: () => Result): Result {
+function checked<Result>(read: () => Result, advice = ""): Result {
   try {
     return read();
   } catch (error) {
@@ -163,6 +183,6 @@ function checked<Result>(read: () => Result): Result {
     const field = error.path.replace(/^\w*\.?/, "") || undefined;
     if (error.code === "ERR_WIRE_TOO_LARGE" && field === undefined)
       throw new Problem(413, "ERR_PAYLOAD_TOO_LARGE", error.message);
-    throw new Problem(400, "ERR_BAD_REQUEST", error.message, { field });
+    throw new Problem(400, "ERR_BAD_REQUEST", error.message + advice, { field });
   }
 }

@@ -61,6 +61,10 @@ export function noLeader(detail = "this member reaches no leader; try again, or 
   return new Problem(503, "ERR_NO_LEADER", detail, { headers: retryAfter(0) });
 }
 
+export function unknownVersion(): Problem {
+  return noLeader("this member does not know yet which version is in force; try again, or ask another member");
+}
+
 export function stopping(): Problem {
   const headers = { ...retryAfter(0), connection: "close" };
   return new Problem(503, "ERR_CLOSED", "this member stops; try again, or ask another member", { headers });

@@ -2,6 +2,7 @@ import { isRequestError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
 import type { FlowDefinition } from "../service/definition.ts";
+import { versionInRefusal } from "../service/service-messages.ts";
 import { textOfThrown, warn } from "../shell/harmless.ts";
 import type { Visitor } from "../transport/websocket/visitor.ts";
 import { type Caller, Callers } from "./callers.ts";
@@ -15,6 +16,7 @@ import type { CheckedHttpApiOptions } from "./options.ts";
 import { Problem, problemOfCall, stopping } from "./problem.ts";
 import { CallerRates, Quota } from "./quotas.ts";
 import { parametersOf, type Route, Routes } from "./routes.ts";
+import { VersionInForce } from "./version-in-force.ts";
 import { replyWithEvents } from "./watch-events.ts";
 import { WorkRoutes } from "./work-routes.ts";
 
@@ -24,6 +26,7 @@ export class Responder {
   readonly #callers: Callers;
   readonly #messages: Messages;
   readonly #link: ClusterLink;
+  readonly #version: VersionInForce;
   readonly #work: WorkRoutes;
   readonly #openApi: string;
   readonly #rates: CallerRates;
@@ -39,11 +42,12 @@ export class Responder {
   constructor(options: CheckedHttpApiOptions, route: GatewayRoute) {
     this.routes = new Routes(options.api.definition.flows, options.basePath);
     this.#callers = new Callers(options, route);
-    this.#messages = new Messages(options.api, () => schemaVersionInForce(options, route));
+    this.#messages = new Messages(options.api);
     this.#link = new ClusterLink(route, {
       work: (piece) => this.#work.arrived(piece),
       connected: () => this.#work.reconnected(),
     });
+    this.#version = new VersionInForce(options, route, this.#link);
     this.#work = new WorkRoutes(this.#link, this.#messages);
     this.#openApi = servedDocument(options);
     this.#rates = new CallerRates("requests", options.requestsPerSecond);
@@ -120,8 +124,9 @@ export class Responder {
     if (route.type === "failed") {
       return this.#work.finish(route.attempt, { type: "Failed", problem: problemOfWorker(body) }, caller);
     }
+    const inForce = this.#version.known ?? (await this.#version.learn());
     if (route.type === "done") {
-      const result = this.#messages.frameOf(body, "workResult", [...flow.answers, ...flow.refusals]);
+      const result = this.#messages.frameOf(body, "workResult", [...flow.answers, ...flow.refusals], inForce);
       return this.#counted(result, caller, () => this.#work.finish(route.attempt, { type: "Done", result }, caller));
     }
     const format = formatOfAnswer(incoming.headers, body.format);
@@ -129,10 +134,16 @@ export class Responder {
       const poll = this.#lastWhile(incoming.gone());
       return this.#work.take(flow, parametersOf(incoming.target), format, poll.signal).finally(() => poll.abort());
     }
-    const frame = this.#messages.frameOf(body, flow.kind, [flow.ask]);
+    const frame = this.#messages.frameOf(body, flow.kind, [flow.ask], inForce);
     if (route.type === "command") {
       const key = idempotencyKeyOf(incoming.headers["idempotency-key"]);
-      const { result, isRepeated } = await this.#counted(frame, caller, () => this.#submit(frame, caller, key));
+      const submit = (command: Uint8Array) => this.#counted(command, caller, () => this.#submit(command, caller, key));
+      const { result, isRepeated } = await submit(frame).catch((error: unknown) => {
+        // The cluster knows better than this member which version is in force.
+        const version = isRequestError(error) && body.format === "json" ? versionInRefusal(error.message) : undefined;
+        if (version === undefined) throw error;
+        return submit(this.#messages.commandUpTo(frame, version));
+      });
       return this.#messages.answer(result, flow, format, isRepeated ? { "idempotent-replayed": "true" } : {});
     }
     const { client } = await this.#link.gateway();
@@ -153,8 +164,8 @@ export class Responder {
   }
 
   /**
-   * The cluster compares the commands of a key by their bytes. A repetition after an upgrade has another version of the schema
-   * than its first attempt, so it is tried in the other versions before the key counts as misused.
+   * A repetition after an upgrade has another version of the schema than its first attempt. A leader of an earlier release, or
+   * with a state machine that is no `service()`, compares only bytes. So the other versions are tried before the key counts as misused.
    */
   async #submit(command: Uint8Array, { owner }: Caller, idempotencyKey: string | undefined): Promise<Submitted> {
     const gateway = await this.#link.gateway();
@@ -171,7 +182,8 @@ export class Responder {
   }
 
   async #watch({ ask }: FlowDefinition, incoming: Incoming, caller: Caller, visitor: Visitor): Promise<Reply> {
-    const query = this.#messages.frameOfUrl(parametersOf(incoming.target), ask);
+    const inForce = this.#version.known ?? (await this.#version.learn());
+    const query = this.#messages.frameOfUrl(parametersOf(incoming.target), ask, inForce);
     const { client } = await this.#link.gateway();
     this.#watches.take(caller.account, 1);
     const watch = this.#lastWhile(incoming.gone(), () => this.#watches.giveBack(caller.account, 1));
@@ -218,19 +230,6 @@ function problemOf(error: unknown): Problem {
   if (problem !== undefined) return problem;
   warn(`the HTTP API has failed: ${error instanceof Error ? error.stack : textOfThrown(error)}`);
   return new Problem(500, "ERR_INTERNAL", "the server has failed; its log says why", { outcome: "unknown" });
-}
-
-/**
- * `service()` knows which version of its schema belongs to a version of the state machine. Any other state machine gets the
- * newest. So does a member that does not know yet what is in force, because a new store begins with the newest.
- */
-function schemaVersionInForce({ server, api }: CheckedHttpApiOptions, { stateMachine }: GatewayRoute): number {
-  const { versions } = api.definition;
-  const service = stateMachine as { schemaVersionOf?(machineVersion: number): number };
-  if (versions.length === 1 || service.schemaVersionOf === undefined) return Math.max(...versions);
-  const { phase, appliedIndex, version } = server.status();
-  const isKnown = phase !== "starting" && appliedIndex > 0;
-  return service.schemaVersionOf((isKnown ? version : stateMachine.version) ?? 1);
 }
 
 /** The generated document does not know where it is served, and whether callers need tokens. */

@@ -15,6 +15,8 @@ export interface BatcherOptions {
   readonly unixMs: () => number;
   /** Returns the head of the next entry, which has these records of the service and of sessions. */
   readonly head: (service: readonly ServiceRecord[] | undefined, records: readonly LogRecord[]) => EntryHead;
+  /** Divides a batch into entries. Default: it is one entry. */
+  readonly entriesOf?: ((records: readonly LogRecord[]) => readonly (readonly LogRecord[])[]) | undefined;
   /**
    * Called for each record whose proposal failed, with the engine's error. After some errors the record may still be in
    * the log.
@@ -48,6 +50,10 @@ export class Batcher {
   /** The session of the last batch, if that batch was one command. */
   #loneSessionId: string | undefined;
   #inFlight = false;
+  /** Number of calls of `alone` that run or wait. */
+  #holds = 0;
+  /** Resolves when the batches that have begun, and the steps of `alone` so far, have ended. */
+  #quiet: Promise<unknown> = Promise.resolve();
   #isOverflowing = false;
   #wantsWake = false;
   #idle: (() => void)[] = [];
@@ -134,6 +140,17 @@ export class Batcher {
     return new Promise((resolve) => this.#idle.push(resolve));
   }
 
+  /** Runs a step when no batch is in flight, and begins none until the step has ended. Records wait meanwhile. */
+  alone<Result>(step: () => Promise<Result>): Promise<Result> {
+    this.#holds += 1;
+    const result = this.#quiet.then(step).finally(() => {
+      this.#holds -= 1;
+      this.#begin();
+    });
+    this.#quiet = result.catch(() => {});
+    return result;
+  }
+
   #acknowledgementsDue(): void {
     this.#dueSince ??= performance.now();
     this.#begin();
@@ -147,7 +164,7 @@ export class Batcher {
 
   #begin(): void {
     this.#scheduledAt = undefined;
-    if (!this.#inFlight) void this.#run();
+    if (!this.#inFlight && this.#holds === 0) this.#quiet = this.#run();
   }
 
   get #isDue(): boolean {
@@ -156,7 +173,7 @@ export class Batcher {
 
   async #run(): Promise<void> {
     this.#inFlight = true;
-    while (this.#isDue || this.#wantsWake) {
+    while ((this.#isDue || this.#wantsWake) && this.#holds === 0) {
       const { records, since: oldestAt } = this.#queue.take();
       const since = Math.max(oldestAt, this.#dueSince ?? performance.now());
       if (this.#queue.isEmpty) this.#emptied();
@@ -166,19 +183,23 @@ export class Batcher {
       this.#wantsWake = false;
       this.#loneSessionId = records.length === 1 && first && isOneCommand(first) ? first.sessionId : undefined;
       const leadership = this.#leadership;
+      const entries = this.#options.entriesOf?.(records) ?? [records];
+      let committed = 0;
       try {
-        await this.#propose(records, first === undefined ? WAKE : undefined);
+        for (; committed < entries.length && leadership === this.#leadership; committed++) {
+          await this.#propose(entries[committed] as readonly LogRecord[], first === undefined ? WAKE : undefined);
+        }
         if (first !== undefined) this.#options.committed?.((performance.now() - since) / 1e3);
       } catch (error) {
         if (leadership !== this.#leadership) continue;
         // Even if the records were committed, no client was answered. Clients send the commands again, and the
         // table applies each only once.
-        this.#fail(records, error);
+        this.#fail(entries.slice(committed).flat(), error);
         if (isWake) this.#options.wakeFailed?.(error);
       }
     }
     this.#inFlight = false;
-    if (this.#idle.length > 0) for (const resolve of this.#idle.splice(0)) resolve();
+    if (this.#idle.length > 0 && this.#holds === 0) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
   #fail(records: readonly LogRecord[], error: unknown): void {

@@ -7,6 +7,7 @@ import type { CheckedServerOptions } from "./options.ts";
 import type { EntryGuard } from "./releases/entry-guard.ts";
 import type { NoteBoard } from "./releases/note-board.ts";
 import type { ReleaseLeader } from "./releases/release-leader.ts";
+import type { VersionChanges } from "./releases/version-changes.ts";
 import type { RequestTracing } from "./request-tracing.ts";
 import type { ServerStatus } from "./server-status.ts";
 import { type ReplicatedState, restoreSnapshot } from "./snapshot.ts";
@@ -19,6 +20,7 @@ export interface ApplyingServer {
   readonly guard: EntryGuard;
   readonly notes: NoteBoard;
   readonly releases: ReleaseLeader;
+  readonly changes: VersionChanges;
   readonly loading: LoadWatch;
   phase(): ServerStatus["phase"];
   tracing(): RequestTracing | undefined;
@@ -96,23 +98,25 @@ export class EntryApplier {
     if (snapshots.reading !== undefined) return snapshots.reading.then(() => this.apply(stored));
     const entry = readLogEntry(stored, this.#indexBase);
     const { index, records } = entry;
-    // Entries that a start applies again were already reported when they were first applied.
-    const isPast = server.phase() === "starting";
-    const refusal = server.guard.check(entry, stored.index, isPast);
+    const isStarting = server.phase() === "starting";
+    // Entries that a start applies again were already reported. Those that it adds as the leader are new.
+    const isPast = isStarting && server.options.engine.leadership.role !== "leader";
+    const refusal = server.guard.check(entry, stored.index, isStarting);
     if (refusal !== undefined) return refusal;
     const tracing = server.tracing();
     tracing?.applying(index, records);
     const effects = server.state.table.applyEntry(entry);
-    if (isPast) server.loading.advanced({ step: "replaying" });
+    if (isStarting) server.loading.advanced({ step: "replaying" });
     else server.loading.ended();
     server.applied(isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects);
+    server.changes.applied(effects, entry.service !== undefined);
     tracing?.applied(records);
     if (server.options.refuseEntries.includes(index)) this.#refused(index, effects);
     // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.
     if (!isWake(entry)) server.releases.applied();
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.applied(stored.payload.length);
-    else if (!isPast && isRollCall(entry)) void server.notes.post(index, server.phase() !== "serving");
+    else if (!isStarting && isRollCall(entry)) void server.notes.post(index, server.phase() !== "serving");
     if (server.phase() !== "serving" || !this.#savesSnapshots || !snapshots.isDue) return;
     void snapshots.take();
     return snapshots.reading;

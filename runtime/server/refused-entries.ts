@@ -1,3 +1,4 @@
+import { MIGRATOR, migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, StateMachine } from "../protocol/replicated/state-machine.ts";
 
 /**
@@ -13,6 +14,7 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
     if (refused.has(index)) throw new Error(`the operator has refused entry ${index} of the log`);
   };
   return {
+    ...servicePartsOf(stateMachine),
     version: stateMachine.version,
     oldestVersion: stateMachine.oldestVersion,
     apply(command, context) {
@@ -49,4 +51,15 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
       },
     }),
   };
+}
+
+/** What a server and its HTTP API read of a state machine that `service()` has made. */
+function servicePartsOf(machine: StateMachine): object {
+  const migrator = migratorOf(machine);
+  if (migrator === undefined) return {};
+  const parts = ["definition", "schemaVersionOf", "tableMemory", "reworded"].map((name) => {
+    const part: unknown = Reflect.get(machine, name);
+    return [name, typeof part === "function" ? part.bind(machine) : part];
+  });
+  return { ...Object.fromEntries(parts), [MIGRATOR]: migrator };
 }

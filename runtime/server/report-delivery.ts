@@ -63,6 +63,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return `entry ${report.index} and later ones are decided again, and all sessions end`;
     case "entriesUnchecked":
       return `the last leader ended without a check of the entries ${report.from} to ${report.to}; changed code may have decided them again`;
+    case "versionIncomplete":
+      return `the change to version ${report.version} is not complete: ${report.problem}`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "clockDiffers":

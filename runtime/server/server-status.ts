@@ -35,6 +35,8 @@ export interface ServerStatus {
   readonly commitProblem?: "storageFull" | "storageStalls" | "failed";
   /** The version of the state machine that is in force. Left out if the server does not know. */
   readonly version?: number;
+  /** Whether the rows of a service are still being written in that version. Left out otherwise. */
+  readonly isRewriting?: boolean;
   /** The format of the log. Outcomes are checked from format 2 on. Left out if the server does not know. */
   readonly logFormat?: number;
   /** The first entry that this process has decided otherwise than clients were told. Left out if there is none. */

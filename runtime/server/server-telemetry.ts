@@ -122,10 +122,11 @@ export class ServerTelemetry {
   }
 
   #collectLog(observe: Observe): void {
-    const { appliedIndex, committedIndex, version = 1, logFormat = 1 } = this.#server.status();
+    const { appliedIndex, committedIndex, version = 1, logFormat = 1, isRewriting } = this.#server.status();
     const { leadership, savesOnEveryMember } = this.#engine;
     observe("hawser.server.state_machine.version", version, { which: "in_force" });
     observe("hawser.server.state_machine.version", this.#server.newestVersion(), { which: "newest" });
+    observe("hawser.server.state_machine.rewriting", isRewriting ? 1 : 0);
     observe("hawser.server.log.format", logFormat);
     observe("hawser.server.leader", leadership.role === "leader" ? 1 : 0);
     observe("hawser.server.log.applied", appliedIndex);

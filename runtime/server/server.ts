@@ -5,12 +5,15 @@ import { decodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage } from "../../generated/protocol/messages.ts";
 import type { MemberId } from "../protocol/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import { SessionTable } from "../protocol/replicated/session-table.ts";
 import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
 import { LeaderLimits, type LimitRule } from "../protocol/server/leader-limits.ts";
+import { ReportRoom } from "../protocol/server/report-room.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent } from "../protocol/server/server-events.ts";
 import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
+import { roomForMigration } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { requestHeadOf } from "../protocol/shared/message-head.ts";
 import { Alarm } from "../shell/alarm.ts";
@@ -43,6 +46,7 @@ import { stopInOrder } from "./orderly-stop.ts";
 import { EntryGuard } from "./releases/entry-guard.ts";
 import { NoteBoard } from "./releases/note-board.ts";
 import { ReleaseLeader, type Upgrade, type UpgradeOptions } from "./releases/release-leader.ts";
+import { VersionChanges } from "./releases/version-changes.ts";
 import { isLedByStranger, type ServedSession, type ServerStatus } from "./server-status.ts";
 import { type MeasuredServer, ServerTelemetry } from "./server-telemetry.ts";
 import { ServiceClock, type SetTimeOptions, type TimeSet } from "./service-clock.ts";
@@ -83,6 +87,7 @@ export class Server implements AsyncDisposable {
   readonly #notes: NoteBoard;
   readonly #guard: EntryGuard;
   readonly #releases: ReleaseLeader;
+  readonly #changes: VersionChanges;
   readonly #loading: LoadWatch;
   readonly #alarm: Alarm;
   /** Whether clients wait to be admitted, and have done so at every moment since the last deadline. */
@@ -122,20 +127,31 @@ export class Server implements AsyncDisposable {
     this.#monitor = new ServiceMonitor(table, this.#options.stateMachine);
     this.#notes = new NoteBoard(options.engine.notes, options.logFormatMax, versions);
     this.#guard = new EntryGuard({ ...this.#options, table, versions, notes: this.#notes });
-    this.#releases = new ReleaseLeader({
+    this.#clock = new ServiceClock(table, this.#options.onReport);
+    const reportRoom = new ReportRoom(table, migratorOf(options.stateMachine));
+    const leaderLimits = new LeaderLimits(table, this.#limitRules(reportRoom), {
+      storeId: randomUUID(),
+      service: serviceNameOf(options.stateMachine),
+    });
+    const leading = {
       options: this.#options,
       state: this.#state,
+      limits: leaderLimits,
+      commit: (service: readonly ServiceRecord[]) => this.#commit(service),
+    };
+    this.#changes = new VersionChanges({
+      ...leading,
+      unixMs: this.#clock.read,
+      alone: (step) => this.#batcher.alone(step),
+    });
+    this.#releases = new ReleaseLeader({
+      ...leading,
       notes: this.#notes,
       guard: this.#guard,
-      limits: new LeaderLimits(table, this.#limitRules(), {
-        storeId: randomUUID(),
-        service: serviceNameOf(options.stateMachine),
-      }),
+      changes: this.#changes,
       memberIds: () => this.#memberIds,
-      commit: (service) => this.#commit(service),
       snapshot: (index) => this.#snapshot(index),
     });
-    this.#clock = new ServiceClock(table, this.#options.onReport);
     this.#endpoint = new ServerEndpoint({
       ...options,
       table,
@@ -153,6 +169,7 @@ export class Server implements AsyncDisposable {
       engine: this.#options.engine,
       unixMs: this.#clock.next,
       head: (service, records) => this.#releases.head(service, records),
+      entriesOf: (records) => reportRoom.entriesOf(records, () => leaderLimits.of({ records, service: undefined })),
       failed: (record, error) => {
         this.#reportCommitFailure(error);
         this.#step({ type: "proposalFailed", record, failure: failureOf(error) });
@@ -174,8 +191,9 @@ export class Server implements AsyncDisposable {
   }
 
   /** What may change the limits of an entry. The last rule has the last word. */
-  #limitRules(): readonly LimitRule[] {
-    return [];
+  #limitRules(reportRoom: ReportRoom): readonly LimitRule[] {
+    const { table, stateMachine } = this.#state;
+    return [roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule];
   }
 
   #newApplier(): EntryApplier {
@@ -185,6 +203,7 @@ export class Server implements AsyncDisposable {
       guard: this.#guard,
       notes: this.#notes,
       releases: this.#releases,
+      changes: this.#changes,
       loading: this.#loading,
       phase: () => this.#phase,
       tracing: () => this.#telemetry?.tracing,
@@ -266,6 +285,7 @@ export class Server implements AsyncDisposable {
       ...(figures.lacksSnapshot === true && { lacksSnapshot: true }),
       ...(commitProblem && { commitProblem }),
       version,
+      ...(this.#state.table.isRewriting && { isRewriting: true }),
       logFormat: format,
       ...(divergedIndex !== undefined && { divergedIndex }),
       ...(isRetired && { isRetired }),
@@ -322,6 +342,8 @@ export class Server implements AsyncDisposable {
   /**
    * Puts a version of the state machine in force at one entry, and with it the newest format of the log. Only the leader
    * can. Rejects with `ERR_MEMBERS_NOT_READY`, and changes nothing, unless all of `members` answer that they can run it.
+   * A service's change is tried first; one that would fail or lose data rejects with `ERR_STATE_MACHINE_VERSION`, and changes
+   * nothing. Resolves when all rows are written in the version.
    */
   async upgrade(options: UpgradeOptions = {}): Promise<Upgrade> {
     this.#assertServing();
@@ -418,6 +440,8 @@ export class Server implements AsyncDisposable {
       this.#telemetry?.attach();
       this.#checkExposure();
       await this.#options.engine.start(this.#application());
+      const unfit = this.#state.table.service.isRetired ? undefined : this.#changes.checkStart();
+      if (unfit !== undefined) this.#fail(unfit);
       // The leader of a cluster may wait for members that are started after it.
       if (!this.#notes.isShared) await this.#preparing;
       this.#assertStarting();

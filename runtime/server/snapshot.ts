@@ -2,6 +2,7 @@ import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { LogFormat } from "../protocol/replicated/service-state.ts";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
@@ -139,6 +140,7 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
       `${problem}, and this code has ${state.versions.version}: ${advice}`,
     );
   }
+  migratorOf(state.stateMachine)?.forgetRows();
   const table = state.table.restoring(start.appliedIndex);
   let recordCount = 0;
   while (record !== undefined && record.type !== "State" && record.type !== "End") {

@@ -29,8 +29,11 @@ export class Database {
   #reader: { readonly context: QueryContext | undefined } | undefined;
   /** Trees change in place, because a copy for each command would cost several times as much. */
   #undo: { readonly table: StoredTable; readonly key: TreeKey; readonly old: RowText | undefined }[] = [];
+  readonly #definition: ServiceDefinition;
 
-  constructor({ tables, codecs }: ServiceDefinition) {
+  constructor(definition: ServiceDefinition) {
+    const { tables, codecs } = definition;
+    this.#definition = definition;
     this.stored = tables
       .toSorted((a, b) => a.tag - b.tag)
       // A schema with tables has the family `row`.
@@ -38,6 +41,14 @@ export class Database {
     this.tables = Object.freeze(
       Object.fromEntries(this.stored.map((table) => [table.definition.name, this.#facade(table)])),
     );
+  }
+
+  /** A copy whose changes do not reach this database. It takes the same time for any number of rows. */
+  copy(): Database {
+    const copy = new Database(this.#definition);
+    for (const [position, table] of copy.stored.entries()) table.copyFrom(this.stored[position] as StoredTable);
+    copy.sums.copyFrom(this.sums);
+    return copy;
   }
 
   /** Runs a query. A watch then depends on all that it has read. */
@@ -75,10 +86,7 @@ export class Database {
   put(table: StoredTable, given: unknown): void {
     const { context, version } = this.#writing();
     const bytes = table.encode(given, version);
-    const bytesMax = sharedLimits.payloadBytesMax - CHUNK_FRAME_BYTES;
-    if (bytes.length > bytesMax) {
-      throw new RangeError(`a row of ${table.rows.name} is ${bytes.length} bytes, the limit is ${bytesMax}`);
-    }
+    checkRowLength(table, bytes);
     // Keys come from the row as a restart will read it, because encoding can change a value, such as the case of a UUID.
     const row = table.decodeBytes(bytes);
     const text = textOf(bytes);
@@ -146,6 +154,13 @@ export class Database {
     if (this.#reader !== undefined) throw new TypeError("a query cannot change a table");
     throw new TypeError("tables work only during the call of a handler; read and change them before you return");
   }
+}
+
+/** Throws `RangeError` for a row that a snapshot could not store. */
+export function checkRowLength(table: StoredTable, { length }: Uint8Array): void {
+  const bytesMax = sharedLimits.payloadBytesMax - CHUNK_FRAME_BYTES;
+  if (length > bytesMax)
+    throw new RangeError(`a row of ${table.rows.name} is ${length} bytes, the limit is ${bytesMax}`);
 }
 
 /** A row must fit into a chunk of a snapshot, with the chunk's own fields. */

@@ -51,6 +51,8 @@ export interface FlowDefinition {
   readonly refusals: readonly string[];
   /** For work in a schema with several versions: the oldest version from which on the answers have not changed. */
   readonly answersSince?: number;
+  /** For a command: the versions in which its bytes differ from those of the version before. If absent, any may. */
+  readonly changedIn?: readonly number[];
 }
 
 export interface TableDefinition {

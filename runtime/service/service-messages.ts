@@ -36,17 +36,57 @@ export class ServiceMessages {
     });
   }
 
+  /** `undefined` if the frame cannot be read. */
+  tryDecode(family: ServiceFamily, frame: Uint8Array): ReturnType<FamilyCodec["decode"]> | undefined {
+    return attempt(() => this.codec(family).decode(frame));
+  }
+
   /** The same message in another version; `undefined` if the frame cannot be read, or that version cannot say all of it. */
   reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
+    const given = this.tryDecode(family, frame);
+    if (given === undefined || given.version === version) return given && frame;
+    const other = attempt(() => this.codec(family).encode(given.message, version));
+    return other && isDeepStrictEqual(this.tryDecode(family, other)?.message, given.message) ? other : undefined;
+  }
+
+  /** The frame, or for a newer one its message in this version, which may drop ignorable fields. */
+  atMost(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
+    const given = this.tryDecode(family, frame);
+    if (given === undefined || given.version <= version) return given && frame;
+    return attempt(() => this.codec(family).encode(given.message, version));
+  }
+
+  /**
+   * The frames that say the same in other versions. After a way back the code lacks the newer ones, but a message that they
+   * have not changed differs only in the number of the version.
+   */
+  otherFrames(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
+    const { versions } = this.#definition;
+    const known = versions.flatMap((version) => this.reworded(family, frame, version) ?? []);
+    const newest = versions.at(-1) ?? 1;
+    const last = this.reworded(family, frame, newest);
+    if (last === undefined) return known;
+    const numbered = (at: number, version: number) => Uint8Array.from(last).fill(version, at, at + 1);
+    const at = last
+      .subarray(0, HEAD_BYTES_MAX)
+      .findIndex((byte, position) => byte === newest && this.lacksVersion(family, numbered(position, newest + 1)));
+    const unknown = at < 0 ? [] : Array.from({ length: NEWER_VERSIONS }, (_, step) => numbered(at, newest + 1 + step));
+    return [...known, ...unknown];
+  }
+
+  /** Whether the frame has a version that the schema has retired, or does not have yet. */
+  lacksVersion(family: ServiceFamily, frame: Uint8Array): boolean {
     try {
-      const codec = this.codec(family);
-      const given = codec.decode(frame);
-      if (given.version === version) return frame;
-      const other = codec.encode(given.message, version);
-      return isDeepStrictEqual(codec.decode(other).message, given.message) ? other : undefined;
-    } catch {
-      return undefined;
+      this.codec(family).decode(frame);
+      return false;
+    } catch (error) {
+      return Reflect.get(Object(error), "code") === "ERR_WIRE_UNSUPPORTED_VERSION";
     }
+  }
+
+  /** Whether messages of this type answer or refuse `ask`. */
+  belongsTo(ask: Message, type: string): boolean {
+    return this.answers(ask, type) || this.#flows.get(ask.type)?.refusals.includes(type) === true;
   }
 
   /** Whether the answer is a refusal. Throws `TypeError` if it is no answer to the message. */
@@ -62,3 +102,21 @@ export class ServiceMessages {
     return this.#flows.get(ask.type)?.answers.includes(type) === true;
   }
 }
+
+/** The version that is in force according to a refusal of `decodeLogged`; `undefined` for any other text. */
+export function versionInRefusal(text: string): number | undefined {
+  const [, version] = /is not valid in the schema \S+ up to version (\d+), which is in force/.exec(text) ?? [];
+  return version === undefined ? undefined : Number(version);
+}
+
+function attempt<Result>(run: () => Result): Result | undefined {
+  try {
+    return run();
+  } catch {
+    return undefined;
+  }
+}
+
+const HEAD_BYTES_MAX = 64;
+/** A way back over more versions than this is not expected within the time for which keys are kept. */
+const NEWER_VERSIONS = 8;

@@ -1,6 +1,7 @@
 import { checkedResult, refusePromise } from "../protocol/replicated/application-bytes.ts";
 import { limits } from "../protocol/replicated/limits.ts";
 import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
+import { MIGRATOR, REWRITE_TIMER } from "../protocol/replicated/migrator.ts";
 import type {
   ApplyContext,
   CommandContext,
@@ -32,6 +33,7 @@ import type {
 import { rewriteRows } from "./row-rewriting.ts";
 import { ServiceActions } from "./service-actions.ts";
 import { ServiceMessages } from "./service-messages.ts";
+import { ServiceMigrator } from "./service-migrator.ts";
 import { restored, viewOf } from "./table-snapshots.ts";
 import { timerNamed } from "./timer-names.ts";
 
@@ -99,6 +101,17 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     this.#messages = new ServiceMessages(definition);
     this.#actions = new ServiceActions(definition, this.#messages, new Map(work));
     this.#database = new Database(definition);
+    const migrator = new ServiceMigrator({
+      definition,
+      messages: this.#messages,
+      schemaVersionOf: this.schemaVersionOf,
+      database: () => this.#database,
+      forgetRows: () => {
+        this.#database = new Database(definition);
+      },
+      tryHandler: (...call) => this.#tryVersionChanged(...call),
+    });
+    Object.assign(this, { [MIGRATOR]: migrator });
   }
 
   apply(bytes: Uint8Array, context: CommandContext): Uint8Array {
@@ -180,7 +193,10 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     this.#handle(context, (own) => this.#handlers.sessionEnded?.(session, reason, own));
   }
 
-  /** If the handler throws, all rows stay as they are, because it may have failed to copy a table that is removed. */
+  /**
+   * The leader has tried the handler, but the logs of earlier releases have changes at which it throws. All rows stay as they
+   * are then, because it may have failed to copy a table that is removed.
+   */
   versionChanged(from: number, context: ApplyContext): void {
     this.#database.rewrittenUpTo = undefined;
     context.timers.cancel(REWRITE_TIMER);
@@ -201,8 +217,6 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    // A member that has fallen behind has no room for its old rows beside the new ones.
-    this.#database = new Database(this.definition);
     this.#database = await restored(this.definition, chunks);
   }
 
@@ -212,6 +226,16 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
 
   reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
     return this.#messages.reworded(family, frame, version);
+  }
+
+  #tryVersionChanged(from: number, context: ApplyContext, copy: Database, tables: Database["tables"]): void {
+    const own = this.#database;
+    this.#database = copy;
+    try {
+      this.#handle(context, (given) => this.#handlers.versionChanged?.(from, { ...given, tables } as Context));
+    } finally {
+      this.#database = own;
+    }
   }
 
   /** Writes some rows in the version that is in force, and sets a timer for the next ones. */
@@ -256,6 +280,3 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     }
   }
 }
-
-/** The names of the schema's timers begin with a bracket. */
-const REWRITE_TIMER = "rewrite rows";

@@ -245,6 +245,21 @@ const serverLines: Lines<ServerReport> = {
     message: "an operator has set the service's time to this member's clock",
     fields: ({ index, movedMs }) => ({ index, movedMs }),
   },
+  versionComplete: {
+    level: "info",
+    message: "all rows are written in the version that is in force",
+    fields: ({ version }) => ({ version }),
+  },
+  versionIncomplete: {
+    level: "error",
+    message: "some rows are not in the version that is in force",
+    fields: ({ version, problem }) => ({ version, problem }),
+  },
+  upgradePending: {
+    level: "info",
+    message: "this code has a newer version than the one in force; hawser upgrade begins it",
+    fields: ({ version, newestVersion }) => ({ version, newestVersion }),
+  },
   entryRefused: {
     level: "warn",
     message: "a log entry was refused because of the option refuseEntries",

@@ -181,6 +181,12 @@ export const serverMetrics = {
     description: "The version of the state machine that is in force, and the newest one that this member's code has.",
     attributes: { which: ["in_force", "newest"] },
   },
+  "hawser.server.state_machine.rewriting": {
+    kind: "gauge",
+    unit: "{change}",
+    description: "1 while the rows of a service are being written in the version that is in force.",
+    attributes: {},
+  },
   "hawser.server.divergences": {
     kind: "counter",
     unit: "{report}",

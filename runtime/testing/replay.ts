@@ -1,9 +1,11 @@
 import { createReadStream } from "node:fs";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { BytesCodec, ClientCodec } from "../client/codec.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { divergence, inability } from "../protocol/server/release-rules.ts";
+import { refusalOfStart } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { type BackupBytes, readBackup } from "../server/backup/backup-file.ts";
 import { EngineError } from "../server/consensus.ts";
@@ -58,8 +60,12 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
   // A final backup is made to be served again.
   table.service.isRetired = false;
   const first = table.service.version < versions.oldestVersion ? versions.version : table.service.version;
-  // This entry changes the format, and leaves a version that the code can no longer run, as a leader does.
-  await new Machine(member, undefined, table.newestUnixMs, options).begin(first);
+  const migrator = first === table.service.version ? migratorOf(member.stateMachine) : undefined;
+  // The entry changes the format, and leaves a version that the code can no longer run, as a leader does.
+  const refusal =
+    (migrator && refusalOfStart(migrator, table, Date.now())) ??
+    (await new Machine(member, undefined, table.newestUnixMs, options).change(first, false));
+  if (refusal !== undefined) throw new EngineError("ERR_STATE_MACHINE_VERSION", refusal.text, { cause: refusal.cause });
   await twin?.restart(await snapshotOf(viewOf(member)));
   const machine = new Machine<Codec>(member, twin, table.newestUnixMs, options);
   return Object.assign(machine, { replayed });
@@ -121,5 +127,7 @@ function refuseIfWrong({ table, versions }: TestMember, entry: AppliedEntry, dir
   if (objection === undefined) return;
   const own = `${versions.oldestVersion} to ${versions.version}`;
   const problem = `entry ${entry.index} needs version ${objection.version} of the state machine, and this code has ${own}`;
-  throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);
+  const advice = "a deployment begins with a clean stop, which leaves no such entries, so replay a backup instead";
+  const isOlder = objection.version < versions.oldestVersion;
+  throw new EngineError("ERR_STATE_MACHINE_VERSION", isOlder ? `${problem}: ${advice}` : problem);
 }

@@ -1,12 +1,17 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
+import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { TableEffect } from "../protocol/replicated/session-table.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
+import { LeaderLimits } from "../protocol/server/leader-limits.ts";
 import { entryHead } from "../protocol/server/release-rules.ts";
+import { ReportRoom } from "../protocol/server/report-room.ts";
+import { type Refusal, refusalOfVersion, roomForMigration } from "../protocol/server/version-trial.ts";
 import { readLogEntry } from "../server/log-reading.ts";
+import { viewOf } from "../server/snapshot.ts";
 import { StateMachineFault } from "./fault.ts";
-import { type QueryRun, type TestMember, textOf } from "./test-member.ts";
+import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";
 import type { Twin } from "./twin.ts";
 
 /** What a session of the test needs to hear of. */
@@ -20,7 +25,8 @@ interface Listener {
 export class TestLog {
   readonly member: TestMember;
   readonly #listeners = new Map<SessionId, Listener>();
-  readonly #twin: Twin | undefined;
+  readonly #limits: LeaderLimits;
+  #twin: Twin | undefined;
   #nowUnixMs: number;
   #lastStep: Promise<unknown> = Promise.resolve();
   /** The entry that has not begun, and that further records join. */
@@ -30,6 +36,9 @@ export class TestLog {
 
   constructor(member: TestMember, twin: Twin | undefined, nowUnixMs: number) {
     this.member = member;
+    const migrator = migratorOf(member.stateMachine);
+    const reportRoom = new ReportRoom(member.table, migrator);
+    this.#limits = new LeaderLimits(member.table, [roomForMigration(member.table, migrator), reportRoom.rule]);
     this.#twin = twin;
     this.#nowUnixMs = nowUnixMs;
   }
@@ -58,8 +67,28 @@ export class TestLog {
     return this.#open.effects;
   }
 
-  proposeService(record: ServiceRecord): Promise<unknown> {
-    return this.#step(() => this.#commit([], [record]));
+  /** Puts the first version in force. With `chunks`, the state machine begins from that snapshot, as at the start of a server. */
+  begin(version: number, chunks?: Iterable<Uint8Array>): Promise<unknown> {
+    return this.#step(async () => {
+      const { stateMachine, versions } = this.member;
+      const record = { type: "Version", version } as const;
+      if (chunks === undefined) return this.#commit([], [record]);
+      // The twin begins afterwards, because code cannot write the snapshot of a version that it no longer has.
+      const twin = this.#twin;
+      this.#twin = undefined;
+      await this.#commit([], [record]);
+      await stateMachine.restore(asynchronous(chunks), { version });
+      const refusal = await this.#change({ to: Math.max(version, versions.oldestVersion), acceptsLoss: false });
+      if (refusal !== undefined) throw new StateMachineFault(refusal.text, { cause: refusal.cause });
+      await twin?.restart(await snapshotOf(viewOf(this.member)));
+      this.#twin = twin;
+      return undefined;
+    });
+  }
+
+  /** Puts a version in force, unless its trial fails. The test can go on in both cases. */
+  change(change: VersionChange): Promise<Refusal | undefined> {
+    return this.#step(() => this.#change(change));
   }
 
   /** Moves the clock, with one entry at each deadline on the way. */
@@ -96,14 +125,24 @@ export class TestLog {
     return result;
   }
 
+  async #change(change: VersionChange): Promise<Refusal | undefined> {
+    const { table, stateMachine } = this.member;
+    const isChange = table.appliedIndex > 0 && table.service.version !== change.to;
+    const trial = isChange ? await migratorOf(stateMachine)?.beginTrial(change) : undefined;
+    const refusal = trial && refusalOfVersion(trial, { table, limits: this.#limits }, change.to, this.#nowUnixMs);
+    if (refusal === undefined) await this.#commit([], [{ type: "Version", version: change.to }]);
+    return refusal;
+  }
+
   async #commit(own: readonly LogRecord[], ownService?: readonly ServiceRecord[]): Promise<readonly TableEffect[]> {
     const { table, versions } = this.member;
     const acknowledgements = [...this.#listeners.keys()].flatMap((sessionId): LogRecord[] => {
       const requestId = table.sessions.get(sessionId)?.outbox.at(-1)?.requestId;
       return requestId === undefined ? [] : [{ type: "AckServerRequest", sessionId, requestId }];
     });
-    const { check, service } = entryHead(table, versions, 2, ownService);
     const records = [...acknowledgements, ...own];
+    const limitsOf = () => this.#limits.next({ records, service: ownService });
+    const { check, service } = entryHead(table, versions, 2, ownService, limitsOf);
     const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: this.#nowUnixMs, records, check, service }, 2);
     const index = table.appliedIndex + 1;
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
@@ -118,6 +157,10 @@ export class TestLog {
     if (session === undefined) this.#listeners.delete(listener.sessionId);
     else listener.entryApplied(session.outbox.map(({ payload }) => payload));
   }
+}
+
+async function* asynchronous(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield* chunks;
 }
 
 /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */

@@ -1,8 +1,11 @@
 import { type BytesCodec, type ClientCodec, checkCodec } from "../client/codec.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { TableFigures } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import type { Refusal } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { checkKeys, count, describe, flag } from "../shell/check-options.ts";
+import { StateMachineFault } from "./fault.ts";
 import { TestLog } from "./test-log.ts";
 import { TestMember } from "./test-member.ts";
 import { Session, shortText, type TestSession } from "./test-session.ts";
@@ -16,6 +19,11 @@ export interface TestMachineOptions<Codec extends ClientCodec = BytesCodec> {
   readonly nowUnixMs?: number | undefined;
   /** The version of the state machine that is in force at first. Default: its `version`. */
   readonly version?: number | undefined;
+  /**
+   * The rows with which a service begins, by the names of their tables. They are stored in `version`. If the code no longer has
+   * that version, the test begins like a server after a deployment: with the change to `oldestVersion`.
+   */
+  readonly rows?: Readonly<Record<string, readonly object[]>> | undefined;
   /** Like the server's option. Default: a day. */
   readonly idempotencyKeptMs?: number | undefined;
   /**
@@ -45,8 +53,11 @@ export interface TestMachine<Codec extends ClientCodec = BytesCodec> {
   session(options?: TestSessionOptions): Promise<TestSession<Codec>>;
   /** Moves the clock. Timers fire on the way, each at its own time, and delays and time limits of work end. */
   advance(ms: number): Promise<void>;
-  /** Puts a version of the state machine in force, like `Server.upgrade`. Default: its `version`. */
-  upgrade(version?: number): Promise<void>;
+  /**
+   * Puts a version of the state machine in force, like `Server.upgrade`. Default: its `version`. If the trial of a service's
+   * change fails, this rejects with `StateMachineFault`, and the test can go on in the old version.
+   */
+  upgrade(version?: number, options?: { readonly acceptLoss?: boolean | undefined }): Promise<void>;
 }
 
 /**
@@ -57,7 +68,11 @@ export function testMachine<const Codec extends ClientCodec = BytesCodec>(
   make: () => StateMachine,
   options: TestMachineOptions<Codec> = {},
 ): TestMachine<Codec> {
-  checkKeys(options, ["codec", "nowUnixMs", "version", "idempotencyKeptMs", "twin"], "the options of testMachine");
+  checkKeys(
+    options,
+    ["codec", "nowUnixMs", "version", "rows", "idempotencyKeptMs", "twin"],
+    "the options of testMachine",
+  );
   const member = firstMember(make);
   const { nowUnixMs = Date.UTC(2030, 0), version = member.versions.version } = options;
   const machine = new Machine<Codec>(
@@ -67,7 +82,7 @@ export function testMachine<const Codec extends ClientCodec = BytesCodec>(
     options,
   );
   // The log keeps a failure of its first entry, and every later step rejects with it.
-  machine.begin(version).catch(() => {});
+  machine.begin(version, options.rows).catch(() => {});
   return machine;
 }
 
@@ -128,18 +143,38 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
     await this.#log.advance(milliseconds("the time to advance", ms));
   }
 
-  async upgrade(version: number = this.#log.member.versions.version): Promise<void> {
-    await this.begin(version);
+  async upgrade(
+    ...[version = this.#log.member.versions.version, options = {}]: Parameters<TestMachine["upgrade"]>
+  ): Promise<void> {
+    checkKeys(options, ["acceptLoss"], "the options of upgrade");
+    const refusal = await this.change(version, flag("acceptLoss", options.acceptLoss ?? false));
+    if (refusal !== undefined) throw new StateMachineFault(refusal.text, { cause: refusal.cause });
   }
 
-  /** Like `upgrade`, but throws at once for a version that the state machine does not have. */
-  begin(version: number): Promise<unknown> {
+  /** Like `upgrade`, but resolves with the reason for a refusal. */
+  change(version: number, acceptsLoss: boolean): Promise<Refusal | undefined> {
+    this.#checkVersion(version, this.#log.member.versions.oldestVersion);
+    return this.#log.change({ to: version, acceptsLoss });
+  }
+
+  /** Begins the log. Throws at once for a wrong argument. */
+  begin(version: number, rows: TestMachineOptions["rows"]): Promise<unknown> {
+    const { stateMachine, versions } = this.#log.member;
+    const migrator = migratorOf(stateMachine);
+    if (rows !== undefined && migrator === undefined) throw new InvalidArgumentError("only a service has rows");
+    this.#checkVersion(version, rows === undefined ? versions.oldestVersion : 1);
+    return this.#log.begin(version, rows && migrator?.snapshotOf(rows, version));
+  }
+
+  #checkVersion(version: number, least: number): void {
     const { oldestVersion, version: newest } = this.#log.member.versions;
-    if (Number.isInteger(version) && version >= oldestVersion && version <= newest) {
-      return this.#log.proposeService({ type: "Version", version });
-    }
+    if (Number.isInteger(version) && version >= least && version <= newest) return;
+    const advice =
+      version < least && this.#log.member.table.appliedIndex === 0
+        ? "; to begin with data of an older one, give rows"
+        : "";
     throw new InvalidArgumentError(
-      `the version is ${describe(version)}, the state machine has ${oldestVersion} to ${newest}`,
+      `the version is ${describe(version)}, the state machine has ${oldestVersion} to ${newest}${advice}`,
     );
   }
 }

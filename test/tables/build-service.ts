@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientCodec } from "hawser/client";
+import type { ApiDefinition } from "hawser/http";
 import type { Message, ServiceDefinition } from "hawser/service";
 import { generate } from "../../codegen/generate.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
@@ -36,6 +37,7 @@ export interface AnyCodec extends ClientCodec {
 
 export interface BuiltService<Types extends AnyTypes<never>> {
   readonly definition: ServiceDefinition<Types>;
+  readonly api: ApiDefinition;
   clientCodec(version: number): AnyCodec;
 }
 
@@ -50,7 +52,8 @@ export async function buildService<Types extends AnyTypes<never>>(schema: string
     for (const { name, text } of files) writeFileSync(join(folder, name), text);
     const { definition } = await import(join(folder, "service.ts"));
     const { clientCodec } = await import(join(folder, "codec.ts"));
-    return { definition, clientCodec };
+    const { api } = existsSync(join(folder, "http.ts")) ? await import(join(folder, "http.ts")) : { api: undefined };
+    return { definition, api, clientCodec };
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -203,13 +203,13 @@ test("many rows are written anew over several entries, and a restore in between 
   await restore(users(first), chunksOf(made[0] as ReturnType<typeof users>));
 });
 
-test("a row that the older version cannot hold stays whole on the way back, and is reported", async () => {
+test("a row that the older version cannot hold refuses the way back, and no row changes", async () => {
   const made = users(second, { oldestVersion: 1 });
   const machine = testMachine(() => made, { codec: second.clientCodec(2), twin: false });
   const session = await machine.session();
   for (const level of [9, 1]) await session.submit({ type: "Add", user: { id: level, level } });
-  await expect(machine.upgrade(1)).rejects.toThrow("rows of users stay in version 2 of the schema");
-  expect(stamps(made)).toBe("1v1 1v2");
+  await expect(machine.upgrade(1)).rejects.toThrow("the row [ 9 ] of users does not fit version 1 of the schema");
+  expect(stamps(made)).toBe("1v2 1v2");
 });
 
 test("a removed table keeps its rows if the handler that should copy them throws", async () => {

@@ -4,10 +4,13 @@ import { limits as sharedLimits } from "../shared/limits.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import type { KeptKeys } from "./kept-keys.ts";
+import type { KeyRecord } from "./key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
+import { migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import { RunAnswers } from "./run-answers.ts";
+import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
 import type { WorkAttempts } from "./work-attempts.ts";
@@ -23,6 +26,7 @@ export interface RequestParts {
   readonly calls: MachineCalls;
   readonly digest: OutcomeDigest;
   readonly keys: KeptKeys;
+  readonly service: ServiceState;
   readonly work: WorkQueue;
   readonly attempts: WorkAttempts;
 }
@@ -114,7 +118,7 @@ export class NumberedRequests {
       this.#digest.key(first.index);
       answers.fromKey(requestId, first.result, first.index);
     } else if (first !== undefined) {
-      this.#fail(requestId, "KeyReused", answers);
+      this.#otherBytes(requestId, payload, first, answers);
     } else if (!keys.makeRoom(owner, atUnixMs)) {
       this.#fail(requestId, "KeysFull", answers);
     } else {
@@ -125,6 +129,20 @@ export class NumberedRequests {
       this.#digest.key(index);
       keys.add({ owner, name, fingerprint, index, result: answer?.result, expiresAt });
     }
+  }
+
+  /**
+   * Answers a command whose key was first used with other bytes. They may be the same command in another version of the
+   * schema. Earlier releases refuse that too, and neither way changes anything, so the digest is theirs in both cases.
+   */
+  #otherBytes(requestId: RequestId, payload: Uint8Array, first: KeyRecord, answers: RunAnswers): void {
+    const { machine, keys, service } = this.#parts;
+    const isComparable = service.isComparable(first.index);
+    const hadBytes = (bytes: Uint8Array) => keys.fingerprintOf(bytes) === first.fingerprint;
+    const result = migratorOf(machine)?.repetition(payload, { result: first.result, isComparable, hadBytes });
+    this.#digest.failure("KeyReused");
+    if (result === undefined) answers.failed(requestId, "KeyReused");
+    else answers.fromKey(requestId, result.bytes, first.index);
   }
 
   /** The answer comes first, so that a worker knows of the end of one attempt before the next one reaches it. */

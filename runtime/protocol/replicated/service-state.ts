@@ -26,6 +26,8 @@ export class ServiceState {
   #format: LogFormat = 1;
   #lastId = 0;
   #identity: StoreIdentity | undefined;
+  /** The first and the last entry with an idempotency key whose command only a version that was taken back could write. */
+  #incomparable: readonly [number, number] | undefined;
 
   /** The newest format among the applied entries. It selects the rules, and never goes down. */
   get format(): LogFormat {
@@ -42,6 +44,27 @@ export class ServiceState {
     const named = identityIn(values);
     this.limits = named === undefined && this.#identity ? { ...values, ...identityValues(this.#identity) } : values;
     this.#identity = named ?? this.#identity;
+  }
+
+  /** @internal Whether this code can compute the bytes of the command with a key that this entry has applied. */
+  isComparable(index: number): boolean {
+    const [from, to] = this.#incomparable ?? [1, 0];
+    return index < from || index > to;
+  }
+
+  /** @internal Replaces the marks by those for these entries, and all between them. */
+  markIncomparable(indexes: readonly number[]): void {
+    const ends = (pick: (one: number, other: number) => number) => indexes.reduce((one, other) => pick(one, other));
+    this.#incomparable = indexes.length === 0 ? undefined : [ends(Math.min), ends(Math.max)];
+  }
+
+  /** @internal A state in which a call gets the id and the version that it would get at the change to this version. */
+  forTrial(version: number): ServiceState {
+    const state = new ServiceState();
+    state.#format = 2;
+    state.#lastId = this.#lastId;
+    state.version = version;
+    return state;
   }
 
   /** Begins an entry. */
@@ -66,7 +89,9 @@ export class ServiceState {
   /** The record for a snapshot; format 1 has none. */
   snapshot(newestAt: number): ServiceSnapshot | undefined {
     if (this.#format === 1) return undefined;
-    const { version, isRetired, owedGap, checks, epochs, restoreIndex, limits } = this;
+    const { version, isRetired, owedGap, checks, epochs, restoreIndex } = this;
+    const [from, to] = this.#incomparable ?? [];
+    const limits = from && to ? { ...this.limits, [INCOMPARABLE_FROM]: from, [INCOMPARABLE_TO]: to } : this.limits;
     const { checkedIndex, unchecked } = checks;
     const lastId = this.#lastId;
     return {
@@ -92,8 +117,10 @@ export class ServiceState {
     this.owedGap = record?.owedGap;
     this.epochs = record?.epochs ?? [];
     this.restoreIndex = record?.restoreIndex ?? 0;
-    this.limits = record?.limits;
+    const { [INCOMPARABLE_FROM]: from, [INCOMPARABLE_TO]: to, ...limits } = record?.limits ?? {};
+    this.limits = record?.limits && limits;
     this.#identity = identityIn(this.limits);
+    this.#incomparable = from && to ? [from, to] : undefined;
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }
@@ -105,3 +132,7 @@ export class ServiceState {
 export function lastIdOfFormat1(index: number): number {
   return index * 2 ** 19;
 }
+
+/** Format 2 has no fields for these, so snapshots have them among the limits, like the identity. */
+const INCOMPARABLE_FROM = "incomparable keys from";
+const INCOMPARABLE_TO = "incomparable keys to";

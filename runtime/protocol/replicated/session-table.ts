@@ -10,16 +10,18 @@ import { keptBytes } from "../shared/own-bytes.ts";
 import { checkedResult } from "./application-bytes.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
 import { KeptKeys } from "./kept-keys.ts";
+import { type KeepingParts, keptMessages, reword } from "./kept-messages.ts";
 import { limits, type SessionTableLimits, withDefaults } from "./limits.ts";
-import { LoggedLimits } from "./limits-in-force.ts";
+import { LoggedLimits, type LoggedValues } from "./limits-in-force.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
+import { type KeptMessages, migratorOf, REWRITE_TIMER } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { PresentEntry } from "./present-entry.ts";
 import { type LogFormat, ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
-import type { QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
+import type { ApplyContext, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
 import type { RunningAttempt, TableEffect } from "./table-effect.ts";
 import { TableView } from "./table-view.ts";
 import { TimerTable } from "./timer-table.ts";
@@ -114,7 +116,7 @@ export class SessionTable {
     this.#events = new MachineEvents(machine, this.#calls, entry);
     this.#attempts = new WorkAttempts({ entry, work, digest, events: this.#events });
     const [calls, keys, attempts] = [this.#calls, this.#keys, this.#attempts];
-    this.#requests = new NumberedRequests({ machine, entry, work, digest, calls, keys, attempts });
+    this.#requests = new NumberedRequests({ machine, entry, work, digest, calls, keys, attempts, service });
   }
 
   /** Index of the last log entry that was applied. */
@@ -172,6 +174,40 @@ export class SessionTable {
       work: this.#work.counts,
       workFailed: this.#work.failedCount,
     };
+  }
+
+  /** @internal What counts against the limits on work and timers. */
+  get usage(): { readonly workCount: number; readonly workBytes: number; readonly timerBytes: number } {
+    return { workCount: this.#work.size, workBytes: this.#work.bytes, timerBytes: this.#timers.bytes };
+  }
+
+  /** @internal Whether a service is still writing its rows anew after a change of version. */
+  get isRewriting(): boolean {
+    return this.#timers.has(REWRITE_TIMER) && migratorOf(this.#stateMachine) !== undefined;
+  }
+
+  /** @internal */
+  keptMessages(nowUnixMs: number): KeptMessages {
+    return keptMessages(this.#keeping, nowUnixMs);
+  }
+
+  /** @internal The context that `versionChanged` would get in the next entry. Nothing that it is asked to do takes effect. */
+  trialContext(version: number, limits: LoggedValues, atUnixMs: number): ApplyContext {
+    return new MachineCalls({
+      ...this.#keeping,
+      machine: this.#stateMachine,
+      sessions: this.#sessions,
+      service: this.service.forTrial(version),
+      entry: { index: this.#entry.index + 1, atUnixMs, effects: [] },
+      limits: Object.create(this.#limits, Object.getOwnPropertyDescriptors(limits)),
+      digest: new OutcomeDigest(),
+      changes: new ChangeCollector(),
+      send: () => false,
+    }).beginEvent();
+  }
+
+  get #keeping(): KeepingParts {
+    return { work: this.#work, timers: this.#timers, keys: this.#keys, service: this.service };
   }
 
   /** Applies the records of one log entry, in order, and returns the effects that inform clients. */
@@ -343,6 +379,8 @@ export class SessionTable {
         // With a second gap, a later restore of the same backup would begin below these ids.
         service.owedGap &&= 0;
         this.#events.versionChanged(from);
+        const rewording = migratorOf(this.#stateMachine)?.rewording(from, record.version);
+        if (rewording !== undefined) reword(this.#keeping, rewording, this.#entry.atUnixMs);
         return;
       }
       case "EndSessions": {

@@ -89,6 +89,20 @@ export class WorkQueue {
     return this.#pending.get(workId);
   }
 
+  pieces(): Iterable<Piece> {
+    return this.#pending.values();
+  }
+
+  /** Replaces the payload of each piece. */
+  reword(payloadOf: (payload: Uint8Array) => Uint8Array): void {
+    for (const piece of this.#pending.values()) {
+      const payload = payloadOf(piece.payload);
+      if (payload === piece.payload) continue;
+      this.#pendingBytes += payload.length - piece.payload.length;
+      Object.assign(piece, { payload: new Uint8Array(payload) });
+    }
+  }
+
   /** The counted attempt that runs at a piece. */
   attempt(workId: WorkId): RunningAttempt | undefined {
     const piece = this.#pending.get(workId);

@@ -285,6 +285,12 @@ export type ServerReport =
   | { readonly type: "retired" }
   /** This leader has put a version of the state machine in force. */
   | { readonly type: "versionChanged"; readonly index: number; readonly version: number }
+  /** All rows of a service are written in this version, and those of removed tables are deleted. */
+  | { readonly type: "versionComplete"; readonly version: number }
+  /** The version is in force, but some rows of the service are not in it, and nothing will write them anew. */
+  | { readonly type: "versionIncomplete"; readonly version: number; readonly problem: string }
+  /** This new leader's code has a newer version than the one in force. `Server.upgrade` puts it in force. */
+  | { readonly type: "upgradePending"; readonly version: number; readonly newestVersion: number }
   /** A peer sent a frame that is not a message of the protocol. Its connection is closed. */
   | { readonly type: "malformedFrame"; readonly error: Error }
   /** A client sent a message that the protocol does not allow at this point. */

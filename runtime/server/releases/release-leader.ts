@@ -7,7 +7,7 @@ import type { LeaderLimits } from "../../protocol/server/leader-limits.ts";
 import { type EntryHead, entryHead } from "../../protocol/server/release-rules.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
-import { checkKeys, describe, duration } from "../../shell/check-options.ts";
+import { checkKeys, describe, duration, flag } from "../../shell/check-options.ts";
 import { EngineError, NotLeaderError } from "../consensus.ts";
 import { limits } from "../limits.ts";
 import type { CheckedServerOptions } from "../options.ts";
@@ -15,6 +15,7 @@ import type { ReplicatedState } from "../snapshot.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import type { NoteBoard } from "./note-board.ts";
 import { callRoll, canRun, type Roll } from "./roll-call.ts";
+import type { VersionChanges } from "./version-changes.ts";
 
 /** Options of `Server.upgrade`. */
 export interface UpgradeOptions {
@@ -22,6 +23,11 @@ export interface UpgradeOptions {
   readonly version?: number | undefined;
   /** How long to wait for the members' answers. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * Lets a service's change go on although it loses data that the version has no place for: values of ignorable fields on a
+   * way back, answers that idempotency keys keep, and rows of a removed table that `versionChanged` has not carried over.
+   */
+  readonly acceptLoss?: boolean | undefined;
 }
 
 /** The version that is in force, and the entry at which `Server.upgrade` has put it in force. */
@@ -37,6 +43,7 @@ export interface LedServer {
   readonly notes: NoteBoard;
   readonly guard: EntryGuard;
   readonly limits: LeaderLimits;
+  readonly changes: VersionChanges;
   memberIds(): readonly MemberId[];
   /** Adds an entry without records of sessions. Resolves with its index when it is applied. */
   commit(service: readonly ServiceRecord[]): Promise<number>;
@@ -93,7 +100,7 @@ export class ReleaseLeader {
 
   /** Called when this member begins to lead. If it returns a promise, no client may be served before it has resolved. */
   lead(): Promise<void> | undefined {
-    const { options, state, notes, guard } = this.#server;
+    const { options, state, notes, guard, changes } = this.#server;
     const { service } = state.table;
     this.started();
     const leadership = {};
@@ -104,6 +111,9 @@ export class ReleaseLeader {
     this.applied();
     if (notes.isShared) this.#noteAlarm.set(performance.now());
     if (service.isRetired) return undefined;
+    const unfit = changes.checkStart();
+    if (unfit !== undefined) return Promise.reject(unfit);
+    if (!this.#lacksVersion) changes.led();
     if (this.#lacksVersion || service.owedGap !== undefined || guard.hasAccepted) return this.#prepare(leadership);
     if (service.format > 1 || options.logFormatMax === 1 || this.#isNewStore) return undefined;
     // On one machine, a program that needs format 2 has replaced the last one that needed format 1.
@@ -116,6 +126,7 @@ export class ReleaseLeader {
   rest(): void {
     this.#leadership = undefined;
     this.#idleSince = undefined;
+    this.#server.changes.rest();
     this.#checkAlarm.clear();
     this.#noteAlarm.clear();
   }
@@ -136,9 +147,10 @@ export class ReleaseLeader {
 
   async upgrade(options: UpgradeOptions): Promise<Upgrade> {
     const { state, notes } = this.#server;
-    checkKeys(options, ["version", "timeoutMs"], "the options of upgrade");
+    checkKeys(options, ["version", "timeoutMs", "acceptLoss"], "the options of upgrade");
     const { version = state.versions.version } = options;
     const timeoutMs = duration("timeoutMs", options.timeoutMs, limits.rollCallTimeoutMs);
+    const acceptsLoss = flag("acceptLoss", options.acceptLoss ?? false);
     if (!isVersion(version) || !canRun(notes.abilities, version)) {
       const { oldestVersion, version: newest, formatMax } = notes.abilities;
       const own = formatMax === 1 ? "logFormatMax is 1" : `its state machine has ${oldestVersion} to ${newest}`;
@@ -149,8 +161,13 @@ export class ReleaseLeader {
     if (notes.isShared && this.#server.memberIds().length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
+    const { changes } = this.#server;
+    // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
+    await changes.rewritten();
     refuseUnless(await this.#callRoll(version, timeoutMs), version);
-    return this.#putInForce(version);
+    const index = await this.#putInForce(version, acceptsLoss);
+    await changes.complete(index);
+    return { index, version };
   }
 
   /** Whether the version in force is one that this code no longer has. */
@@ -181,7 +198,8 @@ export class ReleaseLeader {
     const mustAnswer = table.service.format === 1;
     const roll = await this.#callRoll(version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
     refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, version);
-    await this.#putInForce(version);
+    await this.#putInForce(version, false);
+    this.#server.changes.watch();
   }
 
   async #endSessionsIfOwed(): Promise<void> {
@@ -202,14 +220,14 @@ export class ReleaseLeader {
     return callRoll({ notes, memberIds: this.#server.memberIds(), version, timeoutMs, call });
   }
 
-  async #putInForce(version: number): Promise<Upgrade> {
-    const { options, state } = this.#server;
+  async #putInForce(version: number, acceptsLoss: boolean): Promise<number> {
+    const { options, state, changes } = this.#server;
     const isBack = version < state.table.service.version;
-    const index = await this.#server.commit([{ type: "Version", version }]);
+    const index = await changes.begin({ to: version, acceptsLoss });
     options.onReport({ type: "versionChanged", index, version });
     // Older code can start only from a snapshot after the last entry of the newer version.
     if (isBack) await this.#server.snapshot(index);
-    return { index, version };
+    return index;
   }
 
   /** Clients need not wait for this. If it fails, the log stays in format 1, and a later attempt is made. */

@@ -1,7 +1,6 @@
 import { commentText } from "../../../model/documentation.ts";
 import type { Model, Table } from "../../../model/model.ts";
 import {
-  answersSince,
   type Call,
   type CallKind,
   familyNamed,
@@ -13,6 +12,7 @@ import { isVersioned } from "../../../plan/frame-parts.ts";
 import { reservedWords } from "../../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
 import { printSourceFile } from "../source-file.ts";
+import { changedIn } from "./changed-in.ts";
 
 /**
  * Emits `service.ts` for a schema that describes a service: the `definition` for `service()` of hawser/service, and its
@@ -77,10 +77,12 @@ function tableType({ row, key, indexes }: Table): string {
 
 function layoutText(model: Model, calls: readonly Call[]): string {
   const names = (messages: Call["answers"]) => messages.map(({ name }) => name);
-  const flows = calls.map((call) => {
-    const { name, kind, ask, answers, refusals } = call;
-    const since = kind === "work" && model.versions.length > 1 ? { answersSince: answersSince(model, call) } : {};
-    return literal({ name, kind, ask: ask.name, answers: names(answers), refusals: names(refusals), ...since });
+  const flows = calls.map(({ name, kind, ask, answers, refusals }) => {
+    const flow = { name, kind, ask: ask.name, answers: names(answers), refusals: names(refusals) };
+    if (model.versions.length === 1 || kind === "query") return literal(flow);
+    if (kind === "command") return literal({ ...flow, changedIn: changedIn(model, "command", [ask.name]) });
+    const changes = changedIn(model, "workResult", [...flow.answers, ...flow.refusals]);
+    return literal({ ...flow, answersSince: changes.at(-1) ?? model.versions[0]?.number });
   });
   const tables = Object.entries(model.tables ?? {}).map(([name, table]) => tableData(model, name, table));
   const timers = Object.entries(model.timers ?? {}).map(([name, { key, since, removed }]) =>

@@ -1,0 +1,44 @@
+import type { KeptKeys } from "./kept-keys.ts";
+import type { KeyRecord } from "./key-records.ts";
+import type { KeptMessages, Rewording } from "./migrator.ts";
+import type { ServiceState } from "./service-state.ts";
+import type { TimerTable } from "./timer-table.ts";
+import type { WorkQueue } from "./work-queue.ts";
+
+/** The parts of the session table that keep messages of the service's schema. */
+export interface KeepingParts {
+  readonly work: WorkQueue;
+  readonly timers: TimerTable;
+  readonly keys: KeptKeys;
+  readonly service: ServiceState;
+}
+
+export function keptMessages({ work, timers, keys }: KeepingParts, nowUnixMs: number): KeptMessages {
+  return {
+    work: () => work.pieces(),
+    *timerNames() {
+      for (const record of timers.view()) if (record.type === "Timer") yield record.name;
+    },
+    keys: () => liveKeys(keys, nowUnixMs),
+  };
+}
+
+/**
+ * Writes waiting work and kept results in the version that has just begun, so that code without the other version can
+ * read them. No digest has these bytes, so a member of an earlier release, which leaves them as they are, still agrees.
+ */
+export function reword({ work, keys, service }: KeepingParts, { piece, result }: Rewording, nowUnixMs: number): void {
+  work.reword(piece);
+  if (result === undefined) return;
+  const incomparable: number[] = [];
+  for (const key of liveKeys(keys, nowUnixMs)) {
+    const reworded = key.result && result(key.result);
+    if (reworded?.isComparable === false || !service.isComparable(key.index)) incomparable.push(key.index);
+    if (reworded !== undefined) keys.add({ ...key, result: reworded.result });
+  }
+  service.markIncomparable(incomparable);
+}
+
+function* liveKeys(keys: KeptKeys, nowUnixMs: number): Generator<KeyRecord> {
+  for (const record of keys.view()) if (record.type === "Key" && record.expiresAt > nowUnixMs) yield record;
+}

@@ -1,0 +1,90 @@
+import type { KeyRecord } from "./key-records.ts";
+import type { ApplyContext, StateMachine, WorkId } from "./state-machine.ts";
+
+/**
+ * Carries what is stored from one version of a schema to another. The session table keeps work, timers and the results of
+ * idempotency keys as bytes, and only a state machine that `service()` has made knows what they mean.
+ */
+export interface Migrator {
+  /** The memory of all rows, as `limits.tablesBytesMax` counts it. */
+  readonly rowBytes: number;
+  /** Says what this code would lose, because it cannot read it. */
+  unreadable(kept: KeptMessages): readonly string[];
+  /** Says which rows are not in this version, although no rewriting is under way. */
+  leftBehind(version: number): Promise<readonly string[]>;
+  /** Begins the trial of a change. Most rows are looked at here, while the service goes on. */
+  beginTrial(change: VersionChange): Promise<VersionTrial>;
+  /** How the table's own messages follow a change; `undefined` if both versions have the same schema. */
+  rewording(from: number, to: number): Rewording | undefined;
+  /**
+   * The answer for a command whose idempotency key was first used with other bytes, if these were the same command in
+   * another version of the schema.
+   */
+  repetition(command: Uint8Array, first: FirstCommand): { readonly bytes: Uint8Array | undefined } | undefined;
+  /** Frees all rows, because a snapshot is about to replace them and the heap may not hold both. */
+  forgetRows(): void;
+  /** The state machine's snapshot for rows of a version, by the names of their tables. */
+  snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
+}
+
+export interface VersionChange {
+  readonly to: number;
+  /** Whether rows, values and answers may be lost that the version has no place for. */
+  readonly acceptsLoss: boolean;
+}
+
+export interface VersionTrial {
+  /** Makes the change on a copy of the present state, and says what speaks against it. Nothing takes effect. */
+  finish(stage: TrialStage): readonly string[];
+}
+
+/** What the session table gives a trial. */
+export interface TrialStage {
+  readonly from: number;
+  /** Whether the change before this one is still writing rows anew. */
+  readonly isRewriting: boolean;
+  /** Its sends, work and timers are dropped. */
+  readonly context: ApplyContext;
+  readonly kept: KeptMessages;
+  /** The room for rows once the change is complete. */
+  readonly tablesBytesMax: number;
+}
+
+/** What the session table keeps in the words of the service's schema. */
+export interface KeptMessages {
+  work(): Iterable<{ readonly workId: WorkId; readonly capability: string; readonly payload: Uint8Array }>;
+  timerNames(): Iterable<string>;
+  /** The keys that have not expired. */
+  keys(): Iterable<KeyRecord>;
+}
+
+export interface Rewording {
+  piece(payload: Uint8Array): Uint8Array;
+  /** Only a way back has it. Returns `undefined` for a result that stays as it is. */
+  readonly result: ((result: Uint8Array) => RewordedResult | undefined) | undefined;
+}
+
+export interface RewordedResult {
+  /** `undefined` if the version has no place for the result. */
+  readonly result: Uint8Array | undefined;
+  /** Whether the older code can compute the bytes that the key's first command had. */
+  readonly isComparable: boolean;
+}
+
+/** The first command of an idempotency key. The table has only a fingerprint of its bytes. */
+export interface FirstCommand {
+  /** `undefined` if the command was applied without a result that could be kept. */
+  readonly result: Uint8Array | undefined;
+  readonly isComparable: boolean;
+  hadBytes(bytes: Uint8Array): boolean;
+}
+
+/** The timer that a service keeps set while it writes its rows anew. The names of the schema's timers begin with a bracket. */
+export const REWRITE_TIMER = "rewrite rows";
+
+/** A symbol, so that no property of a released state machine is taken for it. A service may come from another copy of hawser. */
+export const MIGRATOR: unique symbol = Symbol.for("hawser.migrator");
+
+export function migratorOf(machine: StateMachine): Migrator | undefined {
+  return (machine as { readonly [MIGRATOR]?: Migrator })[MIGRATOR];
+}

@@ -1,0 +1,69 @@
+import type { LogRecord } from "../../../generated/log/messages.ts";
+import type { LoggedValues } from "../replicated/limits-in-force.ts";
+import type { Migrator } from "../replicated/migrator.ts";
+import type { SessionTable } from "../replicated/session-table.ts";
+import { limits as sharedLimits } from "../shared/limits.ts";
+import type { LimitRule } from "./leader-limits.ts";
+
+/**
+ * Keeps room for what follows a worker's report. If a limit stopped `workDone`, the worker would have to repeat its effect,
+ * and a full queue whose pieces each add a next step could never drain. So close to a limit, reports get entries of their own,
+ * in which that limit is higher. Commands never get this room.
+ */
+export class ReportRoom {
+  readonly #table: SessionTable;
+  readonly #migrator: Migrator | undefined;
+
+  constructor(table: SessionTable, migrator: Migrator | undefined) {
+    this.#table = table;
+    this.#migrator = migrator;
+  }
+
+  readonly rule: LimitRule = (limits, { records }) =>
+    records.some(isReport) && !records.some(isCommand) ? (this.#raised(limits) ?? limits) : limits;
+
+  /** Divides a batch into entries. The records of a session keep their order. `limitsOf` gives the limits for commands. */
+  entriesOf(records: readonly LogRecord[], limitsOf: () => LoggedValues): readonly (readonly LogRecord[])[] {
+    if (!records.some(isReport) || !records.some(isCommand) || this.#raised(limitsOf()) === undefined) return [records];
+    // Entries with reports have even positions, and entries with commands odd ones.
+    const entries: LogRecord[][] = [];
+    const positions = new Map<string, number>();
+    for (const record of records) {
+      let position = positions.get(record.sessionId) ?? 0;
+      if (position % 2 === 0 ? isCommand(record) : isReport(record)) position += 1;
+      positions.set(record.sessionId, position);
+      entries[position] ??= [];
+      entries[position]?.push(record);
+    }
+    return entries.filter((entry) => entry.length > 0);
+  }
+
+  /** The limits for reports; `undefined` if no limit is near. */
+  #raised(limits: LoggedValues): LoggedValues | undefined {
+    const { workCount, workBytes, timerBytes } = this.#table.usage;
+    const bytesMin = sharedLimits.payloadBytesMax;
+    let raised: LoggedValues | undefined;
+    for (const [name, used, reserve] of [
+      ["workPendingMax", workCount, Math.max(limits.workPendingMax / 2, PIECES_MIN)],
+      ["workPendingBytesMax", workBytes, Math.max(limits.workPendingBytesMax / 2, bytesMin)],
+      ["timersBytesMax", timerBytes, Math.max(limits.timersBytesMax / 16, bytesMin)],
+      ["tablesBytesMax", this.#migrator?.rowBytes ?? 0, Math.max(limits.tablesBytesMax / 16, bytesMin)],
+    ] as const) {
+      if (used + reserve / 8 < limits[name]) continue;
+      // The piece that ends is still counted during its call. Even with the reserve used up, it can add one piece.
+      const least = name === "workPendingMax" ? used + 1 : 0;
+      raised = { ...(raised ?? limits), [name]: Math.max(limits[name] + reserve, least) };
+    }
+    return raised;
+  }
+}
+
+function isReport({ type }: LogRecord): boolean {
+  return type === "FinishWork";
+}
+
+function isCommand({ type }: LogRecord): boolean {
+  return type === "Commands";
+}
+
+const PIECES_MIN = 1_000;

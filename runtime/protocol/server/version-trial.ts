@@ -1,0 +1,58 @@
+import { type Migrator, REWRITE_TIMER, type VersionTrial } from "../replicated/migrator.ts";
+import type { SessionTable } from "../replicated/session-table.ts";
+import { timerBytes } from "../replicated/timer-table.ts";
+import type { LeaderLimits, LimitRule } from "./leader-limits.ts";
+
+/** Why a version cannot begin, or a start cannot go on. */
+export interface Refusal {
+  readonly text: string;
+  /** What the state machine has thrown. */
+  readonly cause?: unknown;
+}
+
+/**
+ * Ends the trial of a version on the table's present state. Once the record `Version` is in the log, the former code can
+ * no longer start, so a leader proposes it only after this, and proposes nothing in between.
+ */
+export function refusalOfVersion(
+  trial: VersionTrial,
+  { table, limits }: { readonly table: SessionTable; readonly limits: LeaderLimits },
+  version: number,
+  atUnixMs: number,
+): Refusal | undefined {
+  const from = table.service.version;
+  const start = `version ${version} cannot begin, so version ${from} stays in force`;
+  const context = table.trialContext(
+    version,
+    limits.of({ records: [], service: [{ type: "Version", version }] }),
+    atUnixMs,
+  );
+  const { tablesBytesMax } = table.limits.own;
+  try {
+    const { isRewriting } = table;
+    const problems = trial.finish({ from, isRewriting, context, kept: table.keptMessages(atUnixMs), tablesBytesMax });
+    return problems.length === 0 ? undefined : { text: `${start}: ${problems.join(". Also, ")}` };
+  } catch (error) {
+    const { message, cause } = error as Error;
+    return { text: `${start}: ${message}`, cause: cause ?? error };
+  }
+}
+
+/** Says why code must not serve a store whose version stays as it is. */
+export function refusalOfStart(migrator: Migrator, table: SessionTable, nowUnixMs: number): Refusal | undefined {
+  const problems = migrator.unreadable(table.keptMessages(Math.max(nowUnixMs, table.newestUnixMs)));
+  return problems.length === 0 ? undefined : { text: `this code would lose stored data: ${problems.join(". Also, ")}` };
+}
+
+/**
+ * Doubles the room for rows during a change of version, because a removed table stands beside its copy until its rows are
+ * deleted. The trial has shown that the tables fit the usual limit afterwards. The rewriting also needs room for its timer.
+ */
+export function roomForMigration(table: SessionTable, migrator: Migrator | undefined): LimitRule {
+  return (limits, { service }) => {
+    const isChange = table.appliedIndex > 0 && service?.some(({ type }) => type === "Version");
+    if (migrator === undefined || !(isChange || table.isRewriting)) return limits;
+    const timersBytesMax = Math.max(limits.timersBytesMax, table.usage.timerBytes + timerBytes(REWRITE_TIMER));
+    return { ...limits, tablesBytesMax: 2 * limits.tablesBytesMax, timersBytesMax };
+  };
+}

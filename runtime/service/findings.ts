@@ -1,0 +1,22 @@
+import { inspect } from "node:util";
+
+/** What speaks against a version or a start. Each kind is named once, with its first case and the number of the others. */
+export class Findings {
+  readonly #kinds = new Map<string, { readonly text: string; others: number }>();
+
+  /** `text` is called only for the first case of a kind, because there may be millions. */
+  add(kind: string, text: () => string): void {
+    const known = this.#kinds.get(kind);
+    if (known === undefined) this.#kinds.set(kind, { text: text(), others: 0 });
+    else known.others += 1;
+  }
+
+  get texts(): readonly string[] {
+    return [...this.#kinds.values()].map(({ text, others }) => (others > 0 ? `${text} (and ${others} more)` : text));
+  }
+}
+
+/** A value of users on one line, with its control characters escaped. */
+export function shown(value: unknown): string {
+  return inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, maxStringLength: 100 });
+}

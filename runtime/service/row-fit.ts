@@ -1,0 +1,58 @@
+import { isDeepStrictEqual } from "node:util";
+import { textOfThrown } from "../shell/harmless.ts";
+import { inNextTurn } from "../shell/next-turn.ts";
+import { checkRowLength } from "./database.ts";
+import type { FamilyCodec, TableDefinition } from "./definition.ts";
+import { shown } from "./findings.ts";
+import { bytesOf, type RowText } from "./row-text.ts";
+import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
+
+/** The version of the schema that rows are to be written in. */
+export interface RowTarget {
+  readonly codec: FamilyCodec;
+  readonly version: number;
+  readonly acceptsLoss: boolean;
+}
+
+/** By how many bytes a row grows in the target's version, or why that version cannot hold it. */
+export function fitOf(table: StoredTable, text: RowText, { codec, version, acceptsLoss }: RowTarget): number | string {
+  const stored = codec.decode(bytesOf(text));
+  if (stored.version === version) return 0;
+  const row = rowIn(stored.message);
+  try {
+    const bytes = table.encode(row, version);
+    checkRowLength(table, bytes);
+    // Going forwards, the schema itself says that a removed field may be dropped.
+    const lost = stored.version > version && !acceptsLoss ? lostField(row, table.decodeBytes(bytes)) : undefined;
+    return lost === undefined ? bytes.length - text.length : `its ${lost} would be lost; ${ACCEPT_LOSS}`;
+  } catch (error) {
+    return textOfThrown(error);
+  }
+}
+
+export function hasTable(version: number, { since, removed = Number.POSITIVE_INFINITY }: TableDefinition): boolean {
+  return since <= version && version < removed;
+}
+
+/** Names a row in a message. */
+export function rowName({ definition }: StoredTable, row: Row): string {
+  return `the row ${shown(definition.key.map(({ name }) => row[name]))} of ${definition.name}`;
+}
+
+/** Visits the rows that the table has now, and lets the server work meanwhile. */
+export async function visitRows({ rows }: StoredTable, visit: (text: RowText) => void): Promise<void> {
+  let count = 0;
+  for (const text of rows.tree.clone().values()) {
+    visit(text);
+    count += 1;
+    if (count % ROWS_PER_TURN === 0) await new Promise<void>((resolve) => inNextTurn(resolve));
+  }
+}
+
+function lostField(row: Row, kept: Row): string | undefined {
+  return Object.keys(row).find((name) => !isDeepStrictEqual(row[name], kept[name]));
+}
+
+export const ACCEPT_LOSS = "to go on all the same, upgrade with --accept-loss";
+
+const ROWS_PER_TURN = 2_000;

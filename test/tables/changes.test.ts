@@ -1,0 +1,240 @@
+import { createServer, type StateMachine } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { replay, testMachine } from "hawser/testing";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
+import {
+  copyRows,
+  first,
+  type Migration,
+  newStore,
+  type Release,
+  release,
+  second,
+  third,
+  withLimits,
+} from "./billing.ts";
+
+// Tests that a change of version loses no row.
+
+const refused = (text: string) => ({ code: "ERR_STATE_MACHINE_VERSION", message: expect.stringContaining(text) });
+const rolling = (migration?: Migration) => release(second, { oldestVersion: 1 }, migration);
+
+/** A stopped store of release 1 with a subscription for each address. */
+async function storeWith(...mails: string[]) {
+  const start = newStore();
+  const old = await start(release(first));
+  for (const [id, mail] of mails.entries()) await old.submit({ type: "Subscribe", sub: { id, mail } });
+  await old.stop();
+  return start;
+}
+
+/** The release as a hawser without trials runs it. */
+function untried(given: Release): Release {
+  Reflect.deleteProperty(given.stateMachine, MIGRATOR);
+  return given;
+}
+
+const throwsAtBob: Migration = (_, { tables }) => {
+  for (const row of tables.subs.range()) {
+    if (row["mail"] === "bob") throw new Error("no plan");
+    tables.plans.put(row);
+  }
+};
+
+describe.each<[string, Migration, string, string[]?]>([
+  ["throws", throwsAtBob, "versionChanged throws after it has read the row [ 1 ] of subs: Error: no plan"],
+  [
+    "writes a row that does not fit",
+    (_, { tables }) => tables.subs.range().map((row) => tables.plans.put({ ...row, id: -1 })),
+    "when it writes the row [ 'ann' ] of plans: WireError",
+  ],
+  ["returns a promise", (async () => {}) as unknown as Migration, "versionChanged throws: TypeError"],
+  ["is missing", () => {}, "the row [ 0 ] of subs would be deleted, although versionChanged has not read it"],
+  [
+    "copies only a page",
+    (_, { tables }) => tables.subs.range({ limit: 2 }).map((row) => tables.plans.put(row)),
+    "the row [ 2 ] of subs would be deleted",
+  ],
+  ["gives two rows one key", copyRows, "writes the row [ 'ann' ] of plans twice", ["ann", "bob", "ann"]],
+])("a migration that %s", (_, migration, problem, mails = ["ann", "bob", "cy"]) => {
+  test("fails the start, and the old release still has all rows", async () => {
+    const start = await storeWith(...mails);
+    await expect(
+      replay(() => release(second, {}, migration).stateMachine, { directory: start.directory }),
+    ).rejects.toMatchObject(refused(problem));
+    await expect(start(release(second, {}, migration))).rejects.toMatchObject(refused(problem));
+    expect(await (await start(release(first))).counts()).toMatchObject({ subs: 3 });
+  });
+
+  test("fails the upgrade, and the service goes on in the old version", async () => {
+    const running = await (await storeWith(...mails))(rolling(migration));
+    await expect(running.server.upgrade()).rejects.toMatchObject(refused(problem));
+    await running.submit({ type: "Subscribe", sub: { id: 9, mail: "di" } });
+    expect(running.server.status().version).toBe(1);
+    expect(await running.counts()).toMatchObject({ subs: 4, plans: 0 });
+  });
+});
+
+test("a mended migration runs after a failed one, and a later release finds its rows", async () => {
+  const start = await storeWith("ann", "bob", "cy");
+  await expect(start(release(second, {}, throwsAtBob))).rejects.toThrow("no plan");
+  const mended = await start(release(second));
+  await expect.poll(() => mended.reports).toContainEqual({ type: "versionComplete", version: 2 });
+  await mended.stop();
+  const later = await start(release(third, { version: 3, schemaVersionOf: () => 2 }));
+  expect(await later.counts()).toMatchObject({ subs: 0, plans: 3 });
+});
+
+test("a trial leaves no timer, work, id or row behind", async () => {
+  const ids: number[] = [];
+  const running = await (await storeWith("ann"))(
+    rolling((from, context) => {
+      ids.push(context.id, context.work.add({ type: "Charge", n: 1 }));
+      context.timers.remind.set(context.id, context.atUnixMs + 3_600_000);
+      context.tables.invoices.put({ id: context.tables.invoices.size, state: "Open", days: 5 });
+      copyRows(from, context);
+    }),
+  );
+  await running.server.upgrade();
+  expect(ids.slice(2)).toEqual(ids.slice(0, 2));
+  expect(running.server.serviceStatus()).toMatchObject({ timers: 1, work: [{ waiting: 1 }] });
+  expect(await running.counts()).toMatchObject({ plans: 1, invoices: 1 });
+});
+
+test("a handler may drop rows and merge them on purpose", async () => {
+  const start = await storeWith("ann", "bob", "ann");
+  const merged = await start(
+    release(second, {}, (_, { tables }) => {
+      tables.subs.delete(1);
+      for (const row of tables.subs.range()) tables.plans.put({ ...row, id: tables.plans.has(row["mail"]) ? 9 : 0 });
+    }),
+  );
+  expect(await merged.counts()).toMatchObject({ subs: 0, plans: 1 });
+});
+
+test("rows that an earlier hawser has kept after a throw are reported, and no later version deletes them unread", async () => {
+  const start = await storeWith("ann", "bob", "cy");
+  const failed = await start(untried(release(second, {}, throwsAtBob)));
+  expect(failed.reports).toContainEqual(
+    expect.objectContaining({ type: "stateMachineError", event: "versionChanged" }),
+  );
+  await failed.stop();
+  const again = await start(release(second));
+  const incomplete = { type: "versionIncomplete", version: 2, problem: expect.stringContaining("of subs") };
+  await expect.poll(() => again.reports).toContainEqual(incomplete);
+  await expect(again.server.upgrade()).rejects.toMatchObject(refused("its change is not complete"));
+  await again.stop();
+  const next = { version: 3, schemaVersionOf: () => 2 };
+  await expect(start(release(second, next))).rejects.toMatchObject(refused("the row [ 0 ] of subs would be deleted"));
+  const mended = await start(release(second, next, (_, context) => copyRows(1, context)));
+  expect(await mended.counts()).toMatchObject({ subs: 0, plans: 3 });
+});
+
+test("the copy of a table does not count twice, and upgrade waits until the old rows are gone", async () => {
+  const mails = Array.from({ length: 40 }, (_, id) => `user${1_000 + id}`);
+  const start = await storeWith(...mails);
+  withLimits({ tablesBytesMax: 40 * 79, rowsRewrittenPerEntryMax: 3 });
+  const running = await start(rolling());
+  expect(running.reports).toContainEqual({ type: "upgradePending", version: 1, newestVersion: 2 });
+  const upgrade = running.server.upgrade();
+  await expect.poll(() => running.server.status().isRewriting, { interval: 1 }).toBe(true);
+  await upgrade;
+  expect(running.server.status().isRewriting).toBeUndefined();
+  expect(running.reports).toContainEqual({ type: "versionComplete", version: 2 });
+  expect(await running.counts()).toMatchObject({ subs: 0, plans: 40 });
+  await expect(running.submit({ type: "Subscribe", sub: { id: 1, mail: "more" } })).rejects.toThrow("tables are full");
+  await running.server.upgrade({ version: 1 });
+  expect(await running.counts()).toMatchObject({ subs: 40, plans: 0 });
+});
+
+test("rows that would grow beyond the limit refuse the version, until the limit is raised", async () => {
+  const start = newStore();
+  const old = await start(release(first));
+  for (const id of [1, 2, 3]) await old.submit({ type: "Bill", invoice: { id, state: "Open" } });
+  await old.stop();
+  withLimits({ tablesBytesMax: 3 * 75 - 1 });
+  await expect(start(release(second))).rejects.toMatchObject(refused("the tables would grow to 225 bytes"));
+  withLimits({ tablesBytesMax: 3 * 75 });
+  await (await start(release(second))).stop();
+  expect(await (await start(release(third))).counts()).toMatchObject({ invoices: 3 });
+});
+
+describe("the way back", () => {
+  test("is refused for a row with a new value, also one that arrives during the trial", async () => {
+    const running = await newStore()(rolling());
+    await using client = await running.clientOf(2);
+    const bill = (id: number, state: string) => client.submit({ type: "Bill", invoice: { id, state, days: 5 } });
+    await Promise.all(Array.from({ length: 9_000 }, (_, id) => bill(id, "Open")));
+    for (let round = 0; round < 5; round++) {
+      const [back, billed] = await Promise.allSettled([running.server.upgrade({ version: 1 }), bill(70, "Void")]);
+      expect([back.status, billed.status].sort()).toEqual(["fulfilled", "rejected"]);
+      if (back.status === "rejected") {
+        expect(back.reason).toMatchObject(refused("the row [ 70 ] of invoices does not fit version 1 of the schema"));
+        await bill(70, "Open");
+      } else await running.server.upgrade();
+    }
+    await running.server.upgrade({ version: 1 });
+  });
+
+  test("is refused while a new table has rows", async () => {
+    const running = await newStore()(rolling(() => {}));
+    for (const id of [1, 2]) await running.submit({ type: "Subscribe", sub: { id, mail: `u${id}` } });
+    const problem = refused("the row [ 'u1' ] of plans is in a table that version 1 of the schema lacks");
+    await expect(running.server.upgrade({ version: 1, acceptLoss: true })).rejects.toMatchObject(problem);
+    await expect(running.server.upgrade({ version: 1 })).rejects.toThrow("(and 1 more)");
+  });
+
+  test("drops the value of an ignorable field only if the operator accepts that", async () => {
+    const start = newStore();
+    const running = await start(rolling());
+    await running.submit({ type: "Bill", invoice: { id: 1, state: "Open", days: 7 } });
+    await expect(running.server.upgrade({ version: 1 })).rejects.toMatchObject(refused("its days would be lost"));
+    await running.server.upgrade({ version: 1, acceptLoss: true });
+    await running.stop();
+    expect(await (await start(release(first))).counts()).toMatchObject({ invoices: 1 });
+  });
+});
+
+test("upgrade does not report success if versionChanged of a state machine without tables throws", async () => {
+  const stateMachine = (version: number): StateMachine => ({
+    version: 2,
+    oldestVersion: 1,
+    apply: (command) => command,
+    query: (query) => query,
+    snapshot: () => [],
+    restore: async () => {},
+    versionChanged(from) {
+      if (from === version) throw new Error("no room");
+    },
+  });
+  const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
+  const server = createServer({ ...options, stateMachine: stateMachine(1) });
+  onTestFinished(() => server.stop());
+  await server.start();
+  await server.upgrade({ version: 1 });
+  await expect(server.upgrade()).rejects.toMatchObject(
+    refused("not complete: versionChanged has thrown: Error: no room"),
+  );
+});
+
+describe("a test", () => {
+  const rows = { subs: ["ann", "bob"].map((mail, id) => ({ id, mail })) };
+  const counts = async (machine: { session(): Promise<{ query(query: never): unknown }> }) =>
+    (await machine.session()).query({ type: "Count" } as never);
+  const options = { codec: second.clientCodec(2), version: 1, rows };
+
+  test("can begin with rows of a version that the code no longer has", async () => {
+    expect(await counts(testMachine(() => release(second).stateMachine, options))).toMatchObject({ subs: 0, plans: 2 });
+    await expect(counts(testMachine(() => release(second, {}, throwsAtBob).stateMachine, options))).rejects.toThrow(
+      "no plan",
+    );
+    expect(() => testMachine(() => release(second).stateMachine, { version: 1 })).toThrow("give rows");
+  });
+
+  test("goes on in the old version after a refused upgrade", async () => {
+    const machine = testMachine(() => rolling(throwsAtBob).stateMachine, options);
+    await expect(machine.upgrade()).rejects.toMatchObject({ name: "StateMachineFault", cause: new Error("no plan") });
+    expect(await counts(machine)).toMatchObject({ subs: 2, plans: 0 });
+  });
+});
