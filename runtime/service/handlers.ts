@@ -71,7 +71,10 @@ export interface EventHandlers<Types extends ServiceTypes> {
   sessionCreated?(session: SessionInfo, context: ServiceContext<Types>): Ignored;
   /** Called when a session has ended. */
   sessionEnded?(session: SessionInfo, reason: SessionEndReason, context: ServiceContext<Types>): Ignored;
-  /** Called at the entry at which `context.version` begins. A table that this version removes still has its rows. */
+  /**
+   * Called at the entry at which `context.version` begins. A table that this version removes still has its rows. The leader
+   * calls it on a copy first: if it throws there, the old version stays in force.
+   */
   versionChanged?(from: number, context: ServiceContext<Types>): Ignored;
 }
 

@@ -58,7 +58,10 @@ export interface StateMachine {
   sessionCreated?(session: SessionInfo, context: ApplyContext): void;
   /** Called when a session has ended. Nothing can be sent to it any more. */
   sessionEnded?(session: SessionInfo, reason: SessionEndReason, context: ApplyContext): void;
-  /** Called at the entry at which `context.version` begins. `from` may be higher, or several versions lower. */
+  /**
+   * Called at the entry at which `context.version` begins. `from` may be higher, or several versions lower. If it throws,
+   * the error is reported, and the version is in force all the same.
+   */
   versionChanged?(from: number, context: ApplyContext): void;
   /**
    * Called once for each timer whose time has come, before the commands of that entry. If it throws, the error is
