@@ -1,0 +1,83 @@
+import { connect } from "hawser/client";
+import { type Server, type ServerReport, startServer } from "hawser/server";
+import { etcdEngine } from "hawser/server/etcd";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
+import { first, type Release, release, second, withLimits } from "./billing.ts";
+
+describeWithEtcd("a service's change of version on a cluster", () => {
+  let etcd: EtcdCluster;
+  beforeAll(async () => {
+    etcd = await startEtcdCluster(1);
+  });
+  afterAll(() => etcd?.end());
+
+  test("a trial that fails at the start ends the leader, and the old release still has all rows", async () => {
+    const cluster = await clusterWith(3);
+    await cluster.stop();
+    const faulty = release(second, {}, () => {
+      throw new Error("no plan");
+    });
+    const ended = cluster.start("a", faulty).then((server) => server.stopped);
+    await expect(ended).rejects.toMatchObject({ message: expect.stringContaining("version 1 stays in force") });
+    await cluster.start("b", release(first));
+    expect(await cluster.counts(first, 1)).toMatchObject({ subs: 3 });
+  });
+
+  test("the next leader ends a rewriting, and only then does an upgrade report success", async () => {
+    withLimits({ rowsRewrittenPerEntryMax: 1 });
+    const cluster = await clusterWith(60);
+    for (const name of NAMES) await cluster.start(name, release(second, { oldestVersion: 1 }));
+    const leader = await cluster.leader();
+    const interrupted = expect(leader.upgrade()).rejects.toThrow("ask the next leader");
+    await expect.poll(() => leader.status().isRewriting, { interval: 1 }).toBe(true);
+    await cluster.start(leader.status().memberId, release(second, { oldestVersion: 1 }));
+    await interrupted;
+    await (await cluster.leader()).upgrade();
+    expect(await cluster.counts(second, 2)).toMatchObject({ subs: 0, plans: 60 });
+    const types = cluster.reports.map(({ type }) => type);
+    expect(types).toContain("versionComplete");
+    expect(types).not.toContain("diverged");
+  });
+
+  /** Two members of release 1, with this many subscriptions. */
+  async function clusterWith(count: number) {
+    const prefix = newPrefix();
+    const ports = await freePorts(NAMES.length);
+    const members = Object.fromEntries(NAMES.map((name, at) => [name, `tcp://127.0.0.1:${ports[at]}`]));
+    const servers = new Map<string, Server>();
+    const reports: ServerReport[] = [];
+    const leaders = () => [...servers.values()].filter(({ leadership }) => leadership.role === "leader");
+    const cluster = {
+      reports,
+      async start(memberId: string, { stateMachine }: Release) {
+        await servers.get(memberId)?.stop();
+        const engine = etcdEngine({ endpoints: etcd.endpoints, prefix, memberId, electionTimeoutMs: 3_000 });
+        const own = { memberId, address: members[memberId] ?? "", members, engine, stateMachine };
+        const server = await startServer({ ...own, onReport: (report) => reports.push(report) });
+        servers.set(memberId, server);
+        return server;
+      },
+      async leader() {
+        await expect.poll(leaders).toHaveLength(1);
+        return leaders()[0] as Server;
+      },
+      async counts(built: Release["built"], version: number) {
+        await using client = await connect({ members, codec: built.clientCodec(version) });
+        return await client.query({ type: "Count" });
+      },
+      stop: () => Promise.all([...servers.values()].map((server) => server.stop())),
+    };
+    onTestFinished(async () => void (await cluster.stop()));
+    // A busy machine must not keep the leader from leaving a snapshot.
+    withLimits({ handOverSnapshotTimeoutMs: 60_000 });
+    for (const name of NAMES) await cluster.start(name, release(first));
+    await using client = await connect({ members, codec: first.clientCodec(1) });
+    const subscribe = (id: number) => client.submit({ type: "Subscribe", sub: { id, mail: `user${id}` } });
+    await Promise.all(Array.from({ length: count }, (_, id) => subscribe(id)));
+    return cluster;
+  }
+});
+
+const NAMES = ["a", "b"];
