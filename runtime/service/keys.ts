@@ -11,7 +11,7 @@ export type TreeKey = string | number;
  * which saves memory. Other keys become one string, in which no part is the beginning of another value of that part.
  */
 export class KeyForm {
-  readonly #fields: readonly KeyField[];
+  readonly fields: readonly KeyField[];
   readonly #owner: string;
   /** The only field, if its values need no conversion. */
   readonly #plain: KeyField | undefined;
@@ -19,7 +19,7 @@ export class KeyForm {
   /** `owner` names the table or index in errors. */
   constructor(fields: readonly KeyField[], owner: string) {
     const [only] = fields;
-    this.#fields = fields;
+    this.fields = fields;
     this.#owner = owner;
     this.#plain = fields.length === 1 && (only?.kind === "string" || only?.kind === "number") ? only : undefined;
   }
@@ -28,7 +28,7 @@ export class KeyForm {
   ofRow(row: Readonly<Record<string, unknown>>): TreeKey | undefined {
     if (this.#plain !== undefined) return row[this.#plain.name] as TreeKey | undefined;
     const parts: string[] = [];
-    for (const field of this.#fields) {
+    for (const field of this.fields) {
       const value = row[field.name];
       if (value === undefined) return undefined;
       parts.push(sortable(field, value));
@@ -39,7 +39,7 @@ export class KeyForm {
 
   /** The key with these parts. Throws `TypeError` if some are missing or have another type. */
   ofParts(parts: readonly unknown[]): TreeKey {
-    if (parts.length !== this.#fields.length) throw this.#countError(parts);
+    if (parts.length !== this.fields.length) throw this.#countError(parts);
     if (this.#plain === undefined) return this.ofFirstParts(parts);
     checkPart(this.#plain, parts[0], this.#plain.name, this.#owner);
     return parts[0] as TreeKey;
@@ -49,7 +49,7 @@ export class KeyForm {
   ofFirstParts(parts: readonly unknown[]): TreeKey {
     let key = "";
     for (const [position, part] of parts.entries()) {
-      const field = this.#fields[position];
+      const field = this.fields[position];
       if (field === undefined) throw this.#countError(parts);
       checkPart(field, part, field.name, this.#owner);
       if (this.#plain !== undefined && parts.length === 1) return part as TreeKey;
@@ -66,7 +66,7 @@ export class KeyForm {
   }
 
   #countError(parts: readonly unknown[]): TypeError {
-    const names = this.#fields.map(({ name }) => name).join(", ");
+    const names = this.fields.map(({ name }) => name).join(", ");
     return new TypeError(`the key of ${this.#owner} is [${names}], but the number of parts is ${parts.length}`);
   }
 }

@@ -1,4 +1,6 @@
 import type sortedBtree from "sorted-btree";
+import type { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
+import type union from "sorted-btree/extended/union.js";
 import type { QueryContext } from "../protocol/replicated/state-machine.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { optionalPackage } from "../shell/optional-package.ts";
@@ -7,7 +9,12 @@ import type { Range } from "./handlers.ts";
 import { KeyForm, keyText, type TreeKey } from "./keys.ts";
 import type { RowText } from "./row-text.ts";
 
-type TreeClass = typeof sortedBtree.default;
+/** What is used of the package sorted-btree. */
+interface TreePackage {
+  readonly Tree: typeof sortedBtree.default;
+  readonly bulkLoad: typeof bulkLoad;
+  readonly union: typeof union.default;
+}
 
 /** The rows of a table in one order: that of its key, or that of an index. All orders share the rows' texts. */
 export class RowOrder {
@@ -17,7 +24,7 @@ export class RowOrder {
   tree: sortedBtree.default<TreeKey, RowText>;
 
   constructor(name: string, fields: readonly KeyField[]) {
-    const Tree = treeClass();
+    const { Tree } = treePackage();
     this.name = name;
     this.keys = new KeyForm(fields, name);
     this.tree = new Tree(undefined, compareKeys, NODE_KEYS);
@@ -26,6 +33,13 @@ export class RowOrder {
   /** Takes the rows of another order, in constant time. Later changes of either do not reach the other. */
   copyFrom(other: RowOrder): void {
     this.tree = other.tree.clone();
+  }
+
+  /** Adds rows whose keys are sorted, and above all that the order has. */
+  append(keys: TreeKey[], texts: RowText[]): void {
+    const { bulkLoad, union } = treePackage();
+    const added = bulkLoad(keys, texts, NODE_KEYS, compareKeys);
+    this.tree = union<typeof added, TreeKey, RowText>(this.tree, added, (_, text) => text);
   }
 
   /** Returns the rows of a range, and tells a query which keys it has looked at. */
@@ -81,9 +95,12 @@ function compareKeys(a: TreeKey, b: TreeKey): number {
   return a < b ? -1 : a === b ? 0 : 1;
 }
 
-function treeClass(): TreeClass {
-  return optionalPackage<typeof sortedBtree>("sorted-btree", "a service with tables", () => require("sorted-btree"))
-    .default;
+function treePackage(): TreePackage {
+  return optionalPackage<TreePackage>("sorted-btree", "a service with tables", () => ({
+    Tree: require("sorted-btree").default,
+    bulkLoad: require("sorted-btree/extended/bulkLoad.js").bulkLoad,
+    union: require("sorted-btree/extended/union.js").default,
+  }));
 }
 
 const RANGE_KEYS: readonly (keyof Range<unknown[]>)[] = ["prefix", "from", "to", "after", "before", "limit", "reverse"];

@@ -7,6 +7,8 @@ import type { RowText } from "./row-text.ts";
 export class RowSums {
   /** The bytes that count against `limits.tablesBytesMax`. */
   bytes = 0;
+  /** The heap that the rows take with their keys and indexes. `StoredTable` counts it. */
+  heapBytes = 0;
   #low = 0;
   #high = 0;
   readonly #digest = new Uint8Array(8);
@@ -21,6 +23,7 @@ export class RowSums {
 
   copyFrom(other: RowSums): void {
     this.bytes = other.bytes;
+    this.heapBytes = other.heapBytes;
     this.#low = other.#low;
     this.#high = other.#high;
   }
@@ -42,7 +45,7 @@ export class RowSums {
   }
 }
 
-/** The memory of a row, with its key and its place in the tree. */
+/** What a row counts against `limits.tablesBytesMax`. Members must agree on when tables are full, so it never changes. */
 export function weightOf(row: RowText | undefined): number {
   return row === undefined ? 0 : row.length + 64;
 }

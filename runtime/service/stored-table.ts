@@ -1,6 +1,8 @@
+import type { TableSizes } from "../protocol/server/heap-budget.ts";
 import type { FamilyCodec, TableDefinition } from "./definition.ts";
 import { IndexLoader } from "./index-loader.ts";
 import { keyText, type TreeKey } from "./keys.ts";
+import { heapRatio, placeBytes, rowBytes } from "./row-heap.ts";
 import { RowOrder } from "./row-order.ts";
 import type { RowSums } from "./row-sums.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
@@ -20,9 +22,11 @@ export class StoredTable {
   readonly indexes: ReadonlyMap<string, RowOrder>;
   /** The topic of watches that read the number of rows. */
   readonly sizeTopic: string;
+  /** The most heap that new rows take for each byte that they count against `limits.tablesBytesMax`. */
+  readonly heapRatios: { readonly usual: number; readonly worst: number };
   readonly #codec: FamilyCodec;
   readonly #sums: RowSums;
-  #loaders: readonly IndexLoader[] | undefined;
+  #loader: IndexLoader | undefined;
 
   constructor(definition: TableDefinition, codec: FamilyCodec, sums: RowSums) {
     const { name, key, indexes } = definition;
@@ -35,6 +39,8 @@ export class StoredTable {
       }),
     );
     this.sizeTopic = `${name}.size`;
+    const orders = [this.rows, ...this.indexes.values()].map(({ keys }) => keys.fields);
+    this.heapRatios = { usual: heapRatio(orders, "usual"), worst: heapRatio(orders, "worst") };
     this.#codec = codec;
     this.#sums = sums;
   }
@@ -66,18 +72,17 @@ export class StoredTable {
 
   /** Adds a row of a snapshot, or returns false if the table has its key. The indexes lack it until `finishLoading`. */
   load(row: Row, text: RowText): boolean {
-    if (!this.rows.tree.set(this.keyOf(row), text)) return false;
+    const key = this.keyOf(row);
+    if (!this.rows.tree.set(key, text)) return false;
+    this.#loader ??= new IndexLoader(this.indexes.values());
     this.#sums.count(text, 1);
-    this.#loaders ??= [...this.indexes].map(
-      ([name, index]) => new IndexLoader(index, this.definition.indexes[name] ?? []),
-    );
-    for (const loader of this.#loaders) loader.add(row, text);
+    this.#sums.heapBytes += rowBytes(text) + placeBytes(key) + this.#loader.add(row, text);
     return true;
   }
 
   async finishLoading(): Promise<void> {
-    for (const loader of this.#loaders ?? []) await loader.finish();
-    this.#loaders = undefined;
+    await this.#loader?.finish();
+    this.#loader = undefined;
   }
 
   /** Replaces the row at a key. `undefined` stands for no row. A caller that has the decoded new row passes it. */
@@ -88,8 +93,11 @@ export class StoredTable {
     row?: Row,
     listener?: ChangeListener,
   ): void {
-    if (old !== undefined) this.#sums.count(old, -1);
-    if (text !== undefined) this.#sums.count(text, 1);
+    const sums = this.#sums;
+    if (old !== undefined) sums.count(old, -1);
+    if (text !== undefined) sums.count(text, 1);
+    sums.heapBytes += rowBytes(text) - rowBytes(old);
+    if ((old === undefined) !== (text === undefined)) sums.heapBytes += (old === undefined ? 1 : -1) * placeBytes(key);
     if (text === undefined) this.rows.tree.delete(key);
     else this.rows.tree.set(key, text);
     listener?.changed(this.rows.name, keyText(key));
@@ -100,6 +108,7 @@ export class StoredTable {
     for (const { keys, tree, name } of this.indexes.values()) {
       const from = before && keys.ofRow(before);
       const to = after && keys.ofRow(after);
+      if (from !== to) sums.heapBytes += placeBytes(to) - placeBytes(from);
       if (from !== undefined && from !== to) {
         tree.delete(from);
         listener?.changed(name, keyText(from));
@@ -110,6 +119,16 @@ export class StoredTable {
       }
     }
   }
+}
+
+/** What the tables count and take, for the limits that a leader chooses; `undefined` if there are no tables. */
+export function sizesOf(tables: readonly StoredTable[], { bytes, heapBytes }: RowSums): TableSizes | undefined {
+  let [usualRatio, worstRatio] = [0, 0];
+  for (const { heapRatios } of tables) {
+    usualRatio = Math.max(usualRatio, heapRatios.usual);
+    worstRatio = Math.max(worstRatio, heapRatios.worst);
+  }
+  return tables.length === 0 ? undefined : { bytes, heapBytes, usualRatio, worstRatio };
 }
 
 /** The row in a message of the family `row`. */

@@ -1,10 +1,12 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { textHeapBytes } from "../shared/text-bytes.ts";
 import { Schedule, type Scheduled } from "./schedule.ts";
 
 /** The timers of the state machine that have not fired. */
 export class TimerTable {
   readonly #timers = new Schedule<string>();
   #bytes = 0;
+  #heapBytes = 0;
 
   get size(): number {
     return this.#timers.size;
@@ -13,6 +15,11 @@ export class TimerTable {
   /** The memory of the timers, as `limits.timersBytesMax` counts it. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** The heap that the timers really take. No outcome depends on it. */
+  get heapBytes(): number {
+    return this.#heapBytes;
   }
 
   get nextUnixMs(): number | undefined {
@@ -24,17 +31,17 @@ export class TimerTable {
   }
 
   set(name: string, atUnixMs: number): void {
-    if (this.#timers.set({ name, atUnixMs, position: 0 }) === undefined) this.#bytes += timerBytes(name);
+    if (this.#timers.set({ name, atUnixMs, position: 0 }) === undefined) this.#count(name, 1);
   }
 
   cancel(name: string): void {
-    if (this.#timers.delete(name) !== undefined) this.#bytes -= timerBytes(name);
+    if (this.#timers.delete(name) !== undefined) this.#count(name, -1);
   }
 
   /** Removes the first timer if its time has come, and returns its name. */
   takeDue(nowUnixMs: number): string | undefined {
     const name = this.#timers.takeDue(nowUnixMs)?.name;
-    if (name !== undefined) this.#bytes -= timerBytes(name);
+    if (name !== undefined) this.#count(name, -1);
     return name;
   }
 
@@ -46,6 +53,12 @@ export class TimerTable {
   clear(): void {
     this.#timers.clear();
     this.#bytes = 0;
+    this.#heapBytes = 0;
+  }
+
+  #count(name: string, sign: 1 | -1): void {
+    this.#bytes += sign * timerBytes(name);
+    this.#heapBytes += sign * (TIMER_HEAP_BYTES + textHeapBytes(name));
   }
 }
 
@@ -80,5 +93,7 @@ function* recordsOf(timers: readonly Scheduled<string>[]): Generator<SnapshotRec
   for (const { name, atUnixMs } of timers) yield { type: "Timer", name, at: atUnixMs };
 }
 
-/** What a timer takes besides its name. */
+/** What a timer counts besides its name. Members must agree on when timers are full, so it never changes. */
 const TIMER_BYTES = 128;
+/** Its object, its places in the schedule just after the map has doubled, and its place in a view. */
+const TIMER_HEAP_BYTES = 160;

@@ -1,0 +1,207 @@
+import type { LogRecord } from "../../../generated/log/messages.ts";
+import type { LoggedValues } from "../replicated/limits-in-force.ts";
+import type { LimitRule, NextEntry } from "./leader-limits.ts";
+
+/** The state of a member, as its limits count it and as it lies in the heap. */
+export interface StateSizes {
+  /** `undefined` if the state machine has no tables. */
+  readonly tables: TableSizes | undefined;
+  readonly timerBytes: number;
+  readonly timerHeapBytes: number;
+  readonly pieces: number;
+  readonly keys: number;
+}
+
+export interface TableSizes {
+  /** What the rows count against `limits.tablesBytesMax`. */
+  readonly bytes: number;
+  readonly heapBytes: number;
+  /** The most heap that new rows take for each byte that they count. */
+  readonly worstRatio: number;
+  /** The same for rows whose keys have no zeros and only characters of Latin-1. */
+  readonly usualRatio: number;
+}
+
+/** How full a member's heap is. */
+export interface HeapLoad {
+  /** The heap that the state takes, with the rest of the process. */
+  readonly bytes: number;
+  /** The size at which a leader with this heap refuses new rows, timers and work. */
+  readonly bytesMax: number;
+}
+
+/**
+ * Lowers the limits of the state to what the heap can hold, because a member that has run out of memory would do so again at
+ * every start.
+ *
+ * Theory of operation. The limits count bytes in a way that all members and releases share, and know nothing of indexes or of
+ * V8. But the leader may choose their values, and it knows what the state really takes. Two rules turn free heap into limits:
+ *
+ * - `share` lets the state grow to 70 % of the heap, if new items are like the present ones. No part gets all of that, so a
+ *   full queue can still drain into rows.
+ * - `cap` keeps the next entry below 80 %, whatever it adds. Beyond that V8 gives up when collections follow each other
+ *   closely. It also counts what hawser cannot: sessions, connections and the program's own objects.
+ *
+ * No limit is set below the present size, so a timer can set itself again, and a row can be replaced.
+ */
+export class HeapBudget {
+  readonly #heapBytes: number;
+  readonly #shares = windowsOf({ least: 0.5, usual: 1, most: 1.25 });
+  readonly #caps = windowsOf({ least: 0.5, usual: 0.75, most: 1 });
+  #parts: readonly Part[] = [];
+  #stateBytes = 0;
+  /** The heap besides the state after the last two collections. One may have met the garbage of an entry. */
+  #otherBytes: readonly number[] = [];
+
+  /** `heapBytes`: the greatest size of V8's old generation. */
+  constructor(heapBytes: number) {
+    this.#heapBytes = heapBytes;
+  }
+
+  /** Takes the sizes after an entry or a snapshot. `liveBytes`: what a full collection has left, if there was one meanwhile. */
+  update(sizes: StateSizes, liveBytes?: number): void {
+    this.#parts = partsOf(sizes);
+    this.#stateBytes = sizes.keys * KEY_BYTES;
+    for (const { heapBytes } of this.#parts) this.#stateBytes += heapBytes;
+    if (liveBytes !== undefined) this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes];
+  }
+
+  get load(): HeapLoad {
+    const bytesMax = Math.floor(this.#heapBytes * STATE_SHARE);
+    // The rest of the process shortens the room of the state only when it has filled the gap between the two rules.
+    return { bytes: Math.ceil(bytesMax - Math.min(this.#sharedRoom, this.#roomBelow(ENTRY_SHARE))), bytesMax };
+  }
+
+  /** The room for watches. They are no part of the state, and end with the process. */
+  get watchBytesMax(): number {
+    return Math.max(this.#heapBytes / 16, this.#sharedRoom);
+  }
+
+  /** Comes before the rules that give an entry more room. */
+  readonly share: LimitRule = (given) => {
+    const free = this.#sharedRoom;
+    // Keys lie outside the heap but for some bytes each. Their limit stands still, because it decides each owner's share.
+    const limits = { ...given, idempotencyKeysBytesMax: Math.min(given.idempotencyKeysBytesMax, this.#heapBytes) };
+    for (const part of this.#parts) {
+      const room = (PART_FACTOR * free - part.heapBytes) / (PART_FACTOR + 1);
+      const ratio = part.size > 0 ? part.heapBytes / part.size : part.firstRatio;
+      const limit = this.#shares[part.limit].limit(part.size, room / ratio, this.#slack / ratio);
+      limits[part.limit] = Math.min(given[part.limit], limit);
+    }
+    return limits;
+  };
+
+  /** Has the last word. */
+  readonly cap: LimitRule = (given, entry) => {
+    const limits: Record<keyof LoggedValues, number> = { ...given };
+    let free = Math.max(0, this.#roomBelow(ENTRY_SHARE), this.#roomForReports(entry));
+    for (const [position, part] of this.#parts.entries()) {
+      const { limit: name, size, worstRatio } = part;
+      const room = free / (this.#parts.length - position) / worstRatio;
+      const limit = this.#caps[name].limit(size, room, this.#slack / worstRatio);
+      limits[name] = Math.min(given[name], Math.max(limit, this.#copyLimit(part, entry)));
+      free -= Math.min(free, Math.max(0, limits[name] - size) * worstRatio);
+    }
+    return limits;
+  };
+
+  /** A queue must be able to drain when the heap is full, and the handler of a piece needs room before the piece leaves it. */
+  #roomForReports({ records }: NextEntry): number {
+    const has = (type: LogRecord["type"]) => records.some((record) => record.type === type);
+    if (!has("FinishWork") || has("Commands")) return 0;
+    return Math.min(this.#heapBytes * (DRAIN_SHARE - ENTRY_SHARE), this.#roomBelow(DRAIN_SHARE));
+  }
+
+  /** A change of version may copy whole tables in one entry. Its rows are like the present ones, and need not be the worst. */
+  #copyLimit({ size, heapBytes, usualRatio }: Part, { service }: NextEntry): number {
+    if (usualRatio === undefined || size === 0 || !service?.some(({ type }) => type === "Version")) return 0;
+    return size + Math.floor(this.#roomBelow(ENTRY_SHARE) / Math.max(usualRatio, (2 * heapBytes) / size));
+  }
+
+  get #sharedRoom(): number {
+    return this.#heapBytes * STATE_SHARE - PROCESS_BYTES - this.#stateBytes;
+  }
+
+  #roomBelow(share: number): number {
+    const [first = 0, second = first] = this.#otherBytes;
+    return this.#heapBytes * share - Math.max(PROCESS_BYTES, Math.min(first, second)) - this.#stateBytes;
+  }
+
+  /** A limit may be off by this much heap, so that it is not written anew with each entry when the room is small. */
+  get #slack(): number {
+    return this.#heapBytes / 1024;
+  }
+}
+
+type PartLimit = "workPendingMax" | "timersBytesMax" | "tablesBytesMax";
+
+/** A part of the state with a limit of its own. The ratios are bytes of heap for each unit of that limit. */
+interface Part {
+  readonly limit: PartLimit;
+  readonly size: number;
+  readonly heapBytes: number;
+  /** For the first items. */
+  readonly firstRatio: number;
+  /** For any item, with what its entry keeps until it ends. */
+  readonly worstRatio: number;
+  readonly usualRatio?: number;
+}
+
+/** Work comes first. A part passes the room that it does not want on to the later ones, and tables want most. */
+function partsOf({ tables, timerBytes, timerHeapBytes, pieces }: StateSizes): readonly Part[] {
+  const parts: Part[] = [
+    {
+      limit: "workPendingMax",
+      size: pieces,
+      heapBytes: pieces * PIECE_BYTES,
+      firstRatio: PIECE_BYTES,
+      worstRatio: PIECE_BYTES,
+    },
+    { limit: "timersBytesMax", size: timerBytes, heapBytes: timerHeapBytes, firstRatio: 1, worstRatio: 2.5 },
+  ];
+  if (tables === undefined) return parts;
+  const { bytes: size, heapBytes, worstRatio, usualRatio } = tables;
+  return [...parts, { limit: "tablesBytesMax", size, heapBytes, firstRatio: 1, worstRatio, usualRatio }];
+}
+
+/** Shares of a part's room. A new limit gives the `usual` one, and stays while it gives between the `least` and the `most`. */
+type Tolerance = Readonly<Record<"least" | "usual" | "most", number>>;
+
+/** A limit that follows a size and its room in steps, because each change is a record in the log. */
+class Window {
+  readonly #tolerance: Tolerance;
+  #limit = Number.NaN;
+
+  constructor(tolerance: Tolerance) {
+    this.#tolerance = tolerance;
+  }
+
+  limit(size: number, wantedRoom: number, slack: number): number {
+    const { least, usual, most } = this.#tolerance;
+    const room = Math.max(0, wantedRoom);
+    const given = this.#limit - size;
+    const isFit = given >= Math.max(0, room * least - slack) && given <= room * most + slack;
+    if (!isFit) this.#limit = size + Math.floor(room * usual);
+    return this.#limit;
+  }
+}
+
+function windowsOf(tolerance: Tolerance): Readonly<Record<PartLimit, Window>> {
+  const window = () => new Window(tolerance);
+  return { workPendingMax: window(), timersBytesMax: window(), tablesBytesMax: window() };
+}
+
+const STATE_SHARE = 0.7;
+const ENTRY_SHARE = 0.8;
+/** A store of an earlier release may be beyond both, and must still be able to shrink. */
+const DRAIN_SHARE = 0.85;
+
+/** A part may hold this many times the room that is left. Source: Choudhury and Hahne 1998, dynamic queue length thresholds. */
+const PART_FACTOR = 31;
+
+/** The code and the objects of a server without state. */
+const PROCESS_BYTES = 16 * 2 ** 20;
+/** A piece with a payload of up to 64 bytes, and its record during a snapshot. V8 keeps longer payloads outside the heap. */
+const PIECE_BYTES = 850;
+/** The place of an idempotency key in the order of expiry, and in a snapshot's copy of it. */
+const KEY_BYTES = 24;
