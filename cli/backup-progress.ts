@@ -29,9 +29,18 @@ export class Progress {
 
 /** One line that says what a backup contains. */
 export function describeBackup(info: BackupInfo): string {
-  const { index, takenAtUnixMs, version, isFinal, sessionCount, workCount, byteLength } = info;
+  const { index, takenAtUnixMs, version, isFinal, sessionCount, workCount, byteLength, identity } = info;
   const what = `${isFinal ? "final backup" : "backup"} of entry ${index}, taken at ${new Date(takenAtUnixMs).toJSON()}`;
-  return `${what}; size: ${sizeOf(byteLength)}, version: ${version}, sessions: ${sessionCount}, open work: ${workCount}`;
+  return `${what}; size: ${sizeOf(byteLength)}, version: ${version}, sessions: ${sessionCount}, open work: ${workCount}, ${describeStore(identity)}`;
+}
+
+/** The names come from a file or a server, so they are quoted. */
+export function describeStore(
+  identity: { readonly service?: string | null | undefined; readonly storeId?: string | null | undefined } = {},
+): string {
+  const quoted = (name: string | null | undefined) =>
+    typeof name === "string" ? JSON.stringify(name).replace(/\p{C}/gu, " ") : "unknown";
+  return `service: ${quoted(identity.service)}, store: ${quoted(identity.storeId)}`;
 }
 
 /** Turns an error with a code, whose message is meant for people, into a CommandError. Returns others as they are. */
@@ -39,6 +48,6 @@ export function forPeople(error: unknown): unknown {
   return error instanceof Error && "code" in error ? new CommandError(error.message, { cause: error }) : error;
 }
 
-function sizeOf(bytes: number): string {
+export function sizeOf(bytes: number): string {
   return bytes < 2 ** 20 ? `${bytes} bytes` : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }

@@ -37,6 +37,7 @@ Example:
     if (out === "-" && process.stdout.isTTY)
       throw new CommandError("a backup is no text, so it is not written to a terminal");
     const leader = await findLeader("backup", positionals, values);
+    for (const problem of leader.problems) output.printError(problem);
     const take = async (write: Write) => {
       if (!isFinal) return download(leader, write, output);
       if (!leader.isRetired) await download(leader, async () => {}, output);

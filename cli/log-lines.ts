@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../codegen/interpret/value.ts";
+import { identityIn, identityValues } from "../runtime/protocol/replicated/store-identity.ts";
 import type { LogItem, LogRecord, SnapshotRecord } from "../runtime/server/inspection/index.ts";
 
 /** One line of `hawser log`: where a record stands, and what it says. */
@@ -25,6 +26,7 @@ export function linesOfItem(item: LogItem, read: PayloadReader): readonly LogLin
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
   const lines = [...service, ...records].flatMap((record): readonly LogLine[] => {
     if (record.type === "FinishWork") return [lineOfReport(place, record, read)];
+    if (record.type === "Limits") return [lineOf(place, { ...record, ...apart("values", record.values) })];
     if (record.type !== "Commands") return [lineOf(place, record)];
     return record.payloads.map((payload, position) => ({
       place,
@@ -47,6 +49,8 @@ export function lineOfSnapshot(record: SnapshotRecord, read: PayloadReader): Log
   switch (record.type) {
     case "State":
       return withPayload({}, record.chunk, "snapshot");
+    case "Service":
+      return lineOf({}, { ...record, ...apart("limits", record.limits) });
     case "Timer":
       return { place: {}, type: record.type, fields: { name: record.name, firesAt: timeText(record.at) } };
     case "Response":
@@ -83,6 +87,14 @@ function lineOfReport(place: ValueRecord, record: LogRecord & { type: "FinishWor
     type,
     fields: { sessionId, requestId, caller, workId, attempt, outcome: outcome.type, problem, ...details },
   };
+}
+
+/** Shows the store's identity beside the limits, among which it is stored. */
+function apart(field: string, values: Readonly<Record<string, number>> | undefined): ValueRecord {
+  const identity = identityIn(values);
+  if (identity === undefined) return {};
+  const limits = Object.entries(values ?? {}).filter(([name]) => !Object.hasOwn(identityValues(identity), name));
+  return { ...identity, [field]: Object.fromEntries(limits) };
 }
 
 /** A timer may be set for a time that no `Date` can hold. */

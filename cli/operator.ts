@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
+import { describeStore } from "./backup-progress.ts";
 import { CommandError } from "./command.ts";
 import { secretIn } from "./store-options.ts";
 
@@ -15,6 +16,10 @@ export const operatorUsage = `  --token-file FILE   the file with the endpoint's
 export interface Leader {
   readonly memberId: string;
   readonly isRetired: boolean;
+  /** The newest version of the state machine that the code of any member has; 0 if none has said it. */
+  readonly newestVersion: number;
+  /** Why some endpoints have not said to which store they belong. */
+  readonly problems: readonly string[];
   read(path: string): Promise<AsyncIterable<Uint8Array>>;
   get(path: string): Promise<Readonly<Record<string, unknown>>>;
   post(path: string): Promise<Readonly<Record<string, unknown>>>;
@@ -27,51 +32,113 @@ interface LeaderAnswer {
   readonly isLeader: boolean;
   readonly leader: string | null;
   readonly isRetired: boolean;
+  /** Earlier releases leave these out. */
+  readonly service?: string | null;
+  readonly storeId?: string | null;
+  readonly logId?: string | null;
+  readonly newestVersion?: number | null;
 }
+
+/** An endpoint, and what it has said. */
+type Member = LeaderAnswer & { readonly endpoint: URL };
 
 type OperatorValues = { readonly [Name in keyof typeof operatorOptions]?: string | undefined };
 
-/** Finds the leader among the endpoints, and waits for the end of an election. Throws a CommandError. */
+/**
+ * Finds the leader among the endpoints, and waits for the end of an election. Throws a CommandError, also if the endpoints
+ * belong to two stores.
+ */
 export async function findLeader(command: string, urls: readonly string[], values: OperatorValues): Promise<Leader> {
   if (urls.length === 0) {
     throw new CommandError(`${command} needs the URL of an admin endpoint (see hawser ${command} --help)`);
   }
-  const endpoints = urls.flatMap((list) => list.split(",")).map(endpointOf);
+  const given = urls.flatMap((list) => list.split(",")).map(endpointOf);
+  const endpoints = [...new Map(given.map((endpoint) => [endpoint.href, endpoint])).values()];
   const token = tokenOf(values);
   const timeoutMs = timeoutOf(values);
   const endsAt = performance.now() + ELECTION_MS;
   for (;;) {
-    const others = new AbortController();
-    const answers: LeaderAnswer[] = [];
-    const leaderAt = async (endpoint: URL): Promise<Leader> => {
-      const asking = { endpoint, token, timeoutMs: Math.min(timeoutMs, PROBE_MS), signal: others.signal };
-      const answer = (await jsonOf(await ask(asking, "GET", "api/leader"), endpoint)) as Partial<LeaderAnswer>;
-      if (typeof answer.isLeader !== "boolean") throw noEndpoint(endpoint);
-      const { memberId, phase, isLeader, leader, isRetired } = answer as LeaderAnswer;
-      answers.push(answer as LeaderAnswer);
-      if (phase !== "serving") throw new CommandError(`${memberId} at ${endpoint.origin} is ${phase}`);
-      const role = leader === null ? "knows no leader" : `follows the leader ${leader}`;
-      if (!isLeader) throw new CommandError(`${memberId} at ${endpoint.origin} ${role}`);
+    const outcomes = await askAll(endpoints, token, Math.min(timeoutMs, PROBE_MS));
+    const members = outcomes.filter((outcome) => typeof outcome !== "string");
+    assertOneStore(members);
+    const [leader, ...others] = members.filter(leads);
+    // Endpoints of an earlier release name no store. A deposed leader learns of its successor soon, and a stranger never.
+    const rival = others.find(
+      ({ logId, memberId }) => !logId || logId !== leader?.logId || memberId !== leader.memberId,
+    );
+    if (leader !== undefined && rival === undefined) {
+      const { endpoint, memberId, isRetired } = leader;
       const working = { endpoint, token, timeoutMs };
       const get = async (path: string) => jsonOf(await ask(working, "GET", path), endpoint);
       const post = async (path: string) => jsonOf(await ask(working, "POST", path), endpoint);
-      return { memberId, isRetired, read: (path) => ask(working, "GET", path), get, post };
-    };
-    try {
-      return await Promise.any(endpoints.map(leaderAt));
-    } catch (error) {
-      const hasAll = answers.length === endpoints.length;
-      const namesOther = ({ leader }: LeaderAnswer) => leader !== null && !answers.some((a) => a.memberId === leader);
-      const lacksLeader = hasAll && answers.every(namesOther);
-      if (answers.length === 0 || lacksLeader || performance.now() >= endsAt) {
-        const problems = (error as AggregateError).errors.map(({ message }: Error) => message).join("; ");
-        throw new CommandError(lacksLeader ? `${problems}: give the endpoints of all members` : problems);
-      }
-    } finally {
-      others.abort();
+      const problems = outcomes.filter((outcome) => typeof outcome === "string");
+      return {
+        memberId,
+        isRetired,
+        newestVersion: Math.max(0, ...members.map(({ newestVersion }) => newestVersion ?? 0)),
+        problems,
+        read: (path) => ask(working, "GET", path),
+        get,
+        post,
+      };
+    }
+    const namesOther = ({ leader }: Member) => leader !== null && !members.some(({ memberId }) => memberId === leader);
+    const lacksLeader = members.length === endpoints.length && members.every(namesOther);
+    if (members.length === 0 || lacksLeader || performance.now() >= endsAt) {
+      const problems = outcomes.map((outcome) => (typeof outcome === "string" ? outcome : roleOf(outcome))).join("; ");
+      if (rival !== undefined) throw new CommandError(`${problems}: ${ONE_STORE}`);
+      throw new CommandError(lacksLeader ? `${problems}: give the endpoints of all members` : problems);
     }
     await delay(250);
   }
+}
+
+/** The answer of each endpoint, or why there is none. An endpoint that hangs delays the result only briefly. */
+async function askAll(
+  endpoints: readonly URL[],
+  token: string,
+  timeoutMs: number,
+): Promise<readonly (Member | string)[]> {
+  const stragglers = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const outcomes = endpoints.map(async (endpoint): Promise<Member | string> => {
+    try {
+      const body = await ask({ endpoint, token, timeoutMs, signal: stragglers.signal }, "GET", "api/leader");
+      const answer = (await jsonOf(body, endpoint)) as Partial<LeaderAnswer>;
+      if (typeof answer.isLeader !== "boolean") throw noEndpoint(endpoint);
+      const member = { ...(answer as LeaderAnswer), endpoint };
+      if (leads(member)) timer ??= setTimeout(() => stragglers.abort(), STRAGGLER_MS);
+      return member;
+    } catch (error) {
+      return stragglers.signal.aborted ? `${endpoint.origin} does not answer in time` : (error as Error).message;
+    }
+  });
+  return Promise.all(outcomes).finally(() => clearTimeout(timer));
+}
+
+/** A restored or moved store has the `storeId` of its original, so the id of the log decides where both have one. */
+function assertOneStore(members: readonly Member[]): void {
+  const differ = (one: Member, other: Member) =>
+    one.logId && other.logId
+      ? one.logId !== other.logId
+      : !!one.storeId && !!other.storeId && one.storeId !== other.storeId;
+  for (const one of members) {
+    const other = members.find((member) => differ(one, member));
+    if (other === undefined) continue;
+    const named = (member: Member) => `${member.endpoint.origin} (${describeStore(member)})`;
+    const isCopy = !!one.storeId && one.storeId === other.storeId;
+    const kinship = isCopy ? ", of which one was restored or moved from the other" : "";
+    throw new CommandError(`${named(one)} and ${named(other)} belong to two stores${kinship}: ${ONE_STORE}`);
+  }
+}
+
+function leads({ phase, isLeader }: Member): boolean {
+  return phase === "serving" && isLeader;
+}
+
+function roleOf({ memberId, endpoint, phase, isLeader, leader }: Member): string {
+  const role = isLeader ? "leads" : leader === null ? "knows no leader" : `follows the leader ${leader}`;
+  return `${memberId} at ${endpoint.origin} ${phase === "serving" ? role : `is ${phase}`}`;
 }
 
 interface Asking {
@@ -148,6 +215,9 @@ function timeoutOf({ timeout = "300" }: OperatorValues): number {
   throw new CommandError(`--timeout is "${timeout}", it must be a whole number of seconds from 1`);
 }
 
+const ONE_STORE = "give the endpoints of one store only";
 const PROBE_MS = 10_000;
+/** How long the other endpoints may take after the leader has answered. */
+const STRAGGLER_MS = 2_000;
 const ELECTION_MS = 10_000;
 const ANSWER_BYTES_MAX = 64 * 1024;

@@ -14,7 +14,7 @@ Usage:
   hawser upgrade URL... [--to VERSION] [--accept-loss]
 
 Options:
-  --to VERSION        the version, which may be a lower one. Default: the one that the leader's code declares
+  --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares
   --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
 ${operatorUsage}
 
@@ -31,9 +31,15 @@ Example:
       throw new CommandError(`--to is "${to}", it must be a whole number from 1`);
     }
     const leader = await findLeader("upgrade", positionals, values);
+    for (const problem of leader.problems) output.printError(problem);
     output.printError(`${leader.memberId} leads, and asks all members`);
     const parameters = [to && `version=${to}`, values["accept-loss"] && "accept-loss"].filter(Boolean);
     const { index, version } = await leader.post(`api/upgrade?${parameters.join("&")}`);
+    // A leader with an earlier release of hawser does not notice that its own code is the old one.
+    if (to === undefined && leader.newestVersion > Number(version)) {
+      const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is in force`;
+      throw new CommandError(`${problem}: run the new release on all members first`);
+    }
     output.print(`version ${version} is in force from entry ${index} on`);
     return 0;
   },

@@ -226,6 +226,7 @@ const layers: readonly Layer[] = [
       "runtime/capture",
       "runtime/doctor",
       "runtime/protocol/client/limits.ts",
+      "runtime/protocol/replicated/store-identity.ts",
       "runtime/protocol/shared/errors.ts",
       "runtime/protocol/shared/rough-duration.ts",
       "runtime/security",

@@ -171,6 +171,13 @@ export type SortKey =
 export interface LeaderAnswer extends Pick<MemberStatus, "memberId" | "phase" | "leader"> {
   readonly isLeader: boolean;
   readonly isRetired: boolean;
+  /** The name of the service's schema, and the id of its data, which a restored copy shares; `null` if the log has none. */
+  readonly service?: string | null;
+  readonly storeId?: string | null;
+  /** Equal on the members that share a log at present, and different on all others; `null` if it is not known. */
+  readonly logId?: string | null;
+  /** The newest version of the state machine that the member's code has. */
+  readonly newestVersion?: number | null;
 }
 
 /** The answer to every request that failed. */

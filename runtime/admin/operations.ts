@@ -49,9 +49,18 @@ function refusalFor(error: unknown): Answer {
 }
 
 function leaderOf(server: Server): LeaderAnswer {
-  const { memberId, phase, leadership, isRetired = false } = server.status();
+  const {
+    memberId,
+    phase,
+    leadership,
+    isRetired = false,
+    identity,
+    logId = null,
+    newestVersion = null,
+  } = server.status();
   const leader = leadership.role === "leader" ? memberId : (leadership.leader ?? null);
-  return { memberId, phase, isLeader: leadership.role === "leader", leader, isRetired };
+  const store = { service: identity?.service ?? null, storeId: identity?.storeId ?? null, logId };
+  return { memberId, phase, isLeader: leadership.role === "leader", leader, isRetired, ...store, newestVersion };
 }
 
 /** A misspelt parameter must not put another version in force than the operator meant. */

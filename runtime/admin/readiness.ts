@@ -14,8 +14,10 @@ export function readinessOf(status: ServerStatus): Readiness {
     phaseProblem(status) ??
     moveProblem(status) ??
     loadProblem(status) ??
+    divergenceProblem(status) ??
     nameProblem(status) ??
     leaderProblem(status) ??
+    linkProblem(status) ??
     lagProblem(status);
   const { commitProblem } = status;
   const problem = commitProblem === undefined ? clockProblem(status) : COMMIT_PROBLEMS[commitProblem];
@@ -49,6 +51,16 @@ function loadProblem({ loading, lacksSnapshot = false, appliedIndex }: ServerSta
     parts.push(`${doneBytes}${totalBytes === undefined ? "" : ` of ${totalBytes}`} bytes so far`);
   if (idleMs >= 1_000) parts.push(`without progress for ${Math.floor(idleMs / 1_000)} s`);
   return parts.join(", ");
+}
+
+/** A member that leads although it has diverged is the only one, so no other could serve better. */
+function divergenceProblem({ divergedIndex, leadership }: ServerStatus): string | undefined {
+  if (divergedIndex === undefined || leadership.role === "leader") return undefined;
+  return `the member has diverged at entry ${divergedIndex}, so it does not lead. Start it again while another one leads, or with the code that answered; as the last resort with acceptDivergence: ${divergedIndex}`;
+}
+
+function linkProblem({ isCutOff = false }: ServerStatus): string | undefined {
+  return isCutOff ? "the HTTP API of this member cannot reach the leader; its log says why" : undefined;
 }
 
 function nameProblem({ isNameTaken = false }: ServerStatus): string | undefined {

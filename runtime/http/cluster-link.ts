@@ -27,6 +27,9 @@ export class ClusterLink {
   /** Since when the link has no connection, in monotonic milliseconds. */
   #lostAt: number | undefined;
   #problem: string | undefined;
+  /** Why the last attempt to connect has failed. It names addresses, so it is for the log and not for callers. */
+  #failure = "no answer";
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(route: GatewayRoute, handlers: LinkHandlers) {
     this.#route = route;
@@ -50,6 +53,7 @@ export class ClusterLink {
 
   async close(): Promise<void> {
     this.#closing.abort();
+    clearInterval(this.#timer);
     await (await this.#opening)?.client.close();
   }
 
@@ -57,6 +61,7 @@ export class ClusterLink {
     const { signal } = this.#closing;
     this.#lostAt ??= performance.now();
     while (!signal.aborted) {
+      this.#timer ??= setInterval(() => this.#noteLink(), NOTE_EVERY_MS).unref();
       const options = { ...SESSION, members: this.#route.members(), transport: this.#route.transport, signal };
       try {
         const gateway = await connectGateway(options, (piece) => this.#handlers.work(piece));
@@ -66,10 +71,15 @@ export class ClusterLink {
       } catch (error) {
         const isRefused = isSessionError(error) && error.code !== "ERR_CONNECT_TIMEOUT";
         this.#problem = isRefused ? `the leader does not admit this member: ${error.message}` : undefined;
+        if (error instanceof Error) this.#failure = error.message;
         await delay(RETRY_MS, undefined, { signal }).catch(() => {});
       }
     }
     return undefined;
+  }
+
+  #noteLink(): void {
+    this.#route.noteLink(this.#lostAt === undefined ? undefined : this.#failure);
   }
 
   async #follow({ client }: Gateway): Promise<void> {
@@ -77,10 +87,14 @@ export class ClusterLink {
     void (async () => {
       for await (const _ of client.serverRequests);
     })().catch(() => {});
-    for await (const { type } of client.status()) {
-      if (type === "disconnected") this.#lostAt ??= performance.now();
-      if (type !== "connected") continue;
+    for await (const status of client.status()) {
+      if (status.type === "disconnected") {
+        this.#lostAt ??= performance.now();
+        this.#failure = status.reason;
+      }
+      if (status.type !== "connected") continue;
       this.#lostAt = undefined;
+      this.#noteLink();
       this.#handlers.connected();
     }
     this.#gateway = undefined;
@@ -100,3 +114,5 @@ const SESSION = {
 } as const;
 
 const RETRY_MS = 250;
+/** The second note in a row counts, and by then an attempt to connect has ended with its reason. */
+const NOTE_EVERY_MS = 3_500;

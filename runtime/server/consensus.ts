@@ -63,6 +63,17 @@ export interface ConsensusEngine {
    * `onLeadership` meanwhile, and must do so before it delivers an entry of a later term.
    */
   handOver?(timeoutMs: number): Promise<MemberId | undefined>;
+  /**
+   * Says that this member's state is wrong from entry `index` on. Until it stops, it claims no leadership and stores no
+   * snapshot, and it deletes its own snapshots that contain the entry. The server calls this within `onEntry` of a later
+   * entry, and only if there are other members. The promise never rejects.
+   */
+  standAside?(index: number): Promise<void>;
+  /**
+   * A text that is equal for the members that share a log at present, and differs for all others, also for a restored copy.
+   * `undefined` until it is known.
+   */
+  readonly logId?: string | undefined;
   /** One short note of each member, outside the log. An engine of one member leaves the property out. */
   readonly notes?: MemberNotes | undefined;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */

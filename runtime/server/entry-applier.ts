@@ -124,6 +124,7 @@ export class EntryApplier {
 
   get #savesSnapshots(): boolean {
     const { engine } = this.#server.options;
+    if (this.#server.guard.asideError !== undefined) return false;
     return engine.leadership.role === "leader" || engine.savesOnEveryMember === true;
   }
 

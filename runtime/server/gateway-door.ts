@@ -21,6 +21,8 @@ export interface GatewayRoute {
   readonly stateMachine: StateMachine;
   readonly authorize: Authorize | undefined;
   report(report: ServerReport): void;
+  /** Called regularly while the gateway has no connection, with the reason, and without one when it has a connection. */
+  noteLink(problem: string | undefined): void;
 }
 
 /**
@@ -31,13 +33,22 @@ export interface GatewayRoute {
 export class GatewayDoor {
   readonly #options: CheckedServerOptions;
   readonly #members: () => readonly Member[];
+  readonly #isRetired: () => boolean;
   readonly #inProcess = createMemoryTransport();
   #isOpen = false;
   #link: MemberLink | undefined;
+  /** The leader that the gateway has failed to reach, and how many times in a row it has said so. */
+  #missed: { readonly leader: string; readonly count: number } | undefined;
 
-  constructor(options: CheckedServerOptions, members: () => readonly Member[]) {
+  constructor(options: CheckedServerOptions, members: () => readonly Member[], isRetired: () => boolean) {
     this.#options = options;
     this.#members = members;
+    this.#isRetired = isRetired;
+  }
+
+  /** Whether this member's gateway cannot reach the leader. Once is not enough, because the leader may be new. */
+  get isCutOff(): boolean {
+    return this.#missed !== undefined && this.#missed.count > 1 && this.#missed.leader === this.#otherLeader;
   }
 
   /** Throws `InvalidArgumentError` if members cannot connect to each other. */
@@ -67,7 +78,24 @@ export class GatewayDoor {
       stateMachine,
       authorize,
       report: onReport,
+      noteLink: (problem) => this.#noteLink(problem),
     };
+  }
+
+  #noteLink(problem: string | undefined): void {
+    const leader = this.#otherLeader;
+    if (problem === undefined || leader === undefined) {
+      this.#missed = undefined;
+      return;
+    }
+    this.#missed = { leader, count: leader === this.#missed?.leader ? this.#missed.count + 1 : 1 };
+    if (this.#missed.count === 2) this.#options.onReport({ type: "leaderUnreachable", leader, problem });
+  }
+
+  /** The leader of a retired store serves nobody. */
+  get #otherLeader(): string | undefined {
+    const { leadership } = this.#options.engine;
+    return leadership.role === "follower" && !this.#isRetired() ? leadership.leader : undefined;
   }
 
   /** Whether a client may act for callers. */

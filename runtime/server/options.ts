@@ -54,6 +54,11 @@ export interface ServerOptions extends ObservationOptions {
    * told others, and all sessions end. Default: none.
    */
   readonly acceptDivergence?: number | undefined;
+  /**
+   * Names that a renamed service has had, or is about to get: the `protocol` of its schema. The server refuses a store of
+   * any other name than these and its own. Default: none.
+   */
+  readonly otherServiceNames?: readonly string[] | undefined;
   /** The newest format that the log may get. With 1 a hawser from before format 2 can use the store. Default: 2. */
   readonly logFormatMax?: 1 | 2 | undefined;
   /** Whether `stop` stores a snapshot, so that the next release applies no old entries. Default: true. */
@@ -172,6 +177,10 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
   if (!Array.isArray(refuseEntries) || !refuseEntries.every((index) => Number.isSafeInteger(index) && index > 0)) {
     throw new InvalidArgumentError("refuseEntries must be a list of indexes of log entries, such as [1234]");
   }
+  const { otherServiceNames = [] } = options;
+  if (!Array.isArray(otherServiceNames) || !otherServiceNames.every((name) => typeof name === "string")) {
+    throw new InvalidArgumentError('otherServiceNames must be a list of names of schemas, such as ["shop"]');
+  }
   const onReport: unknown = options.onReport ?? undefined;
   if (onReport !== undefined && typeof onReport !== "function") {
     throw new InvalidArgumentError(`onReport is ${describe(onReport)}, it must be a function`);
@@ -185,6 +194,7 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     refuseEntries: [...refuseEntries],
     acceptDivergence:
       options.acceptDivergence === undefined ? undefined : count("acceptDivergence", options.acceptDivergence, 1),
+    otherServiceNames: [...otherServiceNames],
     logFormatMax: checkLogFormat(options),
     snapshotAtStop: flag("snapshotAtStop", options.snapshotAtStop ?? true),
     members,
@@ -278,6 +288,7 @@ const KEYS: readonly (keyof ServerOptions)[] = [
   "stateMachine",
   "refuseEntries",
   "acceptDivergence",
+  "otherServiceNames",
   "logFormatMax",
   "snapshotAtStop",
   "members",

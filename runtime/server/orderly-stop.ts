@@ -11,7 +11,7 @@ import { withTimeout } from "./with-timeout.ts";
 
 /** What a stop needs of its server. */
 export interface StoppingServer {
-  readonly options: Pick<CheckedServerOptions, "engine" | "memberId" | "snapshotAtStop">;
+  readonly options: Pick<CheckedServerOptions, "engine" | "memberId" | "snapshotAtStop" | "onReport">;
   readonly batcher: Batcher;
   readonly releases: ReleaseLeader;
   readonly notes: NoteBoard;
@@ -46,17 +46,20 @@ async function leave(server: StoppingServer): Promise<void> {
   const { options, notes, snapshots } = server;
   const savesOnEveryMember = options.engine.savesOnEveryMember === true;
   server.releases.rest();
+  snapshots.leaving();
   const posted = notes.post(server.appliedIndex(), true);
   // Where the leader stores the snapshots for all, it cannot do so after the hand-over.
   const savesFirst = isLeader(server) && notes.isShared && !savesOnEveryMember;
+  let isSaved = true;
   if (options.snapshotAtStop && savesFirst) {
-    const isSaved = await snapshots.saveWithin(limits.handOverSnapshotTimeoutMs);
-    if (!isSaved && (await isLastMember(server))) await snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+    isSaved = await snapshots.saveWithin(limits.handOverSnapshotTimeoutMs);
+    if (!isSaved && (await isLastMember(server))) isSaved = await snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
   }
   server.step({ type: "shutdown", successor: await handOver(server) });
   const closed = server.closeListener();
   const savesLast = (isLeader(server) || savesOnEveryMember) && !savesFirst;
-  if (options.snapshotAtStop && savesLast) await snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+  if (options.snapshotAtStop && savesLast) isSaved = await snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+  if (!isSaved) options.onReport({ type: "snapshotSkipped" });
   await Promise.all([posted, closed]);
 }
 

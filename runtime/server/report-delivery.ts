@@ -69,6 +69,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "clockDiffers":
       return `the service's time is ${roughDuration(report.aheadMs)} ${report.aheadMs > 0 ? "ahead of" : "behind"} this machine's clock: correct the clock before a restart, or run hawser clock --set if it is right`;
+    case "leaderUnreachable":
+      return `the HTTP API cannot reach the leader ${report.leader}: ${report.problem}`;
     case "retired":
       return "the service has moved: this store serves no client, and only gives its final backup";
     case "ledByStranger":

@@ -1,4 +1,4 @@
-import type { Member, MemberId } from "../protocol/index.ts";
+import type { Member, MemberId, StoreIdentity } from "../protocol/index.ts";
 import type { SessionStatus } from "../protocol/server/session-status.ts";
 import type { Leadership, LoadProgress } from "./consensus.ts";
 
@@ -37,6 +37,14 @@ export interface ServerStatus {
   readonly version?: number;
   /** Whether the rows of a service are still being written in that version. Left out otherwise. */
   readonly isRewriting?: boolean;
+  /** The newest version that this member's code has. Left out if the server does not know. */
+  readonly newestVersion?: number;
+  /** Whose data the store has. A restored copy has the same. Left out until the log names it. */
+  readonly identity?: StoreIdentity;
+  /** Equal on the members that share a log at present, and different on all others. Left out if the engine has none. */
+  readonly logId?: string;
+  /** Whether this member's HTTP API cannot reach the leader, although there is one. Left out otherwise. */
+  readonly isCutOff?: boolean;
   /** The format of the log. Outcomes are checked from format 2 on. Left out if the server does not know. */
   readonly logFormat?: number;
   /** The first entry that this process has decided otherwise than clients were told. Left out if there is none. */

@@ -120,19 +120,23 @@ export class Server implements AsyncDisposable {
     this.#telemetry = telemetry && new ServerTelemetry(telemetry, options.engine, this.#measured());
     this.#options = this.#telemetry?.watching(options) ?? options;
     this.#members = options.members;
-    this.#door = new GatewayDoor(this.#options, () => this.#members);
+    this.#door = new GatewayDoor(
+      this.#options,
+      () => this.#members,
+      () => table.service.isRetired,
+    );
     const table = new SessionTable(options.stateMachine, undefined, crc32, randomInt(2 ** 32));
     const versions = versionsOf(options.stateMachine);
-    this.#state = { table, stateMachine: options.stateMachine, versions };
+    const service = serviceNameOf(options.stateMachine);
+    const serviceNames = service === undefined ? [] : [service, ...options.otherServiceNames];
+    this.#state = { table, stateMachine: options.stateMachine, versions, serviceNames };
     this.#monitor = new ServiceMonitor(table, this.#options.stateMachine);
     this.#notes = new NoteBoard(options.engine.notes, options.logFormatMax, versions);
-    this.#guard = new EntryGuard({ ...this.#options, table, versions, notes: this.#notes });
+    const hasPeers = () => this.#notes.isShared && this.#members.length !== 1;
+    this.#guard = new EntryGuard({ ...this.#options, table, versions, serviceNames, notes: this.#notes, hasPeers });
     this.#clock = new ServiceClock(table, this.#options.onReport);
     const reportRoom = new ReportRoom(table, migratorOf(options.stateMachine));
-    const leaderLimits = new LeaderLimits(table, this.#limitRules(reportRoom), {
-      storeId: randomUUID(),
-      service: serviceNameOf(options.stateMachine),
-    });
+    const leaderLimits = new LeaderLimits(table, this.#limitRules(reportRoom), { storeId: randomUUID(), service });
     const leading = {
       options: this.#options,
       state: this.#state,
@@ -271,7 +275,7 @@ export class Server implements AsyncDisposable {
     const figures = this.#figures;
     const loading = this.#loading.status;
     const commitProblem = this.#commitProblem(figures);
-    const { version, format, isRetired } = this.#state.table.service;
+    const { version, format, isRetired, identity } = this.#state.table.service;
     const { divergedIndex } = this.#guard;
     const timeAheadMs = this.#clock.aheadMs;
     return {
@@ -286,6 +290,10 @@ export class Server implements AsyncDisposable {
       ...(commitProblem && { commitProblem }),
       version,
       ...(this.#state.table.isRewriting && { isRewriting: true }),
+      newestVersion: this.#state.versions.version,
+      ...(identity && { identity: { ...identity } }),
+      ...(engine.logId !== undefined && { logId: engine.logId }),
+      ...(this.#door.isCutOff && { isCutOff: true }),
       logFormat: format,
       ...(divergedIndex !== undefined && { divergedIndex }),
       ...(isRetired && { isRetired }),
@@ -684,6 +692,8 @@ export class Server implements AsyncDisposable {
   }
 
   #prepare(): Promise<unknown> | undefined {
+    // Only an engine without `standAside` elects such a member.
+    if (this.#guard.asideError !== undefined) return Promise.reject(this.#guard.asideError);
     const released = this.#releases.lead();
     const { refusedIndex, snapshots } = this.#applier;
     if (refusedIndex === 0) return released;

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import {
   AmbiguousCommitError,
@@ -29,6 +30,8 @@ import { RoomForSnapshot } from "./room-for-snapshot.ts";
  * - `stop` waits until the application has handled every committed entry, so `onEntry` must not wait for `stop`.
  */
 export class SingleMemberEngine implements ConsensusEngine {
+  /** No other engine has this log at the same time. */
+  readonly logId: string = randomUUID();
   readonly #store: LogStore;
   readonly #delivery: EntryDelivery = new EntryDelivery(
     (entry) => this.#apply(entry),

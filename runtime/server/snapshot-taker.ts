@@ -1,7 +1,7 @@
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
-import { type ConsensusEngine, UnavailableError } from "./consensus.ts";
+import { type ConsensusEngine, NotLeaderError, UnavailableError } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
 import { withTimeout } from "./with-timeout.ts";
@@ -53,6 +53,7 @@ export class SnapshotTaker {
   #savedIndex = 0;
   /** The instant at which a snapshot is given up, because the server stops. */
   #endsAt = Number.POSITIVE_INFINITY;
+  #isLeaving = false;
   #isStopped = false;
   /** No snapshot is taken before this instant, so that long snapshots do not follow each other at once. */
   #restsUntil = Number.NEGATIVE_INFINITY;
@@ -118,12 +119,18 @@ export class SnapshotTaker {
    */
   async save(index: number = this.#changedIndex): Promise<number> {
     while (this.#running !== undefined) await this.#running;
-    if (index <= this.#savedIndex) return this.#savedIndex;
+    // No snapshot can contain more than was applied.
+    if (Math.min(index, this.#options.state.table.appliedIndex) <= this.#savedIndex) return this.#savedIndex;
     if (this.#isStopped || !this.#options.maySave())
       throw new UnavailableError("this member cannot store a snapshot now");
     const failure = await this.take();
     if (failure !== undefined) throw failure.error;
     return this.#savedIndex;
+  }
+
+  /** Notes that the server stops, and is about to hand its leadership over. */
+  leaving(): void {
+    this.#isLeaving = true;
   }
 
   /** Like `save`, but gives this snapshot and one that is under way up after `timeoutMs`. Returns whether it is stored. */
@@ -162,12 +169,16 @@ export class SnapshotTaker {
         this.#restsUntil = now + Math.max(0, now - began - SHORT_MS);
       }
     });
-    // Snapshots that the server's stop has interrupted are no failures, because the log still has everything.
-    const isInterrupted =
-      (this.#isStopped || failure?.error instanceof StopIsDueError) &&
-      !(failure?.error instanceof SilentStateMachineError);
-    if (failure !== undefined && !isInterrupted) onReport({ type: "snapshotFailed", index, error: failure.error });
+    if (failure !== undefined && !this.#isInterruption(failure.error)) {
+      onReport({ type: "snapshotFailed", index, error: failure.error });
+    }
     return failure;
+  }
+
+  /** A snapshot that the server's stop has interrupted is no failure, because the log still has everything. */
+  #isInterruption(error: unknown): boolean {
+    if (error instanceof SilentStateMachineError) return false;
+    return this.#isStopped || error instanceof StopIsDueError || (this.#isLeaving && error instanceof NotLeaderError);
   }
 
   /** Passes the chunks of the present state to `store`, and holds entries back for as long as the state machine needs it. */

@@ -6,12 +6,14 @@ import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { LogFormat } from "../protocol/replicated/service-state.ts";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import { identityIn } from "../protocol/replicated/store-identity.ts";
 import type { TableView } from "../protocol/replicated/table-view.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { isBytes, keptBytes } from "../protocol/shared/own-bytes.ts";
 import { EngineError, type SnapshotRef } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { readSnapshotChunk } from "./log-reading.ts";
+import { assertOwnService } from "./releases/own-service.ts";
 
 /** The two parts of the replicated state. */
 export interface ReplicatedState {
@@ -19,6 +21,8 @@ export interface ReplicatedState {
   readonly stateMachine: StateMachine;
   /** The versions that the state machine had when the server was created. */
   readonly versions: MachineVersions;
+  /** See `assertOwnService`. */
+  readonly serviceNames?: readonly string[];
 }
 
 /** The replicated state at one moment. */
@@ -131,6 +135,7 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
   const start = await records.next();
   if (start?.type !== "Start") throw corrupt(snapshot, "it has no start");
   let record = await records.next();
+  if (record?.type === "Service") assertOwnService(identityIn(record.limits), state.serviceNames ?? []);
   const version = record?.type === "Service" ? record.version : 1;
   if (version > state.versions.version) {
     const problem = `the snapshot of entry ${start.appliedIndex} needs version ${version} of the state machine`;

@@ -62,6 +62,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.notes;
   }
 
+  get logId(): string | undefined {
+    return this.#engine.logId;
+  }
+
   get savesOnEveryMember(): boolean | undefined {
     return this.#engine.savesOnEveryMember;
   }
@@ -97,6 +101,10 @@ export class TimedEngine implements ConsensusEngine {
 
   async handOver(timeoutMs: number): Promise<MemberId | undefined> {
     return this.#engine.handOver?.(timeoutMs);
+  }
+
+  async standAside(index: number): Promise<void> {
+    await this.#engine.standAside?.(index);
   }
 
   stop(): Promise<void> {

@@ -221,6 +221,16 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ workId, capability, versions }) => ({ workId, capability, versions: versions.join(", ") }),
     isFrequent: true,
   },
+  snapshotSkipped: {
+    level: "info",
+    message: "the stop has stored no snapshot, so the next start applies more entries",
+  },
+  leaderUnreachable: {
+    level: "error",
+    message:
+      "the HTTP API cannot reach the leader: check its address in members, and that all members have the same keys",
+    fields: ({ leader, problem }) => ({ leader, problem }),
+  },
   backupTaken: { level: "info", message: "a backup was given out", fields: ({ index }) => ({ index }) },
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },
   versionChanged: {

@@ -1,11 +1,22 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "hawser/client";
-import { limits, type Server, type ServerReport, type StateMachine, startServer } from "hawser/server";
+import {
+  limits,
+  type Server,
+  type ServerOptions,
+  type ServerReport,
+  type StateMachine,
+  startServer,
+} from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { decodeFileMessage } from "../../generated/member-snapshots/codec.ts";
+import { readinessOf } from "../../runtime/admin/readiness.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 
 // Tests new releases of a state machine, and members that diverge, on three servers.
@@ -54,6 +65,25 @@ describeWithEtcd("releases on a cluster", () => {
       await cluster.pay();
       await expect.poll(() => totalOf(machines.c)).toBe("34");
       expect(wrong.status()).toMatchObject({ phase: "serving", divergedIndex: expect.any(Number) });
+    });
+
+    test("a follower without a version that has diverged is not ready, does not lead, and passes nothing on", async () => {
+      const { cluster, wrong } = await withDivergedMember(place);
+      expect(readinessOf(wrong.status())).toEqual({ ready: false, reason: expect.stringContaining("has diverged") });
+      await cluster.stop("b");
+      await cluster.stop("a");
+      // A vacant leadership is claimed within a tenth of the election timeout.
+      await expect.poll(() => wrong.leadership).toEqual({ role: "follower" });
+      await delay(600);
+      expect(wrong.leadership.role).toBe("follower");
+      await expect(wrong.snapshot()).rejects.toThrow();
+      await expect(wrong.backup().next()).rejects.toThrow();
+      await cluster.start("a", till());
+      expect(await cluster.pay()).toBe("20");
+      const healed = till();
+      await cluster.start("c", healed);
+      expect(totalOf(healed)).toBe("20");
+      expect(cluster.reported("snapshotFailed")).toEqual([]);
     });
 
     test.each(["together", "the leader first", "the leader last"])(
@@ -126,6 +156,74 @@ describeWithEtcd("releases on a cluster", () => {
     );
   });
 
+  test("a member that diverges deletes the snapshots with its wrong state, and a new member gets the right one", async () => {
+    // The wrong member stores a snapshot after each entry, so it has one before the check of that entry arrives.
+    change({ lastCheckAfterMs: 3_600_000 });
+    const cluster = await threeMembers("disks", { snapshotEntries: 1 });
+    await using client = await connect({ members: cluster.members });
+    await client.submit(Buffer.of());
+    const wrong = cluster.server("c");
+    await expect.poll(() => wrong.appliedIndex).toBe(cluster.server("a").appliedIndex);
+    const { index } = await wrong.snapshot();
+    expect(cluster.snapshotIndexes("c")).toContain(index);
+    await client.submit(Buffer.of());
+    await expect.poll(() => wrong.status().divergedIndex).toBe(index);
+    await expect.poll(() => cluster.snapshotIndexes("c").filter((each) => each >= index)).toEqual([]);
+    await cluster.server("a").snapshot();
+    await cluster.wipe("b");
+    const fresh = till();
+    await cluster.start("b", fresh);
+    expect(totalOf(fresh)).toBe("20");
+    expect(cluster.reported("snapshotFailed")).toEqual([]);
+  });
+
+  test("a leader whose last snapshot outlasts its hand-over raises no alarm", async () => {
+    const cluster = await newCluster("etcd");
+    const engine = etcdEngine({ endpoints: etcd.endpoints, prefix: cluster.prefix, memberId: "a" });
+    const save = engine.saveSnapshot.bind(engine);
+    // The whole state is read in time, as a large one is, and only its writing takes long.
+    engine.saveSnapshot = async (index, chunks) => {
+      const read = await Readable.from(chunks).toArray();
+      await expect.poll(() => engine.leadership.role).toBe("follower");
+      return save(index, Readable.from(read));
+    };
+    const leader = await cluster.start("a", till({ version: 1 }), { engine });
+    await cluster.leader();
+    await cluster.start("b", till({ version: 1 }));
+    await using client = await connect({ members: cluster.members });
+    await client.submit(Buffer.of());
+    await leader.stop();
+    expect(cluster.reported("snapshotFailed")).toEqual([]);
+    expect(cluster.reported("snapshotSkipped")).toHaveLength(1);
+  });
+
+  test("a leader that began with the newest snapshot needs no other one for a member that has diverged", async () => {
+    const { cluster } = await withDivergedMember("etcd");
+    await cluster.stop("b");
+    const leader = cluster.server("a");
+    await (await connect({ members: cluster.members })).close();
+    await cluster.stop("a");
+    await expect.poll(() => cluster.server("c").appliedIndex).toBe(leader.appliedIndex);
+    await cluster.stop("c");
+    const next = await cluster.start("b", till());
+    await expect.poll(() => cluster.reported("memberDiverged").length).toBeGreaterThan(1);
+    await next.snapshot();
+    await next.stop();
+    expect(cluster.reported("snapshotFailed")).toEqual([]);
+  });
+
+  test("an upgrade without a version fails while the leader is the member with the old code", async () => {
+    const cluster = await newCluster("etcd");
+    const leader = await cluster.start("a", till({ version: 1 }));
+    await cluster.leader();
+    for (const name of ["b", "c"]) await cluster.start(name, till({ version: 2, oldestVersion: 1 }));
+    await expect(leader.upgrade()).rejects.toMatchObject({
+      code: "ERR_MEMBERS_NOT_READY",
+      message: expect.stringContaining("b has version 2"),
+    });
+    expect(await leader.upgrade({ version: 1 })).toMatchObject({ version: 1 });
+  });
+
   test("a member that stopped before the others is refused once, and then gets another one's snapshot", async () => {
     const cluster = await newCluster("disks");
     const [first, ...others] = await Promise.all(NAMES.map((name) => cluster.start(name, till({ version: 1 }))));
@@ -162,6 +260,24 @@ describeWithEtcd("releases on a cluster", () => {
     onTestFinished(() => void Object.assign(limits, before));
   }
 
+  /** Starts three members without a version. a leads, and c adds 7 too much. */
+  async function threeMembers(place: "etcd" | "disks", optionsOfC: Partial<ServerOptions> = {}) {
+    const cluster = await newCluster(place);
+    await cluster.start("a", till());
+    const leader = await cluster.leader();
+    await cluster.start("b", till());
+    await cluster.start("c", till({}, 7), optionsOfC);
+    await expect.poll(() => leader.status().logFormat).toBe(2);
+    return cluster;
+  }
+
+  async function withDivergedMember(place: "etcd" | "disks") {
+    const cluster = await threeMembers(place);
+    await cluster.pay();
+    await expect.poll(() => cluster.reported("memberDiverged")).toMatchObject([{ memberId: "c" }]);
+    return { cluster, wrong: cluster.server("c") };
+  }
+
   async function newCluster(place: "etcd" | "disks") {
     const prefix = newPrefix();
     const directory = mkdtempSync(join(tmpdir(), "hawser-releases-"));
@@ -176,9 +292,21 @@ describeWithEtcd("releases on a cluster", () => {
     const leaders = () => [...servers.values()].filter(({ leadership }) => leadership.role === "leader");
     return {
       members,
+      prefix,
+      server: (memberId: string) => servers.get(memberId) as Server,
+      stop: (memberId: string) => servers.get(memberId)?.stop(),
+      async wipe(memberId: string): Promise<void> {
+        await servers.get(memberId)?.stop();
+        rmSync(join(directory, memberId), { recursive: true });
+      },
+      snapshotIndexes: (memberId: string) =>
+        readdirSync(join(directory, memberId))
+          .filter((name) => name.endsWith(".manifest"))
+          .map((name) => decodeFileMessage(readFileSync(join(directory, memberId, name))).message)
+          .flatMap((message) => ("index" in message ? message.index : [])),
       reported: (type: ServerReport["type"]) => reports.filter((report) => report.type === type),
       /** Stops the member if it runs, and starts it with this code. */
-      async start(memberId: string, stateMachine: StateMachine): Promise<Server> {
+      async start(memberId: string, stateMachine: StateMachine, more: Partial<ServerOptions> = {}): Promise<Server> {
         await servers.get(memberId)?.stop();
         const own = { directory: join(directory, memberId), address: "http://127.0.0.1:0", inEtcd: false };
         const snapshots = place === "disks" ? own : undefined;
@@ -192,6 +320,7 @@ describeWithEtcd("releases on a cluster", () => {
           engine,
           stateMachine,
           onReport,
+          ...more,
         });
         servers.set(memberId, server);
         return server;

@@ -30,11 +30,14 @@ async function startMembers(hasKeys: boolean) {
   const members = await Promise.all(
     ports.map(async (_, at) => {
       const process = new ServiceProcess(program, { ...settings, MEMBER: `m${at}` });
-      return { process, url: (await process.serving()).httpAddress };
+      const { httpAddress: url, adminAddress } = await process.serving();
+      return { process, url, adminAddress, memberId: `m${at}` };
     }),
   );
   await eventually(() => expect(members.filter(({ process }) => process.leads)).toHaveLength(1));
-  return { etcd, members };
+  const start = (memberId: string, more: object = {}) =>
+    new ServiceProcess(program, { ...settings, MEMBER: memberId, ...more });
+  return { etcd, members, directory, start };
 }
 
 /** Does what a caller should: it repeats a request that may succeed later, at the next member. */
@@ -84,6 +87,26 @@ describeWithEtcd("the HTTP API of three members", () => {
     expect((await post(`${follower}/work/Letter/${attempt}/done`, { postage: 2 }, mailer)).status).toBe(204);
     await post(`${follower}/commands/Post`, { account: "later" }, ann);
     expect((await waiting).body).toEqual({ type: "Letter", account: "later" });
+  });
+
+  test("a member with another key than the leader's says so, and is not ready until it has a link", async () => {
+    const { members, directory, start } = await startMembers(true);
+    const [changed, other] = members.filter(({ process }) => !process.leads);
+    await Promise.all([changed?.process.end("SIGTERM"), other?.process.end("SIGTERM")]);
+    const { secretPath } = writeKeyFiles(generateKeyPair(), { directory, name: "new", force: false });
+    const restarted = start(changed?.memberId ?? "", { CURVE_KEYS: secretPath });
+    const { httpAddress, adminAddress } = await restarted.serving();
+    expect((await post(`${httpAddress}/commands/Sign`, {}, ann)).status).toBe(503);
+    const leader = members.find(({ process }) => process.leads);
+    expect(await restarted.logs("leaderUnreachable")).toMatchObject({
+      leader: leader?.memberId,
+      problem: expect.stringContaining("no session"),
+    });
+    const readiness = async () => (await fetch(`${adminAddress}/readyz`)).json();
+    expect(await readiness()).toEqual({ ready: false, reason: expect.stringContaining("cannot reach the leader") });
+    await leader?.process.end("SIGTERM");
+    await expect.poll(readiness).toMatchObject({ ready: true });
+    expect((await repeated([httpAddress], "commands/Sign", {}, ann)).status).toBe(200);
   });
 
   test("says that no leader is there while etcd is down", async () => {

@@ -68,6 +68,9 @@ describe("of a data directory", () => {
       expect.arrayContaining([
         expect.stringMatching(/ Command .* idempotencyKey="order 7" text="buy"$/),
         expect.stringMatching(/Z Wake$/),
+        expect.stringMatching(
+          new RegExp(` Limits values={(\\w+: \\d+(, )?)+} storeId="${server.status().identity?.storeId}"$`),
+        ),
         expect.stringMatching(/ FinishWork .* workId=1 attempt=1 outcome="Done" text="paid"$/),
       ]),
     );

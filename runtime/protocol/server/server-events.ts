@@ -281,6 +281,10 @@ export type ServerReport =
   | { readonly type: "logUnchecked" }
   /** This leader has given out a whole backup, which ends with this entry. */
   | { readonly type: "backupTaken"; readonly index: number }
+  /** The stop has stored no snapshot, for example because that took too long. The log has everything. */
+  | { readonly type: "snapshotSkipped" }
+  /** This member's HTTP API cannot reach the leader, so the member is not ready until it can. */
+  | { readonly type: "leaderUnreachable"; readonly leader: MemberId; readonly problem: string }
   /** The service has moved, so this store serves no client. Each member reports it once, also at every start. */
   | { readonly type: "retired" }
   /** This leader has put a version of the state machine in force. */

@@ -4,6 +4,7 @@ import type { BackupMessage } from "../../../generated/backup/messages.ts";
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { LogFormat } from "../../protocol/replicated/service-state.ts";
+import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { isBytes } from "../../protocol/shared/own-bytes.ts";
 import { WireError } from "../../wire/index.ts";
@@ -25,6 +26,8 @@ export interface BackupInfo {
   /** Number of pieces of work that are not done. */
   readonly workCount: number;
   readonly byteLength: number;
+  /** Whose data it is. Left out if it is from a release that did not record that. */
+  readonly identity?: StoreIdentity;
 }
 
 /** The records of one chunk of a backup. */
@@ -98,7 +101,7 @@ export async function* readBackup(backup: BackupBytes): AsyncGenerator<BackupPar
 
 /** Checks the order of a snapshot's records, and counts them. */
 class Contents {
-  readonly info = {
+  readonly info: { -readonly [Name in keyof BackupInfo]: BackupInfo[Name] } = {
     index: 0,
     takenAtUnixMs: 0,
     version: 1,
@@ -128,6 +131,8 @@ class Contents {
       if (position !== 1) throw outOfOrder();
       this.info.version = record.version;
       this.info.isFinal = record.isRetired;
+      const identity = identityIn(record.limits);
+      if (identity !== undefined) this.info.identity = identity;
     } else if (record.type === "End") {
       if (record.recordCount !== position - 1) throw damaged("records of its snapshot are missing");
       this.hasEnded = true;

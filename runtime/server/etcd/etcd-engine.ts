@@ -92,6 +92,8 @@ export class EtcdEngine implements ConsensusEngine {
   #lastIndex = 0;
   #snapshotIndex = 0;
   #isSavingSnapshot = false;
+  /** The first entry that the application has decided wrongly, if any. */
+  #wrongIndex: number | undefined;
   /** The error of the last call for the log, if it failed. */
   #callFailure: string | undefined;
 
@@ -136,6 +138,12 @@ export class EtcdEngine implements ConsensusEngine {
   get snapshotBytesMax(): number {
     const diskBytesMax = this.#own?.bytesMax ?? Number.POSITIVE_INFINITY;
     return this.#isInEtcd ? Math.min(limits.etcdSnapshotBytesMax, diskBytesMax) : diskBytesMax;
+  }
+
+  /** A copy by etcd's own tools has the id of its store, so the cluster counts too. */
+  get logId(): string | undefined {
+    const storeId = this.#member?.storeId;
+    return storeId && `${storeId}/${this.#client.cluster.id}`;
   }
 
   get savesOnEveryMember(): boolean {
@@ -204,6 +212,12 @@ export class EtcdEngine implements ConsensusEngine {
       this.#step({ type: "handOver", timeoutMs });
     });
     return this.#handingOver;
+  }
+
+  async standAside(index: number): Promise<void> {
+    this.#wrongIndex = index;
+    this.#step({ type: "standAside" });
+    await this.#own?.disown(this.#member?.storeId ?? "", index).catch((error: unknown) => this.#reportCleanup(error));
   }
 
   stop(): Promise<void> {
@@ -532,6 +546,8 @@ export class EtcdEngine implements ConsensusEngine {
     const needsEntry = this.#application?.snapshotNeedsEntry?.() ?? true;
     const watched = each(chunks, () => this.#assertSaving());
     const file = await own.write(storeId, index, watched, needsEntry);
+    // The news of a wrong state may have come while the file was flushed.
+    if (this.#wrongIndex !== undefined) await this.standAside(this.#wrongIndex);
     if (!needsEntry) await this.#promised(index);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     const view = viewOf(await this.#requests.transact(this.#transactions.look(storeId)));
@@ -593,6 +609,8 @@ export class EtcdEngine implements ConsensusEngine {
   #assertSaving(): void {
     const refusal = this.#refusal();
     if (refusal !== undefined) throw refusal;
+    if (this.#wrongIndex !== undefined)
+      throw new UnavailableError("this member has diverged, so it stores no snapshot");
     if (!this.savesOnEveryMember) this.#assertLeading();
   }
 

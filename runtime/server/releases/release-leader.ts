@@ -165,6 +165,7 @@ export class ReleaseLeader {
     // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
     await changes.rewritten();
     refuseUnless(await this.#callRoll(version, timeoutMs), version);
+    if (options.version === undefined) refuseNewer(await notes.read(), this.#server.memberIds(), version);
     const index = await this.#putInForce(version, acceptsLoss);
     await changes.complete(index);
     return { index, version };
@@ -278,6 +279,17 @@ function refuseUnless({ unable, silent }: Roll, version: number): void {
   throw new EngineError(
     "ERR_MEMBERS_NOT_READY",
     `version ${version} cannot begin, because ${problem}: run the new release on all members first`,
+  );
+}
+
+/** Without a version the operator means the newest one, and that is not the leader's if its own code is still old. */
+function refuseNewer(notes: ReadonlyMap<MemberId, MemberNote>, memberIds: readonly MemberId[], version: number): void {
+  const newer = memberIds.find((memberId) => (notes.get(memberId)?.version ?? 0) > version);
+  if (newer === undefined) return;
+  const problem = `${newer} has version ${notes.get(newer)?.version}, and the leader's code only ${version}`;
+  throw new EngineError(
+    "ERR_MEMBERS_NOT_READY",
+    `${problem}: run the new release on all members first, or name the version`,
   );
 }
 

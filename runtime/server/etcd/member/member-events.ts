@@ -19,6 +19,8 @@ export type MemberEvent =
    * Append this payload to the log. One `settle` answers it, in this step or later. The shell has checked the length.
    */
   | { readonly type: "propose"; readonly proposalId: number; readonly payload: Uint8Array }
+  /** Never claim the leadership again, because the application's state is wrong. */
+  | { readonly type: "standAside" }
   /** Pass a read barrier. One `settleBarrier` answers it. */
   | { readonly type: "readBarrier"; readonly barrierId: number }
   /** The outcome of a `call`. Each call gets exactly one of these two events. */

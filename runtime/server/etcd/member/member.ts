@@ -49,6 +49,7 @@ export class Member {
   readonly #keeper: SnapshotKeeper | undefined;
   readonly #cutter: LogCutter | undefined;
   #handOver: HandOver | undefined;
+  #standsAside = false;
   #leadership: Leadership = { role: "follower" };
   #state: "new" | "running" | "stopping" | "resigning" | "stopped" | "failed" = "new";
 
@@ -213,6 +214,9 @@ export class Member {
         return;
       case "deadline":
         return;
+      case "standAside":
+        this.#standsAside = true;
+        return;
       case "handOver":
         this.#handOver ??= new HandOver(this.#output, event.timeoutMs, this.#options.hosts().length === 1);
         return;
@@ -338,6 +342,7 @@ export class Member {
   }
 
   #mayCampaign(): boolean {
+    if (this.#standsAside) return false;
     if (this.#handOver !== undefined) return false;
     const { committedIndex, appliedIndex } = this.#known;
     const isUpToDate = this.#follower.isLive && appliedIndex === committedIndex;

@@ -149,6 +149,10 @@ export class OwnSnapshots {
     return this.#files.keep(storeId, digests);
   }
 
+  disown(storeId: string, index: number): Promise<void> {
+    return this.#files.disown(storeId, index);
+  }
+
   async close(): Promise<void> {
     clearInterval(this.#timer);
     await this.#exchange.close();

@@ -131,6 +131,16 @@ export class SnapshotFiles {
     if (!this.#isCopying) await this.#discard(...this.#fetchedPaths(names));
   }
 
+  /** Deletes the snapshots of a store that contain an entry, as if they were lost. */
+  async disown(storeId: string, index: number): Promise<void> {
+    const wrong = [...this.#stored.values()].filter(
+      (stored) => stored.storeId === storeId && stored.file.index >= index,
+    );
+    this.#drop((stored) => wrong.includes(stored));
+    for (const { file } of wrong) this.#observer?.lost(file.digest, undefined);
+    await this.#deleteLeftovers();
+  }
+
   /**
    * Whether a snapshot is as it was written. Deletes it if not. Reads the whole file if `isThorough`, or if the system
    * says that it was changed or replaced since it was last read or written.
