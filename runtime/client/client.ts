@@ -123,6 +123,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       savesSession: options.saveSession !== undefined,
       firstFreeId: SessionClaim.firstFreeId,
       asksForLeader: true,
+      takesNotices: options.takeWork !== undefined,
       epochOffsetMs: performance.timeOrigin,
       random: Math.random,
       newNonce,
@@ -419,8 +420,11 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         this.#watches.end(effect.watchId, effect.error);
         return;
       case "startWork":
-        if (this.#options.takeWork === undefined) void this.#worker.start(effect.request);
-        else this.#options.takeWork(effect.request);
+        if (this.#options.takeWork === undefined) void this.#worker.start(effect.request, effect.storeId);
+        else this.#options.takeWork(effect);
+        return;
+      case "cancelWork":
+        this.#worker.abort(effect.request, effect.error);
         return;
       case "stopWork":
         this.#worker.stop(effect.request, effect.error);

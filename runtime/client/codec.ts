@@ -1,5 +1,6 @@
 import { keptBytes } from "#needs-node";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
+import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
@@ -25,8 +26,8 @@ export interface ClientCodec {
   readonly queryResult?: PayloadDecoder<unknown> | undefined;
   /** Decodes the payloads of `serverRequests`. */
   readonly serverRequest?: PayloadDecoder<unknown> | undefined;
-  /** Decodes the pieces that the handlers of the option `work` take. */
-  readonly work?: PayloadDecoder<unknown> | undefined;
+  /** Decodes the pieces that the handlers of the option `work` take. `versions`: those of the schema that it reads. */
+  readonly work?: (PayloadDecoder<unknown> & { readonly versions?: readonly number[] | undefined }) | undefined;
   /** Encodes the results that those handlers return. */
   readonly workResult?: PayloadEncoder<never> | undefined;
 }
@@ -76,6 +77,10 @@ export function checkCodec(codec: ClientCodec | undefined): ClientCodec {
     if (typeof value !== "object" || value === null || typeof Reflect.get(value, method) !== "function") {
       throw new InvalidArgumentError(`codec.${part} is ${describe(value)}, it must be an object with ${method}()`);
     }
+  }
+  const versions: unknown = codec.work?.versions;
+  if (versions !== undefined && !(Array.isArray(versions) && versionsIn(versions.join()))) {
+    throw new InvalidArgumentError(`codec.work.versions is ${describe(versions)}, it must be a list such as [1, 2]`);
   }
   return codec;
 }

@@ -2,24 +2,47 @@ import type { WorkId, WorkOutcome, WorkRequest } from "../../generated/protocol/
 import { Deadlines } from "../protocol/collections/deadlines.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { recallNotice, workKeyOf } from "../protocol/shared/work-notices.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { Client } from "./client.ts";
-import { type CallOptions, type ConnectOptions, checkConnectOptions, type SubmitOptions } from "./options.ts";
+import type { BytesCodec } from "./codec.ts";
+import {
+  type CallOptions,
+  type CheckedConnectOptions,
+  type ConnectOptions,
+  checkConnectOptions,
+  type SubmitOptions,
+} from "./options.ts";
 import { problemOf } from "./worker.ts";
 
 /**
  * Connects a client that acts for many callers. Servers accept its requests only if they know it as their gateway.
  * `onWork` gets each attempt once that the cluster assigns after `takeWork`. One that is over has the `timeout` 0.
  */
-export async function connectGateway(options: ConnectOptions, onWork: (piece: WorkRequest) => void): Promise<Gateway> {
+export async function connectGateway(options: ConnectOptions, onWork: (piece: TakenPiece) => void): Promise<Gateway> {
   const taken = new TakenAttempts();
-  const takeWork = (piece: WorkRequest): void => {
-    if (piece.timeout !== 0 && !taken.add(piece, performance.now())) return;
-    const own = { ...piece, payload: givenBytes(piece.payload) };
+  const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
+    if (request.timeout !== 0 && !taken.add(request, isNew, performance.now())) return;
+    const workKey = storeId === undefined ? undefined : workKeyOf(storeId, request.workId);
+    const own = { ...request, payload: givenBytes(request.payload), workKey, hasNotices: isNew !== undefined };
+    // Without an answer the attempt ends at its time limit.
+    const handBack = () =>
+      void opening.then((gateway) => gateway.finishWork(own, { type: "Returned" })).catch(() => {});
     // The callback may call the client, which must not interrupt the effects of this step.
-    inMicrotask(() => onWork(own));
+    inMicrotask(request.capability === recallNotice ? handBack : () => onWork(own));
   };
-  return new Gateway(await Client.open({ ...checkConnectOptions(options), takeWork }), taken);
+  const opening = Client.open<BytesCodec>({ ...checkConnectOptions(options), takeWork }).then(
+    (client) => new Gateway(client, taken),
+  );
+  return await opening;
+}
+
+/** An attempt that a gateway has got. */
+export interface TakenPiece extends WorkRequest {
+  /** The piece's key for other services; `undefined` if the leader has not named its store. */
+  readonly workKey: string | undefined;
+  /** Whether the leader follows the notices about work. */
+  readonly hasNotices: boolean;
 }
 
 /** The requests that only a gateway makes. For queries and watches, pass `caller` to the methods of `client`. */
@@ -79,10 +102,14 @@ class TakenAttempts {
   readonly #attempts = new Map<WorkId, number>();
   readonly #ends = new Deadlines<WorkId>();
 
-  /** Returns false for a repetition. */
-  add({ workId, attempt, timeout = Number.POSITIVE_INFINITY }: WorkRequest, now: number): boolean {
-    for (let due = this.#ends.takeDue(now); due !== undefined; due = this.#ends.takeDue(now)) this.delete(due);
-    if ((this.#attempts.get(workId) ?? 0) >= attempt) return false;
+  /**
+   * Returns false for a repetition. `isNew`: whether it is none, if the server has shown that. An attempt that somebody else has
+   * returned comes again with its number, and after an outage the server repeats attempts beyond their time limits.
+   */
+  add({ workId, attempt, timeout = 0 }: WorkRequest, isNew: boolean | undefined, now: number): boolean {
+    const dueBy = isNew === false ? Number.NEGATIVE_INFINITY : now;
+    for (let due = this.#ends.takeDue(dueBy); due !== undefined; due = this.#ends.takeDue(dueBy)) this.delete(due);
+    if (isNew !== true && (this.#attempts.get(workId) ?? 0) >= attempt) return false;
     this.#attempts.set(workId, attempt);
     this.#ends.set(workId, now + timeout);
     return true;

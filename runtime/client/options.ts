@@ -1,6 +1,7 @@
 import { observationOf, transportOf } from "#needs-node";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
-import type { Member, WorkRequest } from "../../generated/protocol/messages.ts";
+import type { Member } from "../../generated/protocol/messages.ts";
+import type { ClientEffect } from "../protocol/client/client-events.ts";
 import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { capabilityProblem } from "../protocol/server/admission.ts";
@@ -149,8 +150,9 @@ export interface CheckedConnectOptions extends CheckedObservation {
   readonly closing?: () => void;
   readonly handlers: CheckedHandlers;
   readonly workMax: number | undefined;
+  readonly workVersions?: readonly number[] | undefined;
   /** Gets the pieces of work of a gateway, with their repetitions. */
-  readonly takeWork?: (request: WorkRequest) => void;
+  readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;
   readonly acknowledge: "taken" | "explicit";
   readonly sessionTimeoutMs: number | undefined;
@@ -186,13 +188,16 @@ export function checkConnectOptions(
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
     throw new InvalidArgumentError(`protocolVersionMax is ${protocolVersionMax}, but the option work needs 3`);
   }
+  const codec = checkCodec(options.codec);
+  const workVersions = workMax === undefined ? undefined : codec.work?.versions;
   const announced = { ...Object.fromEntries([...handlers.keys()].map((name) => [name, 1])), ...options.capabilities };
   return {
     members: members(options.members, transport),
-    capabilities: capabilities(announced, { protocolVersionMax, sessionTimeoutMs, workMax }),
+    capabilities: capabilities(announced, { protocolVersionMax, sessionTimeoutMs, workMax, workVersions }),
     handlers,
     workMax,
-    codec: checkCodec(options.codec),
+    workVersions,
+    codec,
     ...savedSession(options, protocolVersionMax),
     renewSession: flag("renewSession", options.renewSession),
     acknowledge,

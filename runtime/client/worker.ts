@@ -3,6 +3,7 @@ import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { workKeyOf } from "../protocol/shared/work-notices.ts";
 import { count, describe } from "../shell/check-options.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { type AnswerOf, type BytesCodec, type ClientCodec, type Decoded, type Encoded, encoded } from "./codec.ts";
@@ -52,11 +53,16 @@ export type Literal = "" | 0 | 0n | false | readonly Literal[] | { readonly [fie
 
 /** One attempt at a piece of work. */
 export interface WorkAttempt {
-  /** The same in all attempts at the piece, so it can serve as an idempotency key for other services. */
+  /** The piece's number within its store. It is the same in all attempts. */
   readonly workId: number;
+  /**
+   * The idempotency key for other services: the same in all attempts at the piece, and different in every store. It is
+   * `undefined` only if the server is of a release whose stores have no identity.
+   */
+  readonly workKey?: string | undefined;
   /** The number of the attempt, from 1. The cluster counts the attempts of all workers. */
   readonly attempt: number;
-  /** Fires at the time limit, and when the client or its session ends. A later result is ignored. */
+  /** Fires at the time limit, when the piece is cancelled, and when the client or its session ends. A later result is ignored. */
   readonly signal: AbortSignal;
 }
 
@@ -99,23 +105,29 @@ export class Worker {
     this.#step = step;
   }
 
-  async start(request: WorkRequest): Promise<void> {
+  async start(request: WorkRequest, storeId: string | undefined): Promise<void> {
     const abort = new AbortController();
     this.#running.set(request, abort);
     await this.#opened;
     if (!this.#running.has(request)) return;
-    const outcome = await this.#attempt(request, abort);
+    const outcome = await this.#attempt(request, storeId, abort);
     if (this.#running.delete(request)) this.#step({ type: "workEnded", request, outcome });
   }
 
+  /** Fires a handler's signal, and ignores its outcome. */
   stop(request: WorkRequest, reason: Error): void {
-    const abort = this.#running.get(request);
+    this.abort(request, reason);
     this.#running.delete(request);
+  }
+
+  abort(request: WorkRequest, reason: Error): void {
+    const abort = this.#running.get(request);
     // Listeners of the signal may call the client, which must not interrupt the effects of this step.
     inMicrotask(() => abort?.abort(reason));
   }
 
-  async #attempt({ workId, attempt, capability, payload }: WorkRequest, abort: AbortController): Promise<WorkOutcome> {
+  async #attempt(request: WorkRequest, storeId: string | undefined, abort: AbortController): Promise<WorkOutcome> {
+    const { workId, attempt, capability, payload } = request;
     const { work, workResult } = this.#codec;
     try {
       const handler = this.#handlers.get(capability);
@@ -123,6 +135,7 @@ export class Worker {
       const bytes = givenBytes(payload);
       const given = {
         workId,
+        workKey: storeId === undefined ? undefined : workKeyOf(storeId, workId),
         attempt,
         // Node creates the signal when it is first read, which takes longer than the rest of an attempt.
         get signal() {

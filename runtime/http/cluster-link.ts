@@ -1,6 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { WorkRequest } from "../../generated/protocol/messages.ts";
-import { connectGateway, type Gateway } from "../client/gateway.ts";
+import { connectGateway, type Gateway, type TakenPiece } from "../client/gateway.ts";
 import { isSessionError } from "../protocol/shared/errors.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
 import { withTimeout } from "../server/with-timeout.ts";
@@ -9,7 +8,7 @@ import { noLeader, stopping } from "./problem.ts";
 
 /** What a link tells the parts that keep something in the cluster. */
 export interface LinkHandlers {
-  work(piece: WorkRequest): void;
+  work(piece: TakenPiece): void;
   /** The link has a new connection, perhaps with a new session. */
   connected(): void;
 }

@@ -13,6 +13,7 @@ import type {
  *     timer KEY MS            sets KEY to "fired" after that time
  *     cancel KEY
  *     job KEY [BYTES]         work for the capability `job`: two attempts of 5 s, 1 s apart. KEY gets its result or problem
+ *     drop ID                 cancels that piece of work
  *     who                     the result is the session's owner
  *
  *     get KEY                 the value. The value "broken" refuses the query, and "mine" gives the asker's owner
@@ -32,6 +33,7 @@ export class Pinboard implements StateMachine {
     else if (verb === "fill") this.#set(key, String(this.#count).padEnd(Number(value), "."), context);
     else if (verb === "timer") context.timers.set(key, context.atUnixMs + Number(value));
     else if (verb === "cancel") context.timers.cancel(key);
+    else if (verb === "drop") context.work.cancel(Number(key));
     else if (verb === "job") context.work.add("job", () => Buffer.from(key.padEnd(Number(value))), JOB);
     else throw new Error(`there is no command "${verb}"`);
     this.#count += 1;

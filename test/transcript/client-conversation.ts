@@ -232,7 +232,9 @@ function formatEffect(effect: ClientEffect): string {
     case "endWatch":
       return `watch ${effect.watchId} ends${effect.error === undefined ? "" : `: ${effect.error.code}: ${effect.error.message}`}`;
     case "startWork":
-      return `start work ${effect.request.workId}, attempt ${effect.request.attempt}`;
+      return `start work ${effect.request.workId}, attempt ${effect.request.attempt}${effect.storeId === undefined ? "" : ` of ${effect.storeId}`}`;
+    case "cancelWork":
+      return `cancel work ${effect.request.workId}, attempt ${effect.request.attempt}: ${effect.error.code}`;
     case "stopWork":
       return `stop work ${effect.request.workId}, attempt ${effect.request.attempt}: ${effect.error.code}`;
     case "report":

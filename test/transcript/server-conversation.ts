@@ -1,8 +1,9 @@
-import type { LogRecord } from "../../generated/log/messages.ts";
+import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import { encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
 import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
 import { allowancesOf, type Rates } from "../../runtime/protocol/server/rates.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
@@ -27,6 +28,8 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     with OPTION=NUMBER      comes first: an option or limit that is not the usual one, such as protocolVersionMax=1
  *     pinboard [FORMAT]       comes first: the application is the pinboard, in version 3 of the protocol and this format of
  *                             the log (2). A client with the capability `gateway` is one
+ *     store NAME              the next entry gives the store this identity
+ *     stand 10s               time passes while the process stands still
  *     turn                    watches are served until none is due; each run of a query is shown
  *     clock 10s, clock -10s   the wall clock jumps
  *     clock set               an operator sets the time of entries to the wall clock
@@ -65,6 +68,7 @@ export function serverConversation(): (command: string) => readonly string[] {
   const sending = new Set<number>();
   let format: 1 | 2 = 1;
   let wantsWake = false;
+  let storeId: string | undefined;
   let clockErrorMs = 0;
   let machine: Notebook | Pinboard = new Notebook();
   let table = new SessionTable(machine);
@@ -107,10 +111,15 @@ export function serverConversation(): (command: string) => readonly string[] {
   function commit(count: number): string[] {
     const records = proposals.splice(0, count);
     index += 1;
-    const service = wantsWake && records.length === 0 ? [{ type: "Wake" } as const] : undefined;
+    const service: ServiceRecord[] = wantsWake && records.length === 0 ? [{ type: "Wake" }] : [];
     wantsWake = false;
+    const isHeld = endpoint.holdsDeadlines(now);
+    if (format > 1 && (isHeld || table.service.limits !== undefined || storeId !== undefined)) {
+      const identity = storeId === undefined ? {} : identityValues({ storeId, service: undefined });
+      service.unshift({ type: "Limits", values: { ...identity, ...(isHeld && { deadlinesPerEntryMax: 0 }) } });
+    }
     const effects = table.applyEntry({ index, proposedAt: entryUnixMs(), records, format, service });
-    return step({ type: "applied", effects });
+    return [...(isHeld ? [`${formatInstant(now)} no deadline passes`] : []), ...step({ type: "applied", effects })];
   }
 
   function turn(): string[] {
@@ -147,7 +156,7 @@ export function serverConversation(): (command: string) => readonly string[] {
     const until = now + durationMs;
     const lines: string[] = [];
     for (let at = endpoint.nextDeadline; at !== undefined && at <= until; at = endpoint.nextDeadline) {
-      now = at;
+      now = Math.max(now, at);
       lines.push(...step({ type: "deadline" }));
     }
     now = until;
@@ -189,6 +198,12 @@ export function serverConversation(): (command: string) => readonly string[] {
         clock = newClock();
         options = { ...options, table, members: [], protocolVersionMax: 3, isGateway: (_, { gateway }) => !!gateway };
         endpoint = new ServerEndpoint(options);
+        return [];
+      case "store":
+        storeId = argument;
+        return [];
+      case "stand":
+        now += parseDuration(argument ?? "");
         return [];
       case "turn":
         return turn();

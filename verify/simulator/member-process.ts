@@ -5,6 +5,7 @@ import { limits } from "../../runtime/limits.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
 import { holdsCommands } from "../../runtime/protocol/server/commands.ts";
+import { LeaderLimits, type LimitRule } from "../../runtime/protocol/server/leader-limits.ts";
 import { divergence, entryHead } from "../../runtime/protocol/server/release-rules.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
 import type {
@@ -49,6 +50,7 @@ export class MemberProcess extends SimulatedProcess {
   stored: StoredSnapshot | undefined;
   application!: SimulatedApplication;
   table!: SessionTable;
+  #limits!: LeaderLimits;
   #endpoint!: ServerEndpoint;
   #rates: RateWatch | undefined;
   /** Set if the member behaves like a deployed server. */
@@ -152,6 +154,9 @@ export class MemberProcess extends SimulatedProcess {
       isGateway: (_, capabilities) => "gateway" in capabilities,
       newSessionId: () => `s${this.world.newId()}`,
     });
+    const grace: LimitRule = (own) =>
+      this.#endpoint.holdsDeadlines(this.nowMs) ? { ...own, deadlinesPerEntryMax: 0 } : own;
+    this.#limits = new LeaderLimits(this.table, [grace], { storeId: `store-${this.memberId}`, service: undefined });
     this.#role = { role: "follower" };
     this.#waiting = [];
     this.#inFlight = undefined;
@@ -483,7 +488,9 @@ export class MemberProcess extends SimulatedProcess {
     const proposedAt = this.wallClock.next();
     const firstFormat = this.world.profile.format2From === 1 ? 2 : 1;
     const service = records.length === 0 ? ([{ type: "Wake" }] as const) : this.#upgrade();
-    const head = entryHead(this.table, versionsOf({}), firstFormat, service);
+    const head = entryHead(this.table, versionsOf({}), firstFormat, service, () =>
+      this.#limits.next({ records, service }),
+    );
     this.#inFlight = { member: this, incarnation, term, proposedAt, records, head, state: "open" };
     this.world.consensus.propose(this.#inFlight);
   }

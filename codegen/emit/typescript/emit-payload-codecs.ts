@@ -25,7 +25,13 @@ export function payloadCodecs(model: Model): readonly string[] {
   const sessions = sides.flatMap(({ name, doc, parts }) => {
     const members = model.all.families.flatMap((family) => {
       const part = parts[family.name];
-      return part === undefined ? [] : [partMember(family, part, hasVersion, name === "clientCodec" ? calls : [])];
+      if (part === undefined) return [];
+      const isOfWorker = name === "clientCodec" && family.name === "work" && hasVersion;
+      return [
+        isOfWorker
+          ? workMember(family, model)
+          : partMember(family, part, hasVersion, name === "clientCodec" ? calls : []),
+      ];
     });
     return members.length === 0 ? [] : [declaration(name, doc, members, hasVersion)];
   });
@@ -70,6 +76,16 @@ function partMember(family: Family, part: Part, hasVersion: boolean, calls: read
       ? `{ readonly ${name}: ${type} }`
       : `{\n${indented([`readonly ${name}: ${type};`, ...answers], "    ")}\n  }`;
   return { name: family.name, type: objectType, value: `{ ${name}: ${value} }` };
+}
+
+/** A worker names the versions that it reads, so that the leader writes its pieces in one of them. */
+function workMember(family: Family, { versions }: Model): Member {
+  const { name, type, value } = decodeMember(family, true);
+  return {
+    name: family.name,
+    type: `{ readonly ${name}: ${type}; readonly versions?: readonly number[] }`,
+    value: `{ ${name}: ${value}, versions: [${versions.map(({ number }) => number).join(", ")}] }`,
+  };
 }
 
 /** A property that is never set, and tells the compiler which messages of a family answer each call. */

@@ -68,6 +68,10 @@ export interface ClientSessionOptions {
    * on every piece that arrives, as a gateway needs it.
    */
   readonly workMax?: number | undefined;
+  /** The versions of the application's schema in which a worker reads its pieces. */
+  readonly workVersions?: readonly number[] | undefined;
+  /** Whether the client is a gateway that follows the notices about work. It confirms each piece by a keep-alive. */
+  readonly takesNotices?: boolean | undefined;
   /** Whether the shell performs the effects `ask` and `stopAsking`. Without them a silent leader costs half a minute. */
   readonly asksForLeader?: boolean;
   /** The limits of this session; by default those of the exported `limits`. */
@@ -170,7 +174,16 @@ export type ClientEffect =
   /** End a watch. There is no error if the application has closed the client. */
   | { readonly type: "endWatch"; readonly watchId: WatchId; readonly error: RequestError | SessionError | undefined }
   /** Run the handler of a piece of work, and report `workEnded` with the same `request`. */
-  | { readonly type: "startWork"; readonly request: WorkRequest }
+  | {
+      readonly type: "startWork";
+      readonly request: WorkRequest;
+      /** The store that the piece belongs to, if the server has named it. */
+      readonly storeId?: string | undefined;
+      /** For a gateway: the server has shown that this is no repetition after a handshake. */
+      readonly isNew?: boolean | undefined;
+    }
+  /** Tell the handler of a piece that the piece was cancelled. `workEnded` or `stopWork` still follows. */
+  | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }
   /** Tell the handler of a piece that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
   /** Report a change of the connection or the session. */

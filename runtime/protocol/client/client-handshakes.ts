@@ -1,5 +1,5 @@
 import type { Capabilities, ContinueSession, CreateSession, SessionId } from "../../../generated/protocol/messages.ts";
-import { offeringVersion3, withOffer } from "../shared/negotiation.ts";
+import { type ClientOffer, offeringVersion3, withOffer } from "../shared/negotiation.ts";
 import type { ClientSessionOptions } from "./client-events.ts";
 
 /**
@@ -14,12 +14,7 @@ export class ClientHandshakes {
   readonly #newNonce: () => bigint;
   #creation: CreateSession | undefined;
 
-  constructor(
-    options: Pick<
-      ClientSessionOptions,
-      "capabilities" | "protocolVersionMax" | "sessionTimeoutMs" | "workMax" | "newNonce"
-    >,
-  ) {
+  constructor(options: Pick<ClientSessionOptions, "capabilities" | "newNonce" | keyof ClientOffer>) {
     this.#capabilities = withOffer(options.capabilities, options);
     this.#newNonce = options.newNonce;
   }

@@ -44,7 +44,7 @@ export class ClientOutput {
   }
 
   /** Adds an effect of a watch or of work. */
-  add(effect: ClientEffect & { type: "answerWatch" | "endWatch" | "startWork" | "stopWork" }): void {
+  add(effect: ClientEffect & { type: "answerWatch" | "endWatch" | "startWork" | "cancelWork" | "stopWork" }): void {
     this.#effects.push(effect);
   }
 

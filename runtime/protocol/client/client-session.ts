@@ -10,11 +10,13 @@ import type {
   SessionCreated,
   SessionId,
   SessionRejected,
+  WorkRequest,
 } from "../../../generated/protocol/messages.ts";
 import { RequestError, SessionError } from "../shared/errors.ts";
 import { hasReached, positionOf } from "../shared/history.ts";
 import { hasHistory, hasServices } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
+import { storeIn } from "../shared/work-notices.ts";
 import type { Call } from "./call.ts";
 import { tooOldText } from "./call-errors.ts";
 import { ClientCalls } from "./client-calls.ts";
@@ -77,6 +79,12 @@ export class ClientSession {
   #resumed: SavedSession | undefined;
   /** The newest entry of the log that a server has shown to this session. */
   #seen: Position | undefined;
+  /** The store of the session, if a server has named it. */
+  #storeId: string | undefined;
+  /** The last entry before the present connection, and whether its server sends notices about work. */
+  #welcome = { index: 0, hasNotices: false };
+  /** Whether the present frame has brought a gateway a piece. */
+  #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
   #isGranted = false;
   /** When the application made its newest call. */
@@ -318,6 +326,10 @@ export class ClientSession {
     } else if (state.name === "connected" && this.#heard(version)) {
       const messages = message.type === "Batch" ? message.items : [message];
       for (const each of messages) if (this.#state === state) this.#told(state, each);
+      if (this.#owesConfirmation && this.#state === state) {
+        this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.probe(this.#now) });
+      }
+      this.#owesConfirmation = false;
     }
   }
 
@@ -359,6 +371,7 @@ export class ClientSession {
       case "ClientResponse":
       case "QueryResponse":
         this.#saw(state, message.type === "ClientResponse" ? message.commitIndex : message.logIndex);
+        if (message.type === "ClientResponse") this.#work?.answering(message.commitIndex);
         this.#calls.answered(message, this.#now);
         this.#search.served();
         return;
@@ -380,8 +393,7 @@ export class ClientSession {
         return;
       case "WorkRequest":
         this.#saw(state, message.logIndex);
-        if (this.#work === undefined) this.#output.add({ type: "startWork", request: message });
-        else this.#work.arrived(message, this.#now);
+        this.#workArrived(message);
         return;
       case "EpochBegan":
         this.#seen = message.first;
@@ -397,6 +409,21 @@ export class ClientSession {
         return;
       default: // Other messages are signs of life, which were noted before, or late answers to an earlier handshake.
         return;
+    }
+  }
+
+  #workArrived(request: WorkRequest): void {
+    const storeId = storeIn(request.capability);
+    if (storeId !== undefined) {
+      this.#storeId = storeId;
+      this.#welcome.hasNotices = true;
+    } else if (this.#work !== undefined) {
+      this.#work.arrived(request, this.#storeId, this.#now);
+    } else {
+      const { index, hasNotices } = this.#welcome;
+      const isNew = hasNotices ? request.logIndex > index : undefined;
+      this.#owesConfirmation ||= this.#options.takesNotices === true && request.timeout !== 0;
+      this.#output.add({ type: "startWork", request, storeId: this.#storeId, isNew });
     }
   }
 
@@ -450,6 +477,7 @@ export class ClientSession {
     this.#sessionId = sessionId;
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
     this.#isGranted = true;
+    this.#welcome = { index: answer.history?.index ?? 0, hasNotices: false };
     if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
     this.#search.stop();
     const { sessionTimeout } = answer;
@@ -517,6 +545,7 @@ export class ClientSession {
     this.#sessionId = undefined;
     this.#resumed = undefined;
     this.#seen = undefined;
+    this.#storeId = undefined;
     this.#isGranted = false;
     this.#sessionTimeoutMs = this.#options.sessionTimeoutMs ?? 0;
     this.#handshakes = new ClientHandshakes(this.#options);
@@ -568,7 +597,9 @@ export class ClientSession {
     this.#hangUp(reason);
     // After a lost connection the client tries the same member first, because it is usually back at once.
     if (this.#state.name === "connecting" && !isLeader) this.#route.advance();
-    const waitedMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
+    const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
+    // After an outage the cluster waits only briefly for a worker's reports.
+    const waitedMs = this.#work?.owesReports === true ? 0 : calledMs;
     const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, signOfLifeMs(this.#sessionTimeoutMs), waitedMs);
     this.#state = { name: "waiting", at: this.#now + delayMs, soonestAt: this.#now + shortenedMs };
     this.#output.report({ type: "disconnected", reason, retryInMs: delayMs });

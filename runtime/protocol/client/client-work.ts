@@ -1,5 +1,6 @@
 import type { WorkId, WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { isRequestError, RequestError, type SessionError } from "../shared/errors.ts";
+import { cancelNotice, recallNotice } from "../shared/work-notices.ts";
 import { Call, ownCallId } from "./call.ts";
 import { tooLargeError } from "./call-errors.ts";
 import type { ClientCalls } from "./client-calls.ts";
@@ -11,14 +12,17 @@ interface Piece {
   readonly request: WorkRequest;
   /** The end of its time limit. The cluster's own limit ends a little earlier. */
   readonly endsAt: number;
+  readonly storeId: string | undefined;
+  /** The newest repetition. If the report hands the attempt back, this may be the next attempt, which has the same number. */
+  again?: Piece;
 }
 
 /**
  * The pieces of work of a worker, from their arrival until the cluster has confirmed their outcome.
  *
- * A piece waits, runs, and is reported. It waits only while `workMax` handlers run, which happens when the state machine
- * has cancelled a running piece. A handler stops counting at its time limit, because one that hangs must not block the
- * worker. Servers repeat pieces on every connection, so a piece is remembered until its report is answered.
+ * A piece runs and is reported. A handler stops counting at its time limit, because one that hangs must not block the worker.
+ * The handler of a cancelled piece counts until then, although the cluster has freed its place. A piece that finds `workMax`
+ * handlers running is returned, so that its time does not pass here. Servers repeat pieces on every connection, so a piece is remembered until its report is answered.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -35,6 +39,8 @@ export class ClientWork {
   /** No time limit ends before this instant. */
   #dueFrom = Number.POSITIVE_INFINITY;
   #isDraining = false;
+  /** The entry that has applied the request whose answer is being handled. */
+  #answerIndex = 0;
 
   constructor(workMax: number, calls: ClientCalls, output: ClientOutput, limits: ClientSessionLimits) {
     this.#workMax = workMax;
@@ -53,16 +59,29 @@ export class ClientWork {
     return this.#isDraining && this.#pieces.size === 0;
   }
 
+  /** Whether the cluster waits for an outcome, or may take one that is late. */
+  get owesReports(): boolean {
+    return this.#running.size > 0 || this.#unreported.size > 0;
+  }
+
   /** Takes a piece, unless it is a repetition. */
-  arrived(request: WorkRequest, now: number): void {
-    const { workId, attempt, timeout = Number.POSITIVE_INFINITY } = request;
+  arrived(request: WorkRequest, storeId: string | undefined, now: number): void {
+    const { workId, attempt, capability, timeout = Number.POSITIVE_INFINITY } = request;
     const known = this.#pieces.get(workId);
-    if (timeout === 0 || (known !== undefined && known.request.attempt >= attempt)) return;
-    if (known !== undefined) this.#timedOut(known);
-    const piece = { request, endsAt: now + timeout };
-    this.#pieces.set(workId, piece);
-    this.#waiting.add(piece);
-    this.#dueFrom = Math.min(this.#dueFrom, piece.endsAt);
+    if (capability === cancelNotice && known !== undefined) this.#cancelled(known);
+    if (timeout === 0) return;
+    const piece = { request, storeId, endsAt: now + timeout };
+    if (known === undefined || known.request.attempt < attempt) {
+      if (known !== undefined) this.#timedOut(known);
+      this.#take(piece);
+    } else if (known.request.attempt === attempt) {
+      known.again = piece;
+    }
+  }
+
+  /** Notes the entry of an answer that is about to be handled. */
+  answering(commitIndex: number): void {
+    this.#answerIndex = commitIndex;
   }
 
   /** Takes the outcome of a handler, unless the handler was stopped before. */
@@ -81,13 +100,12 @@ export class ClientWork {
   /** Starts the pieces and sends the reports for which there is room. Call this after each event. */
   proceed(now: number, isConnected: boolean): void {
     for (const piece of this.#waiting) {
-      if (!this.#isDraining && this.#running.size >= this.#workMax) break;
       this.#waiting.delete(piece);
-      if (this.#isDraining) {
+      if (this.#isDraining || this.#running.size >= this.#workMax || piece.request.capability === recallNotice) {
         this.#unreported.set(piece, { type: "Returned" });
       } else {
         this.#running.add(piece);
-        this.#output.add({ type: "startWork", request: piece.request });
+        this.#output.add({ type: "startWork", request: piece.request, storeId: piece.storeId });
       }
     }
     for (const [piece, outcome] of this.#unreported) {
@@ -123,6 +141,20 @@ export class ClientWork {
     for (const all of [this.#pieces, this.#waiting, this.#unreported]) all.clear();
   }
 
+  #take(piece: Piece): void {
+    this.#pieces.set(piece.request.workId, piece);
+    this.#waiting.add(piece);
+    this.#dueFrom = Math.min(this.#dueFrom, piece.endsAt);
+  }
+
+  /** The piece is reported all the same, because the report shows the cluster that its place is free. */
+  #cancelled(piece: Piece): void {
+    if (this.#waiting.delete(piece)) this.#unreported.set(piece, { type: "Returned" });
+    if (!this.#running.has(piece)) return;
+    const error = new RequestError("ERR_ABORTED", "unknown", "the work was cancelled");
+    this.#output.add({ type: "cancelWork", request: piece.request, error });
+  }
+
   /** The report comes too late to count, but shows the cluster that this worker lives and can take more. */
   #timedOut(piece: Piece): void {
     this.#pieces.delete(piece.request.workId);
@@ -141,11 +173,15 @@ export class ClientWork {
     const { workId, attempt } = piece.request;
     const payload = outcome.type === "Done" ? outcome.result : new Uint8Array(0);
     const call = new Call("submit", ownCallId, payload, this.#limits.workReportTimeoutMs, (answer) => {
-      if (this.#pieces.get(workId) !== piece) return;
+      const isHeld = this.#pieces.get(workId) === piece;
       const isLost = isRequestError(answer) && (answer.code === "ERR_TIMEOUT" || answer.code === "ERR_DISCONNECTED");
-      // A repetition is safe, because the cluster counts one report for each attempt.
-      if (isLost) this.#unreported.set(piece, outcome);
-      else this.#pieces.delete(workId);
+      // A repetition is safe, because the cluster counts one report for each attempt. After an outage a late result counts too.
+      if (isLost && (isHeld || outcome.type === "Done")) this.#unreported.set(piece, outcome);
+      if (isLost || !isHeld) return;
+      this.#pieces.delete(workId);
+      const { again } = piece;
+      const isApplied = !(answer instanceof Error) && this.#answerIndex > 0;
+      if (isApplied && again !== undefined && again.request.logIndex >= this.#answerIndex) this.#take(again);
     });
     call.extras = { request: { type: "FinishWork", workId, attempt, outcome } };
     this.#unreported.delete(piece);

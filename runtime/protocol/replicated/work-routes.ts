@@ -1,8 +1,9 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import type { SessionTableLimits } from "./limits.ts";
+import type { PresentEntry } from "./present-entry.ts";
 import type { ServiceState } from "./service-state.ts";
-import type { SessionInfo } from "./state-machine.ts";
+import type { SessionInfo, WorkId } from "./state-machine.ts";
 import { type Line, lineOf, WaitingWork } from "./work-lines.ts";
 import type { Piece } from "./work-piece.ts";
 import { WorkTurns } from "./work-turns.ts";
@@ -16,7 +17,17 @@ export interface RouteParts {
    */
   readonly sessions: ReadonlyMap<SessionId, SessionInfo>;
   readonly service: Pick<ServiceState, "format">;
+  readonly entry: Pick<PresentEntry, "index">;
   readonly limits: SessionTableLimits;
+}
+
+/** A piece with options that has left its line or its holder. */
+export interface Withdrawal {
+  readonly workId: WorkId;
+  /** The number of its newest attempt. */
+  readonly attempt: number;
+  /** The worker that had got it as `WorkRequest`, unless that was a gateway. */
+  readonly heldBy: SessionId | undefined;
 }
 
 /** The snapshot records that belong to the routes. */
@@ -43,6 +54,8 @@ export class WorkRoutes {
    * would use up the attempts of one piece after the other meanwhile.
    */
   readonly #silent = new Set<SessionId>();
+  /** The withdrawals of the last entry that had any. They are no state; only the leader reads them. */
+  #withdrawn: { readonly index: number; readonly all: Withdrawal[] } = { index: 0, all: [] };
 
   /** `give`: hands a piece to a worker, and sets its stage and holder. Returns false if the session has no room. */
   constructor(parts: RouteParts, give: (piece: Piece, worker: Worker) => boolean) {
@@ -58,6 +71,16 @@ export class WorkRoutes {
     return this.#silent.size > 0 && this.#silent.has(sessionId);
   }
 
+  /** The workers and gateways that can take another piece of a capability. */
+  takersOf(capability: string): Iterable<Worker> {
+    return this.#routes.get(capability)?.turns ?? [];
+  }
+
+  /** The withdrawals of the entry that was applied last, in their order. */
+  withdrawnIn(index: number): readonly Withdrawal[] {
+    return this.#withdrawn.index === index ? this.#withdrawn.all : [];
+  }
+
   /** Lets a piece wait. It is given out by `assign`. */
   enqueue(piece: Piece): void {
     this.#route(piece.capability).waiting.add(piece);
@@ -68,6 +91,7 @@ export class WorkRoutes {
     const route = this.#routes.get(piece.capability);
     route?.waiting.delete(piece);
     const load = piece.holder === undefined ? undefined : this.#loads.get(piece.holder);
+    if (piece.policy !== undefined) this.#noteWithdrawal(piece, load);
     if (load === undefined || load.taken.delete(piece) || !load.held.delete(piece)) return undefined;
     load.suspects.delete(piece);
     const worker = route?.workers.get(load.sessionId);
@@ -213,6 +237,13 @@ export class WorkRoutes {
       else if (holder !== undefined && piece.stage === "Taken") this.#load(holder).taken.add(piece);
       else if (holder !== undefined) hold(this.#route(piece.capability).workers.get(holder.sessionId) as Worker, piece);
     }
+  }
+
+  #noteWithdrawal({ workId, begun, stage }: Piece, load: Workload | undefined): void {
+    const { index } = this.#parts.entry;
+    if (this.#withdrawn.index !== index) this.#withdrawn = { index, all: [] };
+    const heldBy = stage === "Held" && load?.heldMax !== undefined ? load.sessionId : undefined;
+    this.#withdrawn.all.push({ workId, attempt: begun, heldBy });
   }
 
   #restoreTurn({ capability, wanted }: RouteRecord & { type: "Worker" }, session: SessionInfo): void {

@@ -2,14 +2,23 @@ import type { SessionTable } from "../replicated/session-table.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { ServerOutput } from "./server-output.ts";
 
+/** The parts of the endpoint that the alarm uses. */
+export interface AlarmParts {
+  readonly table: SessionTable;
+  readonly entryUnixMs: () => number;
+  readonly output: ServerOutput;
+  readonly limits: ServerEndpointLimits;
+}
+
 /**
  * Asks for a log entry when the earliest deadline of a timer or of work has come, because deadlines pass only in
- * entries. It asks for one entry at a time, and for none before the deadline.
+ * entries. It asks for one entry at a time, and for none before the deadline or while deadlines are delayed.
  *
  * Deadlines are in the time of entries, which may run slower or faster than the monotonic clock, or be set. So the alarm does not
  * trust one long wait: it reads that time again after at most `limits.deadlineLookMs`.
  */
 export class DeadlineAlarm {
+  readonly #isDelayed: (now: number) => boolean;
   readonly #table: SessionTable;
   readonly #entryUnixMs: () => number;
   readonly #output: ServerOutput;
@@ -20,8 +29,11 @@ export class DeadlineAlarm {
   #lookAt: number | undefined;
   /** The time of entries at which the alarm asked for one that has not come yet. */
   #askedUnixMs: number | undefined;
+  /** Whether a deadline has come that must not pass yet. */
+  #isWaiting = false;
 
-  constructor(table: SessionTable, entryUnixMs: () => number, output: ServerOutput, limits: ServerEndpointLimits) {
+  constructor({ table, entryUnixMs, output, limits }: AlarmParts, isDelayed: (now: number) => boolean) {
+    this.#isDelayed = isDelayed;
     this.#table = table;
     this.#entryUnixMs = entryUnixMs;
     this.#output = output;
@@ -30,6 +42,12 @@ export class DeadlineAlarm {
 
   get nextDeadline(): number | undefined {
     return this.#lookAt;
+  }
+
+  /** For how long the process has stood still, as far as a late look shows it; 0 if it has not. */
+  stalledMs(now: number): number {
+    const lateMs = now - (this.#lookAt ?? now);
+    return lateMs > LATE_MS ? lateMs : 0;
   }
 
   /** Sets the alarm from the state, because this member has begun to serve. */
@@ -50,7 +68,7 @@ export class DeadlineAlarm {
     const { nextDeadlineUnixMs, newestUnixMs } = this.#table;
     const asked = this.#askedUnixMs;
     if (asked === undefined) {
-      if (nextDeadlineUnixMs !== this.#dueUnixMs) this.#look(now);
+      if (nextDeadlineUnixMs !== this.#dueUnixMs || this.#isWaiting) this.#look(now);
       return;
     }
     // An entry from before the request is not the answer to it. If the time was set back, no entry is.
@@ -72,13 +90,24 @@ export class DeadlineAlarm {
     this.#dueUnixMs = this.#table.nextDeadlineUnixMs;
     this.#lookAt = undefined;
     this.#askedUnixMs = undefined;
+    this.#isWaiting = false;
     if (this.#dueUnixMs === undefined) return;
     const unixMs = Math.floor(this.#entryUnixMs());
     if (unixMs < this.#dueUnixMs) {
       this.#lookAt = now + Math.min(this.#dueUnixMs - unixMs, this.#limits.deadlineLookMs);
       return;
     }
+    this.#isWaiting = this.#isDelayed(now);
+    if (this.#isWaiting) {
+      this.#lookAt = now + DELAYED_LOOK_MS;
+      return;
+    }
     this.#askedUnixMs = unixMs;
     this.#output.wake();
   }
 }
+
+/** How often the alarm looks whether a delay of deadlines has ended. */
+const DELAYED_LOOK_MS = 100;
+/** The timer of a process that runs is less late than this. */
+const LATE_MS = 20;

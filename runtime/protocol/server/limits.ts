@@ -66,6 +66,13 @@ export class ServerEndpointLimits {
   readonly clockCatchUpMaxMs: number = 7_200_000;
   /** The longest stop that a start believes: five years. After a longer one the time goes on from the newest entry. */
   readonly clockStopMaxMs: number = 1_826 * 86_400_000;
+  /**
+   * How long at least a time limit of work waits for its worker after an outage, and at most for a report on its way into the
+   * log. Workers find a new leader within this time. Timers wait too while such an attempt is overdue.
+   */
+  readonly workGraceMinMs: number = 5_000;
+  /** The same after a long outage, after which a worker returns later. This outlasts a client's `backoffMaxMs`. */
+  readonly workGraceMaxMs: number = 35_000;
   /** Default of the server's `idempotencyKeptMs`: a day, which covers the retries of most callers. */
   readonly idempotencyKeptMs: number = 86_400_000;
 

@@ -2,6 +2,7 @@ import type { Capabilities, Nonce, SessionCloseReason, SessionId } from "../../.
 import { Deadlines } from "../collections/deadlines.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
 import { Connections } from "./connections.ts";
+import type { LeaderWork } from "./leader-work.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { LiveSession } from "./live-session.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
@@ -9,14 +10,13 @@ import type { ServerOutput } from "./server-output.ts";
 import type { ServerRequestDelivery } from "./server-request-delivery.ts";
 import { isHarmful, StandstillWatch } from "./standstill-watch.ts";
 import type { Watches } from "./watches/watches.ts";
-import type { WorkDelivery } from "./work-delivery.ts";
 
 /** The parts of the endpoint that follow sessions and their connections. */
 export interface LiveSessionParts {
   readonly limits: ServerEndpointLimits;
   readonly accounts: ClientAccounts;
   readonly delivery: ServerRequestDelivery;
-  readonly work: WorkDelivery;
+  readonly work: LeaderWork;
   readonly watches: Watches;
   readonly output: ServerOutput;
 }
@@ -32,7 +32,7 @@ export class LiveSessions {
   readonly #accounts: ClientAccounts;
   readonly #output: ServerOutput;
   readonly #delivery: ServerRequestDelivery;
-  readonly #work: WorkDelivery;
+  readonly #work: LeaderWork;
   readonly #watches: Watches;
   readonly #sessions = new Map<SessionId, LiveSession>();
   /**
@@ -236,7 +236,7 @@ export class LiveSessions {
   #endConversation({ sessionId, connection }: LiveSession): void {
     if (connection === undefined) return;
     this.#watches.removeAll(connection.connectionId);
-    this.#work.end(sessionId);
+    this.#work.disconnected(sessionId);
   }
 }
 

@@ -8,6 +8,7 @@ import { holdsCommands, isRequest } from "./commands.ts";
 import { DeadlineAlarm } from "./deadline-alarm.ts";
 import { Farewells } from "./farewells.ts";
 import { HeldMessages } from "./held-messages.ts";
+import { LeaderWork } from "./leader-work.ts";
 import { limits, type ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import { LiveSessions } from "./live-sessions.ts";
@@ -29,7 +30,6 @@ import type { ServerTally } from "./server-tally.ts";
 import { SessionRequests } from "./session-requests.ts";
 import { type SessionStatus, sessionStatuses } from "./session-status.ts";
 import { Watches } from "./watches/watches.ts";
-import { WorkDelivery } from "./work-delivery.ts";
 
 /**
  * The protocol of one server: everything between its connections and the replicated log.
@@ -53,6 +53,7 @@ import { WorkDelivery } from "./work-delivery.ts";
  * one might miss recent commits. A watch begins like a read, and is then served in turns (`Watches`).
  *
  * Deadlines of timers and work pass only in entries, so the leader asks for one when it is time (`DeadlineAlarm`).
+ * `LeaderWork` sends attempts to their workers, and keeps those from counting that had no chance.
  *
  * Invariants: (1) attached connections and sessions correspond one to one; (2) every session of the table has exactly
  * one `LiveSession` while this member leads, and none while it follows; (3) an attached connection has one version,
@@ -72,7 +73,7 @@ export class ServerEndpoint {
   readonly #held: HeldMessages;
   readonly #farewells: Farewells;
   readonly #watches: Watches;
-  readonly #work: WorkDelivery;
+  readonly #work: LeaderWork;
   readonly #alarm: DeadlineAlarm;
   /** This member's role; `undefined` until the engine has started. */
   #role: Role | undefined;
@@ -91,8 +92,13 @@ export class ServerEndpoint {
     this.#accounts = new ClientAccounts(options.admission, this.#limits);
     const basics = { limits: this.#limits, table, output: this.#output, reads: this.#reads, isSending, entryUnixMs };
     this.#watches = new Watches(basics);
-    this.#work = new WorkDelivery(basics);
-    this.#alarm = new DeadlineAlarm(table, entryUnixMs, this.#output, this.#limits);
+    this.#work = new LeaderWork({
+      ...basics,
+      options,
+      sessionOf: (sessionId) => this.#live.all.get(sessionId),
+      heard: (session) => this.#delivery.heard(session),
+    });
+    this.#alarm = new DeadlineAlarm(basics, (now) => this.#work.delaysDeadlines(now));
     const parts = {
       ...basics,
       options,
@@ -152,11 +158,21 @@ export class ServerEndpoint {
     return this.#watches.load;
   }
 
+  /**
+   * Whether an entry that is proposed now must let no deadline pass, because an attempt at work is overdue through no fault of
+   * its worker. Such an entry needs the limit `deadlinesPerEntryMax: 0`. `now`: monotonic milliseconds.
+   */
+  holdsDeadlines(now: number): boolean {
+    return this.#role?.role === "leader" && this.#work.holdsDeadlines(now, this.#alarm.stalledMs(now) > 0);
+  }
+
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
   step(event: ServerEvent, now: number): readonly ServerEffect[] {
     this.#now = now;
+    const stalledMs = this.#alarm.stalledMs(now);
+    if (stalledMs > 0) this.#work.stalled(stalledMs, now);
     this.#handle(event);
-    this.#work.stepEnded();
+    this.#work.stepEnded(now);
     return this.#output.take();
   }
 
@@ -184,6 +200,7 @@ export class ServerEndpoint {
         this.#watches.turn(this.#now);
         return;
       case "wakeFailed":
+        this.#work.commitFailed(undefined, this.#now);
         this.#alarm.failed(this.#now);
         return;
       case "readReady":
@@ -314,7 +331,10 @@ export class ServerEndpoint {
 
   #entryApplied(effects: readonly TableEffect[]): void {
     this.#handshakes.announceEpoch();
+    const isLeader = this.#role?.role === "leader";
+    if (isLeader) this.#work.applying(effects, this.#now);
     for (const effect of effects) this.#applied(effect);
+    if (isLeader) this.#work.applied(this.#now);
     this.#watches.applied();
     this.#alarm.applied(this.#now);
   }
@@ -376,12 +396,14 @@ export class ServerEndpoint {
   #ended(session: LiveSession, reason: EndReason): void {
     const { sessionId, connection, waiting } = session;
     this.#live.remove(session);
+    this.#work.sessionEnded(sessionId, this.#now);
     this.#output.report({ type: "sessionEnded", sessionId, reason });
     if (connection !== undefined) this.#output.sessionEnded(connection, reason);
     if (waiting !== undefined) this.#handshakes.reject(waiting.recipient, waiting.nonce, "SessionExpired");
   }
 
   #proposalFailed(record: LogRecord, failure: ProposalFailure): void {
+    this.#work.commitFailed(record.sessionId, this.#now);
     if (record.type === "CreateSession") {
       this.#handshakes.creationFailed(record, failure);
       return;
@@ -416,6 +438,7 @@ export class ServerEndpoint {
     } else {
       for (const sessionId of this.#table.sessions.keys()) this.#handshakes.serve(sessionId, this.#now);
       this.#output.report({ type: "leading", term: leadership.term });
+      this.#work.start(this.#now);
       if (!this.#isLeaving) this.#alarm.start(this.#now);
     }
     for (const message of [...this.#held.release(), ...undecided]) this.#received(message);
@@ -446,7 +469,7 @@ export class ServerEndpoint {
       else this.#redirect(message);
     }
     for (let session = this.#live.takeExpired(this.#now); session; session = this.#live.takeExpired(this.#now)) {
-      const { sessionId, endInDoubt } = session;
+      const { endInDoubt } = session;
       if (endInDoubt !== undefined) {
         // Until the first proposal is settled, the client must not be told that its session continues. The log
         // puts this second proposal after the first one in any case.
@@ -454,13 +477,25 @@ export class ServerEndpoint {
         this.#output.propose(endInDoubt);
         continue;
       }
-      const unlessActiveAfter = this.#table.sessions.get(sessionId)?.activeIndex ?? 0;
-      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });
+      this.#leaseEnded(session);
     }
     this.#delivery.deadline(this.#live.all, this.#now);
     this.#work.deadline(this.#now);
     this.#watches.deadline(this.#now);
     this.#alarm.deadline(this.#now);
+  }
+
+  #leaseEnded(session: LiveSession): void {
+    const { sessionId } = session;
+    if (this.#work.owns(sessionId)) {
+      this.#live.survived(session, this.#now);
+    } else if (session.proposalCount === 0 && this.#work.hasGotNothing(session)) {
+      // Only this end of a session returns its pieces without counting their attempts.
+      this.#requests.end(session, { type: "CloseSession", sessionId, reason: "ClientShutdown" });
+    } else {
+      const unlessActiveAfter = this.#table.sessions.get(sessionId)?.activeIndex ?? 0;
+      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });
+    }
   }
 
   /** Stops serving sessions. Returns the handshakes that waited for a decision, which must be handled anew. */
@@ -469,6 +504,7 @@ export class ServerEndpoint {
       if (state !== "ended") this.#farewells.add({ connectionId, version }, state === "creating" ? nonce : undefined);
     }
     this.#live.clear();
+    this.#work.stop();
     this.#reads.clear();
     this.#alarm.stop();
     return this.#handshakes.stepDown().map(({ recipient: { connectionId, version }, message }) => {

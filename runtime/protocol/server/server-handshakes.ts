@@ -19,6 +19,7 @@ import { type AuthorizationRequest, readDecision } from "./authorization.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
 import { ownerOf } from "./client-identity.ts";
 import type { HeldMessages } from "./held-messages.ts";
+import type { LeaderWork } from "./leader-work.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import type { LiveSessions, UnclaimedSession } from "./live-sessions.ts";
@@ -27,7 +28,6 @@ import type { PendingRead, PendingReads } from "./pending-reads.ts";
 import type { ConnectionId, ProposalFailure, Recipient, ServerEndpointOptions } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 import type { ServerRequestDelivery } from "./server-request-delivery.ts";
-import type { WorkDelivery } from "./work-delivery.ts";
 
 /** The parts of the endpoint that handshakes use. */
 export interface HandshakeParts {
@@ -36,7 +36,7 @@ export interface HandshakeParts {
   readonly accounts: ClientAccounts;
   readonly live: LiveSessions;
   readonly delivery: ServerRequestDelivery;
-  readonly work: WorkDelivery;
+  readonly work: LeaderWork;
   readonly reads: PendingReads;
   readonly output: ServerOutput;
   readonly held: HeldMessages;
@@ -67,7 +67,7 @@ export class ServerHandshakes {
   readonly #authorizations: PendingAuthorizations;
   readonly #live: LiveSessions;
   readonly #delivery: ServerRequestDelivery;
-  readonly #work: WorkDelivery;
+  readonly #work: LeaderWork;
   readonly #reads: PendingReads;
   readonly #output: ServerOutput;
   readonly #held: HeldMessages;

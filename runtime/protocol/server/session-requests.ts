@@ -26,6 +26,7 @@ import {
   recordOf,
   requestIdsIn,
 } from "./commands.ts";
+import type { LeaderWork } from "./leader-work.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import type { LiveSessions } from "./live-sessions.ts";
@@ -43,6 +44,7 @@ export interface RequestParts {
   readonly limits: ServerEndpointLimits;
   readonly options: ServerEndpointOptions;
   readonly watches: Watches;
+  readonly work: LeaderWork;
   readonly longAnswers: LongAnswers;
   readonly live: LiveSessions;
   readonly delivery: ServerRequestDelivery;
@@ -61,6 +63,7 @@ export interface RequestParts {
 export class SessionRequests {
   readonly #options: ServerEndpointOptions;
   readonly #watches: Watches;
+  readonly #work: LeaderWork;
   readonly #table: SessionTable;
   readonly #longAnswers: LongAnswers;
   readonly #live: LiveSessions;
@@ -69,11 +72,12 @@ export class SessionRequests {
   readonly #output: ServerOutput;
   readonly #limits: ServerEndpointLimits;
 
-  constructor({ limits, options, watches, longAnswers, live, delivery, reads, output }: RequestParts) {
+  constructor({ limits, options, watches, work, longAnswers, live, delivery, reads, output }: RequestParts) {
     this.#limits = limits;
     this.#options = options;
     this.#table = options.table;
     this.#watches = watches;
+    this.#work = work;
     this.#longAnswers = longAnswers;
     this.#live = live;
     this.#delivery = delivery;
@@ -212,7 +216,8 @@ export class SessionRequests {
     for (const item of items) {
       // An earlier item may have detached the session from the connection.
       if (session.connection !== connection) return;
-      if (item.type === "ClientRequest" && item.caller === undefined) this.#command(recipient, session, state, item);
+      if (item.type === "ClientRequest" && item.caller === undefined)
+        this.#command(recipient, session, state, item, now);
       else this.#request(recipient, session, item, now);
     }
   }
@@ -244,12 +249,13 @@ export class SessionRequests {
     switch (message.type) {
       case "KeepAlive":
         this.#delivery.heard(session);
+        this.#work.keptAlive(session);
         this.#output.send(recipient, { type: "KeepAliveResponse", timestamp: message.timestamp });
         return;
       case "ClientRequest":
       case "FinishWork":
       case "TakeWork":
-        this.#command(recipient, session, this.#table.sessions.get(sessionId), message);
+        this.#command(recipient, session, this.#table.sessions.get(sessionId), message, now);
         return;
       case "Query":
         this.#query(recipient, session, message);
@@ -281,7 +287,13 @@ export class SessionRequests {
     }
   }
 
-  #command(recipient: Recipient, session: LiveSession, state: Session | undefined, message: Command): void {
+  #command(
+    recipient: Recipient,
+    session: LiveSession,
+    state: Session | undefined,
+    message: Command,
+    now: number,
+  ): void {
     const { requestId } = message;
     const { requests: counts } = this.#output.tally;
     if (payloadLengthOf(message) > sharedLimits.payloadBytesMax) {
@@ -318,8 +330,13 @@ export class SessionRequests {
     } else {
       session.proposals.add(requestId);
       if (isPlain(message)) this.#output.proposeCommand(session.sessionId, message);
-      else this.#output.propose(recordOf(session, message, this.#keptMs));
+      else this.#proposeAlone(session, message, now);
     }
+  }
+
+  #proposeAlone(session: LiveSession, message: Command, now: number): void {
+    const logged = message.type === "ClientRequest" ? message : this.#work.requested(session, message, now);
+    this.#output.propose(recordOf(session, logged, this.#keptMs));
   }
 
   get #keptMs(): number {

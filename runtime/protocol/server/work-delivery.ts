@@ -2,38 +2,42 @@ import type { SessionId, WorkRequest } from "../../../generated/protocol/message
 import { Deadlines } from "../collections/deadlines.ts";
 import { Fifo } from "../collections/fifo.ts";
 import type { SessionTable } from "../replicated/session-table.ts";
-import type { RunningAttempt } from "../replicated/table-effect.ts";
 import { hasServices } from "../shared/versions.ts";
+import { storeNotice } from "../shared/work-notices.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { nextPauseMs } from "./link-pause.ts";
 import type { LiveSession } from "./live-session.ts";
-import type { ConnectionId, Recipient } from "./server-events.ts";
+import type { ConnectionId } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 
 /** The parts of the endpoint that the delivery of work uses. */
-export interface WorkParts {
+export interface DeliveryParts {
   readonly limits: ServerEndpointLimits;
   readonly table: SessionTable;
   readonly output: ServerOutput;
-  readonly entryUnixMs: () => number;
   readonly isSending: (connectionId: ConnectionId) => boolean;
 }
 
+/** A `WorkRequest` without what the delivery adds. */
+export type WorkContent = Omit<WorkRequest, "type" | "logIndex">;
+
+/** Makes a request at the moment at which it can leave; `undefined` if nothing is left to say. */
+export type WorkToSend = (now: number) => WorkContent | undefined;
+
 /**
- * Sends each running attempt to its worker once on every connection. An attempt needs no acknowledgement: a connection
- * delivers it or ends, and the attempt's time limit covers the rest.
+ * Sends work to the connections of workers, in order. An attempt needs no acknowledgement: a connection delivers it or ends.
  *
  * A worker may hold more bytes than can wait on a connection. So long pieces wait here until the frames before them
  * have left.
  */
 export class WorkDelivery {
-  readonly #parts: WorkParts;
+  readonly #parts: DeliveryParts;
   readonly #lines = new Map<SessionId, Line>();
   readonly #paused = new Deadlines<SessionId>();
-  /** Bytes of the pieces of the present step. The transport does not know of them yet. */
-  readonly #stepBytes = new Map<SessionId, number>();
+  /** The lines that have sent in the present step. */
+  readonly #used = new Set<Line>();
 
-  constructor(parts: WorkParts) {
+  constructor(parts: DeliveryParts) {
     this.#parts = parts;
   }
 
@@ -41,19 +45,15 @@ export class WorkDelivery {
     return this.#paused.next;
   }
 
-  /** Sends an attempt that has just begun. */
-  assigned(session: LiveSession, attempt: RunningAttempt, now: number): void {
-    const { sessionId, connection, isGateway } = session;
-    if (connection === undefined || !hasServices(connection.version)) return;
-    const waiting = this.#lines.get(sessionId);
-    const line = waiting ?? { recipient: connection, isGateway, attempts: new Fifo(), pauseMs: 0 };
-    line.attempts.push(attempt);
-    if (waiting === undefined) this.#send(sessionId, line, now);
-  }
-
-  /** Sends every running attempt of a session that has a new connection. */
-  redeliver(session: LiveSession, now: number): void {
-    for (const attempt of this.#parts.table.attemptsOf(session.sessionId)) this.assigned(session, attempt, now);
+  /** Returns false if the session has no connection that takes work. */
+  add(session: LiveSession, work: WorkToSend, now: number): boolean {
+    const { sessionId, connection } = session;
+    if (connection === undefined || !hasServices(connection.version)) return false;
+    const line = this.#lines.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
+    this.#lines.set(sessionId, line);
+    line.waiting.push({ work, logIndex: this.#parts.table.appliedIndex });
+    if (line.waiting.size === 1) this.#send(line, now);
+    return true;
   }
 
   /** Stops sending to a session whose connection has ended. */
@@ -64,54 +64,55 @@ export class WorkDelivery {
   deadline(now: number): void {
     for (let id = this.#paused.takeDue(now); id !== undefined; id = this.#paused.takeDue(now)) {
       const line = this.#lines.get(id);
-      if (line !== undefined) this.#send(id, line, now);
+      if (line !== undefined) this.#send(line, now);
     }
   }
 
   /** Notes that the effects of a step go to the transport. */
   stepEnded(): void {
-    if (this.#stepBytes.size > 0) this.#stepBytes.clear();
+    if (this.#used.size === 0) return;
+    for (const line of this.#used) line.stepBytes = 0;
+    this.#used.clear();
   }
 
-  #send(sessionId: SessionId, line: Line, now: number): void {
-    const { table, output, limits, isSending, entryUnixMs } = this.#parts;
-    const { recipient, attempts } = line;
-    for (let first = attempts.first; first !== undefined; attempts.shift(), first = attempts.first) {
-      const { workId, attempt, payload, endsAtUnixMs } = first;
-      const running = table.attempt(workId);
-      if (running?.attempt !== attempt || running.endsAtUnixMs !== endsAtUnixMs) {
-        // A gateway counts the pieces that it has asked for, and would wait for this one for ever.
-        if (line.isGateway) output.send(recipient, requestFor(first, new Uint8Array(0), 0, table.appliedIndex));
-        continue;
-      }
-      const stepBytes = this.#stepBytes.get(sessionId) ?? 0;
-      if (stepBytes >= limits.serverRequestBytesInFlightMax || isSending(recipient.connectionId)) {
+  #send(line: Line, now: number): void {
+    const { table, output, limits, isSending } = this.#parts;
+    const { session, waiting } = line;
+    const { connection } = session;
+    if (connection === undefined) return;
+    for (let first = waiting.first; first !== undefined; waiting.shift(), first = waiting.first) {
+      if (line.stepBytes >= limits.serverRequestBytesInFlightMax || isSending(connection.connectionId)) {
         line.pauseMs = nextPauseMs(line.pauseMs, limits);
-        this.#lines.set(sessionId, line);
-        this.#paused.set(sessionId, now + line.pauseMs);
+        this.#paused.set(session.sessionId, now + line.pauseMs);
         return;
       }
       line.pauseMs = 0;
-      this.#stepBytes.set(sessionId, stepBytes + payload.length);
-      const timeout = Math.min(Math.max(0, Math.floor(endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
-      output.send(recipient, requestFor(first, payload, timeout, table.appliedIndex));
+      const content = first.work(now);
+      if (content === undefined) continue;
+      const { logIndex } = first;
+      const storeId = table.service.identity?.storeId;
+      if (storeId !== undefined && storeId !== line.storeId) {
+        line.storeId = storeId;
+        output.send(connection, { ...STORE_NOTICE, capability: storeNotice(storeId), logIndex });
+      }
+      const { workId, attempt, capability, payload, timeout } = content;
+      line.stepBytes += payload.length;
+      this.#used.add(line);
+      output.send(connection, { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout });
     }
-    this.#lines.delete(sessionId);
   }
 }
 
-function requestFor(running: RunningAttempt, payload: Uint8Array, timeout: number, logIndex: number): WorkRequest {
-  const { workId, attempt, capability } = running;
-  return { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout };
-}
+const STORE_NOTICE = { type: "WorkRequest", workId: 0, attempt: 1, payload: new Uint8Array(0), timeout: 0 } as const;
 
-/** The attempts that wait for one connection. */
+/** The work of one connection. */
 interface Line {
-  readonly recipient: Recipient;
-  readonly isGateway: boolean;
-  readonly attempts: Fifo<RunningAttempt>;
+  readonly session: LiveSession;
+  /** Each request names the entry after which it came here, so a client can tell a repetition from a new attempt. */
+  readonly waiting: Fifo<{ readonly work: WorkToSend; readonly logIndex: number }>;
   pauseMs: number;
+  /** Bytes of the pieces of the present step. The transport does not know of them yet. */
+  stepBytes: number;
+  /** The store that the connection was told of. */
+  storeId?: string;
 }
-
-/** What fits into a `WorkRequest`. An attempt has more time left only if an operator has set the time back. */
-const TIMEOUT_MAX_MS = 2 ** 32 - 1;

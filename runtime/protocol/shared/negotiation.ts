@@ -26,15 +26,21 @@ export interface ClientOffer {
   readonly sessionTimeoutMs: number | undefined;
   /** How many pieces of work the client takes at once. Only a client with handlers for work says so. */
   readonly workMax?: number | undefined;
+  /** The versions of the application's schema in which a worker reads its pieces. */
+  readonly workVersions?: readonly number[] | undefined;
+  /** Whether the client is a gateway that follows the notices about work, and confirms its pieces. */
+  readonly takesNotices?: boolean | undefined;
 }
 
 /** Adds the client's offer to the application's capabilities. A client that speaks only version 1 adds nothing. */
 export function withOffer(capabilities: Capabilities, offer: ClientOffer): Capabilities {
-  const { protocolVersionMax, sessionTimeoutMs, workMax } = offer;
+  const { protocolVersionMax, sessionTimeoutMs, workMax, workVersions } = offer;
   if (protocolVersionMax === 1) return capabilities;
   const asked = sessionTimeoutMs === undefined ? {} : { [TIMEOUT_NAME]: String(Math.ceil(sessionTimeoutMs)) };
   const work = workMax === undefined ? {} : { [WORK_NAME]: String(workMax) };
-  return { ...capabilities, [VERSIONS_NAME]: `1..${protocolVersionMax}`, ...asked, ...work };
+  const read = workVersions === undefined ? {} : { [WORK_VERSIONS_NAME]: workVersions.join(",") };
+  const notices = offer.takesNotices === true ? { [NOTICES_NAME]: "1" } : {};
+  return { ...capabilities, [VERSIONS_NAME]: `1..${protocolVersionMax}`, ...asked, ...work, ...read, ...notices };
 }
 
 /** The session timeout that a client's capabilities ask for. */
@@ -47,6 +53,21 @@ export function askedTimeoutMs(capabilities: Capabilities): number | undefined {
 export function askedWorkMax(capabilities: Capabilities): number | undefined {
   const text = capabilities[WORK_NAME] ?? "";
   return WORK_FORM.test(text) ? Number(text) : undefined;
+}
+
+/** The versions of the application's schema that a worker reads; `undefined` if it names none. */
+export function askedWorkVersions(capabilities: Capabilities): readonly number[] | undefined {
+  return versionsIn(capabilities[WORK_VERSIONS_NAME] ?? "");
+}
+
+/** Reads a list of versions such as `1, 2`; `undefined` for any other text. */
+export function versionsIn(text: string): readonly number[] | undefined {
+  const parts = text.split(",").map((part) => part.trim());
+  return parts.every((part) => /^[1-9]\d{0,8}$/.test(part)) ? parts.map(Number) : undefined;
+}
+
+export function takesNotices(capabilities: Capabilities): boolean {
+  return capabilities[NOTICES_NAME] !== undefined;
 }
 
 /**
@@ -64,6 +85,10 @@ export function offerProblem(capabilities: Capabilities, version: ProtocolVersio
   const work = capabilities[WORK_NAME];
   if (work !== undefined && !WORK_FORM.test(work)) {
     return `${WORK_NAME} is "${shortened(work)}", it must be a whole number from 1 to 9999`;
+  }
+  const read = capabilities[WORK_VERSIONS_NAME];
+  if (read !== undefined && versionsIn(read) === undefined) {
+    return `${WORK_VERSIONS_NAME} is "${shortened(read)}", it must be a list of versions such as 1,2`;
   }
   const timeout = capabilities[TIMEOUT_NAME];
   if (timeout === undefined || TIMEOUT_FORM.test(timeout)) return undefined;
@@ -105,6 +130,8 @@ const VERSION_3_MARK = 0x7a72_0003n;
 const VERSIONS_NAME = `${reservedPrefix}versions`;
 const TIMEOUT_NAME = `${reservedPrefix}session-timeout-ms`;
 const WORK_NAME = `${reservedPrefix}work-max`;
+const WORK_VERSIONS_NAME = `${reservedPrefix}work-versions`;
+const NOTICES_NAME = `${reservedPrefix}work-notices`;
 const WORK_FORM = /^[1-9]\d{0,3}$/;
 const VERSIONS_FORM = /^([1-9]\d{0,2})\.\.([1-9]\d{0,2})$/;
 const TIMEOUT_FORM = /^[1-9]\d{0,9}$/;

@@ -1,5 +1,4 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import { limits } from "../../../runtime/limits.ts";
 import type { SessionTable, TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
 import type { AttemptEnded } from "../../../runtime/protocol/replicated/table-effect.ts";
 import { askedWorkMax } from "../../../runtime/protocol/shared/negotiation.ts";
@@ -111,7 +110,7 @@ export class Attempts {
       this.#returned(workId, progress, entry);
       return;
     }
-    const mayLag = limits.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
+    const mayLag = this.#table.limits.inForce.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
     const isOver =
       (entry.atUnixMs >= running.endsAtUnixMs && !mayLag) || (!running.isTaken && endOf(running, entry) !== undefined);
     check(!isOver, "attempts", () => `work ${workId} runs beyond its time limit or its session`);

@@ -3,6 +3,7 @@ import type { ClientMessage, ServerMessage, WorkOutcome, WorkRequest } from "../
 import { Call, type CallExtras } from "../../../runtime/protocol/client/call.ts";
 import type { ClientEffect, ClientEvent } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
+import { recallNotice } from "../../../runtime/protocol/shared/work-notices.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
 import { check } from "../violation.ts";
@@ -27,6 +28,8 @@ export class ServiceClient extends SessionProcess {
   readonly watchers: Map<number, Watcher> = new Map();
   readonly #open = new Map<Call, OpenCall>();
   readonly #running = new Set<WorkRequest>();
+  /** The attempts that a gateway has passed on. */
+  readonly #taken = new Set<string>();
   readonly #renews: boolean;
   #workMax: number | undefined;
 
@@ -81,7 +84,7 @@ export class ServiceClient extends SessionProcess {
   #boot(): void {
     const { profile, chance } = this.world;
     this.#workMax = this.role === "worker" ? chance.oneOf(1, 2, 8) : undefined;
-    for (const all of [this.watchers, this.#open, this.#running]) all.clear();
+    for (const all of [this.watchers, this.#open, this.#running, this.#taken]) all.clear();
     this.core = new ClientSession({
       members: this.world.addresses,
       capabilities: { [this.role === "worker" ? "Job" : this.role]: "1" },
@@ -97,6 +100,7 @@ export class ServiceClient extends SessionProcess {
       renewSession: this.#renews,
       asksForLeader: true,
       workMax: this.#workMax,
+      takesNotices: this.role === "gateway",
     });
     this.after(chance.around(20), () => {
       this.step({ type: "connect" });
@@ -172,6 +176,13 @@ export class ServiceClient extends SessionProcess {
     const { workId, attempt, payload } = request;
     // A gateway also hears of attempts that were over before they were sent.
     if (request.timeout === 0) return;
+    if (request.capability === recallNotice) {
+      const isBegun = this.#taken.has(`${workId} ${attempt}`);
+      if (!isBegun)
+        this.after(0, () => this.#request({ type: "FinishWork", workId, attempt, outcome: { type: "Returned" } }));
+      return;
+    }
+    if (this.role === "gateway") this.#taken.add(`${workId} ${attempt}`);
     const { behaviour } = decodeWorkMessage(payload).message;
     this.world.note(() => `${this.name} starts attempt ${attempt} at work ${workId}: ${behaviour}`);
     const result = encodeWorkResultMessage({ type: "JobDone", attempt }, 1);
@@ -244,6 +255,9 @@ export class ServiceClient extends SessionProcess {
         return;
       case "startWork":
         this.#startWork(effect.request);
+        return;
+      case "cancelWork":
+        this.world.count("worker told of a cancel");
         return;
       case "stopWork":
         this.#running.delete(effect.request);

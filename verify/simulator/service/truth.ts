@@ -1,5 +1,4 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import { limits } from "../../../runtime/limits.ts";
 import { SessionTable, type TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
 import { readLogEntry } from "../../../runtime/server/log-reading.ts";
 import { check } from "../violation.ts";
@@ -111,7 +110,7 @@ export class ServiceTruth implements SessionTruth {
       this.#world.count("timer fired");
       count += 1;
     }
-    const { deadlinesPerEntryMax } = limits;
+    const { deadlinesPerEntryMax } = this.table.limits.inForce;
     check(count <= deadlinesPerEntryMax, "timers", () => `one entry fires ${count} timers`);
     // The timer that rewrites rows may take one place.
     const isOverdue = (this.#state.firstTimer?.atUnixMs ?? Number.POSITIVE_INFINITY) <= atUnixMs;

@@ -1,0 +1,78 @@
+import type { LogRecord } from "../../../generated/log/messages.ts";
+import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
+import type { SessionTable } from "../replicated/session-table.ts";
+import type { RunningAttempt } from "../replicated/table-effect.ts";
+import { reservedPrefix } from "../shared/negotiation.ts";
+import type { ServerOutput } from "./server-output.ts";
+
+/**
+ * A session in which the leader itself acts as a gateway. The log has no record by which a leader hands a piece of work back,
+ * but any gateway may. The request ids of another session belong to its client, so the leader needs a session of its own.
+ *
+ * It begins with its first request. One that a leader leaves behind expires like any other.
+ */
+export class LeaderSession {
+  readonly #table: SessionTable;
+  readonly #output: ServerOutput;
+  readonly #newSessionId: () => SessionId;
+  #sessionId: SessionId | undefined;
+  #lastRequestId: RequestId = 0;
+
+  constructor(table: SessionTable, output: ServerOutput, newSessionId: () => SessionId) {
+    this.#table = table;
+    this.#output = output;
+    this.#newSessionId = newSessionId;
+  }
+
+  get sessionId(): SessionId | undefined {
+    return this.#sessionId;
+  }
+
+  /** Whether the table has applied all requests. */
+  get isSettled(): boolean {
+    if (this.#sessionId === undefined) return true;
+    return (this.#table.sessions.get(this.#sessionId)?.lowestPendingRequestId ?? 0) >= this.#lastRequestId;
+  }
+
+  /** Ends an attempt that a gateway has taken, without counting it. */
+  handBack({ workId, attempt }: RunningAttempt): void {
+    const outcome = { type: "Returned" } as const;
+    this.#output.propose({ type: "FinishWork", ...this.#next(), workId, attempt, outcome, isGateway: true });
+  }
+
+  /** Asks for more pieces of a capability. */
+  take(capability: string, more: number): void {
+    const load = this.#sessionId === undefined ? undefined : this.#table.work.routes.loadOf(this.#sessionId);
+    const wanted = [...(load?.demands ?? [])].find((demand) => demand.capability === capability)?.wanted ?? 0;
+    this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: Math.min(wanted + more, COUNT_MAX) });
+  }
+
+  close(): void {
+    const sessionId = this.#sessionId;
+    if (sessionId !== undefined) this.#output.propose({ type: "CloseSession", sessionId, reason: "ClientShutdown" });
+    this.forget();
+  }
+
+  /** Lets the next request begin a new session. */
+  forget(): void {
+    this.#sessionId = undefined;
+    this.#lastRequestId = 0;
+  }
+
+  #next(): Pick<LogRecord & { type: "TakeWork" }, "sessionId" | "requestId" | "lowestPendingRequestId"> {
+    if (this.#sessionId === undefined) {
+      this.#sessionId = this.#newSessionId();
+      this.#output.propose({ type: "CreateSession", sessionId: this.#sessionId, ...ORIGIN });
+    }
+    this.#lastRequestId += 1;
+    return { sessionId: this.#sessionId, requestId: this.#lastRequestId, lowestPendingRequestId: this.#lastRequestId };
+  }
+}
+
+/** The owner of such sessions. It is neither a key nor a user, so no client can continue one. */
+export const leaderOwner: string = `${reservedPrefix}leader`;
+
+const ORIGIN = { nonce: 1n, capabilities: { [leaderOwner]: "1" }, sessionTimeout: 15_000, owner: leaderOwner };
+
+/** The greatest value of `TakeWork.count`. */
+const COUNT_MAX = 0xffff;

@@ -1,0 +1,573 @@
+import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated/protocol/messages.ts";
+import type { RunningAttempt, TableEffect } from "../replicated/table-effect.ts";
+import { lineOf } from "../replicated/work-lines.ts";
+import type { Piece } from "../replicated/work-piece.ts";
+import { takesNotices } from "../shared/negotiation.ts";
+import { cancelNotice, readsIn, recallNotice } from "../shared/work-notices.ts";
+import { LeaderSession, leaderOwner } from "./leader-session.ts";
+import type { LiveSession } from "./live-session.ts";
+import { type ParkedGroup, ParkedWork } from "./parked-work.ts";
+import type { ServerEndpointOptions } from "./server-events.ts";
+import { type DeliveryParts, type WorkContent, WorkDelivery } from "./work-delivery.ts";
+import { WorkGrace } from "./work-grace.ts";
+import { type Wording, WorkWording } from "./work-wording.ts";
+
+/** The parts of the endpoint that the leader's care for work uses. */
+export interface WorkParts extends DeliveryParts {
+  readonly options: Pick<ServerEndpointOptions, "newSessionId" | "stateMachine">;
+  readonly entryUnixMs: () => number;
+  readonly sessionOf: (sessionId: SessionId) => LiveSession | undefined;
+  /** Lets a worker that has returned a piece get work again. */
+  readonly heard: (session: LiveSession) => void;
+}
+
+/**
+ * Brings attempts to their workers, and sees to it that an attempt counts only if it had a chance.
+ *
+ * Theory of operation. The table assigns work without knowing connections, outages or versions of the schema, and counts every
+ * attempt that is not returned. The leader knows these things, and acts with the records that any member applies:
+ *
+ * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose place the
+ *   handler of a cancelled piece still has (`recallNotice`).
+ * - What a gateway has taken and has not got, the leader returns itself (`LeaderSession`).
+ * - A piece that came back unread is taken out of the queue until a worker can read it (`ParkedWork`).
+ * - No time limit passes while one of these records is on its way, or while a worker may be returning from an outage
+ *   (`WorkGrace`).
+ *
+ * None of this is replicated. A new leader takes every running attempt for one that its worker may have.
+ */
+export class LeaderWork {
+  readonly #parts: WorkParts;
+  readonly #delivery: WorkDelivery;
+  readonly #grace: WorkGrace;
+  readonly #wording: WorkWording;
+  readonly #own: LeaderSession;
+  readonly #parked = new ParkedWork();
+  readonly #attempts = new Map<WorkId, Followed>();
+  readonly #troubles = new Map<WorkId, Trouble>();
+  /** The attempts that each gateway has taken, and may not have got. */
+  readonly #unconfirmed = new Map<SessionId, Set<Followed>>();
+  /** The cancelled attempts of workers without a connection. */
+  readonly #untold = new Map<SessionId, WorkContent[]>();
+  /** The cancelled attempts whose handlers may still run, with their time limits, for each worker. */
+  readonly #lingering = new Map<SessionId, Map<WorkId, number>>();
+  /** How many pieces of each capability have come back unread, and are not asked for yet. */
+  readonly #unread = new Map<string, number>();
+  /** When the leader's session ends if it has nothing to do, or is replaced after a failure. */
+  #ownDueAt: number | undefined;
+  #hasOwnFailed = false;
+  #isApplying = false;
+
+  constructor(parts: WorkParts) {
+    const { table, output, limits, options } = parts;
+    this.#parts = parts;
+    this.#delivery = new WorkDelivery(parts);
+    this.#grace = new WorkGrace(table, limits);
+    this.#wording = new WorkWording(table, options.stateMachine);
+    this.#own = new LeaderSession(table, output, options.newSessionId);
+  }
+
+  get nextDeadline(): number | undefined {
+    const never = Number.POSITIVE_INFINITY;
+    const at = Math.min(
+      this.#delivery.nextDeadline ?? never,
+      this.#parked.nextDeadline ?? never,
+      this.#ownDueAt ?? never,
+    );
+    return at === never ? undefined : at;
+  }
+
+  /** Whether this is the leader's present session, which needs no sign of life. */
+  owns(sessionId: SessionId): boolean {
+    return sessionId === this.#own.sessionId;
+  }
+
+  /** Begins a leadership. The pieces that earlier leaders have parked return to the queue. */
+  start(now: number): void {
+    const { table, entryUnixMs } = this.#parts;
+    this.#grace.began(now, entryUnixMs());
+    for (const { sessionId, owner } of table.sessions.values()) {
+      if (owner !== leaderOwner) continue;
+      for (const attempt of table.attemptsOf(sessionId))
+        this.#handBack(this.#follow(attempt, sessionId, "unsent"), now);
+    }
+  }
+
+  stop(): void {
+    for (const all of [this.#attempts, this.#troubles, this.#unconfirmed, this.#untold, this.#unread]) all.clear();
+    this.#parked.clear();
+    this.#own.forget();
+    this.#ownDueAt = undefined;
+    this.#hasOwnFailed = false;
+  }
+
+  // ---------------------------------------------------------------- time limits
+
+  /** Whether no deadline may pass in an entry that is proposed now. `hasStalled`: a standstill ends that no step has noted yet. */
+  holdsDeadlines(now: number, hasStalled: boolean): boolean {
+    const { table, entryUnixMs } = this.#parts;
+    const { nextDeadlineUnixMs } = table;
+    if (nextDeadlineUnixMs === undefined) return false;
+    const unixMs = entryUnixMs();
+    if (unixMs < nextDeadlineUnixMs || this.#grace.isUsedUp(now)) return false;
+    for (const attempt of table.work.overdue(unixMs)) {
+      const { state, excusedUntil = now } = this.#attempts.get(attempt.workId) ?? {};
+      if (hasStalled || now < excusedUntil || state === "parked" || state === "unconfirmed") return true;
+      if (this.#grace.covers(attempt, state === "unsent", now)) return true;
+    }
+    return false;
+  }
+
+  /** Like `holdsDeadlines`, when a deadline has come. Overdue attempts that no worker has got are handed back. */
+  delaysDeadlines(now: number): boolean {
+    if (!this.holdsDeadlines(now, false)) return false;
+    this.#grace.waits(now);
+    const { table, entryUnixMs } = this.#parts;
+    for (const attempt of table.work.overdue(entryUnixMs())) {
+      const followed = this.#attempts.get(attempt.workId);
+      const isLost = followed?.state === "unconfirmed" && !this.#grace.covers(attempt, false, now);
+      if (followed?.state === "parked" || isLost) this.#handBack(followed, now);
+    }
+    return true;
+  }
+
+  /** Notes that the leader could take no report for at least this time. */
+  stalled(stalledMs: number, now: number): void {
+    this.#grace.stalled(stalledMs, now, this.#parts.entryUnixMs());
+  }
+
+  /** Notes that an entry may not have reached the log. `sessionId`: that of a record in it. */
+  commitFailed(sessionId: SessionId | undefined, now: number): void {
+    const { limits } = this.#parts;
+    this.stalled(limits.workGraceMinMs, now);
+    if (sessionId === undefined || !this.owns(sessionId)) return;
+    this.#hasOwnFailed = true;
+    this.#ownDueAt = now + limits.retryAfterMs;
+  }
+
+  deadline(now: number): void {
+    this.#delivery.deadline(now);
+    for (let workId = this.#parked.takeDue(now); workId !== undefined; workId = this.#parked.takeDue(now)) {
+      const trouble = this.#troubles.get(workId);
+      // Workers without names may have been replaced by newer ones.
+      if (trouble !== undefined) trouble.unnamedRead = undefined;
+      this.#handBack(this.#attempts.get(workId) as Followed, now);
+    }
+    if (this.#ownDueAt === undefined || now < this.#ownDueAt) return;
+    this.#ownDueAt = undefined;
+    if (this.#hasOwnFailed) this.#replaceOwn(now);
+    else if (!this.#own.isSettled) this.#usedOwn(now);
+    else if (this.#parked.size === 0) this.#own.close();
+  }
+
+  // ---------------------------------------------------------------- entries
+
+  /** Notes the attempts that an entry has ended. Call this before `assigned`, because a cancel frees the place for the next piece. */
+  applying(effects: readonly TableEffect[], now: number): void {
+    const { table, sessionOf, heard } = this.#parts;
+    this.#grace.applied();
+    this.#isApplying = true;
+    let mentioned: ReadonlySet<WorkId> | undefined;
+    for (const { workId, attempt, heldBy } of table.work.routes.withdrawnIn(table.appliedIndex)) {
+      const followed = this.#attempts.get(workId);
+      if (followed !== undefined) this.#unfollow(followed, now);
+      const isGone = table.work.get(workId) === undefined;
+      if (isGone) this.#troubles.delete(workId);
+      const session = heldBy === undefined ? undefined : sessionOf(heldBy);
+      if (session === undefined || !table.sessions.has(session.sessionId)) continue;
+      if (followed?.isRecalled === true && !this.#isFull(session)) heard(session);
+      if (!isGone || followed?.state === "unsent" || followed?.isReported === true) continue;
+      mentioned ??= mentionedIn(effects);
+      if (mentioned.has(workId)) continue;
+      if (followed !== undefined && session.connection !== undefined) this.#lingers(followed);
+      this.#tellCancelled(session, { workId, attempt, capability: cancelNotice, payload: NOTHING, timeout: 0 }, now);
+    }
+  }
+
+  /** Sends an attempt that has just begun. */
+  assigned(session: LiveSession, attempt: RunningAttempt, now: number): void {
+    const { table } = this.#parts;
+    const { workId, endsAtUnixMs } = attempt;
+    const piece = table.work.get(workId);
+    const running = table.attempt(workId);
+    const isRunning = running?.attempt === attempt.attempt && running.endsAtUnixMs === endsAtUnixMs;
+    const isOwn = piece?.holder === session.sessionId || piece?.holder === undefined;
+    if (!isRunning || !isOwn || this.#attempts.has(workId)) {
+      if (session.isGateway) this.#delivery.add(session, () => overNotice(attempt), now);
+      return;
+    }
+    const followed = this.#follow(attempt, session.sessionId, "unsent");
+    const trouble = this.#troubles.get(workId);
+    if (this.owns(session.sessionId) && trouble?.isUnread === true) {
+      this.#park(followed, trouble, now);
+      return;
+    }
+    if (piece?.stage === "Taken") this.#awaitConfirmation(followed);
+    const isQueued = this.#delivery.add(session, (at) => this.#contentOf(session, followed, true, at), now);
+    if (!isQueued && piece?.stage === "Taken") this.#handBack(followed, now);
+  }
+
+  /** Returns parked pieces to the queue as far as workers that read them have room. Call this after each entry. */
+  applied(now: number): void {
+    this.#isApplying = false;
+    if (this.#parked.size === 0 || !this.#own.isSettled) return;
+    for (const group of this.#parked.groups) {
+      let room = this.#roomFor(group);
+      for (const workId of group.attempts.keys()) {
+        if (room-- <= 0) break;
+        this.#handBack(this.#attempts.get(workId) as Followed, now);
+      }
+    }
+  }
+
+  // ---------------------------------------------------------------- sessions
+
+  /** Sends every running attempt of a session that has a new connection. */
+  redeliver(session: LiveSession, now: number): void {
+    // A session that the present entry has created gets its pieces by `assigned`.
+    if (this.#isApplying && this.#isNew(session)) return;
+    const { sessionId } = session;
+    const untold = this.#untold.get(sessionId) ?? [];
+    this.#untold.delete(sessionId);
+    for (const notice of untold) this.#tellCancelled(session, notice, now);
+    for (const attempt of this.#parts.table.attemptsOf(sessionId)) {
+      const followed = this.#attempts.get(attempt.workId) ?? this.#follow(attempt, sessionId, "inherited");
+      if (followed.state === "returning") continue;
+      this.#delivery.add(session, (at) => this.#contentOf(session, followed, false, at), now);
+    }
+    if (!this.#isApplying) this.applied(now);
+  }
+
+  /** Stops sending to a session whose connection has ended. */
+  disconnected(sessionId: SessionId): void {
+    this.#delivery.end(sessionId);
+    this.#lingering.delete(sessionId);
+    this.#wording.forget(sessionId);
+  }
+
+  /** Hands back what a gateway has not got when its session ends. */
+  sessionEnded(sessionId: SessionId, now: number): void {
+    this.#untold.delete(sessionId);
+    for (const followed of this.#unconfirmed.get(sessionId) ?? []) this.#handBack(followed, now);
+    if (this.owns(sessionId)) this.#replaceOwn(now);
+  }
+
+  /** Whether a worker holds attempts, and has got none of them. */
+  hasGotNothing({ sessionId }: LiveSession): boolean {
+    const attempts = this.#parts.table.attemptsOf(sessionId);
+    const isUnsent = ({ workId }: RunningAttempt) => this.#attempts.get(workId)?.state === "unsent";
+    return attempts.length > 0 && attempts.every(isUnsent);
+  }
+
+  /** Notes a keep-alive, by which a gateway confirms the pieces that it has got. */
+  keptAlive({ sessionId }: LiveSession): void {
+    for (const followed of this.#unconfirmed.get(sessionId) ?? []) {
+      if (followed.state !== "unconfirmed") continue;
+      followed.state = "sent";
+      this.#stopAwaiting(followed);
+    }
+  }
+
+  /** Returns the request about work that the log gets for a client's. */
+  requested(session: LiveSession, request: FinishWork | TakeWork, now: number): FinishWork | TakeWork {
+    const logged = request.type === "FinishWork" ? this.#reported(session, request, now) : request;
+    const reads = request.type === "TakeWork" ? readsIn(request.capability) : undefined;
+    if (reads !== undefined) this.#wording.declare(session.sessionId, reads.capability, reads);
+    // After any other record the worker gets work again, and the unread pieces would be first.
+    if (logged.type === "TakeWork" || logged.outcome.type !== "Returned") this.#takeUnread(now);
+    return logged;
+  }
+
+  /** Notes that the effects of a step go to the transport. */
+  stepEnded(now: number): void {
+    this.#takeUnread(now);
+    this.#delivery.stepEnded();
+  }
+
+  // ---------------------------------------------------------------- details
+
+  #reported(session: LiveSession, report: FinishWork, now: number): FinishWork {
+    const { table, limits } = this.#parts;
+    const { workId, outcome } = report;
+    this.#lingering.get(session.sessionId)?.delete(workId);
+    const attempt = table.attempt(workId);
+    const piece = table.work.get(workId);
+    const mayEnd = piece?.stage === "Taken" ? session.isGateway : piece?.holder === session.sessionId;
+    if (attempt?.attempt !== report.attempt || !mayEnd) return report;
+    const followed = this.#attempts.get(workId) ?? this.#follow(attempt, session.sessionId, "inherited");
+    followed.excusedUntil = now + limits.workGraceMinMs;
+    followed.isReported = true;
+    if (outcome.type === "Done") {
+      const result = this.#wording.result(outcome.result);
+      return result === outcome.result ? report : { ...report, outcome: { type: "Done", result } };
+    }
+    if (outcome.type === "Failed") {
+      const isRecall = outcome.problem.endsWith(recallNotice);
+      if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
+      followed.isRecalled = true;
+    }
+    if (this.#troubles.get(workId)?.isUnread === true) this.#noteUnread(attempt);
+    return { ...report, outcome: { type: "Returned" } };
+  }
+
+  /** Learns from a failure what its worker reads. Returns false if the worker has decoded the piece. */
+  #couldNotDecode(session: LiveSession, followed: Followed, problem: string): boolean {
+    const { attempt } = followed;
+    const wording = followed.wording ?? this.#wordingFor(session, attempt);
+    const before = session.isGateway
+      ? this.#troubles.get(attempt.workId)?.unnamedRead
+      : this.#wording.knownVersions(session, attempt.capability);
+    const read = wording && this.#wording.readAfter(problem, wording, before);
+    if (read === undefined) return false;
+    const trouble = this.#troubleOf(attempt.workId);
+    if (session.isGateway) {
+      trouble.unnamedRead = read;
+      this.#wording.distrust(followed.sessionId, attempt.capability, read);
+    } else {
+      this.#wording.learn(session.sessionId, read);
+    }
+    trouble.isUnread = !this.#wording.versionsOf(attempt).some((version) => read.includes(version));
+    return true;
+  }
+
+  /** What a session gets for an attempt. `isNew`: the attempt has not waited for a connection. */
+  #contentOf(session: LiveSession, followed: Followed, isNew: boolean, now: number): WorkContent | undefined {
+    const { table, entryUnixMs, limits } = this.#parts;
+    const { attempt, state } = followed;
+    const { workId, capability } = attempt;
+    if (this.#attempts.get(workId) !== followed || state === "returning") {
+      // A gateway counts the pieces that it has asked for, and would wait for this one for ever.
+      return session.isGateway ? overNotice(attempt) : undefined;
+    }
+    const isTaken = table.work.get(workId)?.stage === "Taken";
+    const hasNotices = isTaken && takesNotices(table.sessions.get(session.sessionId)?.capabilities ?? {});
+    const timeout = Math.min(Math.max(0, Math.floor(attempt.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
+    const wording = this.#wordingFor(session, attempt);
+    if (wording === undefined) this.#troubleOf(workId).isUnread = true;
+    const isFull = state === "unsent" && this.#isFull(session);
+    if (wording !== undefined && !isFull && !this.#isLate(followed, timeout, isNew, now)) {
+      const trouble = this.#troubles.get(workId);
+      if (trouble !== undefined) trouble.isUnread = false;
+      followed.wording = wording;
+      if (state === "unsent") followed.state = hasNotices ? "unconfirmed" : "sent";
+      if (followed.state === "sent") this.#stopAwaiting(followed);
+      return { workId, attempt: attempt.attempt, capability, payload: wording.payload, timeout };
+    }
+    if (isTaken && state === "unsent") {
+      this.#handBack(followed, now);
+      if (wording === undefined) this.#noteUnread(attempt);
+      return overNotice(attempt);
+    }
+    if (isTaken && !hasNotices) return { ...attempt, payload: wording?.payload ?? attempt.payload, timeout };
+    followed.isRecalled = true;
+    followed.excusedUntil = now + limits.workGraceMinMs;
+    // A worker that does not know the notice lets it wait for a place, and returns it at its time limit.
+    return {
+      workId,
+      attempt: attempt.attempt,
+      capability: recallNotice,
+      payload: NOTHING,
+      ...(isFull && { timeout: 1 }),
+    };
+  }
+
+  #lingers({ sessionId, attempt }: Followed): void {
+    const all = this.#lingering.get(sessionId) ?? new Map<WorkId, number>();
+    this.#lingering.set(sessionId, all.set(attempt.workId, attempt.endsAtUnixMs));
+  }
+
+  /** Whether the handlers of cancelled pieces leave a worker no place for another piece. */
+  #isFull({ sessionId }: LiveSession): boolean {
+    const lingering = this.#lingering.get(sessionId);
+    if (lingering === undefined || lingering.size === 0) return false;
+    const { table, entryUnixMs } = this.#parts;
+    const unixMs = entryUnixMs();
+    for (const [workId, endsAtUnixMs] of lingering) if (endsAtUnixMs <= unixMs) lingering.delete(workId);
+    const { held = [], heldMax = 0 } = table.work.routes.loadOf(sessionId) ?? {};
+    let busy = lingering.size;
+    for (const { workId } of held) if ((this.#attempts.get(workId)?.state ?? "unsent") !== "unsent") busy += 1;
+    return lingering.size > 0 && busy >= heldMax;
+  }
+
+  /** Whether an attempt has lost so much of its time that a worker who has not begun it should return it. */
+  #isLate({ attempt, state }: Followed, restMs: number, isNew: boolean, now: number): boolean {
+    const timeoutMs = this.#parts.table.work.get(attempt.workId)?.policy?.timeoutMs ?? 0;
+    if (restMs > 0 && timeoutMs - restMs <= Math.max(timeoutMs * LATE_PART, LATE_MIN_MS)) return false;
+    // A piece that kills its worker must reach its time limit, although the worker continues its session each time.
+    if (state === "sent") return this.#grace.covers(attempt, false, now);
+    if (!isNew) return true;
+    // If each commit or the worker's link takes this long, a second try is as good as any later one.
+    const trouble = this.#troubleOf(attempt.workId);
+    const isFirst = trouble.lateAttempt !== attempt.attempt;
+    trouble.lateAttempt = attempt.attempt;
+    return isFirst;
+  }
+
+  #isNew({ sessionId }: LiveSession): boolean {
+    const { table } = this.#parts;
+    return table.sessions.get(sessionId)?.sessionIndex === table.appliedIndex;
+  }
+
+  #wordingFor(session: LiveSession, attempt: RunningAttempt): Wording | undefined {
+    return this.#wording.for(session, attempt, this.#troubles.get(attempt.workId)?.unnamedRead);
+  }
+
+  #tellCancelled(session: LiveSession, notice: WorkContent, now: number): void {
+    if (this.#delivery.add(session, () => notice, now)) return;
+    const untold = this.#untold.get(session.sessionId) ?? [];
+    untold.push(notice);
+    this.#untold.set(session.sessionId, untold);
+  }
+
+  #noteUnread({ capability }: RunningAttempt): void {
+    this.#unread.set(capability, (this.#unread.get(capability) ?? 0) + 1);
+  }
+
+  #takeUnread(now: number): void {
+    if (this.#unread.size === 0) return;
+    for (const [capability, count] of this.#unread) this.#own.take(capability, count);
+    this.#unread.clear();
+    this.#usedOwn(now);
+  }
+
+  #park(followed: Followed, trouble: Trouble, now: number): void {
+    const { output, entryUnixMs, limits } = this.#parts;
+    const { attempt } = followed;
+    const { workId, capability, endsAtUnixMs } = attempt;
+    const versions = this.#wording.versionsOf(attempt);
+    if (trouble.parkings === 0) output.report({ type: "workUnreadable", workId, capability, versions });
+    // Only another try shows whether a worker without a name has been replaced.
+    const retryMs =
+      trouble.unnamedRead === undefined ? Number.POSITIVE_INFINITY : FIRST_RETRY_MS * 2 ** trouble.parkings;
+    const restMs = Math.max((endsAtUnixMs - entryUnixMs()) * PARKED_PART, limits.retryAfterMs);
+    trouble.parkings += 1;
+    trouble.isUnread = false;
+    followed.state = "parked";
+    this.#parked.add(attempt, versions, now + Math.min(retryMs, restMs));
+  }
+
+  /** How many of these pieces would reach a worker that reads them. */
+  #roomFor({ capability, versions, attempts }: ParkedGroup): number {
+    const { table, sessionOf } = this.#parts;
+    const [workId = 0] = attempts.keys();
+    const line = lineOf(table.work.get(workId) as Piece);
+    let room = 0;
+    for (const worker of table.work.routes.takersOf(capability)) {
+      const { sessionId, heldMax, held } = worker.load;
+      const session = sessionOf(sessionId);
+      if (session?.connection === undefined || !worker.accepts(line)) continue;
+      const known = this.#wording.knownVersions(session, capability);
+      const reads = known?.some((version) => versions.includes(version)) ?? !session.isGateway;
+      // Only one poll of a gateway is known to read the piece.
+      if (reads) room += session.isGateway ? 1 : (heldMax ?? held.size) - held.size;
+    }
+    return room;
+  }
+
+  #handBack(followed: Followed, now: number): void {
+    this.#parked.delete(followed.attempt.workId);
+    this.#stopAwaiting(followed);
+    followed.state = "returning";
+    followed.excusedUntil = now + this.#parts.limits.workGraceMinMs;
+    this.#own.handBack(followed.attempt);
+    this.#usedOwn(now);
+  }
+
+  #usedOwn(now: number): void {
+    if (!this.#hasOwnFailed) this.#ownDueAt = now + OWN_IDLE_MS;
+  }
+
+  /** Begins anew, because the log may lack any request of the leader's session. */
+  #replaceOwn(now: number): void {
+    this.#hasOwnFailed = false;
+    this.#own.forget();
+    for (const followed of this.#attempts.values()) {
+      if (followed.state === "returning" || followed.state === "parked") this.#handBack(followed, now);
+    }
+  }
+
+  #follow(attempt: RunningAttempt, sessionId: SessionId, state: Followed["state"]): Followed {
+    const followed = { attempt, sessionId, state, excusedUntil: undefined, wording: undefined };
+    this.#attempts.set(attempt.workId, followed);
+    return followed;
+  }
+
+  #unfollow(followed: Followed, now: number): void {
+    const { workId } = followed.attempt;
+    this.#attempts.delete(workId);
+    this.#stopAwaiting(followed);
+    this.#parked.delete(workId);
+    if (followed.state === "parked") this.#usedOwn(now);
+  }
+
+  #awaitConfirmation(followed: Followed): void {
+    const { sessionId } = followed;
+    this.#unconfirmed.set(sessionId, (this.#unconfirmed.get(sessionId) ?? new Set()).add(followed));
+  }
+
+  #stopAwaiting(followed: Followed): void {
+    const all = this.#unconfirmed.get(followed.sessionId);
+    if (all?.delete(followed) === true && all.size === 0) this.#unconfirmed.delete(followed.sessionId);
+  }
+
+  #troubleOf(workId: WorkId): Trouble {
+    const trouble = this.#troubles.get(workId) ?? { isUnread: false, parkings: 0 };
+    this.#troubles.set(workId, trouble);
+    return trouble;
+  }
+}
+
+/** What the leader knows about a running attempt. */
+interface Followed {
+  readonly attempt: RunningAttempt;
+  readonly sessionId: SessionId;
+  /**
+   * `inherited`: an earlier leader may have sent it. `unconfirmed`: it was sent to a gateway that has given no sign of life
+   * since. `returning`: the leader has proposed to hand it back.
+   */
+  state: "unsent" | "inherited" | "unconfirmed" | "sent" | "parked" | "returning";
+  /** Until then a record that ends the attempt may be on its way, in monotonic milliseconds. */
+  excusedUntil: number | undefined;
+  /** The piece as it was sent. */
+  wording: Wording | undefined;
+  isRecalled?: boolean;
+  /** Whether its worker has reported on it. */
+  isReported?: boolean;
+}
+
+/** What the leader remembers about a piece that has come back without an attempt. */
+interface Trouble {
+  /** Whether its last worker can read no version that says it. */
+  isUnread: boolean;
+  parkings: number;
+  /** What the workers without names read that have got it from a gateway. */
+  unnamedRead?: readonly number[] | undefined;
+  /** The attempt that was late although its worker had a connection. */
+  lateAttempt?: number;
+}
+
+function overNotice({ workId, attempt, capability }: RunningAttempt): WorkContent {
+  return { workId, attempt, capability, payload: NOTHING, timeout: 0 };
+}
+
+/** The pieces whose attempts an entry has begun, or has ended otherwise than by a cancel. */
+function mentionedIn(effects: readonly TableEffect[]): ReadonlySet<WorkId> {
+  const workIds = new Set<WorkId>();
+  for (const effect of effects) {
+    if (effect.type === "assigned") workIds.add(effect.attempt.workId);
+    else if (effect.type === "attemptEnded") workIds.add(effect.workId);
+  }
+  return workIds;
+}
+
+const NOTHING = new Uint8Array(0);
+/** What fits into a `WorkRequest`. An attempt has more time left only if an operator has set the time back. */
+const TIMEOUT_MAX_MS = 2 ** 32 - 1;
+/** An attempt is late if it has lost this part of its time limit, and more than an ordinary commit takes. */
+const LATE_PART = 0.1;
+const LATE_MIN_MS = 250;
+/** A parked piece is an attempt too. It returns to the queue after this part of its time, so that no deadline waits for that. */
+const PARKED_PART = 0.9;
+const FIRST_RETRY_MS = 1_000;
+/** The leader's session outlasts its last request by this time, in which a piece that it has asked for passes the idle workers. */
+const OWN_IDLE_MS = 1_000;

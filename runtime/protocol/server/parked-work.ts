@@ -1,0 +1,65 @@
+import type { WorkId } from "../../../generated/protocol/messages.ts";
+import { Deadlines } from "../collections/deadlines.ts";
+import type { RunningAttempt } from "../replicated/table-effect.ts";
+
+/** Parked pieces that the same workers can read, oldest first. */
+export interface ParkedGroup {
+  readonly capability: string;
+  /** The versions of the schema that say these pieces. */
+  readonly versions: readonly number[];
+  readonly attempts: Map<WorkId, RunningAttempt>;
+}
+
+/**
+ * The pieces that the leader's own session holds, because the workers could not read them. In the queue such a piece would
+ * be the oldest, so it would go to the same workers again and again, and none behind it would get its turn.
+ */
+export class ParkedWork {
+  readonly #groups = new Map<string, ParkedGroup>();
+  readonly #groupOf = new Map<WorkId, string>();
+  readonly #releases = new Deadlines<WorkId>();
+
+  get size(): number {
+    return this.#groupOf.size;
+  }
+
+  get groups(): Iterable<ParkedGroup> {
+    return this.#groups.values();
+  }
+
+  get nextDeadline(): number | undefined {
+    return this.#releases.next;
+  }
+
+  /** `releaseAt`: when the piece returns to the queue at the latest, in monotonic milliseconds. */
+  add(attempt: RunningAttempt, versions: readonly number[], releaseAt: number): void {
+    const { workId, capability } = attempt;
+    const name = `${versions} ${capability}`;
+    const group = this.#groups.get(name) ?? { capability, versions, attempts: new Map() };
+    group.attempts.set(workId, attempt);
+    this.#groups.set(name, group);
+    this.#groupOf.set(workId, name);
+    this.#releases.set(workId, releaseAt);
+  }
+
+  delete(workId: WorkId): void {
+    const name = this.#groupOf.get(workId);
+    if (name === undefined) return;
+    this.#groupOf.delete(workId);
+    this.#releases.delete(workId);
+    const { attempts } = this.#groups.get(name) as ParkedGroup;
+    attempts.delete(workId);
+    if (attempts.size === 0) this.#groups.delete(name);
+  }
+
+  /** A piece whose time has come. The caller must delete it. */
+  takeDue(now: number): WorkId | undefined {
+    return this.#releases.takeDue(now);
+  }
+
+  clear(): void {
+    this.#groups.clear();
+    this.#groupOf.clear();
+    this.#releases.clear();
+  }
+}

@@ -1,0 +1,76 @@
+import type { SessionTable } from "../replicated/session-table.ts";
+import type { RunningAttempt } from "../replicated/table-effect.ts";
+import type { ServerEndpointLimits } from "./limits.ts";
+
+/**
+ * Knows the times in which workers could not report, and for how long after them a time limit must not end an attempt.
+ *
+ * A time limit is replicated, and cannot be moved. So the leader lets no deadline pass while an attempt is overdue and
+ * excused. That delays timers too, which is why every excuse is short, and why a row of excuses ends after
+ * `limits.workGraceMaxMs`.
+ *
+ * Units: `now` is monotonic milliseconds, `unixMs` the time of entries.
+ */
+export class WorkGrace {
+  readonly #table: SessionTable;
+  readonly #limits: ServerEndpointLimits;
+  /** When this member began to lead. */
+  #began = NEVER;
+  /** The end of the last time in which this leader stood still or could not commit. */
+  #stalled = NEVER;
+  #stallGraceMs = 0;
+  /** Since when deadlines wait without a break. */
+  #waitingSince: number | undefined;
+
+  constructor(table: SessionTable, limits: ServerEndpointLimits) {
+    this.#table = table;
+    this.#limits = limits;
+  }
+
+  began(now: number, unixMs: number): void {
+    this.#began = { now, unixMs };
+    this.#waitingSince = undefined;
+  }
+
+  /** Notes that the leader could take no report for at least this time. */
+  stalled(stalledMs: number, now: number, unixMs: number): void {
+    const { workGraceMinMs, workGraceMaxMs } = this.#limits;
+    const restMs = this.#stalled.now + this.#stallGraceMs - now;
+    this.#stallGraceMs = Math.max(restMs, Math.min(RETURN_FACTOR * stalledMs, workGraceMaxMs));
+    this.#stalled = { now, unixMs };
+    if (RETURN_FACTOR * stalledMs >= workGraceMinMs) this.#waitingSince = undefined;
+  }
+
+  /** Whether an outage may have kept the worker from its attempt. `isUnsent`: the worker has not got it yet. */
+  covers({ workId, endsAtUnixMs }: RunningAttempt, isUnsent: boolean, now: number): boolean {
+    const { workGraceMinMs, workGraceMaxMs } = this.#limits;
+    const beganUnixMs = endsAtUnixMs - (this.#table.work.get(workId)?.policy?.timeoutMs ?? 0);
+    if (now < this.#stalled.now + this.#stallGraceMs && (isUnsent || beganUnixMs < this.#stalled.unixMs)) return true;
+    // A new leader does not know how long there was none, but the worker's outage is no older than its attempt.
+    const ageMs = this.#began.unixMs - beganUnixMs;
+    const graceMs = Math.min(Math.max(RETURN_FACTOR * ageMs, workGraceMinMs), workGraceMaxMs);
+    return now < this.#began.now + graceMs && (isUnsent || ageMs > 0);
+  }
+
+  /** Whether deadlines have waited as long as they may. */
+  isUsedUp(now: number): boolean {
+    return this.#waitingSince !== undefined && now - this.#waitingSince >= this.#limits.workGraceMaxMs;
+  }
+
+  /** Notes that deadlines wait. */
+  waits(now: number): void {
+    this.#waitingSince ??= now;
+  }
+
+  /** Notes that the table has applied an entry. */
+  applied(): void {
+    if (this.#waitingSince === undefined) return;
+    const { nextDeadlineUnixMs = Number.POSITIVE_INFINITY, newestUnixMs, limits } = this.#table;
+    if (nextDeadlineUnixMs > newestUnixMs || limits.inForce.deadlinesPerEntryMax > 0) this.#waitingSince = undefined;
+  }
+}
+
+const NEVER = { now: Number.NEGATIVE_INFINITY, unixMs: Number.NEGATIVE_INFINITY };
+
+/** A worker that doubles its pauses is back at most as long after an outage as the outage has lasted. */
+const RETURN_FACTOR = 1.5;

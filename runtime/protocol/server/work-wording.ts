@@ -1,0 +1,142 @@
+import type { SessionId } from "../../../generated/protocol/messages.ts";
+import type { SessionTable } from "../replicated/session-table.ts";
+import type { StateMachine } from "../replicated/state-machine.ts";
+import type { RunningAttempt } from "../replicated/table-effect.ts";
+import { askedWorkVersions } from "../shared/negotiation.ts";
+import type { PollVersions } from "../shared/work-notices.ts";
+import type { LiveSession } from "./live-session.ts";
+
+/** A piece as a worker gets it. `version`: that of the schema; `undefined` if the state machine has none. */
+export interface Wording {
+  readonly payload: Uint8Array;
+  readonly version: number | undefined;
+}
+
+/** What the leader needs of a state machine that `service()` has made. */
+interface Schema {
+  readonly definition: {
+    readonly versions: readonly number[];
+    readonly flows: readonly { readonly ask: string; readonly answersSince?: number }[];
+  };
+  schemaVersionOf(version: number): number;
+  reworded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
+}
+
+/**
+ * Chooses the version of the schema in which a worker gets a piece, and writes its result in a version that is in force.
+ *
+ * A worker that names its versions gets the newest of them that says the piece without loss. One that names none gets the
+ * oldest, and the leader learns from its report if it could not decode that.
+ */
+export class WorkWording {
+  readonly #table: SessionTable;
+  readonly #schema: Schema | undefined;
+  /** What workers read whose reports have shown it. */
+  readonly #learned = new Map<SessionId, readonly number[]>();
+  /** What each gateway has said about its polls, by capability. */
+  readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
+
+  constructor(table: SessionTable, machine: (StateMachine & Partial<Schema>) | undefined) {
+    this.#table = table;
+    // With version 1 alone there is no choice, and no worker can be older.
+    const hasChoice = typeof machine?.reworded === "function" && machine.definition?.versions.at(-1) !== 1;
+    this.#schema = hasChoice ? (machine as Schema) : undefined;
+  }
+
+  /**
+   * The piece for this session; `undefined` if it can read no version that says the piece. `unnamedRead`: what has become known
+   * of the workers without names that have got this piece from a gateway.
+   */
+  for(session: LiveSession, attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): Wording | undefined {
+    if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
+    const inForce = this.#inForce;
+    const known = this.knownVersions(session, attempt.capability);
+    const named = inForce.filter((version) => known?.includes(version)).reverse();
+    if (!session.isGateway) return this.#first(attempt, known === undefined ? inForce : named);
+    if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
+      return this.#first(attempt, named);
+    }
+    // Workers over HTTP answer in the version of their piece. A new one must not get a version that lacks a part of its answer.
+    const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);
+    const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, inForce.at(-1) ?? 1);
+    const read = inForce.filter((version) => unnamedRead?.includes(version) ?? true);
+    const older = read.filter((version) => version < since).reverse();
+    return this.#first(attempt, [...read.filter((version) => version >= since), ...older, ...named]);
+  }
+
+  /** The versions that a worker reads, or that the polls of a gateway have named; `undefined` if nothing is known. */
+  knownVersions({ sessionId, isGateway }: LiveSession, capability: string): readonly number[] | undefined {
+    if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.named;
+    return this.#learned.get(sessionId) ?? askedWorkVersions(this.#table.sessions.get(sessionId)?.capabilities ?? {});
+  }
+
+  /** The versions up to the one in force that say a piece without loss. */
+  versionsOf({ payload }: RunningAttempt): readonly number[] {
+    return this.#inForce.filter((version) => this.#schema?.reworded("work", payload, version) !== undefined);
+  }
+
+  /**
+   * The versions that a worker may read whose problem is that it could not decode its piece; `undefined` for other problems.
+   * Workers of earlier releases have no other way to say so than the words of their generated decoders.
+   */
+  readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
+    if (this.#schema === undefined || version === undefined) return undefined;
+    if (UNKNOWN_FIELD.test(problem)) return [];
+    const others = (before ?? this.#schema.definition.versions).filter((other) => other !== version);
+    const [, found, expected = ""] = WRONG_VERSION.exec(problem) ?? [];
+    if (found === undefined) return problem.includes("ERR_WIRE_UNSUPPORTED_VERSION") ? others : undefined;
+    if (Number(found) === version) return others.filter((other) => expected.split(", ").includes(`${other}`));
+    // A schema may give a version another number on the wire. Otherwise the handler has failed to decode something else.
+    return payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256) ? others : undefined;
+  }
+
+  /** A worker's result in the version in force. The result of a newer worker would be refused after its work is done. */
+  result(bytes: Uint8Array): Uint8Array {
+    const version = this.#inForce.at(-1);
+    if (version === undefined || version === this.#schema?.definition.versions.at(-1)) return bytes;
+    return this.#schema?.reworded("workResult", bytes, version) ?? bytes;
+  }
+
+  learn(sessionId: SessionId, versions: readonly number[]): void {
+    this.#learned.set(sessionId, versions);
+  }
+
+  declare(sessionId: SessionId, capability: string, versions: PollVersions): void {
+    if (this.#schema?.definition.flows.some(({ ask }) => ask === capability) !== true) return;
+    this.#polls.set(sessionId, (this.#polls.get(sessionId) ?? new Map()).set(capability, versions));
+  }
+
+  /** Corrects the polls of a gateway that have all named a version, if one of them could not decode it. */
+  distrust(sessionId: SessionId, capability: string, read: readonly number[]): void {
+    const polls = this.#polls.get(sessionId);
+    if (polls?.get(capability)?.hasUnnamed === false) polls.set(capability, { named: read, hasUnnamed: false });
+  }
+
+  /** Forgets a session's connection. The next one may belong to a newer program. */
+  forget(sessionId: SessionId): void {
+    this.#learned.delete(sessionId);
+    this.#polls.delete(sessionId);
+  }
+
+  /** The versions up to the one in force, oldest first. */
+  get #inForce(): readonly number[] {
+    const newest = this.#schema?.schemaVersionOf(this.#table.service.version) ?? 0;
+    return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
+  }
+
+  #first(attempt: RunningAttempt, versions: readonly number[]): Wording | undefined {
+    for (const version of versions) {
+      const payload = this.#schema?.reworded("work", attempt.payload, version);
+      if (payload !== undefined) return { payload, version };
+    }
+    // No worker would ever get a piece that the service itself cannot read, so its attempts must count.
+    return this.versionsOf(attempt).length === 0 ? { payload: attempt.payload, version: undefined } : undefined;
+  }
+}
+
+/** `frame.version is 2, expected 1`, also as Python's `repr` shows it. */
+const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
+/** What the generated readers of JSON say about a field of a later version. */
+const UNKNOWN_FIELD = /\bis no field, (?:expected|there are none)/;
+/** The magic and the version of a frame are within these bytes. */
+const FRAME_HEAD_BYTES = 16;

@@ -1,0 +1,54 @@
+import { reservedPrefix, versionsIn } from "./negotiation.ts";
+
+/**
+ * What leaders and workers tell each other about work, beyond the messages of version 3. A notice is a `WorkRequest` or a
+ * `TakeWork` whose capability is reserved. Each is made so that a peer which does not know it does the right thing, or nothing.
+ */
+
+/**
+ * Asks a worker to return an attempt, unless it has begun it. A worker that knows the attempt drops the notice as a repetition.
+ * One that does not know the notice fails for lack of a handler, and the leader reads that report as `Returned`.
+ */
+export const recallNotice: string = `${reservedPrefix}recall`;
+
+/** Says that a piece was cancelled. Its `timeout` is 0, so other workers take it for a past attempt. */
+export const cancelNotice: string = `${reservedPrefix}cancel`;
+
+/** Names the store, before the first piece on a connection. Its `timeout` is 0 too. */
+export function storeNotice(storeId: string): string {
+  return STORE + storeId;
+}
+
+/** The store that a capability names; `undefined` if it is no such notice. */
+export function storeIn(capability: string): string | undefined {
+  return capability.startsWith(STORE) ? capability.slice(STORE.length) : undefined;
+}
+
+/** The key of a piece for other services. Programs store it, so its form never changes. */
+export function workKeyOf(storeId: string, workId: number): string {
+  return `${storeId}-${workId}`;
+}
+
+/** The versions of the schema that the waiting polls of a gateway read. */
+export interface PollVersions {
+  /** The versions that polls have named. */
+  readonly named: readonly number[];
+  /** Whether a poll has named none. */
+  readonly hasUnnamed: boolean;
+}
+
+/** Tells the leader what the polls for a capability read. A gateway asks for 0 pieces of it, which changes no state. */
+export function readsNotice(capability: string, { named, hasUnnamed }: PollVersions): string {
+  return `${READS}${named.join(",")}${hasUnnamed ? "?" : ""} ${capability}`;
+}
+
+/** The content of such a notice; `undefined` for any other capability. */
+export function readsIn(notice: string): (PollVersions & { readonly capability: string }) | undefined {
+  if (!notice.startsWith(READS)) return undefined;
+  const [, list = "", mark, capability] = /^([\d,]*)(\??) (.*)$/s.exec(notice.slice(READS.length)) ?? [];
+  const named = list === "" ? [] : versionsIn(list);
+  return capability === undefined || named === undefined ? undefined : { capability, named, hasUnnamed: mark === "?" };
+}
+
+const STORE = `${reservedPrefix}store `;
+const READS = `${reservedPrefix}reads `;
