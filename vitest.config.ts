@@ -21,6 +21,7 @@ const slow = [
   "test/protocols/real/*.test.ts",
   "test/service/{client-restart,client-silence,client-standstill,libzmq-keys,scenarios/*,server-cleanup,server-limits,server-standstill,websocket}.test.ts",
   "test/tables/cluster.test.ts",
+  "test/tables/small-heap.test.ts",
   "test/transport/**/*.test.ts",
   "test/{bench,cluster-example,docs,examples,go-client,key-value-command-line,postgresql-example,python-client,readme}.test.ts",
   "test/unit/protocol/{client-burst,client-memory,watch-growth,work-queue}.test.ts",

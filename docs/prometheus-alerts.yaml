@@ -166,7 +166,7 @@ groups:
         expr: max by (job, part) (hawser_server_memory_size_bytes / hawser_server_memory_limit_bytes) > 0.8
         for: 5m
         annotations:
-          description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members.
+          description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For the part heap, start all members with a higher --max-old-space-size.
       - alert: ClientsDoNotRead
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m

@@ -256,6 +256,7 @@ export type EngineErrorCode =
   | "ERR_RESTORE_UNFINISHED"
   | "ERR_STORE_NOT_EMPTY"
   | "ERR_BACKUP_DAMAGED"
+  | "ERR_HEAP_TOO_SMALL"
   | "ERR_SNAPSHOT_MISSING";
 
 /** The engine's store cannot be used. The message names the directory or endpoint, the problem and the solution. */

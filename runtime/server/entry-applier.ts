@@ -1,6 +1,7 @@
 import type { AppliedEntry, TableEffect } from "../protocol/replicated/session-table.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { Entry, SnapshotRef } from "./consensus.ts";
+import type { HeapWatch } from "./heap-watch.ts";
 import type { LoadWatch } from "./load-watch.ts";
 import { readLogEntry } from "./log-reading.ts";
 import type { CheckedServerOptions } from "./options.ts";
@@ -22,6 +23,7 @@ export interface ApplyingServer {
   readonly releases: ReleaseLeader;
   readonly changes: VersionChanges;
   readonly loading: LoadWatch;
+  readonly heap: HeapWatch;
   phase(): ServerStatus["phase"];
   tracing(): RequestTracing | undefined;
   /** Tries to add an entry to the log. */
@@ -79,11 +81,15 @@ export class EntryApplier {
 
   /** Replaces the state by a snapshot. */
   async restore(snapshot: SnapshotRef): Promise<void> {
-    const { state, guard, loading } = this.#server;
+    const { state, guard, loading, heap } = this.#server;
     this.#isRestoring = true;
     await this.snapshots.reading;
     guard.hasAccepted = false;
-    await restoreSnapshot(state, this.#server.phase() === "stopped" ? snapshot : loading.watching(snapshot));
+    await restoreSnapshot(
+      state,
+      this.#server.phase() === "stopped" ? snapshot : loading.watching(heap.guarding(snapshot)),
+    );
+    heap.changed();
     this.#indexBase = state.table.appliedIndex - snapshot.index;
     this.#isRestoring = false;
     this.snapshots.restored();
@@ -106,6 +112,7 @@ export class EntryApplier {
     const tracing = server.tracing();
     tracing?.applying(index, records);
     const effects = server.state.table.applyEntry(entry);
+    server.heap.changed();
     if (isStarting) server.loading.advanced({ step: "replaying" });
     else server.loading.ended();
     server.applied(isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects);

@@ -1,3 +1,4 @@
+import { RAISE_HEAP } from "../protocol/replicated/limits.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { roughDuration } from "../protocol/shared/rough-duration.ts";
 import { harmlessly, textOfThrown, warn as warnOnStandardError } from "../shell/harmless.ts";
@@ -79,6 +80,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return "another process runs under the name of this member; stop one of them, or give it another name";
     case "loadingStalls":
       return `the server is still loading, and the step "${report.step}" has not advanced for ${report.idleMs} ms`;
+    case "heapFillsUp":
+      return `the heap has ${report.bytes} bytes, and no room for state beyond ${report.bytesMax}: ${RAISE_HEAP}`;
     case "storageFillsUp":
       return `the store has ${report.storageBytes} bytes, and refuses all commands at ${report.storageQuotaBytes}`;
     case "storageStalls":

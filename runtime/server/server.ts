@@ -37,6 +37,7 @@ import {
 import { EntryApplier } from "./entry-applier.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import { GatewayDoor, type GatewayRoute } from "./gateway-door.ts";
+import { HeapWatch } from "./heap-watch.ts";
 import { lent } from "./lent-memory.ts";
 import { limits } from "./limits.ts";
 import { listenAt } from "./listening.ts";
@@ -81,6 +82,7 @@ export class Server implements AsyncDisposable {
   readonly #endpoint: ServerEndpoint;
   readonly #monitor: ServiceMonitor;
   readonly #clock: ServiceClock;
+  readonly #heap: HeapWatch;
   readonly #batcher: Batcher;
   readonly #watchTurns: WatchTurns;
   readonly #applier: EntryApplier;
@@ -130,7 +132,8 @@ export class Server implements AsyncDisposable {
     const service = serviceNameOf(options.stateMachine);
     const serviceNames = service === undefined ? [] : [service, ...options.otherServiceNames];
     this.#state = { table, stateMachine: options.stateMachine, versions, serviceNames };
-    this.#monitor = new ServiceMonitor(table, this.#options.stateMachine);
+    this.#heap = new HeapWatch(table, options.stateMachine, this.#options.onReport);
+    this.#monitor = new ServiceMonitor(table, this.#options.stateMachine, this.#heap.budget);
     this.#notes = new NoteBoard(options.engine.notes, options.logFormatMax, versions);
     const hasPeers = () => this.#notes.isShared && this.#members.length !== 1;
     this.#guard = new EntryGuard({ ...this.#options, table, versions, serviceNames, notes: this.#notes, hasPeers });
@@ -159,6 +162,7 @@ export class Server implements AsyncDisposable {
     this.#endpoint = new ServerEndpoint({
       ...options,
       table,
+      limits: this.#heap.endpointLimits,
       authorizes: options.authorize !== undefined,
       isGateway: (client) => this.#door.admits(client),
       unixMs: Date.now,
@@ -197,7 +201,8 @@ export class Server implements AsyncDisposable {
   /** What may change the limits of an entry. The last rule has the last word. */
   #limitRules(reportRoom: ReportRoom): readonly LimitRule[] {
     const { table, stateMachine } = this.#state;
-    return [roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule];
+    const { share, cap } = this.#heap.budget;
+    return [share, roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule, cap];
   }
 
   #newApplier(): EntryApplier {
@@ -209,6 +214,7 @@ export class Server implements AsyncDisposable {
       releases: this.#releases,
       changes: this.#changes,
       loading: this.#loading,
+      heap: this.#heap,
       phase: () => this.#phase,
       tracing: () => this.#telemetry?.tracing,
       addEntry: () => {

@@ -33,6 +33,7 @@ export function collectService(
     ["idempotency_keys", status.keyBytes, tableLimits.idempotencyKeysBytesMax],
     ["watches", status.watchBytes, endpointLimits.watchBytesMax],
     ...(status.tables === undefined ? [] : [["tables", status.tables.bytes, status.tables.bytesMax] as const]),
+    ...(status.heap === undefined ? [] : [["heap", status.heap.bytes, status.heap.bytesMax] as const]),
   ] as const) {
     observe("hawser.server.memory.size", size, { part });
     observe("hawser.server.memory.limit", limit, { part });

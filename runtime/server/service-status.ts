@@ -1,6 +1,7 @@
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { WorkCounts } from "../protocol/replicated/work-queue.ts";
+import type { HeapBudget } from "../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { WatchLoad } from "../protocol/server/server-load.ts";
 import { limits } from "./limits.ts";
@@ -18,6 +19,8 @@ export interface ServiceStatus extends WatchLoad {
   readonly keyBytes: number;
   /** The memory of the rows, and its limit. Only the state machine of `service()` has tables. */
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
+  /** The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
+  readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** The unfinished work of each capability that has some. */
   readonly work: readonly UnfinishedWork[];
   /** Number of pieces whose last attempt has failed, since the store began. */
@@ -46,9 +49,11 @@ export interface FailedAttempt {
 export class ServiceMonitor {
   readonly #table: SessionTable;
   readonly #machine: StateMachine & { tableMemory?(): ServiceStatus["tables"] };
+  readonly #heap: HeapBudget;
   #failures: readonly FailedAttempt[] = [];
 
-  constructor(table: SessionTable, machine: StateMachine) {
+  constructor(table: SessionTable, machine: StateMachine, heap: HeapBudget) {
+    this.#heap = heap;
     this.#table = table;
     this.#machine = machine;
   }
@@ -68,6 +73,7 @@ export class ServiceMonitor {
       return { capability, delayed, waiting, running };
     });
     const tables = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
-    return { ...figures, ...watches, nextDeadlineUnixMs, tables, work, failedAttempts: this.#failures };
+    const heap = this.#heap.load;
+    return { ...figures, ...watches, nextDeadlineUnixMs, tables, heap, work, failedAttempts: this.#failures };
   }
 }

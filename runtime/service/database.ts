@@ -1,3 +1,4 @@
+import { moreRoom } from "../protocol/replicated/limits.ts";
 import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, QueryContext } from "../protocol/replicated/state-machine.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
@@ -95,8 +96,7 @@ export class Database {
     if (old === text) return;
     const growth = weightOf(text) - weightOf(old);
     if (growth > 0 && this.sums.bytes + growth > limitsOf(context).tablesBytesMax) {
-      const { tablesBytesMax } = limitsOf(context);
-      throw new RangeError(`the tables are full: delete rows, or raise limits.tablesBytesMax (${tablesBytesMax})`);
+      throw new RangeError(`the tables are full: delete rows, or ${moreRoom(limitsOf(context), "tablesBytesMax")}`);
     }
     this.#undo.push({ table, key, old });
     table.replace(key, old, text, row, context);

@@ -1,3 +1,5 @@
+import { moreRoom } from "../protocol/replicated/limits.ts";
+import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
 import type { Message, ServiceDefinition, ServiceTypes, TimerDefinition } from "./definition.ts";
 import type { ServiceContext } from "./handlers.ts";
@@ -60,8 +62,9 @@ export class ServiceActions implements Actions {
     const usual = this.#workOptions.get(piece.type) ?? {};
     const workId = work.add(piece.type, () => payload, options === undefined ? usual : overridden(usual, options));
     if (workId !== undefined) return workId;
+    const advice = moreRoom(limitsOf(this.#running()), "workPendingMax");
     throw new RangeError(
-      "too much work is waiting: start workers, or raise limits.workPendingMax and workPendingBytesMax",
+      `too much work is waiting: start workers, or ${advice}; long pieces need workPendingBytesMax too`,
     );
   }
 

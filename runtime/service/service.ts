@@ -12,6 +12,7 @@ import type {
   WorkContext,
   WorkDoneContext,
 } from "../protocol/replicated/state-machine.ts";
+import type { TableSizes } from "../protocol/server/heap-budget.ts";
 import {
   checkHandlers,
   checkRemovedTimers,
@@ -34,6 +35,7 @@ import { rewriteRows } from "./row-rewriting.ts";
 import { ServiceActions } from "./service-actions.ts";
 import { ServiceMessages } from "./service-messages.ts";
 import { ServiceMigrator } from "./service-migrator.ts";
+import { sizesOf } from "./stored-table.ts";
 import { restored, viewOf } from "./table-snapshots.ts";
 import { timerNamed } from "./timer-names.ts";
 
@@ -222,6 +224,10 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
 
   tableMemory(): ReturnType<Service["tableMemory"]> {
     return { bytes: this.#database.sums.bytes, bytesMax: limits.tablesBytesMax };
+  }
+
+  tableSizes(): TableSizes | undefined {
+    return sizesOf(this.#database.stored, this.#database.sums);
   }
 
   reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {

@@ -308,6 +308,11 @@ const serverLines: Lines<ServerReport> = {
     message: "the server is still loading, and makes no progress",
     fields: ({ step, idleMs }) => ({ step, idleMs }),
   },
+  heapFillsUp: {
+    level: "warn",
+    message: "the heap fills up: raise it on all members with node --max-old-space-size",
+    fields: ({ bytes, bytesMax, heapBytes }) => ({ bytes, bytesMax, heapBytes }),
+  },
   storeCreated: {
     level: "info",
     message: "there was no store, so the service begins empty",

@@ -67,13 +67,14 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "By",
     description:
-      "Memory of the timers, the kept idempotency keys, the watches and the tables, as it counts against memory.limit.",
-    attributes: { part: ["timers", "idempotency_keys", "watches", "tables"] },
+      "Memory of the timers, the kept idempotency keys, the watches and the tables, as it counts against memory.limit. heap: what the state really takes of Node's heap, with indexes and work.",
+    attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "heap"] },
   },
   "hawser.server.memory.limit": {
     kind: "gauge",
     unit: "By",
-    description: "The size at which new timers, idempotency keys, watches or rows are refused.",
-    attributes: { part: ["timers", "idempotency_keys", "watches", "tables"] },
+    description:
+      "The size at which new timers, idempotency keys, watches or rows are refused. heap: 70 % of Node's heap; near it the leader lowers the other limits.",
+    attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "heap"] },
   },
 } as const;

@@ -43,13 +43,8 @@ export interface BuiltService<Types extends AnyTypes<never>> {
 
 /** Generates the files of a schema whose frames have versions, and loads them. */
 export async function buildService<Types extends AnyTypes<never>>(schema: string): Promise<BuiltService<Types>> {
-  const loaded = loadSchema(schema, "schema.yaml");
-  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
-  const folder = mkdtempSync(join(import.meta.dirname, "../tmp-"));
+  const folder = writeService(schema);
   try {
-    const options = { wireImport: "hawser/wire", importExtension: ".ts", sourceName: "schema.yaml" } as const;
-    const files = generate(loaded.document, { ...options, emit: ["typescript"] });
-    for (const { name, text } of files) writeFileSync(join(folder, name), text);
     const { definition } = await import(join(folder, "service.ts"));
     const { clientCodec } = await import(join(folder, "codec.ts"));
     const { api } = existsSync(join(folder, "http.ts")) ? await import(join(folder, "http.ts")) : { api: undefined };
@@ -57,4 +52,15 @@ export async function buildService<Types extends AnyTypes<never>>(schema: string
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Generates the files of a schema into a new folder, which the caller removes. */
+export function writeService(schema: string): string {
+  const loaded = loadSchema(schema, "schema.yaml");
+  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
+  const options = { wireImport: "hawser/wire", importExtension: ".ts", sourceName: "schema.yaml" } as const;
+  const files = generate(loaded.document, { ...options, emit: ["typescript"] });
+  const folder = mkdtempSync(join(import.meta.dirname, "../tmp-"));
+  for (const { name, text } of files) writeFileSync(join(folder, name), text);
+  return folder;
 }

@@ -267,7 +267,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job, part) (hawser_server_memory_size_bytes / hawser_server_memory_limit_bytes) > 0.8",
     for: "5m",
     meaning:
-      "New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members.",
+      "New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For the part heap, start all members with a higher --max-old-space-size.",
   },
   {
     name: "ClientsDoNotRead",

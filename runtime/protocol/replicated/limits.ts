@@ -41,8 +41,8 @@ export class SessionTableLimits {
    */
   readonly idempotencyKeysBytesMax: number = 512 * MiB;
   /**
-   * Bytes of all rows of a service's tables, with 64 more for each row. A command that would exceed them is refused, because
-   * a member without memory would fail again at every start. Node's heap must hold this much, and the indexes.
+   * Bytes of all rows of a service's tables, with 64 more for each row. A command that would exceed them is refused. The
+   * leader lowers this limit, and those of timers and work, to what its heap can hold.
    */
   readonly tablesBytesMax: number = 1 * GiB;
   /** Rows that one entry writes anew after a change of the schema's version. They delay commands by some milliseconds. */
@@ -54,6 +54,19 @@ const MiB = 1024 * KiB;
 const GiB = 1024 * MiB;
 
 export const limits: SessionTableLimits = new SessionTableLimits();
+
+/** What an operator does when the heap is full. */
+export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
+
+/**
+ * Says how to get more room than a limit gives. `inForce` inherits from the member's own limits, and has less only if the leader
+ * has lowered them. Members may word this differently, because no digest has the reason for a refusal.
+ */
+export function moreRoom(inForce: SessionTableLimits, name: keyof SessionTableLimits): string {
+  const isLowered = inForce[name] < Reflect.get(Object.getPrototypeOf(inForce), name);
+  if (!isLowered) return `raise limits.${name} (${inForce[name]})`;
+  return `${RAISE_HEAP}, because the heap has lowered limits.${name} to ${inForce[name]}`;
+}
 
 /** Fills in the missing limits. A complete object is kept, so that later changes to it take effect. */
 export function withDefaults(given: Partial<SessionTableLimits>): SessionTableLimits {

@@ -177,8 +177,15 @@ export class SessionTable {
   }
 
   /** @internal What counts against the limits on work and timers. */
-  get usage(): { readonly workCount: number; readonly workBytes: number; readonly timerBytes: number } {
-    return { workCount: this.#work.size, workBytes: this.#work.bytes, timerBytes: this.#timers.bytes };
+  get usage(): Readonly<Record<"workCount" | "workBytes" | "timerBytes" | "timerHeapBytes" | "keys", number>> {
+    const { bytes: timerBytes, heapBytes: timerHeapBytes } = this.#timers;
+    return {
+      workCount: this.#work.size,
+      workBytes: this.#work.bytes,
+      timerBytes,
+      timerHeapBytes,
+      keys: this.#keys.size,
+    };
   }
 
   /** @internal Whether a service is still writing its rows anew after a change of version. */

@@ -310,6 +310,8 @@ export type ServerReport =
   | ClockReport
   /** The member loads its state, and this step has not advanced for `idleMs`. */
   | { readonly type: "loadingStalls"; readonly step: string; readonly idleMs: number }
+  /** This member uses `bytes` of its heap of `heapBytes`. As the leader it refuses new rows, timers and work near `bytesMax`. */
+  | { readonly type: "heapFillsUp"; readonly bytes: number; readonly bytesMax: number; readonly heapBytes: number }
   /** The server has stopped because of an error. */
   | { readonly type: "failed"; readonly error: Error }
   /** A limit was reached. The server did not take a message, and the client will send it again. */

@@ -1,0 +1,50 @@
+import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
+import { resourceLimits } from "node:worker_threads";
+
+/** What a full collection of garbage has left. Each collection gives a new object. */
+export interface Collection {
+  readonly liveBytes: number;
+}
+
+/**
+ * The size at which V8 ends the process: that of the old generation, where all lasting objects lie. V8 tells only the sum
+ * with the young generation, which is a large part of a small heap.
+ */
+export function heapLimitBytes(): number {
+  const total = getHeapStatistics().heap_size_limit;
+  const oldMiB = flagValue("max-old-space-size") ?? resourceLimits.maxOldGenerationSizeMb;
+  if (oldMiB !== undefined && oldMiB * MiB < total) return oldMiB * MiB;
+  const semiMiB = flagValue("max-semi-space-size");
+  return total - (semiMiB === undefined ? Math.min(total / 16, YOUNG_BYTES_MAX) : 3 * semiMiB * MiB);
+}
+
+/** The last full collection since the first call. Between two of them nobody can tell the living objects from garbage. */
+export function lastCollection(): Collection | undefined {
+  registry ??= awaitCollection(
+    new FinalizationRegistry(() => {
+      const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith("new_"));
+      last = { liveBytes: spaces.reduce((sum, space) => sum + space.space_used_size, 0) };
+      if (registry !== undefined) awaitCollection(registry);
+    }),
+  );
+  return last;
+}
+
+/** Only a full collection clears weak references. An observer of all collections would run hundreds of times a second. */
+function awaitCollection(given: FinalizationRegistry<void>): FinalizationRegistry<void> {
+  given.register({}, undefined);
+  return given;
+}
+
+/** The command line comes after `NODE_OPTIONS`, and the last value counts. 0 stands for the default. */
+function flagValue(name: string): number | undefined {
+  const flags = `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`.replaceAll("_", "-");
+  return Number([...flags.matchAll(new RegExp(`--${name}[= ](\\d+)`, "g"))].at(-1)?.[1]) || undefined;
+}
+
+let registry: FinalizationRegistry<void> | undefined;
+let last: Collection | undefined;
+
+const MiB = 2 ** 20;
+/** The greatest default of all versions of Node. */
+const YOUNG_BYTES_MAX = 192 * MiB;

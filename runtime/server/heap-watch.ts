@@ -1,0 +1,77 @@
+import { RAISE_HEAP } from "../protocol/replicated/limits.ts";
+import type { SessionTable } from "../protocol/replicated/session-table.ts";
+import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import { HeapBudget, type TableSizes } from "../protocol/server/heap-budget.ts";
+import { limits, type ServerEndpointLimits } from "../protocol/server/limits.ts";
+import type { ServerReport } from "../protocol/server/server-events.ts";
+import { EngineError, type SnapshotRef } from "./consensus.ts";
+import { type Collection, heapLimitBytes, lastCollection } from "./heap-gauge.ts";
+
+/**
+ * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's
+ * heap decides the limits.
+ */
+export class HeapWatch {
+  readonly budget: HeapBudget;
+  /** The limits of the process, with less room for watches if the heap is small. */
+  readonly endpointLimits: ServerEndpointLimits;
+  readonly #limitBytes = heapLimitBytes();
+  readonly #table: SessionTable;
+  readonly #machine: StateMachine & { tableSizes?(): TableSizes | undefined };
+  readonly #onReport: (report: ServerReport) => void;
+  #collection: Collection | undefined = lastCollection();
+  /** The share of its room at which the heap is reported next. */
+  #reportAt = FIRST_REPORT_AT;
+
+  constructor(table: SessionTable, machine: StateMachine, onReport: (report: ServerReport) => void) {
+    this.#table = table;
+    this.#machine = machine;
+    this.#onReport = onReport;
+    this.budget = new HeapBudget(this.#limitBytes);
+    const get = () => Math.min(limits.watchBytesMax, this.budget.watchBytesMax);
+    this.endpointLimits = Object.create(limits, { watchBytesMax: { get } });
+    this.#update();
+  }
+
+  /** Notes that the state has changed. The limits change only here, so the trial of an entry has those of the entry. */
+  changed(): void {
+    this.#update();
+    const { bytes, bytesMax } = this.budget.load;
+    const share = bytes / bytesMax;
+    if (share < FIRST_REPORT_AT - REPORT_STEP) this.#reportAt = FIRST_REPORT_AT;
+    if (share < this.#reportAt) return;
+    this.#reportAt = share + REPORT_STEP;
+    this.#onReport({ type: "heapFillsUp", bytes, bytesMax, heapBytes: this.#limitBytes });
+  }
+
+  /** The same snapshot, whose reading ends with an error shortly before V8 would end the process. */
+  guarding({ index, chunks }: SnapshotRef): SnapshotRef {
+    return { index, chunks: this.#guarded(chunks) };
+  }
+
+  async *#guarded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const before = lastCollection();
+    for await (const chunk of chunks) {
+      const collection = lastCollection();
+      if (collection !== before && (collection?.liveBytes ?? 0) > LOAD_SHARE * this.#limitBytes) {
+        const problem = `the stored state does not fit into Node's heap of ${Math.round(this.#limitBytes / 2 ** 20)} MiB`;
+        throw new EngineError("ERR_HEAP_TOO_SMALL", `${problem}: ${RAISE_HEAP}`);
+      }
+      yield chunk;
+    }
+  }
+
+  #update(): void {
+    const collection = lastCollection();
+    const liveBytes = collection === this.#collection ? undefined : collection?.liveBytes;
+    this.#collection = collection;
+    const tables = typeof this.#machine.tableSizes === "function" ? this.#machine.tableSizes() : undefined;
+    const { timerBytes, timerHeapBytes, workCount: pieces, keys } = this.#table.usage;
+    this.budget.update({ tables, timerBytes, timerHeapBytes, pieces, keys }, liveBytes);
+  }
+}
+
+const FIRST_REPORT_AT = 0.8;
+const REPORT_STEP = 0.15;
+/** A server with less free heap would spend its time on collections, until V8 gives up. */
+const LOAD_SHARE = 0.9;

@@ -1,0 +1,137 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "hawser/client";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { Child } from "../support/child-process.ts";
+import { eventually, until } from "../support/until.ts";
+import { type AnyCodec, writeService } from "./build-service.ts";
+
+/** Real servers whose heap is far smaller than their limits. */
+const HEAP_MIB = 96;
+const MiB = 2 ** 20;
+const generated = writeService(readFileSync(join(import.meta.dirname, "heap.yaml"), "utf8"));
+const codec: AnyCodec = (await import(join(generated, "codec.ts"))).clientCodec(1);
+afterAll(() => rmSync(generated, { recursive: true }));
+
+function newStore(): string {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-heap-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+function launch(directory: string, heapMiB: number): Child {
+  const shell = `NODE_OPTIONS="--expose-gc --max-old-space-size=${heapMiB}" exec "$@"`;
+  const child = new Child("tables/heap-server.child.ts", [generated, directory], shell);
+  onTestFinished(() => child.kill());
+  return child;
+}
+
+async function start(directory: string, heapMiB = HEAP_MIB) {
+  const child = launch(directory, heapMiB);
+  const members = { a: (await child.said("address")).slice("address ".length) };
+  const client = await connect({ members, codec });
+  onTestFinished(() => client.close());
+  const add = (kind: string, first: number, count: number) => client.submit({ type: "Add", kind, first, count });
+  return {
+    child,
+    members,
+    client,
+    add,
+    /** Adds items until the server refuses them. */
+    async fill(kind: string, count: number) {
+      for (let first = 0; ; first += count) {
+        const error = await add(kind, first, count).catch((error: Error) => error);
+        if (error instanceof Error) return { count: first, error };
+      }
+    },
+    async stop() {
+      await client.close();
+      child.process.stdin?.end();
+      expect(await child.ended()).toEqual({ code: 0, signal: null });
+    },
+  };
+}
+
+test.each([
+  ["orders", 1_000, "tablesBytesMax"],
+  ["links", 1_000, "tablesBytesMax"],
+  ["pages", 50, "tablesBytesMax"],
+  ["timers", 1_000, "timersBytesMax"],
+  ["work", 500, "workPendingMax"],
+])(
+  "%s are refused before the heap ends, and the server starts again with the same heap",
+  async (kind, batch, limit) => {
+    const directory = newStore();
+    const first = await start(directory);
+    const { count, error } = await first.fill(kind, batch);
+    expect(error).toMatchObject({ outcome: "not-applied" });
+    expect(error.message).toMatch(new RegExp(`--max-old-space-size.*the heap has lowered limits.${limit}`));
+    first.child.tell("heap?");
+    const [real = 0, counted = 0] = (await first.child.said("heap")).split(" ").slice(1).map(Number);
+    expect(first.child.lines).toContain("report heapFillsUp");
+    expect(real).toBeGreaterThan(0.45 * HEAP_MIB * MiB);
+    expect(real).toBeLessThan(1.05 * counted);
+    await first.stop();
+
+    const second = await start(directory);
+    await expect(second.add(kind, count, 20 * batch)).rejects.toThrow("the heap has lowered");
+    const rows = limit === "tablesBytesMax" ? count : 0;
+    expect(await second.client.query({ type: "GetSizes", page: 0 })).toEqual({ type: "Sizes", rows });
+  },
+  60_000,
+);
+
+test("one command cannot fill the heap, and leaves its room to the next", async () => {
+  const { add, fill } = await start(newStore());
+  for (const kind of ["pages", "links", "timers", "work", "pages"]) {
+    await expect(add(kind, 0, 1e9)).rejects.toThrow("the heap has lowered");
+  }
+  expect((await fill("orders", 1_000)).count).toBeGreaterThan(150_000);
+}, 180_000);
+
+test("a full store starts after a kill, takes rows after a deletion, and is refused by a heap that is too small", async () => {
+  const directory = newStore();
+  const first = await start(directory);
+  const { count } = await first.fill("orders", 1_000);
+  await first.child.kill();
+  const second = await start(directory);
+  await second.client.submit({ type: "Remove", first: 0, count: 2_000 });
+  await second.add("orders", count, 1_000);
+  await second.stop();
+  const small = launch(directory, 40);
+  expect([await small.ended(), small.errors]).toEqual([
+    { code: 1, signal: null },
+    expect.stringContaining("ERR_HEAP_TOO_SMALL"),
+  ]);
+}, 180_000);
+
+test("a queue that fills the heap drains, though each piece adds a next step or a row", async () => {
+  const { fill, add, members, client } = await start(newStore(), 36);
+  let { count } = await fill("work", 500);
+  while (await add("work", count, 10).then(Boolean, () => false)) count += 10;
+  let attempts = 0;
+  const finish = () => {
+    attempts += 1;
+    return { type: "Finished" };
+  };
+  const worker = await connect({ members, codec, work: { First: finish, Next: finish }, workConcurrency: 256 });
+  onTestFinished(() => worker.close());
+  await until(() => attempts >= 2 * count);
+  await eventually(async () =>
+    expect(await client.query({ type: "GetSizes", page: 0 })).toMatchObject({ rows: count }),
+  );
+  expect(attempts).toBe(2 * count);
+}, 180_000);
+
+test("idempotency keys, which lie outside the heap, need none to be loaded", async () => {
+  const directory = newStore();
+  const first = await start(directory, 40);
+  const submit = ({ client }: typeof first, id: number, count: number) =>
+    client.submit({ type: "Add", kind: "nothing", first: 0, count }, { idempotencyKey: `${id}` });
+  for (let id = 0; id < 150_000; id += 1_000) {
+    await Promise.all(Array.from({ length: 1_000 }, (_, next) => submit(first, id + next, 0)));
+  }
+  await first.stop();
+  await expect(submit(await start(directory, 40), 7, 1)).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED" });
+}, 180_000);
