@@ -59,7 +59,10 @@ export class Operations {
       204: { description: "No piece came in time. Poll again." },
       ...this.#problems([...WITH_BODY, 406, 501]),
     };
-    return [`/work/${call.ask.name}`, { post: { ...head("work", "take", call), parameters: [WAIT], responses } }];
+    return [
+      `/work/${call.ask.name}`,
+      { post: { ...head("work", "take", call), parameters: [WAIT, VERSIONS], responses } },
+    ];
   }
 
   #reports(call: Call): readonly PathItem[] {
@@ -145,11 +148,22 @@ const WAIT = {
   schema: { type: "integer", minimum: 0, maximum: 300_000, default: 25_000 },
 };
 
+const VERSIONS = {
+  name: "Work-Versions",
+  in: "header",
+  description: "The versions of the schema that the worker reads. It gets only pieces that one of them can say.",
+  schema: { type: "string", pattern: "^[1-9][0-9]{0,8}( *, *[1-9][0-9]{0,8})*$" },
+};
+
 const WORK_ID = { type: "integer", format: "int64", minimum: 1, maximum: Number.MAX_SAFE_INTEGER };
 const ATTEMPT_NUMBER = { type: "integer", format: "int64", minimum: 1, maximum: 2 ** 32 - 1 };
 
 const WORK_HEADERS = {
-  "Work-Id": { description: "The same in all attempts at this piece.", required: true, schema: WORK_ID },
+  "Work-Id": { description: "The number of the piece within its store.", required: true, schema: WORK_ID },
+  "Work-Key": {
+    description: "The idempotency key for other services: the same in all attempts, and different in every store.",
+    schema: { type: "string" },
+  },
   "Work-Attempt": { description: "Counts the attempts from 1.", required: true, schema: ATTEMPT_NUMBER },
   "Work-Timeout-Ms": {
     description: "Without a report the attempt fails after this time.",

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
+import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { Problem } from "./problem.ts";
 
 /** How a body holds a message: as JSON, or as the frame of the schema's codec. */
@@ -56,6 +57,15 @@ export function idempotencyKeyOf(header: string | readonly string[] | undefined)
   if (key.length >= 1 && key.length <= KEY_CHARACTERS_MAX) return key;
   const rule = `one key of 1 to ${KEY_CHARACTERS_MAX} characters of ASCII, in quotes if it has spaces or commas`;
   throw new Problem(400, "ERR_BAD_REQUEST", `the header Idempotency-Key must have ${rule}, such as a UUID`);
+}
+
+/** Reads the header `Work-Versions`, by which a worker names the versions of the schema that it reads. Throws a `Problem`. */
+export function workVersionsOf(headers: IncomingHttpHeaders): readonly number[] | undefined {
+  const header = headers["work-versions"];
+  if (header === undefined) return undefined;
+  const versions = versionsIn([header].flat().join());
+  if (versions !== undefined) return versions;
+  throw new Problem(400, "ERR_BAD_REQUEST", "the header Work-Versions must list versions of the schema, such as 1, 2");
 }
 
 /** The protocol has room for no more. */

@@ -48,7 +48,7 @@ export class Responder {
       connected: () => this.#work.reconnected(),
     });
     this.#version = new VersionInForce(options, route, this.#link);
-    this.#work = new WorkRoutes(this.#link, this.#messages);
+    this.#work = new WorkRoutes(this.#link, this.#messages, options.api.definition, this.#version);
     this.#openApi = servedDocument(options);
     this.#rates = new CallerRates("requests", options.requestsPerSecond);
   }
@@ -132,7 +132,7 @@ export class Responder {
     const format = formatOfAnswer(incoming.headers, body.format);
     if (route.type === "take") {
       const poll = this.#lastWhile(incoming.gone());
-      return this.#work.take(flow, parametersOf(incoming.target), format, poll.signal).finally(() => poll.abort());
+      return this.#work.take(flow, incoming, format, poll.signal).finally(() => poll.abort());
     }
     const frame = this.#messages.frameOf(body, flow.kind, [flow.ask], inForce);
     if (route.type === "command") {

@@ -1,10 +1,17 @@
-import type { WorkRequest } from "../../generated/protocol/messages.ts";
+import type { Gateway, TakenPiece } from "../client/gateway.ts";
+import type { CallOptions } from "../client/options.ts";
+import { readsIn, readsNotice } from "../protocol/shared/work-notices.ts";
 import type { ClusterLink } from "./cluster-link.ts";
 
+/** Writes a piece in the best of these versions of the schema; `undefined` if none says it without loss. */
+export type Reword = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
+
 interface Poll {
+  /** The versions of the schema that the worker has named. */
+  readonly versions: readonly number[] | undefined;
   /** Starts the poll's own time. Until the cluster knows of a poll, "no work" would not be true. */
   known(): void;
-  end(piece: WorkRequest | undefined): void;
+  end(piece: TakenPiece | undefined): void;
   fail(error: unknown): void;
 }
 
@@ -15,20 +22,27 @@ interface Poll {
 export class WorkPolls {
   readonly #capability: string;
   readonly #link: ClusterLink;
+  readonly #reword: Reword;
   /** Oldest first. */
   readonly #polls = new Set<Poll>();
+  /** Those that have named their versions. */
+  readonly #named = new Set<Poll>();
   /** How many more pieces the cluster will send; `undefined` if that is not known. */
   #asked: number | undefined = 0;
+  /** What the leader knows about the versions that the polls read; `undefined` if that is not known. */
+  #declared: string | undefined;
   #isAsking = false;
   #withdrawal: NodeJS.Timeout | undefined;
 
-  constructor(capability: string, link: ClusterLink) {
+  constructor(capability: string, link: ClusterLink, reword: Reword) {
     this.#capability = capability;
     this.#link = link;
+    this.#reword = reword;
+    this.#declared = this.#usualNotice;
   }
 
   /** Resolves with `undefined` after `waitMs` without work, and when `signal` fires. Rejects if the cluster cannot be asked. */
-  take(waitMs: number, signal: AbortSignal): Promise<WorkRequest | undefined> {
+  take(versions: Poll["versions"], waitMs: number, signal: AbortSignal): Promise<TakenPiece | undefined> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return resolve(undefined);
       let timer: NodeJS.Timeout | undefined;
@@ -37,9 +51,11 @@ export class WorkPolls {
         clearTimeout(timer);
         signal.removeEventListener("abort", giveUp);
         this.#polls.delete(poll);
+        this.#named.delete(poll);
         this.#withdrawal ??= setTimeout(() => this.#withdraw(), WITHDRAW_AFTER_MS).unref();
       };
       const poll: Poll = {
+        versions,
         known: () => {
           if (this.#polls.has(poll)) timer ??= setTimeout(giveUp, Math.max(waitMs, ARRIVAL_MS));
         },
@@ -54,22 +70,29 @@ export class WorkPolls {
       };
       signal.addEventListener("abort", giveUp);
       this.#polls.add(poll);
-      if (this.#isAsking || this.#polls.size > (this.#asked ?? 0)) void this.#ask();
+      if (versions !== undefined) this.#named.add(poll);
+      if (this.#isAsking || this.#polls.size > (this.#asked ?? 0) || this.#isNews(poll)) void this.#ask();
       else poll.known();
     });
   }
 
-  /** Gives a piece to the oldest poll, or hands it back, which does not count as an attempt. */
-  arrived(piece: WorkRequest): void {
+  /** Gives a piece to the oldest poll that reads it, or hands it back, which does not count as an attempt. */
+  arrived(piece: TakenPiece): void {
     // An attempt that is over has used up a part of the number all the same.
     if (piece.timeout === 0) {
       this.askAgain();
       return;
     }
-    const [oldest] = this.#polls;
-    this.#asked = oldest === undefined || !this.#asked ? undefined : this.#asked - 1;
-    oldest?.end(piece);
-    if (oldest === undefined) void this.#handBack(piece);
+    const isGiven = this.#give(piece);
+    this.#asked = !isGiven || !this.#asked ? undefined : this.#asked - 1;
+    if (isGiven) return;
+    if (piece.hasNotices || this.#polls.size === 0) {
+      void this.#handBack(piece);
+      return;
+    }
+    // A leader of an earlier release would send the piece straight back. Meanwhile it sends those behind it.
+    setTimeout(() => this.#handBack(piece), Math.min(UNREAD_KEPT_MS, (piece.timeout ?? 0) / 2)).unref();
+    void this.#ask();
   }
 
   /** Asks again, because the cluster may have forgotten the number, or have sent pieces that were lost. */
@@ -78,17 +101,74 @@ export class WorkPolls {
     void this.#ask();
   }
 
+  /** Asks again, after a handshake at which the leader has forgotten the versions of the polls. */
+  reconnected(): void {
+    if (this.#declared !== this.#usualNotice) this.#declared = undefined;
+    this.askAgain();
+  }
+
+  /** A poll that has named its versions comes first, because another may be unable to decode the piece. */
+  #give(piece: TakenPiece): boolean {
+    const frames = new Map<string, Uint8Array | undefined>();
+    for (const poll of this.#named) {
+      const versions = poll.versions ?? [];
+      if (!frames.has(`${versions}`)) frames.set(`${versions}`, this.#reword(piece.payload, versions));
+      const payload = frames.get(`${versions}`);
+      if (payload === undefined) continue;
+      poll.end({ ...piece, payload });
+      return true;
+    }
+    for (const poll of this.#polls) {
+      if (poll.versions !== undefined) continue;
+      poll.end(piece);
+      return true;
+    }
+    return false;
+  }
+
+  /** What a leader assumes about polls. */
+  get #usualNotice(): string {
+    return readsNotice(this.#capability, { named: [], hasUnnamed: true });
+  }
+
+  get #notice(): string {
+    const named = [...new Set([...this.#named].flatMap(({ versions = [] }) => versions))].sort((a, b) => a - b);
+    return readsNotice(this.#capability, { named, hasUnnamed: this.#named.size < this.#polls.size });
+  }
+
+  /** Whether the leader does not know that a poll reads what this one reads. */
+  #isNews({ versions }: Poll): boolean {
+    const known = this.#declared === undefined ? undefined : readsIn(this.#declared);
+    if (known === undefined) return true;
+    return versions === undefined ? !known.hasUnnamed : versions.some((version) => !known.named.includes(version));
+  }
+
+  /** Tells the leader how many pieces the polls want, and in which versions. */
+  async #tell(gateway: Gateway, options: CallOptions = {}): Promise<void> {
+    const notice = this.#polls.size === 0 ? this.#declared : this.#notice;
+    const isNews = notice !== undefined && notice !== this.#declared;
+    this.#declared = notice;
+    try {
+      await Promise.all([
+        isNews && gateway.takeWork(notice, 0, options),
+        gateway.takeWork(this.#capability, this.#polls.size, options),
+      ]);
+    } catch (error) {
+      this.#declared = undefined;
+      throw error;
+    }
+  }
+
   #withdraw(): void {
     this.#withdrawal = undefined;
     void this.#ask();
   }
 
-  async #handBack(piece: WorkRequest): Promise<void> {
+  async #handBack(piece: TakenPiece): Promise<void> {
     try {
       const gateway = await this.#link.gateway();
       // Requests of a session keep their order, so the piece does not come straight back.
-      const withdrawn = gateway.takeWork(this.#capability, this.#polls.size);
-      await Promise.all([withdrawn, gateway.finishWork(piece, { type: "Returned" })]);
+      await Promise.all([this.#tell(gateway), gateway.finishWork(piece, { type: "Returned" })]);
     } catch {
       // The piece comes again after its time limit.
     }
@@ -100,9 +180,10 @@ export class WorkPolls {
     let polls = [...this.#polls];
     try {
       const gateway = await this.#link.gateway();
-      for (polls = [...this.#polls]; this.#asked !== polls.length; polls = [...this.#polls]) {
+      const isKnown = () => this.#asked === polls.length && !polls.some((poll) => this.#isNews(poll));
+      for (polls = [...this.#polls]; !isKnown(); polls = [...this.#polls]) {
         this.#asked = polls.length;
-        await gateway.takeWork(this.#capability, polls.length, { timeoutMs: this.#link.timeoutMs });
+        await this.#tell(gateway, { timeoutMs: this.#link.timeoutMs });
         for (const poll of polls) poll.known();
       }
       for (const poll of polls) poll.known();
@@ -117,5 +198,7 @@ export class WorkPolls {
 
 /** A worker that has got no piece, or a quick one, polls again within this time. */
 const WITHDRAW_AFTER_MS = 1_000;
+/** How long a piece that no poll reads stays here, if the leader cannot keep it. */
+const UNREAD_KEPT_MS = 1_000;
 /** A piece that waits follows the cluster's answer within this time. */
 const ARRIVAL_MS = 20;

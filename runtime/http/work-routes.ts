@@ -1,44 +1,63 @@
-import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
-import type { FlowDefinition } from "../service/definition.ts";
+import type { WorkOutcome } from "../../generated/protocol/messages.ts";
+import type { TakenPiece } from "../client/gateway.ts";
+import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
+import { ServiceMessages } from "../service/service-messages.ts";
 import type { Caller } from "./callers.ts";
 import type { ClusterLink } from "./cluster-link.ts";
-import type { Reply } from "./exchange.ts";
-import type { Format } from "./headers.ts";
+import type { Incoming, Reply } from "./exchange.ts";
+import { type Format, workVersionsOf } from "./headers.ts";
 import { limits } from "./limits.ts";
 import type { Messages } from "./messages.ts";
 import { noLeader, Problem } from "./problem.ts";
-import type { Attempt } from "./routes.ts";
-import { WorkPolls } from "./work-polls.ts";
+import { type Attempt, parametersOf } from "./routes.ts";
+import type { VersionInForce } from "./version-in-force.ts";
+import { type Reword, WorkPolls } from "./work-polls.ts";
 
 /** Gives pieces of work to workers that poll, and takes their reports. */
 export class WorkRoutes {
   readonly #link: ClusterLink;
   readonly #messages: Messages;
   readonly #polls = new Map<string, WorkPolls>();
+  readonly #versions: readonly number[];
+  readonly #reword: Reword;
 
-  constructor(link: ClusterLink, messages: Messages) {
+  constructor(link: ClusterLink, messages: Messages, definition: ServiceDefinition, service: VersionInForce) {
+    const frames = new ServiceMessages(definition);
+    this.#versions = definition.versions;
+    // A worker answers in the version of its piece, so the best one is the newest that is in force.
+    this.#reword = (frame, versions) => {
+      const inForce = service.known ?? Number.POSITIVE_INFINITY;
+      const older = versions.filter((version) => version <= inForce).reverse();
+      for (const version of [...older, ...versions.filter((version) => version > inForce)]) {
+        const reworded = frames.reworded("work", frame, version);
+        if (reworded !== undefined) return reworded;
+      }
+      return undefined;
+    };
     this.#link = link;
     this.#messages = messages;
   }
 
   async take(
     { ask }: FlowDefinition,
-    parameters: ReadonlyMap<string, string>,
+    { target, headers }: Incoming,
     format: Format,
     signal: AbortSignal,
   ): Promise<Reply> {
-    const waitMs = waitOf(parameters);
-    const polls = this.#polls.get(ask) ?? new WorkPolls(ask, this.#link);
+    const waitMs = waitOf(parametersOf(target));
+    const versions = this.#versionsOf(workVersionsOf(headers));
+    const polls = this.#polls.get(ask) ?? new WorkPolls(ask, this.#link, this.#reword);
     this.#polls.set(ask, polls);
-    const piece = await polls.take(waitMs, signal).catch((error: unknown) => {
+    const piece = await polls.take(versions, waitMs, signal).catch((error: unknown) => {
       // A poll that has got no piece has had no effect, whatever has become of the request for work.
       throw (error as { readonly outcome?: unknown }).outcome === "unknown" ? noLeader() : error;
     });
     if (piece === undefined) return { status: 204, headers: {} };
-    const { workId, attempt, timeout } = piece;
+    const { workId, workKey, attempt, timeout } = piece;
     const limit = timeout === undefined ? {} : { "work-timeout-ms": `${timeout}` };
     return this.#messages.piece(piece.payload, format, {
       "work-id": `${workId}`,
+      ...(workKey !== undefined && { "work-key": workKey }),
       "work-attempt": `${attempt}`,
       ...limit,
     });
@@ -52,12 +71,18 @@ export class WorkRoutes {
     throw new Problem(409, "ERR_ATTEMPT_OVER", detail);
   }
 
-  arrived(piece: WorkRequest): void {
+  arrived(piece: TakenPiece): void {
     this.#polls.get(piece.capability)?.arrived(piece);
   }
 
   reconnected(): void {
-    for (const polls of this.#polls.values()) polls.askAgain();
+    for (const polls of this.#polls.values()) polls.reconnected();
+  }
+
+  /** The versions of this member's schema that a worker has named, oldest first. With version 1 alone there is no choice. */
+  #versionsOf(named: readonly number[] | undefined): readonly number[] | undefined {
+    if (named === undefined || this.#versions.at(-1) === 1) return undefined;
+    return this.#versions.filter((version) => named.includes(version));
   }
 }
 

@@ -201,8 +201,10 @@ export class Server implements AsyncDisposable {
   /** What may change the limits of an entry. The last rule has the last word. */
   #limitRules(reportRoom: ReportRoom): readonly LimitRule[] {
     const { table, stateMachine } = this.#state;
+    const grace: LimitRule = (own) =>
+      this.#endpoint.holdsDeadlines(performance.now()) ? { ...own, deadlinesPerEntryMax: 0 } : own;
     const { share, cap } = this.#heap.budget;
-    return [share, roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule, cap];
+    return [grace, share, roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule, cap];
   }
 
   #newApplier(): EntryApplier {
