@@ -6,7 +6,9 @@ import { describe, withMethods } from "../shell/check-options.ts";
 export function checkStateMachine(name: string, value: unknown): void {
   withMethods(name, value, ["apply", "query", "snapshot", "restore"]);
   const { snapshotView, version, oldestVersion } = value as Readonly<Record<string, unknown>>;
-  if (oldestVersion !== undefined && !(isVersion(version) && isVersion(oldestVersion) && oldestVersion <= version)) {
+  // A state machine from before versions may have both properties for its own data. Then neither looks like a version.
+  const isMeant = oldestVersion !== undefined && [version, oldestVersion].some(looksLikeVersion);
+  if (isMeant && !(isVersion(version) && isVersion(oldestVersion) && oldestVersion <= version)) {
     throw new InvalidArgumentError(
       `${name} has the oldestVersion ${describe(oldestVersion)} and the version ${describe(version)}: both must be whole ` +
         "numbers from 1, and oldestVersion must not be the greater one",
@@ -19,4 +21,8 @@ export function checkStateMachine(name: string, value: unknown): void {
   throw new InvalidArgumentError(
     `${problem}; collect the references in an ordinary method, and return the chunks of another generator`,
   );
+}
+
+function looksLikeVersion(value: unknown): boolean {
+  return isVersion(typeof value === "string" ? Number(value) : value);
 }

@@ -1,4 +1,4 @@
-import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import { isHook, versionsOf } from "../protocol/replicated/machine-versions.ts";
 import type {
   ApplyContext,
   CommandContext,
@@ -202,14 +202,16 @@ function withCodecs<Codec extends StateMachineCodec>(
       return machine.versionChanged?.(from, own);
     },
     // The core refuses timers and work that no method would receive, so these exist only if the machine has them.
-    ...(machine.timerFired && { timerFired: (name, context) => machine.timerFired?.(name, typedContext(context)) }),
-    ...(machine.workDone && {
+    ...(isHook(machine.timerFired) && {
+      timerFired: (name, context) => machine.timerFired?.(name, typedContext(context)),
+    }),
+    ...(isHook(machine.workDone) && {
       workDone(payload, result, context) {
         const { work, workResult } = codecIn(context);
         return machine.workDone?.(decoded(work, payload), decoded(workResult, result), typedContext(context));
       },
     }),
-    ...(machine.workFailed && {
+    ...(isHook(machine.workFailed) && {
       workFailed: (payload, problem, context) =>
         machine.workFailed?.(decoded(codecIn(context).work, payload), problem, typedContext(context)),
     }),
