@@ -1,8 +1,5 @@
-import { randomUUID } from "node:crypto";
-import { rmSync } from "node:fs";
-import { type FileHandle, open, realpath, rename, stat } from "node:fs/promises";
-import { dirname } from "node:path";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
+import { type BackupPlace, intoPlace, type Write } from "./backup-place.ts";
 import { describeBackup, forPeople, Progress } from "./backup-progress.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
@@ -21,7 +18,8 @@ Usage:
 Options:
   --out FILE          where to write the backup; - is standard output
   --final             begin a move: the service's store never serves a client again, so the backup lacks nothing. An
-                      ordinary backup is tried first, and if that fails, the service goes on. You may repeat the command
+                      ordinary backup is written to the same place first, and if that fails, the service goes on. A pipe
+                      is tried with the first bytes only. You may repeat the command
 ${operatorUsage}
 
 Exit codes: 0 the backup is whole; 2 there is none.
@@ -38,9 +36,9 @@ Example:
       throw new CommandError("a backup is no text, so it is not written to a terminal");
     const leader = await findLeader("backup", positionals, values);
     for (const problem of leader.problems) output.printError(problem);
-    const take = async (write: Write) => {
+    const take = async ({ write, rehearse }: BackupPlace) => {
       if (!isFinal) return download(leader, write, output);
-      if (!leader.isRetired) await download(leader, async () => {}, output);
+      if (!leader.isRetired) await rehearse((trial) => download(leader, trial, output));
       try {
         await leader.post("api/retire");
         return await download(leader, write, output);
@@ -49,7 +47,7 @@ Example:
         throw new CommandError(`${problem}. The service may serve no more: repeat this command`, { cause: error });
       }
     };
-    const info = await (out === "-" ? take(toStandardOutput) : atomically(out, take)).catch((error: unknown) => {
+    const info = await intoPlace(out, take).catch((error: unknown) => {
       throw forPeople(error);
     });
     const print = out === "-" ? output.printError : output.print;
@@ -58,8 +56,6 @@ Example:
     return 0;
   },
 });
-
-type Write = (bytes: Uint8Array) => Promise<void>;
 
 async function download(leader: Leader, write: Write, output: CommandOutput): Promise<BackupInfo> {
   const { verifyBackup } = await import("../runtime/server/backup/backup-file.ts");
@@ -72,47 +68,3 @@ async function download(leader: Leader, write: Write, output: CommandOutput): Pr
   }
   return verifyBackup(written()).finally(() => progress.end());
 }
-
-function toStandardOutput(bytes: Uint8Array): Promise<void> {
-  return new Promise((resolve, reject) => process.stdout.write(bytes, (error) => (error ? reject(error) : resolve())));
-}
-
-/** The file keeps its former content unless `fill` succeeds, also if the power fails. */
-async function atomically<Result>(out: string, fill: (write: Write) => Promise<Result>): Promise<Result> {
-  const path = await realpath(out).catch(() => out);
-  if ((await stat(path).catch(() => undefined))?.isFile() === false || /[/\\]$/.test(out)) {
-    throw new CommandError(`${out} is no ordinary file: name a file, or write to standard output with --out -`);
-  }
-  const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
-  const file = await open(partial, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
-    throw new CommandError(`no file can be created in ${dirname(path)} (${error.code})`, { cause: error });
-  });
-  const remove = () => rmSync(partial, { force: true });
-  const interrupted = (signal: NodeJS.Signals) => {
-    remove();
-    process.kill(process.pid, signal);
-  };
-  for (const signal of SIGNALS) process.once(signal, interrupted);
-  try {
-    const result = await flushed(file, () => fill((bytes) => file.appendFile(bytes)));
-    await rename(partial, path);
-    // Windows cannot flush a directory.
-    if (process.platform !== "win32") await flushed(await open(dirname(path)), async () => {});
-    return result;
-  } finally {
-    for (const signal of SIGNALS) process.off(signal, interrupted);
-    remove();
-  }
-}
-
-async function flushed<Result>(file: FileHandle, work: () => Promise<Result>): Promise<Result> {
-  try {
-    const result = await work();
-    await file.sync();
-    return result;
-  } finally {
-    await file.close();
-  }
-}
-
-const SIGNALS = ["SIGINT", "SIGTERM"] as const;

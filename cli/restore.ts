@@ -3,9 +3,9 @@ import { stat } from "node:fs/promises";
 import { roughDuration } from "../runtime/protocol/shared/rough-duration.ts";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import type { ConsensusEngine } from "../runtime/server/consensus.ts";
-import { describeBackup, forPeople, Progress } from "./backup-progress.ts";
+import { describeBackup, forPeople, Progress, sizeOf } from "./backup-progress.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
-import { type SelectedStore, selectedStore, storeOptions, storeUsage } from "./store-options.ts";
+import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 
 export const restoreCommand: Command = {
   name: "restore",
@@ -27,6 +27,8 @@ ${storeUsage}
   --snapshots DIR         keep the snapshot out of etcd, in the empty snapshots.directory of one member
   --member NAME           the memberId of that member
   --snapshots-address URL its snapshots.address
+  --snapshots-cert FILE   its certificate for an address with https://. Default: --cert
+  --snapshots-key FILE    the key of that certificate. Default: --key
 
 Exit codes: 0 done; 1 the backup is damaged; 2 the command could not run.
 
@@ -52,6 +54,8 @@ const options = {
   snapshots: { type: "string" },
   member: { type: "string" },
   "snapshots-address": { type: "string" },
+  "snapshots-cert": { type: "string" },
+  "snapshots-key": { type: "string" },
 } as const;
 
 type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
@@ -79,6 +83,7 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
     const info = await read("checking", verifyBackup);
     output.print(`${path} is a whole ${describeBackup(info)}`);
     if (engine !== undefined) checkKind(info, move, endsSessions);
+    if (engine !== undefined) checkSize(info, engine);
   }
   if (engine === undefined) return 0;
   const { timeRepair } = await read("restoring", (bytes) => restoreBackup(engine, bytes, { keepSessions: move }));
@@ -105,18 +110,37 @@ function checkKind({ isFinal }: BackupInfo, move: boolean, endsSessions: boolean
   );
 }
 
+/** The engine would refuse the state only after it has marked the store. */
+function checkSize({ byteLength }: BackupInfo, { snapshotBytesMax = Number.POSITIVE_INFINITY }: ConsensusEngine): void {
+  // A backup is longer than its snapshot by the heads of its frames. Near the limit the engine decides.
+  if (byteLength <= 1.01 * snapshotBytesMax) return;
+  const problem = `the backup has ${sizeOf(byteLength)}, and etcd takes a state of up to ${sizeOf(snapshotBytesMax)}`;
+  throw usageError(`${problem}: keep it on a member's disk, with --snapshots`);
+}
+
 async function engineOf(store: SelectedStore, values: Values): Promise<ConsensusEngine> {
   const { snapshots: directory, member, "snapshots-address": address } = values;
   const isOnDisk = directory !== undefined && member !== undefined && address !== undefined && store.kind === "etcd";
   if (!isOnDisk && (directory ?? member ?? address) !== undefined) {
     throw usageError("--snapshots, --member and --snapshots-address belong together, and to --etcd");
   }
+  const [cert, key] = (["snapshots-cert", "snapshots-key"] as const).map((name) => fileOf(name, values[name]));
+  const isEncrypted = address?.startsWith("https:") === true;
+  if ((cert === undefined) !== (key === undefined) || (cert !== undefined && !isEncrypted)) {
+    throw usageError(
+      "--snapshots-cert and --snapshots-key belong together, and to a --snapshots-address with https://",
+    );
+  }
+  if (isEncrypted && (cert ?? values.cert) === undefined) {
+    throw usageError("a --snapshots-address with https:// needs --snapshots-cert and --snapshots-key");
+  }
   if (store.kind === "directory") {
     const { lmdbEngine } = await import("../runtime/server/lmdb/index.ts");
     return lmdbEngine({ directory: store.directory });
   }
   const { etcdEngine } = await import("../runtime/server/etcd/index.ts");
-  const snapshots = isOnDisk ? { directory, address, inEtcd: false } : undefined;
+  const tls = cert === undefined ? undefined : { cert, key };
+  const snapshots = isOnDisk ? { directory, address, tls, inEtcd: false } : undefined;
   return etcdEngine({ ...store.options, memberId: member ?? "hawser-restore", snapshots });
 }
 

@@ -66,7 +66,8 @@ export function secretIn(option: string, path: string | undefined): string | und
   return fileOf(option, path)?.replace(/^\uFEFF|\r?\n$/g, "");
 }
 
-function fileOf(option: string, path: string | undefined): string | undefined {
+/** The text of the file that an option names. Throws a CommandError. */
+export function fileOf(option: string, path: string | undefined): string | undefined {
   try {
     return path === undefined ? undefined : readFileSync(path, "utf8");
   } catch (error) {

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
-import type { ConsensusEngine, ServerOptions } from "hawser/server";
+import { type ConsensusEngine, limits, type ServerOptions } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
@@ -9,7 +9,7 @@ import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
-import { describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
+import { administer, base64, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
 
 const start = (memberId: string, engine: ConsensusEngine, more: Partial<ServerOptions> = {}) =>
   serve({ operatorToken }, { memberId, engine, stateMachine: desk({ version: 1 }), ...more });
@@ -84,6 +84,54 @@ describeWithEtcd("a restore into etcd", () => {
     expect(new Set(ids).size).toBe(ids.length);
     expect(text(await client.query(bytes(""))).split(",")).toHaveLength(ids.length);
     await expect.poll(() => received).toEqual(ids.map((_, index) => `request ${index + 1}`));
+  });
+
+  test("a state that etcd cannot take is refused at once, and goes onto a disk with a certificate of its own", async () => {
+    const { etcdSnapshotBytesMax } = limits;
+    cleanup(() => Object.assign(limits, { etcdSnapshotBytesMax }));
+    Object.assign(limits, { etcdSnapshotBytesMax: 100 });
+    const { certFile, keyFile } = new Certificates().sign("member");
+    const { endpoints } = await startEtcd(1);
+    const { at, backup, restore } = operator();
+    const old = await serve({ operatorToken }, { stateMachine: desk({ version: 1 }) });
+    await order(await open(old), "kept");
+    await backup(old.admin.address, "--out", at("backup"));
+    const refusal = (part: string) => ({ code: 2, printed: expect.stringContaining(part) });
+    const intoEtcd = [at("backup"), "--etcd", endpoints.join()];
+    expect(await restore(...intoEtcd)).toEqual(refusal("etcd takes a state of up to 100 bytes"));
+    const everything = { key: base64("\0"), range_end: base64("\0") };
+    expect(await administer(endpoints.join(), "kv/range", everything)).not.toHaveProperty("kvs");
+    const address = "https://127.0.0.1:0";
+    const ontoDisk = [...intoEtcd, "--snapshots", at("a"), "--member", "a", "--snapshots-address", address];
+    expect(await restore(...ontoDisk)).toEqual(refusal("needs --snapshots-cert and --snapshots-key"));
+    expect(await restore(...ontoDisk, "--snapshots-cert", certFile, "--snapshots-key", keyFile)).toMatchObject({
+      code: 0,
+    });
+    const snapshots = {
+      directory: at("a"),
+      address,
+      tls: { cert: pemOf(certFile), key: pemOf(keyFile) },
+      inEtcd: false,
+    };
+    const restored = await start("a", etcdEngine({ endpoints, memberId: "a", snapshots }));
+    expect(text(await (await open(restored)).query(bytes("")))).toBe("kept");
+  });
+
+  test("a cluster and its restored copy are told apart by their followers too", async () => {
+    const { endpoints } = await startEtcd(1);
+    const { at, backup, restore } = operator();
+    const member = (prefix: string, memberId: string) => start(memberId, etcdEngine({ endpoints, prefix, memberId }));
+    const a = await member("old/", "a");
+    await order(await open(a), "kept");
+    const b = await member("old/", "b");
+    expect(await backup(a.admin.address, b.admin.address, "--out", at("1"))).toMatchObject({ code: 0 });
+    await restore(at("1"), "--etcd", endpoints.join(), "--prefix", "new/");
+    const c = await member("new/", "c");
+    await expect.poll(() => isLeader(c)).toBe(true);
+    expect(await backup(b.admin.address, c.admin.address, "--out", at("2"))).toEqual({
+      code: 2,
+      printed: expect.stringContaining("two stores, of which one was restored"),
+    });
   });
 
   test("members that keep snapshots on their disks get the backup from the first one, over TLS", async () => {
