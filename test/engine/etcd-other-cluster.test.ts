@@ -1,12 +1,7 @@
-import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { EtcdProcess, freePorts } from "../../examples/cluster/etcd-process.ts";
 import { limits } from "../../runtime/limits.ts";
 import { openEtcdSource } from "../../runtime/server/inspection/etcd-source.ts";
+import { startLoneEtcd } from "../support/lone-etcd.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { committing, leading, type StartedMember, startMember } from "./etcd-members.ts";
@@ -109,7 +104,7 @@ async function stage() {
     }),
   );
   const replace = async (replaced: readonly Link[], kind: Kind, prepare?: (endpoint: string) => Promise<void>) => {
-    const other = await startOther(original, kind);
+    const other = await startLoneEtcd(kind === "a copy" ? original : undefined);
     await prepare?.(other);
     for (const { proxy } of replaced) {
       proxy.lead(Number(new URL(other).port));
@@ -122,29 +117,6 @@ async function stage() {
 
 type Kind = "a copy" | "empty";
 
-/** Starts a cluster of one member, and returns its endpoint. */
-async function startOther(original: string, kind: Kind): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-other-etcd-"));
-  const [client = 0, peer = 0, metrics = 0] = await freePorts(3);
-  const [directory, saved, peerUrl] = [join(folder, "data"), join(folder, "saved.db"), `http://127.0.0.1:${peer}`];
-  const initialCluster = `other=${peerUrl}`;
-  const other = new EtcdProcess({ name: "other", directory, ports: { client, peer, metrics }, initialCluster });
-  onTestFinished(async () => {
-    await other.kill();
-    rmSync(folder, { recursive: true });
-  });
-  if (kind === "a copy") {
-    await run("etcdctl", ["--endpoints", original, "snapshot", "save", saved]);
-    const member = ["--name", "other", "--initial-cluster", initialCluster, "--initial-advertise-peer-urls", peerUrl];
-    const restore = ["snapshot", "restore", saved, "--data-dir", directory, ...member];
-    // From 3.6 on only etcdutl restores.
-    await run("etcdctl", restore).catch(() => run("etcdutl", restore));
-  }
-  other.start();
-  await other.serving();
-  return other.clientUrl;
-}
-
 function problems({ application }: StartedMember): string {
   return application.reports.map((report) => (report.type === "engineProblem" ? report.problem : "")).join("\n");
 }
@@ -154,5 +126,3 @@ function change(changed: Partial<typeof limits>): void {
   Object.assign(limits, changed);
   onTestFinished(() => void Object.assign(limits, before));
 }
-
-const run = promisify(execFile);
