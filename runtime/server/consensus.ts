@@ -70,6 +70,11 @@ export interface ConsensusEngine {
    */
   standAside?(index: number): Promise<void>;
   /**
+   * Says that the leader's event loop may stand still for this long from now on, so that its silence is no reason for an
+   * election. The server calls this within `onEntry` on every member, and with 0 when the pause is over.
+   */
+  expectPause?(forMs: number): void;
+  /**
    * A text that is equal for the members that share a log at present, and differs for all others, also for a restored copy.
    * `undefined` until it is known.
    */

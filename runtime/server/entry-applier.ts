@@ -116,7 +116,7 @@ export class EntryApplier {
     if (isStarting) server.loading.advanced({ step: "replaying" });
     else server.loading.ended();
     server.applied(isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects);
-    server.changes.applied(effects, entry.service !== undefined);
+    server.changes.applied(entry, effects, isPast);
     tracing?.applied(records);
     if (server.options.refuseEntries.includes(index)) this.#refused(index, effects);
     // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.

@@ -103,6 +103,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.handOver?.(timeoutMs);
   }
 
+  expectPause(forMs: number): void {
+    this.#engine.expectPause?.(forMs);
+  }
+
   async standAside(index: number): Promise<void> {
     await this.#engine.standAside?.(index);
   }

@@ -4,7 +4,7 @@ import { etcdEngine } from "hawser/server/etcd";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
-import { first, type Release, release, second, withLimits } from "./billing.ts";
+import { copyRows, first, type Migration, type Release, release, second, withLimits } from "./billing.ts";
 
 describeWithEtcd("a service's change of version on a cluster", () => {
   let etcd: EtcdCluster;
@@ -41,8 +41,21 @@ describeWithEtcd("a service's change of version on a cluster", () => {
     expect(types).not.toContain("diverged");
   });
 
+  test("a handler that runs for longer than an election waits does not cost the leadership", async () => {
+    const cluster = await clusterWith(3, 400);
+    const slow: Migration = (from, context) => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_000);
+      copyRows(from, context);
+    };
+    for (const name of NAMES) await cluster.start(name, release(second, { oldestVersion: 1 }, slow));
+    // A busy machine may change the leader at this short time-out before the trial has begun.
+    const upgrade = async () => (await (await cluster.leader()).upgrade()).version;
+    await expect.poll(() => upgrade().catch(String), { timeout: 30_000 }).toBe(2);
+    expect(await cluster.counts(second, 2)).toMatchObject({ plans: 3 });
+  });
+
   /** Two members of release 1, with this many subscriptions. */
-  async function clusterWith(count: number) {
+  async function clusterWith(count: number, electionTimeoutMs = 3_000) {
     const prefix = newPrefix();
     const ports = await freePorts(NAMES.length);
     const members = Object.fromEntries(NAMES.map((name, at) => [name, `tcp://127.0.0.1:${ports[at]}`]));
@@ -53,7 +66,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
       reports,
       async start(memberId: string, { stateMachine }: Release) {
         await servers.get(memberId)?.stop();
-        const engine = etcdEngine({ endpoints: etcd.endpoints, prefix, memberId, electionTimeoutMs: 3_000 });
+        const engine = etcdEngine({ endpoints: etcd.endpoints, prefix, memberId, electionTimeoutMs });
         const own = { memberId, address: members[memberId] ?? "", members, engine, stateMachine };
         const server = await startServer({ ...own, onReport: (report) => reports.push(report) });
         servers.set(memberId, server);

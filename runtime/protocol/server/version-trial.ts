@@ -1,5 +1,6 @@
+import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { type Migrator, REWRITE_TIMER, type VersionTrial } from "../replicated/migrator.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { AppliedEntry, SessionTable } from "../replicated/session-table.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
 import type { LeaderLimits, LimitRule } from "./leader-limits.ts";
 
@@ -56,3 +57,28 @@ export function roomForMigration(table: SessionTable, migrator: Migrator | undef
     return { ...limits, tablesBytesMax: 2 * limits.tablesBytesMax, timersBytesMax };
   };
 }
+
+/**
+ * Announces a trial. Its handler may keep the leader from its heartbeats, and a member that took over would fail in the same
+ * way. Members of earlier releases take the two records for an ordinary roll call.
+ */
+export const TRIAL_BEGINS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
+
+/** For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a trial. */
+export function pauseAfter(
+  { service = [] }: AppliedEntry,
+  table: SessionTable,
+  migrator: Migrator,
+  isPaused: boolean,
+): number {
+  const isTrial = service.filter(({ type }) => type === "RollCall").length === TRIAL_BEGINS.length;
+  // The change itself takes as long as its trial, on every member.
+  if (!isTrial && !(isPaused && service.some(({ type }) => type === "Version"))) return 0;
+  const items = table.figures.timers + table.figures.keys + table.usage.workCount;
+  return PAUSE_MIN_MS + migrator.rowBytes / ROW_BYTES_PER_MS + items / ITEMS_PER_MS;
+}
+
+const PAUSE_MIN_MS = 10_000;
+/** About a fifth of the rates of a small machine. */
+const ROW_BYTES_PER_MS = 2_000;
+const ITEMS_PER_MS = 50;

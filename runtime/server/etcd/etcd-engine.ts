@@ -214,6 +214,10 @@ export class EtcdEngine implements ConsensusEngine {
     return this.#handingOver;
   }
 
+  expectPause(forMs: number): void {
+    this.#step({ type: "pauseExpected", forMs });
+  }
+
   async standAside(index: number): Promise<void> {
     this.#wrongIndex = index;
     this.#step({ type: "standAside" });

@@ -1,8 +1,14 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { type Migrator, migratorOf, type VersionChange } from "../../protocol/replicated/migrator.ts";
-import type { TableEffect } from "../../protocol/replicated/session-table.ts";
+import type { AppliedEntry, TableEffect } from "../../protocol/replicated/session-table.ts";
 import type { LeaderLimits } from "../../protocol/server/leader-limits.ts";
-import { type Refusal, refusalOfStart, refusalOfVersion } from "../../protocol/server/version-trial.ts";
+import {
+  pauseAfter,
+  type Refusal,
+  refusalOfStart,
+  refusalOfVersion,
+  TRIAL_BEGINS,
+} from "../../protocol/server/version-trial.ts";
 import { textOfThrown } from "../../shell/harmless.ts";
 import { EngineError, UnavailableError } from "../consensus.ts";
 import type { CheckedServerOptions } from "../options.ts";
@@ -26,6 +32,8 @@ export class VersionChanges {
   readonly #server: ChangingServer;
   readonly #migrator: Migrator | undefined;
   #isChecked = false;
+  /** Whether the engine has been told to expect a pause of the leader. */
+  #isPaused = false;
   /** The last error of the state machine's `versionChanged`. */
   #thrown: { readonly index: number | undefined; readonly error: unknown } | undefined;
   /** Those who wait for the end of the rewriting. */
@@ -57,10 +65,18 @@ export class VersionChanges {
     const trial = await this.#migrator.beginTrial(change);
     return alone(async () => {
       await options.engine.readBarrier();
-      const refusal = isChange() ? refusalOfVersion(trial, { table, limits }, change.to, unixMs()) : undefined;
-      if (refusal !== undefined) throw errorOf(refusal);
       this.#completion = undefined;
-      return propose();
+      if (!isChange()) return propose();
+      const announces = options.engine.expectPause !== undefined && options.engine.notes !== undefined;
+      if (announces) await commit(TRIAL_BEGINS);
+      try {
+        const refusal = refusalOfVersion(trial, { table, limits }, change.to, unixMs());
+        if (refusal !== undefined) throw errorOf(refusal);
+        return await propose();
+      } finally {
+        // Any further entry ends the pause.
+        if (announces) await commit([]).catch(() => {});
+      }
     });
   }
 
@@ -103,10 +119,16 @@ export class VersionChanges {
       await new Promise<void>((resolve, reject) => this.#waiting.push({ resolve, reject }));
   }
 
-  applied(effects: readonly TableEffect[], hasService: boolean): void {
-    if (this.#waiting.length > 0 && !this.#server.state.table.isRewriting)
+  /** `isPast`: whether a start applies the entry again. */
+  applied(entry: AppliedEntry, effects: readonly TableEffect[], isPast: boolean): void {
+    const { options, state } = this.#server;
+    if (this.#waiting.length > 0 && !state.table.isRewriting)
       for (const { resolve } of this.#waiting.splice(0)) resolve();
-    if (!hasService) return;
+    if (entry.service === undefined && !this.#isPaused) return;
+    const pauseMs =
+      this.#migrator === undefined || isPast ? 0 : pauseAfter(entry, state.table, this.#migrator, this.#isPaused);
+    if (pauseMs > 0 || this.#isPaused) options.engine.expectPause?.(pauseMs);
+    this.#isPaused = pauseMs > 0;
     for (const effect of effects) {
       if (effect.type === "stateMachineError" && effect.event === "versionChanged") {
         this.#thrown = { index: effect.index, error: effect.error };

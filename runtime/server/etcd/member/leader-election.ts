@@ -54,6 +54,8 @@ export class LeaderElection {
   #lot: number;
   /** The earliest instant of the next claim after a failed one. */
   #notBeforeMs = 0;
+  /** Until this instant the leader's silence is expected. */
+  #pauseEndsAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: LeaderElectionOptions) {
     this.#options = options;
@@ -106,6 +108,10 @@ export class LeaderElection {
     if (this.#role.type === "claiming" && this.#role.retryAtMs !== undefined) this.follow();
   }
 
+  expectPause(forMs: number): void {
+    this.#pauseEndsAtMs = this.#output.now + forMs;
+  }
+
   /** Stops leading or claiming. */
   follow(): void {
     this.#role = { type: "following" };
@@ -136,7 +142,8 @@ export class LeaderElection {
     const isVacant = leader?.memberId === undefined || (leader.memberId === memberId && !hasHeardLeader);
     const waitMs = isVacant ? (this.#lot * electionTimeoutMs) / 10 : electionTimeoutMs * (1 + this.#lot / 2);
     const courtesyMs = this.#options.hosts.isDoubtful(lastLeaderId) ? electionTimeoutMs : 0;
-    return Math.max(this.#known.signAtMs + waitMs + courtesyMs, this.#notBeforeMs);
+    const silentSinceMs = isVacant ? this.#known.signAtMs : Math.max(this.#known.signAtMs, this.#pauseEndsAtMs);
+    return Math.max(silentSinceMs + waitMs + courtesyMs, this.#notBeforeMs);
   }
 
   /**
@@ -144,7 +151,7 @@ export class LeaderElection {
    * that cannot reach etcd should not keep clients from the next one.
    */
   #unconfirmedAtMs(role: LeadingRole): number {
-    return role.confirmedAtMs + 2 * this.#options.electionTimeoutMs;
+    return Math.max(role.confirmedAtMs, this.#pauseEndsAtMs) + 2 * this.#options.electionTimeoutMs;
   }
 
   #campaign(): void {

@@ -21,6 +21,8 @@ export type MemberEvent =
   | { readonly type: "propose"; readonly proposalId: number; readonly payload: Uint8Array }
   /** Never claim the leadership again, because the application's state is wrong. */
   | { readonly type: "standAside" }
+  /** The leader may be silent for this long, and still leads. 0 ends that. */
+  | { readonly type: "pauseExpected"; readonly forMs: number }
   /** Pass a read barrier. One `settleBarrier` answers it. */
   | { readonly type: "readBarrier"; readonly barrierId: number }
   /** The outcome of a `call`. Each call gets exactly one of these two events. */

@@ -214,6 +214,9 @@ export class Member {
         return;
       case "deadline":
         return;
+      case "pauseExpected":
+        this.#election.expectPause(event.forMs);
+        return;
       case "standAside":
         this.#standsAside = true;
         return;
