@@ -17,6 +17,7 @@ describeWithEtcd("an endpoint that answers for another cluster of etcd", () => {
     const [, second, third] = links as [Link, Link, Link];
     await replace([third], kind);
     for (const link of [links[0], second]) link?.proxy.set("refuse");
+    change({ etcdSettleTimeoutMs: 500 });
     await expect(member.engine.propose(bytes("lost"))).rejects.toThrow();
     await expect.poll(() => problems(member)).toContain(`${third.endpoint} answers for another cluster`);
     second.proxy.set("pass");

@@ -66,8 +66,8 @@ export const releaseMutations: readonly Mutation[] = [
     name: "divergence-only-reported",
     doc: "a member whose state machine has a version goes on after a difference",
     file: guard,
-    original: "if (versions.isDeclared) {",
-    mutated: "if (false) {",
+    original: "if (versions.isDeclared) return",
+    mutated: "if (false) return",
   },
   {
     name: "refused-changes-kept",
