@@ -13,11 +13,11 @@ import type { TrafficOptions } from "./traffic-options.ts";
 export async function printMessages(
   file: InputFile,
   codecs: FamilyCodecs,
-  options: TrafficOptions,
+  options: TrafficOptions & { readonly isText?: boolean },
   output: CommandOutput,
 ): Promise<ExitCode> {
   const input = await openTraffic(file, options);
-  const printer = new LinePrinter(codecs, output);
+  const printer = new LinePrinter(codecs, options.isText === true, output);
   const ignored = await readTraffic(input, codecs, options, printer, output);
   // A reader such as `head` has all that it wants.
   if (!(await printer.proceed())) return 0;
@@ -26,7 +26,9 @@ export async function printMessages(
   if (problems > 0 && input.kind === "raw" && resemblesHex(textOfFile(input.start) ?? ""))
     output.printError(`${file.name} looks like hexadecimal digits: xxd -r -p turns them into bytes`);
   if (problems === 0 && (messages > 0 || ignored.size === 0)) return 0;
-  output.printError(`${countText(messages, "message")}, ${countText(problems, "problem")}`);
+  output.printError(
+    problems === 0 ? "no packet had a frame" : `${countText(messages, "message")}, ${countText(problems, "problem")}`,
+  );
   return 1;
 }
 
@@ -34,20 +36,23 @@ class LinePrinter implements TrafficListener {
   messages = 0;
   problems = 0;
   readonly #codecs: FamilyCodecs;
+  readonly #isText: boolean;
   readonly #output: CommandOutput;
   /** Lines are printed together, because each write costs a call of the system. */
   #lines: string[] = [];
   #characters = 0;
   #isReaderThere = true;
 
-  constructor(codecs: FamilyCodecs, output: CommandOutput) {
+  constructor(codecs: FamilyCodecs, isText: boolean, output: CommandOutput) {
+    this.#isText = isText;
     this.#codecs = codecs;
     this.#output = output;
   }
 
   frame(place: Place, { family, bytes, result }: Reading): void {
-    const json =
-      result instanceof WireError ? result : orWireError(() => this.#codecs.named(family).json.toJson(result.message));
+    const codec = this.#codecs.named(family);
+    const toJson = this.#isText ? codec.toTextJson : codec.json.toJson;
+    const json = result instanceof WireError ? result : orWireError(() => toJson(result.message));
     if (json instanceof WireError) {
       const why = `${json.message} (byte ${json.offset}, ${json.code})`;
       this.skipped(
@@ -58,7 +63,9 @@ class LinePrinter implements TrafficListener {
     }
     const version = result instanceof WireError || result.version === undefined ? "" : `"version":${result.version},`;
     this.messages++;
-    this.#lines.push(`{${placeKeys(place)}"family":"${family}",${version}"message":${json}}`);
+    this.#lines.push(
+      `{${placeKeys(place)}"family":"${family}",${version}${this.#isText ? '"text":true,' : ""}"message":${json}}`,
+    );
     this.#characters += json.length;
     if (this.#characters > batchCharactersMax) this.#flush();
   }

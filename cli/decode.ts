@@ -14,15 +14,18 @@ Usage:
 
 Options:
   --schema FILE        the schema of the protocol
+  --text               print bytes that are text as text, and others as {"$bytes":"00ff"}
 ${trafficOptionsHelp}
 
 Without a family, servers send the family named server, response, reply or backend, and clients the others. The client
-is the side that sends the SYN, or else the side without --port, or else the side with the higher port.
+is the side that sends the SYN, or else the side without --port, or else the side with the higher port. A raw stream keeps
+to the side that its frames show. Standard error says if a family was guessed.
 
 A line has the keys time, packet, transport, from and to if the input is a capture; offset in a stream; family; version
 if frames have one; and message. hawser encode turns such lines into frames again.
 
-Exits with 1 if bytes were skipped or missing, or if the input has bytes but no message.
+Exits with 1 if bytes were skipped or missing, or if the input has bytes but no message. Ctrl+C ends a pipe like the
+end of a file.
 
 Examples:
   hawser decode --schema mqtt.yaml --port 1883 broker.pcapng
@@ -30,19 +33,23 @@ Examples:
   tcpdump -U -w - port 53 | hawser decode --schema dns.yaml - | jq .message.questions`,
 
   async run(args, output) {
-    const { values, positionals } = parseOptions("decode", args, { schema: { type: "string" }, ...trafficOptions });
+    const { values, positionals } = parseOptions("decode", args, {
+      schema: { type: "string" },
+      text: { type: "boolean" },
+      ...trafficOptions,
+    });
     const [path, ...more] = positionals;
     if (values.schema === undefined || path === undefined || more.length > 0)
       throw new CommandError(
         "decode needs --schema FILE and one input, or - for standard input (see hawser decode --help)",
       );
-    const options = parseTrafficOptions(values);
+    const options = { ...parseTrafficOptions(values), isText: values.text === true };
     const document = await loadSchemaFile(values.schema, output);
     if (document === undefined) return 1;
     const { FamilyCodecs } = await requirePeers(() => import("./family-codecs.ts"));
     const { printMessages } = await import("./decode-lines.ts");
     const codecs = await FamilyCodecs.load(document, values.schema);
-    const file = inputFile(path);
+    const file = inputFile(path, { endsAtInterrupt: true });
     return printMessages(file, codecs, options, output).finally(file.close);
   },
 };

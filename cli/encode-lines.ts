@@ -10,6 +10,7 @@ export interface EncodeOptions {
   readonly version: string | undefined;
   readonly prefixBytes: number | undefined;
   readonly isHex: boolean;
+  readonly isText?: boolean;
 }
 
 /** Writes the frames of JSON lines, up to the first line that is no message. */
@@ -33,7 +34,7 @@ export async function writeFrames(
       number++;
       if (line.every((byte) => byte <= space)) continue;
       try {
-        frames.push(prefixed(frameOf(line, codecs, family, version), options.prefixBytes));
+        frames.push(prefixed(frameOf(line, codecs, family, version, options.isText === true), options.prefixBytes));
       } catch (error) {
         if (!(error instanceof WireError || error instanceof CommandError)) throw error;
         write(frames);
@@ -52,6 +53,7 @@ function frameOf(
   codecs: FamilyCodecs,
   given: FamilyCodec | undefined,
   version: number | undefined,
+  isText: boolean,
 ): Uint8Array {
   const json = parseJson(line);
   const own = isLineOfDecode(json) ? json : { message: json };
@@ -62,11 +64,15 @@ function frameOf(
   if (family === undefined)
     throw new CommandError(`--family must say which it is: ${codecs.all.map(({ name }) => name).join(", ")}`);
   const ownVersion = own.version === undefined ? undefined : versionNamed(codecs, String(own.version));
-  return family.encode(family.json.fromJsonValue(own.message), version ?? ownVersion);
+  // A line of decode without the key has hexadecimal digits, whatever the option says.
+  const bytesAsText = own.family === undefined ? isText : own.text === true;
+  return family.encode(family.json.fromJsonValue(own.message, { bytesAsText }), version ?? ownVersion);
 }
 
 /** A message can have a field `message` too, but it always has a `type`. */
-function isLineOfDecode(json: unknown): json is { message: unknown; family?: unknown; version?: unknown } {
+function isLineOfDecode(
+  json: unknown,
+): json is { message: unknown; family?: unknown; version?: unknown; text?: unknown } {
   return typeof json === "object" && json !== null && Object.hasOwn(json, "message") && !Object.hasOwn(json, "type");
 }
 

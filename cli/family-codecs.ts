@@ -6,10 +6,12 @@ import type { Family, Model } from "../codegen/model/model.ts";
 import { choiceOf, messagesIn } from "../codegen/plan/frame-parts.ts";
 import type { SchemaDocument } from "../codegen/schema/document.ts";
 import { frameEnd } from "../codegen/stream/frame-ends.ts";
-import { type FrameMarker, frameMarker } from "../codegen/trial/frame-marker.ts";
+import { checkedBits, type FrameMarker, frameMarker } from "../codegen/trial/frame-marker.ts";
 import { loadCodec } from "../codegen/trial/load-codec.ts";
 import type { Decoded } from "../runtime/capture/frame-format.ts";
 import * as wire from "../runtime/wire/index.ts";
+import { JsonWriter } from "../runtime/wire/json/json-writer.ts";
+import type { JsonUnionShape } from "../runtime/wire/json/shapes.ts";
 import { CommandError } from "./command.ts";
 import { ownFunctions } from "./own-functions.ts";
 
@@ -19,7 +21,10 @@ export interface FamilyCodec {
   /** How the end of a frame is found, or why frames have none. */
   readonly end: wire.FrameEnd | { readonly reason: string };
   readonly marker: FrameMarker | undefined;
+  readonly checkedBits: number;
   readonly json: wire.JsonCodec<unknown>;
+  /** The JSON in which bytes that are text are text. */
+  toTextJson(message: unknown): string;
   decode(frame: Uint8Array): Decoded;
   /** Writes the newest version unless another is given. */
   encode(message: unknown, version: number | undefined): Uint8Array;
@@ -80,6 +85,8 @@ function familyCodec(
     name,
     end: frameEnd(model, family, { skipsTags: true }),
     marker: frameMarker(family, model.all),
+    checkedBits: checkedBits(family, model.all),
+    toTextJson: (message) => new JsonWriter(shapes, true).message(message, shapes[typeName] as JsonUnionShape),
     json: wire.jsonCodec(shapes, typeName, () => checks),
     decode,
     encode: (message, version) => write(message, version ?? newestFirst[0]),

@@ -45,13 +45,14 @@ export async function readTraffic(
   const streams: Partial<Record<Side, readonly StreamFormat[]>> = {};
   const ignored = new Map<string, number>();
   let hasAssumedPrefix = false;
+  let hasGuessed = false;
   const streamFormat = (family: FamilyCodec): StreamFormat => {
     const { framing, ...format } = formatOf(family, options.prefixBytes, options);
     if (framing !== undefined) return { ...format, framing };
     if (!hasAssumedPrefix && "reason" in family.end)
       output.printError(`In TCP a length of 2 bytes is expected before each frame, because ${family.end.reason}.`);
     hasAssumedPrefix = true;
-    return { ...format, framing: framingOf(lengthPrefix(2), undefined, options) };
+    return { ...format, framing: framingOf(lengthPrefix(2), { ...family, marker: undefined }, options) };
   };
   await readInput(
     input,
@@ -65,6 +66,14 @@ export async function readTraffic(
     {
       frame: (place, reading) => listener.frame(place, reading),
       skipped: (place, what) => listener.skipped(place, what),
+      wantsRivals: () => !hasGuessed,
+      guessed: (place, family, rival) => {
+        hasGuessed = true;
+        const advice = input.kind === "raw" ? "--family names" : "--client and --server name";
+        output.printError(
+          `${placeText(place)}: guessed the family ${family}, but ${rival} reads this frame too, and perhaps later ones; ${advice} the right one`,
+        );
+      },
       ignored: (reason) => void ignored.set(reason, (ignored.get(reason) ?? 0) + 1),
     },
   );
@@ -115,17 +124,34 @@ function noteMissingEnds(families: readonly FamilyCodec[], output: CommandOutput
 }
 
 function formatOf(family: FamilyCodec, prefixBytes: PrefixBytes | undefined, options: TrafficOptions): FrameFormat {
-  const { name, decode, end, marker } = family;
+  const { name, decode, end } = family;
+  // Families that the options name may alternate, as in the log of a bus.
+  const side =
+    (options.family ?? options.client ?? options.server) !== undefined
+      ? undefined
+      : serverFamilies.includes(name)
+        ? "server"
+        : "client";
   if (prefixBytes !== undefined)
-    return { family: name, decode, framing: framingOf(lengthPrefix(prefixBytes), undefined, options) };
-  return { family: name, decode, framing: "reason" in end ? undefined : framingOf(end, marker, options) };
+    return {
+      family: name,
+      side,
+      decode,
+      framing: framingOf(lengthPrefix(prefixBytes), { ...family, marker: undefined }, options),
+    };
+  return { family: name, side, decode, framing: "reason" in end ? undefined : framingOf(end, family, options) };
 }
 
-function framingOf(end: FrameEnd, marker: Framing["marker"], options: TrafficOptions): Framing {
+function framingOf(
+  end: FrameEnd,
+  { marker, checkedBits }: Pick<Framing, "marker" | "checkedBits">,
+  options: TrafficOptions,
+): Framing {
   const maxSize = options.maxSize ?? end.maxSize ?? frameSizeMax;
   return {
     prefixBytes: end.prefixSize ?? 0,
     marker,
+    checkedBits,
     maxSize,
     measurer: (limit) => frameMeasurer(end, { maxSize: limit }),
   };

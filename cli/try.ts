@@ -60,7 +60,7 @@ Examples:
     const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
     const { openTraffic } = await import("./traffic.ts");
-    const file = inputFile(path);
+    const file = inputFile(path, { endsAtInterrupt: true });
     try {
       const input = await openTraffic(file, options);
       const hasTrafficOptions = Object.keys(values).some((name) => name !== "json");

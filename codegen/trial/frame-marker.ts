@@ -1,6 +1,7 @@
 import { constantBytes } from "../emit/constant-bytes.ts";
 import { baseOf, fixedBits } from "../model/measure.ts";
 import type { Family, Part, VersionModel } from "../model/model.ts";
+import { messagesIn } from "../plan/frame-parts.ts";
 
 /** Bytes that every frame of a family has at the same offset. */
 export interface FrameMarker {
@@ -19,6 +20,15 @@ export function frameMarker({ frame }: Family, version: VersionModel): FrameMark
     bits += size;
   }
   return undefined;
+}
+
+/** The bits of a family's marker and of the checksums that each of its frames has. */
+export function checkedBits(family: Family, version: VersionModel): number {
+  const sums = (parts: readonly Part[]) =>
+    parts.reduce((bits, { role, step }) => bits + (role?.kind === "check" ? (fixedBits(step, version) ?? 0) : 0), 0);
+  const ofMessages = messagesIn(version, family).map(({ parts }) => sums(parts));
+  const least = ofMessages.length === 0 ? 0 : ofMessages.reduce((one, other) => Math.min(one, other));
+  return 8 * (frameMarker(family, version)?.bytes.length ?? 0) + Math.max(sums(family.frame.parts), least);
 }
 
 function constantOf({ role, step }: Part, version: VersionModel): Uint8Array | undefined {

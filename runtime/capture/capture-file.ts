@@ -93,6 +93,7 @@ export class CaptureFile {
     const { blockType, totalLength } = this.#codec.decodeBlockHeadMessage(this.#queue.view(0, blockHeadBytes));
     if (totalLength % 4 !== 0) throw this.#damage(`a block has ${totalLength} bytes, which is no multiple of 4`);
     if (!neededBlocks.includes(blockType)) {
+      if (numberedBlocks.includes(blockType)) this.#packets++;
       this.#unwanted = totalLength - blockHeadBytes;
       return blockHeadBytes;
     }
@@ -179,6 +180,8 @@ export const captureSignatures: readonly string[] = [...signatures.keys()].map((
 const bigByteOrderMark = 0x1a2b3c4d;
 /** The tags of the family `block`. */
 const neededBlocks: readonly number[] = [0x0a0d0d0a, 1, 2, 3, 6];
+/** Wireshark gives these blocks numbers like packets: entries of a journal, custom blocks, and events of Sysdig. */
+const numberedBlocks: readonly number[] = [9, 0xbad, 0x4000_0bad, 0x204, 0x216, 0x221];
 
 const pcapHeaderBytes = 24;
 const pcapRecordBytes = 16;

@@ -1,7 +1,7 @@
 import { type CapturedPacket, CaptureFile } from "./capture-file.ts";
 import { readDatagram } from "./datagram.ts";
 import { bytesText } from "./findings.ts";
-import type { Findings, FrameFormat } from "./frame-format.ts";
+import { type Findings, type FrameFormat, noteRival } from "./frame-format.ts";
 import { FrameSplitter } from "./frame-splitter.ts";
 import type { StreamFormat } from "./frame-start.ts";
 import type { CaptureLimits } from "./limits.ts";
@@ -30,13 +30,14 @@ export class CaptureReader {
   readonly #connections: TcpConnections;
   /** Segments that were read, and are kept back so that earlier ones can look ahead. */
   readonly #ahead: Segment[] = [];
+  #newestAtTick = 0;
 
   constructor(selection: Selection, findings: Findings, limits: CaptureLimits) {
     this.#selection = selection;
     this.#findings = findings;
     this.#limits = limits;
     this.#file = new CaptureFile((packet) => this.#receive(packet), limits);
-    this.#layers = new PacketLayers(findings, limits);
+    this.#layers = new PacketLayers((...ports) => this.#isSelected(ports), findings, limits);
     this.#connections = new TcpConnections((start) => this.#open(start), findings, limits);
   }
 
@@ -45,14 +46,17 @@ export class CaptureReader {
     this.#file.push(chunk);
   }
 
-  /** Stops looking ahead for the segments so far, because the next ones may take long. */
-  flush(): void {
-    while (this.#ahead.length > 0) this.#readNext();
+  /** Stops looking ahead for the segments that were there at the last tick, or for all if the source is silent. */
+  tick(isSilent: boolean): void {
+    const newest = this.#ahead.at(-1)?.stamp.packet ?? 0;
+    const last = isSilent ? newest : this.#newestAtTick;
+    while ((this.#ahead[0]?.stamp.packet ?? Number.POSITIVE_INFINITY) <= last) this.#readNext();
+    this.#newestAtTick = newest;
   }
 
   /** Throws CaptureError if the file is cut off, after it has reported everything else. */
   end(): void {
-    this.flush();
+    this.tick(true);
     this.#connections.end();
     this.#layers.end();
     this.#file.end();
@@ -61,10 +65,13 @@ export class CaptureReader {
   #receive(packet: CapturedPacket): void {
     const segment = this.#layers.open(packet);
     if (segment === undefined) return;
-    const { ports } = this.#selection;
-    if (ports.length > 0 && !ports.includes(segment.fromPort) && !ports.includes(segment.toPort))
-      this.#findings.ignored("other ports");
+    if (!this.#isSelected([segment.fromPort, segment.toPort])) this.#findings.ignored("other ports");
     else if (this.#ahead.push(segment) > this.#limits.packetsAhead) this.#readNext();
+  }
+
+  #isSelected(ends: readonly number[]): boolean {
+    const { ports } = this.#selection;
+    return ports.length === 0 || ends.some((port) => ports.includes(port));
   }
 
   #readNext(): void {
@@ -75,12 +82,19 @@ export class CaptureReader {
 
   #readDatagram(segment: Segment): void {
     const { stamp, route, payload, missing } = segment;
-    const formats = this.#selection.datagramFormats(this.#sideOf(segment));
+    const side = this.#sideOf(segment);
+    const formats = this.#selection.datagramFormats(side);
     if (formats.length === 0) this.#findings.ignored(withoutFamily);
     else if (missing > 0) {
       const what = `skipped a datagram of ${bytesText(payload.length + missing)}`;
       this.#findings.skipped({ stamp, route }, `${what}: the capture has only the first ${payload.length}`);
-    } else for (const reading of readDatagram(payload, formats)) this.#findings.frame({ stamp, route }, reading);
+    } else {
+      for (const reading of readDatagram(payload, formats)) {
+        // Other families of one side are alternatives for the same frames, and the first is the usual one.
+        if (side === "either") noteRival({ stamp, route }, reading, formats, this.#findings);
+        this.#findings.frame({ stamp, route }, reading);
+      }
+    }
   }
 
   #open({ segment, isClient, isWhole }: StreamStart): StreamReceiver {

@@ -1,6 +1,37 @@
+/**
+ * Finds the next frame in a stream whose frames have been lost sight of.
+ *
+ * Other bytes often look like a frame by chance: in MQTT any `c0 00` is a ping. They seldom look like several frames in
+ * a row. So the search tries every place, joins frames that follow one another to chains, and believes the first chain
+ * that chance can hardly explain. It judges each frame at the byte that completes it. So it never waits for a wrong
+ * length, reads each place once, and finds the same chain however the bytes arrive.
+ *
+ * A chain is believed with 6 points:
+ *
+ *   6  a frame whose constants and checksums have 16 bits; 32 if the schema does not list the message
+ *   2  another listed frame of 5 bytes or more
+ *   1  a listed frame of 3 or 4 bytes that does not repeat the bytes before it
+ *   0  all other frames. They are *weak*, and only join their neighbours
+ *   2  the chain begins at an *expected* place: a segment begins there, or the reader was there when it lost its way
+ *   2  the chain ends where a segment ends
+ *   4  the chain ends where the stream ends or pauses
+ *   2  the end of the stream cuts the frame behind the chain
+ *
+ * A chain can also begin with the tail of other bytes, and run into true frames. So away from an expected place a frame does
+ * not count as the first if it is unlisted without points, or if it is short and shares a byte with the four bytes before it,
+ * as the samples of a sensor do. Frames of one or two bytes do not count as the first ones of a segment that has others too.
+ * Except at the reader's place, at most four weak frames may come first.
+ *
+ * Only the chain from the reader's place leads through refused frames, because their lengths may be right. Unlisted frames
+ * give it a point each. It ends if it has a weak frame and two refused ones, which is what chance makes.
+ *
+ * Frames without any point are believed if that chain ends exactly with the stream, or if at most four of them fill
+ * the rest of a segment from an expected place. One frame from the reader's place may have begun in an earlier segment.
+ */
+
 import { WireError } from "../wire/index.ts";
-import { isListed } from "./frame-format.ts";
-import { FrameStart, type Outcome, type StreamFormat } from "./frame-start.ts";
+import { type Decoded, type Framing, orWireError } from "./frame-format.ts";
+import type { StreamFormat } from "./frame-start.ts";
 import type { CaptureLimits } from "./limits.ts";
 
 /** The bytes of a stream that are still there. */
@@ -8,100 +39,212 @@ export interface Window {
   /** Where they are in the stream. */
   readonly offset: number;
   readonly bytes: Uint8Array;
-  /** Where segments begin among them, in ascending order. A search uses these up. */
-  readonly boundaries: number[];
 }
 
-/**
- * Looks for the next frame in a stream whose frames have been lost sight of. It tries where segments begin, and where
- * the stream has a family's marker. Other places would too often look like a frame by chance.
- */
+/** Frames that follow one another. */
+export interface Chain {
+  readonly start: number;
+  readonly end: number;
+  readonly origin: "reader" | "segment" | "anywhere";
+  /** Those of the frames alone. */
+  readonly points: number;
+  readonly weak: number;
+  readonly refused: number;
+}
+
+export interface SearchOptions {
+  readonly formats: readonly StreamFormat[];
+  /** The first place to try. */
+  readonly from: number;
+  /** Whether the frames before that place led to it. */
+  readonly isReaderPlace: boolean;
+  /**
+   * Looks only for a chain that begins before this place, and crosses it. Such a chain shows that a frame which ends
+   * there has a wrong length.
+   */
+  readonly across?: number;
+  /** From this offset on, chains begin only with a segment or a marker. */
+  readonly guessesUpTo?: number | undefined;
+}
+
 export class FrameSearch {
-  readonly #formats: readonly StreamFormat[];
-  readonly #isSegmented: boolean;
+  readonly #options: SearchOptions;
   readonly #limits: CaptureLimits;
-  /** Places whose frames are not complete yet, in ascending order. */
-  #candidates: { readonly start: FrameStart; readonly size: number }[] = [];
   /** All places before this one have been tried. */
   #next: number;
-  /** Why the first place that was tried has no message. */
-  problem: string | undefined;
+  /** The best chain that ends at the next place. */
+  #arrived: Chain | undefined;
+  /** Where the segment begins that has the last place tried, and where later ones do. */
+  #segmentStart = -1;
+  readonly #laterSegments = new Set<number>();
+  /** Frames that are not complete yet, by their ends. */
+  readonly #waiting = new Map<number, Candidate[]>();
+  /** Frames that have not said their size yet. */
+  #unmeasured: Candidate[] = [];
 
-  constructor(from: number, formats: readonly StreamFormat[], isSegmented: boolean, limits: CaptureLimits) {
-    this.#next = from;
-    this.#formats = formats;
-    this.#isSegmented = isSegmented;
+  constructor(options: SearchOptions, limits: CaptureLimits) {
+    this.#options = options;
     this.#limits = limits;
+    this.#next = options.from;
+    if (options.isReaderPlace) this.#arrived = emptyChain(options.from, "reader");
   }
 
   /** The bytes before this offset are not needed any more. */
   get neededFrom(): number {
-    return this.#candidates[0]?.start.offset ?? this.#next;
+    return this.#next - this.#limits.candidateBytesMax;
   }
 
-  /** Returns the place at which frames go on, if the window has one. */
-  find(window: Window, isFinal: boolean): FrameStart | undefined {
-    const earlier = this.#candidates;
-    this.#candidates = [];
-    for (const { start } of earlier) if (this.#isFrame(start, window, isFinal)) return start;
-    // Without segments the result must not depend on how the input was cut, so later places wait for an earlier one.
-    while (this.#isSegmented || this.#candidates.length === 0) {
-      const offset = this.#nextPlace(window);
-      if (offset === undefined) break;
-      const start = new FrameStart(offset, this.#formats);
-      if (this.#isFrame(start, window, isFinal)) return start;
+  beginSegment(offset: number): void {
+    if (offset >= this.#next) this.#laterSegments.add(offset);
+  }
+
+  /** Tries the places that are new in the window. */
+  find(window: Window): Chain | undefined {
+    // Nearly every place gives an error, and its stack would cost more than all else.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    try {
+      for (const candidate of this.#unmeasured.splice(0)) this.#measure(candidate, window);
+      while (this.#next < window.offset + window.bytes.length) {
+        this.#tryPlace(window);
+        const chain = this.#completeFrames(++this.#next, window);
+        if (chain === undefined) continue;
+        if (this.#isBelieved(chain, 0) || (this.#laterSegments.has(this.#next) && this.findAt("segment"))) return chain;
+      }
+      return undefined;
+    } finally {
+      Error.stackTraceLimit = stackTraceLimit;
     }
-    return undefined;
   }
 
-  #isFrame(start: FrameStart, window: Window, isFinal: boolean): boolean {
-    const bytes = window.bytes.subarray(start.offset - window.offset);
-    const outcome = start.look(bytes, isFinal);
-    if (outcome.kind === "frame") {
-      if (isListed(outcome.reading)) return true;
-      // A length that leads exactly to the end of a segment is hardly chance, whatever the frame has.
-      if (this.#isSegmented && outcome.size === bytes.length) return true;
-      if (this.#isSegmented) insert(window.boundaries, start.offset + outcome.size);
+  /** The chain that is believed because the bytes so far end here. */
+  findAt(end: "segment" | "pause" | "stream"): Chain | undefined {
+    const chain = this.#arrived;
+    if (chain !== undefined && chain.end > chain.start) {
+      const { start, origin, weak, refused } = chain;
+      const fillsSegment = origin !== "anywhere" && start >= this.#segmentStart && weak <= weakFramesMax;
+      const isReaderRight = origin === "reader" && (end !== "segment" || weak + refused <= 1);
+      if (fillsSegment || isReaderRight || this.#isBelieved(chain, end === "segment" ? 2 : 4)) return chain;
     }
-    if (outcome.kind === "unfinished" && !isFinal && bytes.length <= this.#limits.candidateBytesMax)
-      this.#keep(start, outcome.size ?? 0);
-    else this.problem ??= problemOf(outcome);
-    return false;
+    if (end !== "stream") return undefined;
+    const cut = [...this.#waiting.values(), this.#unmeasured].flat().map(({ before }) => before);
+    return cut.find((one) => one.start >= this.neededFrom && this.#isBelieved(one, 2));
   }
 
-  #keep(start: FrameStart, size: number): void {
-    if (this.#candidates.push({ start, size }) <= this.#limits.candidatesMax) return;
-    const sizes = this.#candidates.map((candidate) => candidate.size);
-    this.#candidates.splice(sizes.lastIndexOf(Math.max(...sizes)), 1);
+  #isBelieved({ origin, points, end }: Chain, endPoints: number): boolean {
+    const { across = -1 } = this.#options;
+    return points > 0 && end > across && points + (origin === "anywhere" ? 0 : 2) + endPoints >= pointsNeeded;
   }
 
-  #nextPlace({ offset, bytes, boundaries }: Window): number | undefined {
-    while ((boundaries[0] ?? this.#next) < this.#next) boundaries.shift();
-    const haystack = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    let place = boundaries[0] ?? Number.POSITIVE_INFINITY;
-    /** A marker that is still incomplete can belong to a frame that begins here. */
-    let open = offset + bytes.length;
-    for (const { framing } of this.#formats) {
-      const { marker } = framing;
-      if (marker === undefined) continue;
-      const index = haystack.indexOf(marker.bytes, this.#next - offset + marker.offset);
-      if (index !== -1) place = Math.min(place, offset + index - marker.offset);
-      open = Math.min(open, offset + bytes.length - marker.offset - marker.bytes.length + 1);
+  #tryPlace(window: Window): void {
+    const place = this.#next;
+    const { formats, across = Number.POSITIVE_INFINITY, guessesUpTo = Number.POSITIVE_INFINITY } = this.#options;
+    if (this.#laterSegments.delete(place)) this.#segmentStart = place;
+    if (place === across || (place > across && this.#arrived === undefined)) return;
+    const own = emptyChain(place, place === this.#segmentStart ? "segment" : "anywhere");
+    const before = this.#arrived !== undefined && !isBetter(own, this.#arrived) ? this.#arrived : own;
+    for (const format of formats) {
+      const isSpared = place >= guessesUpTo && before === own && own.origin === "anywhere" && !format.framing.marker;
+      if (isSpared || lacksMarker(format.framing, window, place)) continue;
+      // A frame above `maxSize` is refused, and so only joins the reader's chain.
+      const maxSize = before.origin === "reader" ? Number.MAX_SAFE_INTEGER : format.framing.maxSize;
+      this.#measure({ format, before, sizeOf: format.framing.measurer(maxSize) }, window);
     }
-    const isFound = place < offset + bytes.length;
-    this.#next = isFound ? place + 1 : Math.max(this.#next, open);
-    return isFound ? place : undefined;
+  }
+
+  #measure(candidate: Candidate, { offset, bytes }: Window): void {
+    const { start, end: place, origin } = candidate.before;
+    const { candidateBytesMax, candidatesMax, unmeasuredBytesMax } = this.#limits;
+    if (place < offset) return;
+    const isGuess = origin === "anywhere" && start === place;
+    const bytesMax = isGuess ? unmeasuredBytesMax : candidateBytesMax;
+    const size = orWireError(() => candidate.sizeOf(bytes.subarray(place - offset, place - offset + bytesMax)));
+    if (size instanceof WireError) return;
+    if (size === undefined) {
+      if (offset + bytes.length - place < bytesMax) this.#unmeasured.push(candidate);
+      return;
+    }
+    const isTooMany = isGuess && size > unmeasuredBytesMax && this.#waiting.size >= candidatesMax;
+    if (isTooMany || size > candidateBytesMax) return;
+    const others = this.#waiting.get(place + size);
+    if (others === undefined) this.#waiting.set(place + size, [candidate]);
+    else others.push(candidate);
+  }
+
+  #completeFrames(end: number, window: Window): Chain | undefined {
+    this.#arrived = undefined;
+    const candidates = this.#waiting.get(end);
+    if (candidates === undefined) return undefined;
+    this.#waiting.delete(end);
+    for (const { format, before } of candidates) {
+      const isRecent = before.start >= this.neededFrom;
+      const chain = longerChain(isRecent ? before : emptyChain(before.end, "anywhere"), end, format, window);
+      if (chain !== undefined && (this.#arrived === undefined || isBetter(chain, this.#arrived))) this.#arrived = chain;
+    }
+    return this.#arrived;
   }
 }
 
-export function problemOf(outcome: Outcome): string {
-  if (outcome.kind === "none") return outcome.problem;
-  if (outcome.kind === "unfinished")
-    return `the bytes end within a frame${outcome.size === undefined ? "" : ` of ${outcome.size} bytes`}`;
-  const { result } = outcome.reading;
-  return result instanceof WireError ? result.message : "the schema does not list the message";
+/** A frame that may follow a chain. */
+interface Candidate {
+  readonly format: StreamFormat;
+  readonly before: Chain;
+  readonly sizeOf: ReturnType<Framing["measurer"]>;
 }
 
-function insert(sorted: number[], number: number): void {
-  sorted.splice(sorted.findLastIndex((other) => other < number) + 1, 0, number);
+function emptyChain(place: number, origin: Chain["origin"]): Chain {
+  return { start: place, end: place, origin, points: 0, weak: 0, refused: 0 };
 }
+
+/** Of two chains that meet, the one with more points goes on, or else the likelier beginning. */
+function isBetter(chain: Chain, other: Chain): boolean {
+  const ranks = { reader: 2, segment: 1, anywhere: 0 };
+  const lead =
+    chain.points - other.points || ranks[chain.origin] - ranks[other.origin] || other.refused - chain.refused;
+  return (lead || other.start - chain.start) > 0;
+}
+
+/** The chain with the frame up to `end`; `undefined` if it cannot go on so. */
+function longerChain(before: Chain, end: number, format: StreamFormat, { offset, bytes }: Window): Chain | undefined {
+  const { prefixBytes, maxSize, checkedBits } = format.framing;
+  const at = before.end - offset;
+  const frame = bytes.subarray(at, end - offset);
+  const decoded =
+    frame.length - prefixBytes > maxSize ? undefined : orWireError(() => format.decode(frame.subarray(prefixBytes)));
+  if (decoded === undefined || decoded instanceof WireError) {
+    const isChance = before.weak > 0 && before.refused > 0;
+    return before.origin === "reader" && !isChance ? { ...before, end, refused: before.refused + 1 } : undefined;
+  }
+  const earlier = bytes.subarray(Math.max(0, at - shortBytesMax), at);
+  const points =
+    pointsOf(frame, decoded, checkedBits, earlier) || (decoded.isUnlisted && before.origin === "reader" ? 1 : 0);
+  const isLongRun = before.origin !== "reader" && before.points === 0 && before.weak >= weakFramesMax;
+  if (points === 0 && (before.refused > 1 || isLongRun)) return undefined;
+  const isFirst = before.origin === "anywhere" && before.start === before.end;
+  const isEcho = frame.length <= shortBytesMax && frame.some((byte) => earlier.includes(byte));
+  if (isFirst && points < pointsNeeded && (decoded.isUnlisted || isEcho))
+    return points === 0 ? undefined : { ...emptyChain(end, "anywhere"), points };
+  const isTinyLead =
+    before.origin === "segment" && before.weak > 0 && before.end - before.start <= before.weak * tinyBytesMax;
+  if (isTinyLead && points > 0) return { ...emptyChain(before.end, "anywhere"), end, points };
+  return { ...before, end, points: before.points + points, weak: before.weak + (points === 0 ? 1 : 0) };
+}
+
+function pointsOf(frame: Uint8Array, { isUnlisted }: Decoded, checkedBits: number, earlier: Uint8Array): number {
+  if (checkedBits >= (isUnlisted ? sureBits : sureBits / 2)) return pointsNeeded;
+  if (isUnlisted || frame.length <= tinyBytesMax) return 0;
+  if (frame.length > shortBytesMax) return 2;
+  return frame.every((byte, index) => byte === earlier.at(index - frame.length)) ? 0 : 1;
+}
+
+function lacksMarker({ marker }: Framing, { offset, bytes }: Window, place: number): boolean {
+  return marker?.bytes.some((byte, index) => byte !== (bytes[place - offset + marker.offset + index] ?? byte)) === true;
+}
+
+const pointsNeeded = 6;
+const weakFramesMax = 4;
+const shortBytesMax = 4;
+/** A frame of at most this size is always weak. */
+export const tinyBytesMax = 2;
+/** With so many bits of constants and checksums, a valid frame is neither chance nor damaged. */
+export const sureBits = 32;

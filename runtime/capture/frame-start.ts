@@ -58,6 +58,19 @@ export class FrameStart {
   }
 }
 
+/** Whether a frame is a message, listed or not. */
+export function isValid({ reading }: Outcome & { readonly kind: "frame" }): boolean {
+  return !(reading.result instanceof WireError);
+}
+
+export function problemOf(outcome: Outcome): string {
+  if (outcome.kind === "none") return outcome.problem;
+  if (outcome.kind === "unfinished")
+    return `the bytes end within a frame${outcome.size === undefined ? "" : ` of ${outcome.size} bytes`}`;
+  const { result } = outcome.reading;
+  return result instanceof WireError ? result.message : "the schema does not list the message";
+}
+
 /** The size that a header gives to a frame which was refused only for this size. */
 export function oversize(bytes: Uint8Array, formats: readonly StreamFormat[]): number | undefined {
   const sizes = formats.map(({ framing }) => orWireError(() => framing.measurer(Number.MAX_SAFE_INTEGER)(bytes)));

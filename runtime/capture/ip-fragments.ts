@@ -1,4 +1,4 @@
-import type { Omissions, Stamp } from "./findings.ts";
+import type { Stamp } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 
 /** A piece of the payload of an IP packet. */
@@ -9,22 +9,24 @@ export interface IpFragment {
   readonly offset: number;
   readonly bytes: Uint8Array;
   readonly isLast: boolean;
+  /** Is called if the packet never becomes whole, with the bytes from its start up to the first hole. */
+  readonly onLoss: (start: Uint8Array) => void;
 }
 
 /** Joins the fragments of IP packets, in any order. Where fragments overlap, the later one counts. */
 export class IpFragments {
-  readonly #omissions: Omissions;
   readonly #limits: CaptureLimits;
   /** Oldest first. */
   readonly #packets = new Map<string, Unfinished>();
+  /** The last packets that became whole. A capture can have their fragments twice. */
+  readonly #joined = new Set<string>();
 
-  constructor(omissions: Omissions, limits: CaptureLimits) {
-    this.#omissions = omissions;
+  constructor(limits: CaptureLimits) {
     this.#limits = limits;
   }
 
   /** Returns the whole payload if this fragment completes it. */
-  add({ key, stamp, offset, bytes, isLast }: IpFragment): Uint8Array | undefined {
+  add({ key, stamp, offset, bytes, isLast, onLoss }: IpFragment): Uint8Array | undefined {
     // Senders use an identification again, so old fragments must not become a part of a new packet.
     const waitNs = BigInt(this.#limits.fragmentsWaitMs) * 1_000_000n;
     for (const [oldKey, { timeNs }] of this.#packets) {
@@ -32,7 +34,7 @@ export class IpFragments {
       if (!isOld && this.#packets.size <= this.#limits.fragmentedPacketsMax) break;
       this.#giveUp(oldKey);
     }
-    const packet = this.#packets.get(key) ?? unfinished(stamp);
+    const packet = this.#packets.get(key) ?? unfinished(stamp, onLoss);
     this.#packets.set(key, packet);
     const end = Math.min(offset + bytes.length, payloadBytesMax);
     if (end > packet.bytes.length) {
@@ -47,6 +49,8 @@ export class IpFragments {
     if (packet.size === undefined || packet.units.subarray(0, Math.ceil(packet.size / unitBytes)).includes(0))
       return undefined;
     this.#packets.delete(key);
+    if (this.#joined.add(key).size > this.#limits.fragmentedPacketsMax)
+      this.#joined.delete(this.#joined.values().next().value ?? key);
     return packet.bytes.subarray(0, packet.size);
   }
 
@@ -55,13 +59,15 @@ export class IpFragments {
   }
 
   #giveUp(key: string): void {
+    const packet = this.#packets.get(key);
     this.#packets.delete(key);
-    this.#omissions.ignored("IP fragments whose other parts are missing");
+    if (!this.#joined.delete(key)) packet?.onLoss(packet.bytes.subarray(0, packet.units.indexOf(0) * unitBytes));
   }
 }
 
 interface Unfinished {
   readonly timeNs: bigint;
+  readonly onLoss: IpFragment["onLoss"];
   bytes: Uint8Array;
   /** 1 for each unit that has arrived. */
   readonly units: Uint8Array;
@@ -69,8 +75,14 @@ interface Unfinished {
   size: number | undefined;
 }
 
-function unfinished({ timeNs = 0n }: Stamp): Unfinished {
-  return { timeNs, bytes: new Uint8Array(0), units: new Uint8Array(payloadBytesMax / unitBytes), size: undefined };
+function unfinished({ timeNs = 0n }: Stamp, onLoss: IpFragment["onLoss"]): Unfinished {
+  return {
+    timeNs,
+    onLoss,
+    bytes: new Uint8Array(0),
+    units: new Uint8Array(payloadBytesMax / unitBytes),
+    size: undefined,
+  };
 }
 
 /** Offsets of fragments count in these units. */

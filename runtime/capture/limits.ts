@@ -22,13 +22,19 @@ export interface CaptureLimits {
   readonly fragmentedPacketsMax: number;
   /** How long fragments wait for the others, in the time of the capture. Linux waits as long. */
   readonly fragmentsWaitMs: number;
-  /** Starts of segments that are remembered within one frame, to go on from there if the frame never ends. */
+  /** Segments that are remembered among the bytes that are not yet frames, for their packets and their starts. */
   readonly boundariesMax: number;
-  /** Places at which the next frame may begin, after the boundaries of frames were lost. Each segment checks them all. */
+  /** Unfinished frames of a search, above which it begins no more long ones at places that nothing speaks for. */
   readonly candidatesMax: number;
-  /** Bytes that are kept for such a place. Other bytes often look like the header of a huge frame. */
+  /** Bytes that a search keeps, and so the largest frame that it finds. Other bytes often look like a huge frame's header. */
   readonly candidateBytesMax: number;
-  /** How long a pipe may be silent before the packets that were read ahead are shown. */
+  /** Bytes within which a frame at such a place must say its size, so that trying every place stays cheap. */
+  readonly unmeasuredBytesMax: number;
+  /** Bytes of a direction without any frame in which every place is tried. That is slow, and it may be another protocol. */
+  readonly foreignBytesMax: number;
+  /** Bytes of a raw stream that are read ahead, to tell its side and to judge a doubtful length. */
+  readonly aheadBytes: number;
+  /** How often a pipe shows what waits for later bytes. A message waits at most twice as long. */
   readonly idleMs: number;
 }
 
@@ -45,7 +51,10 @@ export const captureLimits: CaptureLimits = {
   fragmentedPacketsMax: 1024,
   fragmentsWaitMs: 30_000,
   boundariesMax: 4096,
-  candidatesMax: 64,
+  candidatesMax: 4096,
   candidateBytesMax: 4 * 2 ** 20,
+  unmeasuredBytesMax: 4096,
+  foreignBytesMax: 2 ** 20,
+  aheadBytes: 2 ** 17,
   idleMs: 200,
 };

@@ -20,14 +20,16 @@ export interface Segment {
 
 /** Takes the headers off captured packets, down to TCP or UDP. */
 export class PacketLayers {
+  readonly #isSelected: (fromPort: number, toPort: number) => boolean;
   readonly #omissions: Omissions;
   readonly #limits: CaptureLimits;
   readonly #fragments: IpFragments;
 
-  constructor(omissions: Omissions, limits: CaptureLimits) {
+  constructor(isSelected: (fromPort: number, toPort: number) => boolean, omissions: Omissions, limits: CaptureLimits) {
+    this.#isSelected = isSelected;
     this.#omissions = omissions;
     this.#limits = limits;
-    this.#fragments = new IpFragments(omissions, limits);
+    this.#fragments = new IpFragments(limits);
   }
 
   /** Returns `undefined` for a packet with something else, and for a fragment that does not complete its packet. */
@@ -113,15 +115,35 @@ export class PacketLayers {
   #joined(header: FragmentHeader, packet: Opened): Layer | undefined {
     const { protocol, identification, fragmentOffset, hasMoreFragments, payload } = header;
     if (fragmentOffset === 0 && !hasMoreFragments) return behindProtocol(header);
-    if (packet.missing > 0) return this.#ignore("IP fragments that the capture has cut off");
     const whole = this.#fragments.add({
       key: `${packet.source} ${packet.destination} ${protocol} ${identification}`,
       stamp: packet.stamp,
       offset: fragmentOffset * unitBytes,
       bytes: payload,
-      isLast: !hasMoreFragments,
+      isLast: !hasMoreFragments && packet.missing === 0,
+      onLoss: (start) => this.#reportLoss(packet, protocol, start),
     });
     return whole === undefined ? undefined : behindProtocol({ protocol, payload: whole });
+  }
+
+  /** TCP notices its own losses, and may send the bytes again. A datagram without its start may be of any port. */
+  #reportLoss(packet: Opened, protocol: number, start: Uint8Array): void {
+    const udp = ipProtocols[protocol] === "udp" && start.length > 0 ? headers.decodeUdpMessage(start) : undefined;
+    const what = "the capture lacks some of its IP fragments, or has cut them";
+    if (ipProtocols[protocol] !== "udp") this.#ignore("IP fragments whose other parts are missing");
+    else if (udp === undefined)
+      this.#omissions.skipped(
+        { stamp: packet.stamp },
+        `skipped a datagram from ${packet.source} to ${packet.destination}: ${what}`,
+      );
+    else if (!this.#isSelected(udp.sourcePort, udp.destinationPort)) this.#ignore("other ports");
+    else {
+      const { stamp, route } = segmentOf(packet, udp, udp.payload, undefined);
+      this.#omissions.skipped(
+        { stamp, route },
+        `skipped a datagram: ${what}. A filter by port takes only the first fragment`,
+      );
+    }
   }
 
   #ignore(reason: string): undefined {

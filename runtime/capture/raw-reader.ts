@@ -1,7 +1,7 @@
 import { ByteQueue } from "./byte-queue.ts";
 import { hasFraming, readDatagram } from "./datagram.ts";
 import { CaptureError } from "./findings.ts";
-import type { Findings, FrameFormat } from "./frame-format.ts";
+import { type Findings, type FrameFormat, noteRival } from "./frame-format.ts";
 import { FrameSplitter } from "./frame-splitter.ts";
 import type { CaptureLimits } from "./limits.ts";
 
@@ -30,9 +30,16 @@ export class RawReader {
     }
   }
 
+  tick(isSilent: boolean): void {
+    this.#splitter?.tick(isSilent);
+  }
+
   end(): void {
     this.#splitter?.end();
     if (this.#whole.length === 0) return;
-    for (const reading of readDatagram(this.#whole.view(), this.#formats)) this.#findings.frame({ offset: 0 }, reading);
+    for (const reading of readDatagram(this.#whole.view(), this.#formats)) {
+      noteRival({ offset: 0 }, reading, this.#formats, this.#findings);
+      this.#findings.frame({ offset: 0 }, reading);
+    }
   }
 }

@@ -4,6 +4,7 @@ import { CaptureError } from "./findings.ts";
 import type { Findings, FrameFormat } from "./frame-format.ts";
 import { gunzipped } from "./gunzip.ts";
 import { type CaptureLimits, captureLimits } from "./limits.ts";
+import { otherFiles } from "./other-files.ts";
 import { RawReader } from "./raw-reader.ts";
 
 /** An input whose kind is known. */
@@ -30,8 +31,8 @@ export async function openInput(
   try {
     const input = hexOf(plain.start).startsWith(gzipSignature) ? await peeked(gunzipped(plain.chunks)) : plain;
     const isStart = (signature: string) => hexOf(input.start).startsWith(signature);
-    const [, packer] = Object.entries(otherPackers).find(([signature]) => isStart(signature)) ?? [];
-    if (packer !== undefined) return { kind: "unreadable", reason: `it is packed with ${packer}; unpack it first` };
+    const [, reason] = Object.entries(otherFiles).find(([signature]) => isStart(signature)) ?? [];
+    if (reason !== undefined) return { kind: "unreadable", reason };
     return { ...input, kind: captureSignatures.some(isStart) ? "capture" : "raw" };
   } catch (error) {
     return { kind: "unreadable", reason: captureError(error).message };
@@ -45,12 +46,14 @@ export async function readInput(
   findings: Findings,
   limits: CaptureLimits = captureLimits,
 ): Promise<void> {
-  const capture = kind === "capture" ? new CaptureReader(options, findings, limits) : undefined;
-  const reader = capture ?? new RawReader(options.rawFormats(), findings, limits);
+  const reader =
+    kind === "capture"
+      ? new CaptureReader(options, findings, limits)
+      : new RawReader(options.rawFormats(), findings, limits);
   let fault: CaptureError | undefined;
   try {
-    for await (const chunk of withPauses(chunks, limits.idleMs)) {
-      if (chunk === "pause") capture?.flush();
+    for await (const chunk of withTicks(chunks, limits.idleMs)) {
+      if (typeof chunk === "string") reader.tick(chunk === "pause");
       else reader.push(chunk);
       if (!(await options.proceed())) return;
     }
@@ -82,19 +85,38 @@ async function peeked(source: AsyncIterable<Uint8Array>): Promise<Omit<OpenedInp
   return { start, chunks: chunks() };
 }
 
-/** The chunks, and `pause` whenever none has come for so long. The owner of the source closes it. */
-async function* withPauses(chunks: AsyncIterable<Uint8Array>, idleMs: number): AsyncGenerator<Uint8Array | "pause"> {
+/**
+ * The chunks, and a `tick` among them every so often, or a `pause` if none has come since the last tick. The owner of the
+ * source closes it.
+ */
+async function* withTicks(
+  chunks: AsyncIterable<Uint8Array>,
+  tickMs: number,
+): AsyncGenerator<Uint8Array | "tick" | "pause"> {
   const iterator = chunks[Symbol.asyncIterator]();
+  // Only the wait for the source counts. So a file gives no ticks while its reader or the output is slow.
+  let waitedMs = 0;
+  let isSilent = false;
+  let coming = iterator.next();
   for (;;) {
-    const coming = iterator.next();
+    const since = performance.now();
     let timer: NodeJS.Timeout | undefined;
-    const pause = new Promise<"pause">((resolve) => {
-      timer = setTimeout(resolve, idleMs, "pause");
+    const tick = new Promise<undefined>((resolve) => {
+      if (waitedMs < Number.POSITIVE_INFINITY) timer = setTimeout(resolve, Math.max(0, tickMs - waitedMs), undefined);
     });
-    if ((await Promise.race([coming, pause]).finally(() => clearTimeout(timer))) === "pause") yield "pause";
-    const next = await coming;
-    if (next.done === true) return;
-    yield next.value;
+    const next = await Promise.race([coming, tick]).finally(() => clearTimeout(timer));
+    if (next?.done === true) return;
+    waitedMs = waitedMs < Number.POSITIVE_INFINITY ? waitedMs + performance.now() - since : 0;
+    if (next !== undefined) {
+      isSilent = false;
+      yield next.value;
+      coming = iterator.next();
+    }
+    if (next !== undefined && waitedMs < tickMs) continue;
+    yield isSilent ? "pause" : "tick";
+    // After a pause nothing is left to show until the next chunk.
+    waitedMs = isSilent ? Number.POSITIVE_INFINITY : 0;
+    isSilent = true;
   }
 }
 
@@ -112,10 +134,4 @@ function isProperPrefix(start: string, signature: string): boolean {
 }
 
 const gzipSignature = "1f8b08";
-const otherPackers: Readonly<Record<string, string>> = {
-  "28b52ffd": "zstd",
-  "04224d18": "LZ4",
-  fd377a585a00: "xz",
-  "504b0304": "zip",
-};
-const signatures: readonly string[] = [gzipSignature, ...Object.keys(otherPackers), ...captureSignatures];
+const signatures: readonly string[] = [gzipSignature, ...Object.keys(otherFiles), ...captureSignatures];

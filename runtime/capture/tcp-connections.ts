@@ -45,7 +45,12 @@ export class TcpConnections {
     }
     connection.lastPacket = stamp.packet;
     // What the segment answers comes before its own bytes.
-    if (tcp.isAck) skipAcknowledgedHoles(connection.streams.get(route.to), segment, tcp, ahead);
+    const answered = tcp.isAck ? connection.streams.get(route.to) : undefined;
+    if (answered !== undefined) {
+      skipAcknowledgedHoles(answered, segment, tcp, ahead);
+      const offset = answered.offsetOf(tcp.acknowledged);
+      if (offset < answered.position + nearBytes) answered.acknowledge(offset, stamp);
+    }
     if (hasContent) this.#addContent(connection, segment, tcp, ahead);
     this.#settle(connection, tcp);
   }
@@ -166,12 +171,12 @@ function firstOfStream(
 
 /** Bytes that the receiver has acknowledged are never sent again, so only the capture has lost them. */
 function skipAcknowledgedHoles(
-  stream: TcpStream | undefined,
+  stream: TcpStream,
   { route }: Segment,
   { acknowledged }: Tcp,
   ahead: readonly Segment[],
 ): void {
-  for (let hole = stream?.hole; stream !== undefined && hole !== undefined; hole = stream.hole) {
+  for (let hole = stream.hole; hole !== undefined; hole = stream.hole) {
     const { end, lastEnd } = hole;
     const received = stream.offsetOf(acknowledged);
     if (received < end || received > lastEnd + nearBytes) return;

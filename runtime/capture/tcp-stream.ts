@@ -36,6 +36,8 @@ export class TcpStream {
   #waitingBytes = 0;
   #newest: Stamp | undefined;
   #isOver = false;
+  /** The furthest that the receiver has acknowledged, and in which packet. */
+  #acknowledged: { readonly offset: number; readonly stamp: Stamp } | undefined;
 
   constructor(firstSequence: number, receiver: StreamReceiver, limits: CaptureLimits) {
     this.firstSequence = firstSequence;
@@ -89,8 +91,16 @@ export class TcpStream {
     this.#deliverWaiting();
   }
 
+  acknowledge(offset: number, stamp: Stamp): void {
+    if (offset > (this.#acknowledged?.offset ?? 0)) this.#acknowledged = { offset, stamp };
+  }
+
   end(): void {
     while (this.#waiting.length > 0) this.skipHole();
+    const { offset = 0, stamp } = this.#acknowledged ?? {};
+    // One more than the bytes can be the answer to a FIN that the capture lacks.
+    if (stamp !== undefined && !this.#isOver && offset > this.#position + 1)
+      this.#receiver.gap(offset - this.#position, stamp, "the capture lacks a segment that was acknowledged");
     this.#close();
   }
 

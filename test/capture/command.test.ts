@@ -86,6 +86,17 @@ test("a live pipe shows each message without waiting for more, and a closed outp
   expect(await exited).toEqual([0, null]);
 });
 
+test("Ctrl+C ends a pipe like a file, so what waits for a missing segment is shown", async () => {
+  const child = decodeFromPipe();
+  const closed = once(child, "close");
+  const lines: string[] = [];
+  createInterface(child.stdout).on("line", (line) => lines.push(line));
+  child.stdin.write(pcap([ipv4({ sequence: 1, payload: publish(1) }), ipv4({ sequence: 15, payload: publish(3) })]));
+  await expect.poll(() => lines).toHaveLength(1);
+  child.kill("SIGINT");
+  expect([await closed, lines.length]).toEqual([[1, null], 2]);
+});
+
 test("200,000 connections that never end fit into a small heap", async () => {
   const child = decodeFromPipe("--max-old-space-size=200");
   const closed = once(child, "close");

@@ -27,9 +27,10 @@ export async function decoded(
   codecs: FamilyCodecs,
   input: Uint8Array | Iterable<Uint8Array>,
   options: Parameters<typeof parseTrafficOptions>[0] = {},
+  isText = false,
 ): Promise<Decoding> {
   const { output, printed, notes } = collected();
-  const exitCode = await printMessages(fileOf(input), codecs, parseTrafficOptions(options), output);
+  const exitCode = await printMessages(fileOf(input), codecs, { ...parseTrafficOptions(options), isText }, output);
   return { lines: printed.map((line) => JSON.parse(line)), notes, exitCode };
 }
 

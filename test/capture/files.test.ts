@@ -86,6 +86,22 @@ test("a cut file of gzip gives what it has, and says so", async () => {
 
 test("another packer is named", async () => {
   await expect(decoded(mqtt, hex("28b52ffd 0000"))).rejects.toThrow("packed with zstd; unpack it first");
+  await expect(decoded(mqtt, Buffer.from("BZh91AY&SY"))).rejects.toThrow("packed with bzip2");
+});
+
+test.each(["a1b2cd34 00020004", "736e6f6f 70000000"])("a capture that begins with %s is named", async (start) => {
+  await expect(decoded(mqtt, hex(start))).rejects.toThrow("editcap -F pcapng converts it");
+});
+
+test("blocks that Wireshark numbers like packets count", async () => {
+  const others = hex("ad0b0000 10000000 01020304 10000000 09000000 10000000 01020304 10000000");
+  const bytes = Buffer.concat([pcapng([]), others, blocks([packetBlock(datagram(1), 0n)])]);
+  expect((await decoded(mqtt, bytes)).lines).toMatchObject([{ packet: 3 }]);
+});
+
+test("a capture without any frame says so", async () => {
+  const { notes, exitCode } = await decoded(mqtt, pcap(three), { port: ["53"] });
+  expect([notes, exitCode]).toEqual([["left out 3 packets: other ports", "no packet had a frame"], 1]);
 });
 
 test("a huge length is refused before its bytes are collected", async () => {
@@ -177,7 +193,25 @@ describe("IP fragments", () => {
   test("wait 30 seconds for each other, and no longer", async () => {
     expect(numbersOf(await decoded(mqtt, pcap(of4, { secondsApart: 14 })))).toEqual([1]);
     const { lines, notes } = await decoded(mqtt, pcap(of4, { secondsApart: 16 }));
-    expect([lines, notes[0]]).toEqual([[], "left out 2 packets: IP fragments whose other parts are missing"]);
+    expect([lines, notes[0]]).toEqual([
+      [],
+      expect.stringMatching(/^packet 1, udp .*:1883: skipped a datagram: .* IP fragments/),
+    ]);
+  });
+
+  test.each([
+    ["only the first", pcap(picked(of4, [0]))],
+    ["all but the first", pcap(picked(of6, [1, 2]))],
+    ["all, cut by a snap length", pcap(of4, { snapLength: 50 })],
+  ])("of which the capture has %s are a problem", async (_, file) => {
+    const { notes, exitCode } = await decoded(mqtt, Buffer.concat([file, pcap([datagram(2)])]), { port: ["1883"] });
+    expect([notes, exitCode]).toEqual([[expect.stringContaining("skipped a datagram"), "1 message, 1 problem"], 1]);
+  });
+
+  test("of another port, or that come twice, are no problem", async () => {
+    const other = pcap([...picked(of4, [0]), ipv4({ payload: publish(2), serverPort: 53 })]);
+    expect((await decoded(mqtt, other, { port: ["53"] })).exitCode).toBe(0);
+    expect((await decoded(mqtt, pcap(picked(of4, [0, 1, 2, 2])))).exitCode).toBe(0);
   });
 });
 

@@ -46,6 +46,16 @@ describe("decode", () => {
     );
   });
 
+  test("keeps to the side that the frames show, and says if they show none", async () => {
+    const postgresql = await shippedCodecs("postgresql");
+    const [complete, ready] = [hex("43 0000000d 53454c454354203100"), hex("5a 00000005 49")];
+    const shown = await decoded(postgresql, piecesOf(Buffer.concat([complete, ready, complete]), [14]));
+    expect([shown.lines.map(({ family }) => family), shown.notes]).toEqual([["backend", "backend", "backend"], []]);
+    expect((await decoded(postgresql, Buffer.concat([complete, complete]))).notes).toEqual([
+      expect.stringMatching(/^byte 0: guessed the family frontend, but backend reads this frame too.*--family/),
+    ]);
+  });
+
   test("an empty input is fine, and one with hexadecimal digits gets a hint", async () => {
     expect(await decoded(mqtt, hex(""))).toEqual({ lines: [], notes: [], exitCode: 0 });
     expect((await decoded(mqtt, Buffer.from("c0 00 d0 00\n"))).notes.join()).toContain("xxd -r -p");
@@ -73,6 +83,33 @@ describe("encode", () => {
       }
     },
   );
+
+  test.each(["mqtt5", "dns", "coap", "radius"])(
+    "turns the lines of decode --text into the same frames of %s",
+    async (name) => {
+      const codecs = await shippedCodecs(name);
+      const { frames } = parseFramesFile(
+        readFileSync(join(import.meta.dirname, `../protocols/frames/${name}.json`), "utf8"),
+      );
+      for (const { family, bytes } of frames) {
+        const { lines } = await decoded(codecs, bytes, { family }, true);
+        const { printed } = await encoded(codecs, lines.map((line) => JSON.stringify(line)).join("\n"));
+        expect(printed).toEqual([Buffer.from(bytes).toString("hex")]);
+      }
+    },
+  );
+
+  test.each([
+    ["21", "3231"],
+    ["\ufeffgrün\n", "efbbbf6772c3bc6e0a"],
+    [{ $bytes: "1b5b" }, "1b5b"],
+    [{ $bytes: "ff" }, "ff"],
+  ])("with --text the payload %j is the bytes %s, in both directions", async (payload, digits) => {
+    const message = { type: "Publish", duplicate: false, qos: 0, retain: false, topicName: "a", payload };
+    const [frame = ""] = (await encoded(mqtt, JSON.stringify(message), { isText: true })).printed;
+    expect(frame.slice(10)).toBe(digits);
+    expect((await decoded(mqtt, hex(frame), {}, true)).lines).toMatchObject([{ message }]);
+  });
 
   test("takes files of Windows, and writes a length before each frame", async () => {
     const text = '\ufeff{"type":"Pingreq"}\r\n\r\n{"type":"Pingresp"}';

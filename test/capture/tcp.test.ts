@@ -12,6 +12,7 @@ const capture = (segments: readonly Sent[], options?: FileOptions) =>
     options,
   );
 const read = (segments: readonly Sent[]) => decoded(mqtt, capture(segments));
+const serverSyn: Sent = { sequence: 0, acknowledged: 100, flags: "S", isFromServer: true };
 const syn: Sent = { sequence: 99, flags: "S" };
 
 /** Segments that follow one another. */
@@ -104,6 +105,16 @@ describe("a lost segment", () => {
     expect(notes[0]).toMatch(/byte 7: 7 bytes are missing/);
   });
 
+  test("that nothing follows is reported if the receiver has acknowledged it, unless it can be the FIN", async () => {
+    const upTo = (acknowledged: number) =>
+      read([syn, ...segments([publish(1)]), { isFromServer: true, sequence: 1, acknowledged }]);
+    expect(await upTo(114)).toMatchObject({
+      exitCode: 1,
+      notes: [expect.stringMatching(/byte 7: 7 bytes are missing/), "1 message, 1 problem"],
+    });
+    expect(await upTo(108)).toMatchObject({ exitCode: 0 });
+  });
+
   test("is waited for as long as it may be sent again", async () => {
     const [first, ...others] = segments(Array.from({ length: 1000 }, (_, index) => publish(index + 1)));
     const result = await read([syn, ...others, first as Sent]);
@@ -165,7 +176,7 @@ describe("families", () => {
     const fromServer = segments([Buffer.from("N"), hex("52 00000008 00000000")], 1, { isFromServer: true });
     const { lines, notes } = await decoded(
       await shippedCodecs("postgresql"),
-      capture([syn, ...fromClient, ...fromServer]),
+      capture([syn, serverSyn, ...fromClient, ...fromServer]),
     );
     expect(lines.map(({ message }) => message["type"])).toEqual([
       "SslRequest",
@@ -173,7 +184,24 @@ describe("families", () => {
       "Terminate",
       "Authentication",
     ]);
-    expect(notes[0]).toContain("skipped 1 byte");
+    expect(notes[0]).toContain("skipped 1 byte: it stands alone before the next frame");
+  });
+
+  test("TLS is named, after a request for it and in a running connection", async () => {
+    const hello = (kind: string) => hex(`160303 002a ${kind} 000026 0303 ${"00".repeat(36)}`);
+    const record = hex("170303 0004 c000c000");
+    const fromClient = segments([hex("00000008 04d2162f"), hello("01"), record]);
+    const fromServer = segments([Buffer.from("S"), hello("02"), record], 1, { isFromServer: true });
+    const tls = expect.stringContaining("encrypted with TLS");
+    const { notes } = await decoded(
+      await shippedCodecs("postgresql"),
+      capture([syn, serverSyn, ...fromClient, ...fromServer]),
+    );
+    expect(notes).toEqual([tls, tls, "1 message, 2 problems"]);
+    expect((await read(segments([hex("0102"), record, record]))).notes.slice(1)).toEqual([
+      tls,
+      "0 messages, 2 problems",
+    ]);
   });
 
   test("DNS is read from datagrams, and behind its length from TCP", async () => {
@@ -194,6 +222,13 @@ describe("limits", () => {
     onTestFinished(() => void Object.assign(captureLimits, before));
   }
   const last = { payload: publish(9) };
+
+  test("a direction without any frame is searched only at the starts of its segments after a while", async () => {
+    const all = segments([hex("ff".repeat(20)), Buffer.concat([hex("ff"), publish(1), publish(2)]), publish(3)]);
+    expect(numbersOf(await read(all))).toEqual([1, 2, 3]);
+    lower({ foreignBytesMax: 10 });
+    expect(numbersOf(await read(all))).toEqual([3]);
+  });
 
   test.each([{ waitingSegmentsMax: 2 }, { waitingBytesMax: 20 }])("%j ends the wait for a segment", async (limits) => {
     const all = [syn, ...segments([1, 2, 3, 4].map((number) => publish(number))).slice(1), last];

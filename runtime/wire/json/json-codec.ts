@@ -13,12 +13,14 @@ export interface JsonCodec<Message, Read = Message> {
   /** The message of a JSON text. An encoder accepts the result, in the newest version that has a place for it. */
   readonly fromJson: (text: string | Uint8Array, options?: JsonOptions) => Read;
   /** The same for JSON that `parseJson` has parsed, or `JSON.parse`, which does not notice duplicate keys. */
-  readonly fromJsonValue: (json: unknown, options?: Pick<JsonOptions, "type">) => Read;
+  readonly fromJsonValue: (json: unknown, options?: Pick<JsonOptions, "type" | "bytesAsText">) => Read;
 }
 
 export interface JsonOptions extends JsonLimits {
   /** The only message to accept. The JSON may then leave `type` out. */
   readonly type?: string | undefined;
+  /** Takes bytes as `hawser decode --text` prints them: as their text in UTF-8, or as `{"$bytes": "00ff"}`. */
+  readonly bytesAsText?: boolean | undefined;
 }
 
 /** The encoder and decoder of one version. */
@@ -34,8 +36,8 @@ export function jsonCodec<Message, Read extends Message = Message>(
   versions: () => readonly JsonCheck<Message>[],
 ): JsonCodec<Message, Read> {
   const union = shapes[family] as JsonUnionShape;
-  const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (json, { type } = {}) => {
-    const reader = new JsonReader(shapes);
+  const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (json, { type, bytesAsText = false } = {}) => {
+    const reader = new JsonReader(shapes, bytesAsText);
     const message = reader.message(json, union, type) as Read;
     const decode = encoded<Message>(message, versions());
     const readBack = reader.ownPlaces.length === 0 ? undefined : decode();

@@ -22,8 +22,10 @@ export class JsonReader {
   readonly ownPlaces: OwnPlace[] = [];
   readonly #shapes: JsonShapes;
   readonly #keys: (string | number)[] = [];
+  #bytesAsText: boolean;
 
-  constructor(shapes: JsonShapes) {
+  constructor(shapes: JsonShapes, bytesAsText: boolean) {
+    this.#bytesAsText = bytesAsText;
     this.#shapes = shapes;
   }
 
@@ -54,7 +56,7 @@ export class JsonReader {
       case "ipv6":
         return readFormedText(json, shape.kind, path);
       case "bytes":
-        return bytesOf(json, path);
+        return this.#bytesAsText ? bytesOfText(json, path) : bytesOf(json, path);
       case "enum":
         if (shape.unknown === undefined || !isJsonObject(json)) return nameAmong(json, shape.names, path);
         return this.#unknownNumber(json, shape.unknown, shape.numbers, path);
@@ -75,7 +77,7 @@ export class JsonReader {
         return this.#value(json, this.#shapes[shape.name] as JsonShape, path, deciders);
       case "own": {
         if (json === undefined) throw unexpected(path, json, "a value");
-        const value = readOwnValue(json, path, this.#keys.length);
+        const value = readOwnValue(json, path, this.#keys.length, this.#bytesAsText);
         this.ownPlaces.push({ keys: [...this.#keys], path, value });
         return value;
       }
@@ -131,12 +133,16 @@ export class JsonReader {
       throw new WireError("ERR_WIRE_INVALID_VALUE", propertyPath(path, key), 0, problem);
     }
     const values: Record<string, unknown> = type === undefined ? {} : { type };
+    const bytesAsText = this.#bytesAsText;
     let deciders = withConstants(record, outer);
     for (const { name, shape, isOptional, default: otherwise, isNullAbsent, decides } of record.fields) {
       const written = isNullAbsent && json[name] === null ? undefined : json[name];
       const given = written === undefined && otherwise !== undefined ? parseJson(otherwise) : written;
+      // The bytes of a default are always hexadecimal digits.
+      this.#bytesAsText = bytesAsText && written !== undefined;
       if (given !== undefined || !isOptional)
         values[name] = this.#inner(name, given, shape, `${path}.${name}`, deciders);
+      this.#bytesAsText = bytesAsText;
       if (decides) deciders = { name, value: values[name], outer: deciders };
     }
     return values;
@@ -175,6 +181,11 @@ function bytesOf(json: unknown, path: string): Uint8Array {
   const bytes = hexBytes(json);
   if (bytes === undefined) throw unexpected(path, json, "a string with two hexadecimal digits for each byte");
   return bytes;
+}
+
+function bytesOfText(json: unknown, path: string): Uint8Array {
+  if (isJsonObject(json) && Object.keys(json).join() === "$bytes") return bytesOf(json["$bytes"], path);
+  return new TextEncoder().encode(readText(json, path));
 }
 
 export function objectOf(json: unknown, path: string): JsonObject {

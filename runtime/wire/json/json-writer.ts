@@ -7,15 +7,17 @@ import { jsonDepthMax } from "./limits.ts";
 import { ownValueText } from "./own-values.ts";
 import { shortened, tooDeepForJson } from "./parse-json.ts";
 import { readFormedText, readText } from "./read-scalars.ts";
-import { floatText, hexText } from "./scalar-texts.ts";
+import { floatText, hexText, readableText } from "./scalar-texts.ts";
 import type { JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
 
 /** Writes one message as JSON. It checks types and no constraints, because decoders give values that encoders refuse. */
 export class JsonWriter {
   readonly #shapes: JsonShapes;
+  readonly #bytesAsText: boolean;
   #depth = 0;
 
-  constructor(shapes: JsonShapes) {
+  constructor(shapes: JsonShapes, bytesAsText: boolean = false) {
+    this.#bytesAsText = bytesAsText;
     this.#shapes = shapes;
   }
 
@@ -46,7 +48,7 @@ export class JsonWriter {
         return `"${readFormedText(value, shape.kind, path)}"`;
       case "bytes":
         if (!isBytes(value)) throw invalidValue(path, 0, value, "a Uint8Array");
-        return `"${hexText(value)}"`;
+        return this.#bytesAsText ? (readableText(value) ?? ownValueText(value, path, 0)) : `"${hexText(value)}"`;
       case "enum": {
         if (shape.unknown === undefined || !isUnknownTag(value)) return `"${nameAmong(value, shape.names, path)}"`;
         const number = this.#value(objectOf(value, path)["unknown"], shape.unknown, `${path}.unknown`, deciders);
@@ -70,7 +72,7 @@ export class JsonWriter {
       case "named":
         return this.#value(value, this.#shapes[shape.name] as JsonShape, path, deciders);
       case "own":
-        return ownValueText(value, path, this.#depth);
+        return ownValueText(value, path, this.#depth, this.#bytesAsText);
     }
   }
 

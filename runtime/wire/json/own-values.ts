@@ -4,37 +4,43 @@ import { invalidValue } from "../wire-error.ts";
 import { propertyOf } from "./deciders.ts";
 import { jsonDepthMax } from "./limits.ts";
 import { propertyPath, RoundedNumber, tooDeepForJson } from "./parse-json.ts";
-import { floatText, floatWords, hexBytes, hexText } from "./scalar-texts.ts";
+import { readText } from "./read-scalars.ts";
+import { floatText, floatWords, hexBytes, hexText, readableText } from "./scalar-texts.ts";
 
 /**
  * The values of a schema's own functions. The schema does not know their types, so their JSON names what JSON lacks:
  * `{"$bytes": "00ff"}`, `{"$bigint": "1"}` and `{"$float": "NaN"}`.
  */
 
-export function ownValueText(value: unknown, path: string, depth: number): string {
+export function ownValueText(value: unknown, path: string, depth: number, bytesAsText: boolean = false): string {
   if (depth > jsonDepthMax) throw tooDeepForJson();
   if (typeof value === "bigint") return `{"$bigint":"${value}"}`;
   if (typeof value === "number") return Number.isFinite(value) ? floatText(value, 64) : `{"$float":"${value}"}`;
   if (typeof value === "string" || typeof value === "boolean" || value === null) return JSON.stringify(value);
-  if (isBytes(value)) return `{"$bytes":"${hexText(value)}"}`;
+  if (isBytes(value)) {
+    const text = bytesAsText ? readableText(value) : undefined;
+    return text === undefined ? `{"$bytes":"${hexText(value)}"}` : `{"$text":${text}}`;
+  }
   if (Array.isArray(value))
-    return `[${Array.from(value, (item, index) => ownValueText(item, `${path}[${index}]`, depth + 1))}]`;
+    return `[${Array.from(value, (item, index) => ownValueText(item, `${path}[${index}]`, depth + 1, bytesAsText))}]`;
   if (!isRecord(value)) throw invalidValue(path, 0, value, "a value that JSON can hold");
   const entries = Object.entries(value as object).filter(([, item]) => item !== undefined);
-  return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${ownValueText(item, propertyPath(path, key), depth + 1)}`)}}`;
+  return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${ownValueText(item, propertyPath(path, key), depth + 1, bytesAsText)}`)}}`;
 }
 
-export function readOwnValue(json: unknown, path: string, depth: number): unknown {
+export function readOwnValue(json: unknown, path: string, depth: number, bytesAsText: boolean): unknown {
   if (depth > jsonDepthMax) throw tooDeepForJson();
   if (json instanceof RoundedNumber) return Number(json.text);
-  if (Array.isArray(json)) return json.map((item, index) => readOwnValue(item, `${path}[${index}]`, depth + 1));
+  if (Array.isArray(json))
+    return json.map((item, index) => readOwnValue(item, `${path}[${index}]`, depth + 1, bytesAsText));
   if (!isRecord(json)) return json;
   const entries = Object.entries(json as object);
   const [mark = "", text] = entries.length === 1 ? (entries[0] ?? []) : [];
+  if (bytesAsText && mark === "$text") return new TextEncoder().encode(readText(text, path));
   const marked = markedValues.get(mark);
   if (marked === undefined)
     return Object.fromEntries(
-      entries.map(([key, item]) => [key, readOwnValue(item, propertyPath(path, key), depth + 1)]),
+      entries.map(([key, item]) => [key, readOwnValue(item, propertyPath(path, key), depth + 1, bytesAsText)]),
     );
   const value = marked.read(text);
   if (value === undefined) throw invalidValue(path, 0, text, marked.expected);

@@ -54,3 +54,9 @@ function digitOf(character: number): number {
 }
 
 const hexDigits = "0123456789abcdef";
+
+/** The JSON string of bytes that are UTF-8 without control characters, but for tabs and line breaks. */
+export function readableText(bytes: Uint8Array): string | undefined {
+  const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
+  return /(?![\t\n\r])[\p{Cc}\ufffd]/u.test(text) ? undefined : JSON.stringify(text);
+}

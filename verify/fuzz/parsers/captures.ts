@@ -13,6 +13,7 @@ const format: StreamFormat = {
   framing: {
     prefixBytes: 1,
     marker: { offset: 1, bytes: Uint8Array.of(0x7e) },
+    checkedBits: 8,
     maxSize: 100,
     measurer: (maxSize) => frameMeasurer(lengthPrefix(1), { maxSize }),
   },
@@ -53,6 +54,8 @@ const captureFile: Parser<typeof reader> = {
       },
       skipped() {},
       ignored() {},
+      wantsRivals: () => true,
+      guessed() {},
     };
     const selection = { ports: [], datagramFormats: () => [format], streamFormats: () => [format] };
     const capture = new CaptureReader(selection, findings, { ...captureLimits, packetsAhead: 2, connectionsMax: 4 });
