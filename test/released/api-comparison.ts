@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Node, Project, type Symbol as TypeSymbol, ts } from "ts-morph";
 import type { Packages } from "./released-code.ts";
@@ -24,9 +24,10 @@ interface ReleasedExport {
  * reason.
  *
  * The compiler assigns every export of today to the type of the released one. So options and results may have
- * additional parts, but nothing may be missing or newly required.
+ * additional parts, but nothing may be missing. Programs and their tests also build values of these types by hand, so no
+ * type may have a new property that is required, except those in `grown`.
  */
-export function brokenExports({ released, today }: Packages): readonly string[] {
+export function brokenExports({ released, today }: Packages, grown: readonly string[] = []): readonly string[] {
   const [releasedModules, todayModules] = [modulesOf(released), modulesOf(today)];
   const gone = [...releasedModules.keys()].filter((entryPoint) => !todayModules.has(entryPoint));
   if (gone.length > 0) return gone.map((entryPoint) => `${entryPoint} is gone: programs import it`);
@@ -38,8 +39,7 @@ export function brokenExports({ released, today }: Packages): readonly string[] 
     const todayModule = todayModules.get(entryPoint) ?? "";
     const number = imports.length;
     imports.push(`import * as r${number} from "${module}"; import * as t${number} from "${todayModule}";`);
-    for (const symbol of exportsOf(project, module)) {
-      const name = symbol.getName();
+    for (const [name, symbol] of exportsOf(project, module).flatMap(withMembers)) {
       const [declaration] = (symbol.getAliasedSymbol() ?? symbol).getDeclarations();
       const names = { released: `r${number}.${name}`, today: `t${number}.${name}` };
       exported.push({ name, entryPoint, declaration, isValue: isValue(symbol, declaration), ...names, todayModule });
@@ -52,8 +52,10 @@ export function brokenExports({ released, today }: Packages): readonly string[] 
   for (const name of ["SnapshotRecord", "LogRecord"])
     allowNewMembers(join(released, `${log}.d.ts`), name, join(today, `${log}.js`));
   allowNewMetrics(released, today);
-  shareSnapshotCondition(released, today);
-  return complaintsAbout([...imports, ...exported.map(checkOf), HELPERS].join("\n"), today).map(({ line, reason }) => {
+  project.resolveSourceFileDependencies();
+  shareConditions(project, released, today);
+  const checks = exported.map((one, index) => checkOf(one, index, grown.includes(one.name)));
+  return complaintsAbout([...imports, ...checks, HELPERS].join("\n"), today).map(({ line, reason }) => {
     const broken = exported[line - 1 - imports.length];
     return `${broken?.name} of ${broken?.entryPoint} is not what programs take it for: ${reason}`;
   });
@@ -81,6 +83,14 @@ function exportsOf(project: Project, module: string): readonly TypeSymbol[] {
   const handsOnValues = file.getExportDeclarations().some((way) => way.isNamespaceExport() && !way.isTypeOnly());
   const isUsable = (symbol: TypeSymbol) => byName.has(symbol) || symbol.getDeclarations().some(isType);
   return file.getExportSymbols().filter((symbol) => handsOnValues || isUsable(symbol));
+}
+
+/** An export with its name, or the types of a namespace such as `Log`, with theirs. */
+function withMembers(symbol: TypeSymbol): readonly (readonly [string, TypeSymbol])[] {
+  const [declaration] = (symbol.getAliasedSymbol() ?? symbol).getDeclarations();
+  if (!Node.isSourceFile(declaration)) return [[symbol.getName(), symbol]];
+  const types = declaration.getExportSymbols().filter((member) => member.getDeclarations().some(isType));
+  return types.map((member) => [`${symbol.getName()}.${member.getName()}`, member]);
 }
 
 function isType(declaration: Node): boolean {
@@ -116,7 +126,7 @@ function showWhatIsPublic(folder: string): void {
 function bringUpToDate(exported: readonly ReleasedExport[]): void {
   const done = new Set<Node>();
   for (const { name, declaration, todayModule } of exported) {
-    if (declaration === undefined || done.has(declaration)) continue;
+    if (declaration === undefined || done.has(declaration) || name.includes(".")) continue;
     done.add(declaration);
     const path = declaration.getSourceFile().getFilePath();
     const text = readFileSync(path, "utf8");
@@ -124,7 +134,7 @@ function bringUpToDate(exported: readonly ReleasedExport[]): void {
       const renamed = text.replace(`export declare class ${name}`, `export declare class Released${name}`);
       writeFileSync(path, `${renamed}\nimport type { ${name} } from "${todayModule}";\nexport type { ${name} };`);
     } else if (Node.isTypeAliasDeclaration(declaration) && Node.isUnionTypeNode(declaration.getTypeNode())) {
-      allowNewMembers(path, name, todayModule);
+      if (declaration.getTypeParameters().length === 0) allowNewMembers(path, name, todayModule);
     }
   }
 }
@@ -146,20 +156,32 @@ function allowNewMetrics(released: string, today: string): void {
 }
 
 /**
- * The signature of `typed` has a conditional type that the compiler cannot compare with a copy of itself. So the released
- * package takes today's, if both have the same text.
+ * The compiler cannot compare a conditional type with a copy of itself. So the released package takes each of them from
+ * today's, if both have the same text. It also takes `Handlers`, which consists of such types: the compiler can compare
+ * that one only for a given schema, as it does in the release's programs.
  */
-function shareSnapshotCondition(released: string, today: string): void {
-  const module = "node_modules/hawser/dist/runtime/server/typed-state-machine";
-  const path = join(released, `${module}.d.ts`);
-  const text = readFileSync(path, "utf8");
-  const [condition] = /^type WithSnapshot<[\s\S]*?^\};/m.exec(text) ?? [];
-  if (condition === undefined || !readFileSync(join(today, `${module}.d.ts`), "utf8").includes(condition)) return;
-  writeFileSync(path, text.replace(condition, `import type { WithSnapshot } from "${join(today, module)}.js";`));
+function shareConditions(project: Project, released: string, today: string): void {
+  for (const file of project.getSourceFiles()) {
+    const [path, todayPath] = [file.getFilePath(), file.getFilePath().replace(released, today)];
+    if (path === todayPath || !existsSync(todayPath)) continue;
+    for (const alias of file.getTypeAliases()) {
+      const [name, text] = [alias.getName(), alias.getText()];
+      const isConditional = alias.getFirstDescendantByKind(ts.SyntaxKind.ConditionalType) !== undefined;
+      if (!isConditional && name !== "Handlers") continue;
+      const [todayText, declared] = [readFileSync(todayPath, "utf8"), text.replace(/^export /, "")];
+      if (!todayText.includes(isConditional ? `export ${declared}` : `export type ${name}<`)) continue;
+      const shared = `import type { ${name} } from "${todayPath.replace(/\.d\.ts$/, ".js")}"; export type { ${name} };`;
+      writeFileSync(path, readFileSync(path, "utf8").replace(text, shared));
+    }
+  }
 }
 
 /** A statement that only compiles if programs can still use an export. */
-function checkOf({ name, declaration, isValue, released, today }: ReleasedExport, index: number): string {
+function checkOf(
+  { name, declaration, isValue, released, today }: ReleasedExport,
+  index: number,
+  hasGrown: boolean,
+): string {
   const parameters = Node.isTypeParametered(declaration) ? declaration.getTypeParameters().map(() => "any") : [];
   const type = parameters.length === 0 ? "" : `<${parameters.join()}>`;
   if (Node.isClassDeclaration(declaration)) {
@@ -172,9 +194,10 @@ function checkOf({ name, declaration, isValue, released, today }: ReleasedExport
       ? `export const check${index}: typeof ${declared} = ${today};`
       : `export const check${index}: ${declared}${type} = {} as ${today}${type};`;
   }
-  return isValue
-    ? `export const check${index}: typeof ${released} = ${today};`
-    : `export const check${index}: Words<${today}${type}> = {} as Words<${released}${type}>;`;
+  if (isValue) return `export const check${index}: typeof ${released} = ${today};`;
+  const kept = `export const check${index}: Words<${today}${type}> = {} as Words<${released}${type}>;`;
+  const demands = `export const demands${index}: "no new required property" = 0 as unknown as NewlyRequired<${today}${type}, ${released}${type}>;`;
+  return hasGrown ? kept : `${kept} ${demands}`;
 }
 
 function complaintsAbout(
@@ -212,7 +235,14 @@ const compilerOptions = {
 
 /**
  * Helpers that find the names in a type: keys, and for unions each text and `type`. Released names must still exist.
+ * `NewlyRequired` compares each member of a union with the released one of the same `type`.
  */
 const HELPERS = `
 type Words<T> = T extends string | number ? T : T extends { readonly type: infer Kind } ? keyof T | Kind : keyof T;
+type RequiredKeys<T> = { [Key in keyof T]-?: {} extends Pick<T, Key> ? never : Key }[keyof T];
+type Alike<Today, Released> = Today extends { readonly type: infer Kind } ? Extract<Released, { readonly type: Kind }> : Released;
+type KeysOfEach<T> = T extends unknown ? RequiredKeys<T> : never;
+type NewlyRequired<Today, Released> = Today extends Function | readonly unknown[] ? never
+  : Today extends object ? [Alike<Today, Released>] extends [never] ? never : Exclude<RequiredKeys<Today>, KeysOfEach<Alike<Today, Released>>>
+  : never;
 `;

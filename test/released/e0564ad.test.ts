@@ -6,17 +6,20 @@ import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { generatorTests } from "./generator-tests.ts";
 import { runBeside } from "./old-programs.ts";
-import { packageTests } from "./package-tests.ts";
+import { format1Tests, packageTests } from "./package-tests.ts";
 import { inVersion2, notesAt, startServerIn } from "./peers.ts";
 import { converse, type Talk } from "./programs/conversation.ts";
 import { isLogCut } from "./programs/etcd-dump.ts";
 import { bytesOf } from "./programs/ledger.ts";
 import { serve } from "./programs/serving.ts";
+import { projectTests } from "./project-tests.ts";
 import { describeWithReleasedCode, e0564ad } from "./released-code.ts";
 import { surfaceTests } from "./surface-tests.ts";
 
 describeWithReleasedCode(e0564ad, "the code of e0564ad", (packages) => {
   packageTests(e0564ad, packages);
+  format1Tests(/written by a newer hawser[\s\S]*ERR_STORE_VERSION/, packages);
+  projectTests(e0564ad, packages);
   surfaceTests(e0564ad, () => packages().sources);
   generatorTests(e0564ad, () => packages().sources);
 

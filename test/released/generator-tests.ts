@@ -5,9 +5,8 @@ import { promisify } from "node:util";
 import { startServer, typed } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { beforeAll, describe, expect, type TestContext, test } from "vitest";
-import { generateCommand } from "../../cli/generate.ts";
-import { plain } from "../../codegen/paint.ts";
 import { KeyValueStore, storeCodec } from "../../examples/key-value/state-machine.ts";
+import { generateToday } from "./old-programs.ts";
 import { type Release, runReleased } from "./released-code.ts";
 
 /** Defines the tests that programs for the generated Python, Go and model of a release work with today's generator. */
@@ -52,9 +51,8 @@ export function generatorTests({ command }: Release, sources: () => string): voi
   });
 }
 
-async function generate(schema: string, out: string, emit: string): Promise<void> {
-  const output = { print() {}, printError: console.error, paint: plain, paintError: plain };
-  expect(await generateCommand.run([schema, "--out", out, "--emit", emit], output)).toBe(0);
+function generate(schema: string, out: string, emit: string): Promise<void> {
+  return generateToday(schema, "--out", out, "--emit", emit);
 }
 
 /** The lines of a package that programs depend on: public functions, types and constants, and the fields of messages. */

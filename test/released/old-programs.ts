@@ -1,34 +1,103 @@
 import { execFile, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import type { Packages } from "./released-code.ts";
+import { generateCommand } from "../../cli/generate.ts";
+import { plain } from "../../codegen/paint.ts";
+import { type Packages, type Release, runReleased } from "./released-code.ts";
 
 /**
- * Compiles the examples and document programs of the released commit with today's package, under the rules of that
- * commit. Returns the compiler's output.
+ * Compiles the programs of a release with today's package, under the rules of that release: its examples, the programs in
+ * its documents, and those of its tests that use only the entry points. Returns the compiler's output.
+ *
+ * They are compiled twice: with the code that the release has generated, and in `anew` with that of today's generator.
  */
-export function compileOldPrograms({ sources, today }: Packages): string {
-  cpSync(join(sources, "examples"), join(today, "examples"), { recursive: true });
-  mkdirSync(join(today, "documents"));
+export async function compileOldPrograms({ command }: Release, { sources, today }: Packages): Promise<string> {
+  const tests = testsOfEntryPoints(sources);
+  const include: string[] = [];
+  for (const place of [".", "anew"]) {
+    const folder = join(today, place);
+    cpSync(join(sources, "examples"), join(folder, "examples"), { recursive: true });
+    for (const file of tests) cpSync(join(sources, file), join(folder, file));
+    const schema = writeDocumentPrograms(sources, join(folder, "documents"));
+    const args = ["--out", join(folder, "documents/generated")];
+    if (schema !== undefined && place === ".") runReleased(sources, command, "generate", schema, ...args);
+    if (schema !== undefined && place === "anew") await generateToday(schema, ...args);
+    include.push(...["examples", "documents", "test"].map((name) => `${place}/${name}`));
+  }
+  for (const name of ["examples", "test"]) await generateAnew(sources, join(today, "anew"), name);
+
+  const compilerOptions = { customConditions: [], isolatedDeclarations: false, declaration: false, incremental: false };
+  // Pages have rules of their own, for browsers.
+  const exclude = ["**/examples/*/page"];
+  const config = join(today, "tsconfig.programs.json");
+  writeFileSync(config, JSON.stringify({ extends: join(sources, "tsconfig.json"), compilerOptions, include, exclude }));
+  return compile(config);
+}
+
+/** Runs the compiler on a project, and returns its output. */
+export function compile(project: string): string {
+  const tsc = join(import.meta.dirname, "../../node_modules/typescript/bin/tsc");
+  const { stdout, stderr } = spawnSync(process.execPath, [tsc, "-p", project, "--pretty", "false"], {
+    encoding: "utf8",
+  });
+  return stdout + stderr;
+}
+
+/** Runs today's `hawser generate`. */
+export async function generateToday(...args: readonly string[]): Promise<void> {
+  const output = { print() {}, printError: console.error, paint: plain, paintError: plain };
+  const exitCode = await generateCommand.run(args, output);
+  if (exitCode !== 0) throw new Error(`hawser generate ${args.join(" ")} has ended with ${exitCode}`);
+}
+
+/** Returns the file with the schema of the README, if its programs need generated code. */
+function writeDocumentPrograms(sources: string, folder: string): string | undefined {
+  mkdirSync(folder);
   const documents = ["README.md", ...readdirSync(join(sources, "docs")).map((name) => `docs/${name}`)];
   for (const document of documents.filter((name) => name.endsWith(".md"))) {
     const programs = readFileSync(join(sources, document), "utf8").matchAll(/```ts\n([\s\S]*?)```/g);
     for (const [index, [, program = ""]] of [...programs].entries()) {
-      writeFileSync(join(today, "documents", `${document.replaceAll("/", "-")}-${index + 1}.ts`), program);
+      writeFileSync(join(folder, `${document.replaceAll("/", "-")}-${index + 1}.ts`), program);
     }
   }
-  const compilerOptions = { customConditions: [], isolatedDeclarations: false, declaration: false, noEmit: true };
-  const include = ["examples", "documents"];
-  // The page of the board has rules of its own, for browsers.
-  const exclude = ["examples/board/page"];
-  const config = join(today, "tsconfig.programs.json");
-  writeFileSync(config, JSON.stringify({ extends: join(sources, "tsconfig.json"), compilerOptions, include, exclude }));
-  const tsc = join(today, "../node_modules/typescript/bin/tsc");
-  const { stdout, stderr } = spawnSync(process.execPath, [tsc, "-p", config, "--pretty", "false"], {
-    encoding: "utf8",
-  });
-  return stdout + stderr;
+  const readme = readFileSync(join(sources, "README.md"), "utf8");
+  if (!readme.includes('from "./generated/')) return undefined;
+  writeFileSync(join(folder, "readme.yaml"), /```yaml\n([\s\S]*?)```/.exec(readme)?.[1] ?? "");
+  return join(folder, "readme.yaml");
+}
+
+/** The files below `test` that import none of hawser's sources by a path, neither themselves nor through others. */
+function testsOfEntryPoints(sources: string): readonly string[] {
+  const importsOf = (file: string) =>
+    Array.from(readFileSync(join(sources, file), "utf8").matchAll(/(?:from |import\(?) ?"(\.[^"]*)"/g), ([, path]) =>
+      join(dirname(file), path ?? ""),
+    );
+  const kept = new Map(filesIn(sources, "test", /\.ts$/).map((file) => [file, importsOf(file)]));
+  for (let before = 0; before !== kept.size; ) {
+    before = kept.size;
+    for (const [file, imports] of kept) {
+      if (!imports.every((path) => kept.has(path) || path.startsWith("examples/"))) kept.delete(file);
+    }
+  }
+  return [...kept.keys()];
+}
+
+/** Replaces the generated TypeScript below a folder. Its schema is beside it in the sources, or among the shipped ones. */
+async function generateAnew(sources: string, place: string, folder: string): Promise<void> {
+  for (const codec of filesIn(place, folder, /\/generated\/codec\.ts$/)) {
+    const name = /^\/\/ Generated from (\S+)/.exec(readFileSync(join(place, codec), "utf8"))?.[1] ?? "";
+    const beside = join(sources, codec, "../..", name);
+    const out = join(place, dirname(codec));
+    rmSync(out, { recursive: true });
+    const schema = existsSync(beside) ? beside : join(sources, "schema/protocols", name);
+    await generateToday(schema, "--out", out, "--import-extension", ".ts");
+  }
+}
+
+function filesIn(place: string, folder: string, pattern: RegExp): readonly string[] {
+  const names = readdirSync(join(place, folder), { recursive: true, encoding: "utf8" });
+  return names.map((name) => join(folder, name)).filter((file) => pattern.test(file));
 }
 
 /**

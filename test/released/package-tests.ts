@@ -15,24 +15,20 @@ import { type Service, serve } from "./programs/serving.ts";
 import type { Packages, Release } from "./released-code.ts";
 
 /** Defines the tests that the programs, peers and stores of every release must pass with today's package. */
-export function packageTests({ newerLogError }: Release, packages: () => Packages): void {
+export function packageTests(release: Release, packages: () => Packages): void {
   const startReleased = (service: Service) => startServerIn(packages().released, service);
 
   test("every export of the package is there, and programs can use it as they did", () => {
-    expect(brokenExports(packages())).toEqual([]);
+    expect(brokenExports(packages(), release.grown)).toEqual([]);
   });
 
-  test("programs of its examples and documents compile unchanged", () => {
-    expect(compileOldPrograms(packages())).toBe("");
+  test("its programs compile unchanged, with their generated code as it was and generated anew", async () => {
+    expect(await compileOldPrograms(release, packages())).toBe("");
   });
 
-  test.each([
-    ["key-value", ["--once"]],
-    ["counter", []],
-    ["work-queue", []],
-  ])("its example %s runs unchanged", async (name, args) => {
-    const address = name === "key-value" ? ["--address", `tcp://127.0.0.1:${await freePort()}`] : [];
-    const printed = await runBeside(packages().today, `examples/${name}/demo.ts`, ...args, ...address);
+  test.each(release.demos)("its example %s runs unchanged", async (name) => {
+    const args = name === "key-value" ? ["--once", "--address", `tcp://127.0.0.1:${await freePort()}`] : [];
+    const printed = await runBeside(packages().today, `examples/${name}/demo.ts`, ...args);
     expect(printed).not.toContain("NOT SO");
     expect(printed).toContain("✓");
   });
@@ -63,22 +59,6 @@ export function packageTests({ newerLogError }: Release, packages: () => Package
     expect(said).toEqual(expected);
   });
 
-  test("today's client says what its server cannot do, and goes on", async () => {
-    const members = { a: (await startReleased({})).address };
-    const unsupported = (feature: string) => ({
-      code: "ERR_UNSUPPORTED",
-      outcome: "not-applied",
-      message: expect.stringContaining(`${feature} needs version 3 of the protocol`),
-    });
-    await expect(connect({ members, work: { job() {} } })).rejects.toMatchObject(unsupported("the option work"));
-    await using client = await connect({ members });
-    const note = Buffer.from("note one");
-    await expect(client.submit(note, { idempotencyKey: "k" })).rejects.toMatchObject(unsupported("idempotencyKey"));
-    const answers = client.watch(Buffer.from("all"))[Symbol.asyncIterator]();
-    await expect(answers.next()).rejects.toMatchObject(unsupported("watch()"));
-    expect(Buffer.from(await client.submit(note)).toString()).toBe("1");
-  });
-
   test("a data directory goes from it to today's server and back", async () => {
     const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -96,19 +76,6 @@ export function packageTests({ newerLogError }: Release, packages: () => Package
 
     const after = await startReleased(service);
     expect(await notesAt(after)).toHaveLength(6);
-  });
-
-  test.each([
-    ["entries", false],
-    ["a snapshot", true],
-  ])("it refuses a data directory with %s in format 2, which stays whole", async (_what, snapshotAtStop) => {
-    const directory = mkdtempSync(join(packages().today, "data-"));
-    const server = await serve({ directory, snapshotAtStop });
-    await converse({ members: { a: server.address } });
-    await server.stop();
-    await expect(startReleased({ directory })).rejects.toThrow(newerLogError);
-    await using again = await serve({ directory });
-    expect(await notesAt(again)).toHaveLength(3);
   });
 
   describeWithEtcd("its members and today's", () => {
@@ -131,6 +98,40 @@ export function packageTests({ newerLogError }: Release, packages: () => Package
       await submit("thirteen");
       expect(await notesAt(third)).toHaveLength(13);
     });
+  });
+}
+
+/** Defines the tests for a release that has only format 1 of the log, and refuses format 2 with `newerLogError`. */
+export function format1Tests(newerLogError: RegExp, packages: () => Packages): void {
+  const startReleased = (service: Service) => startServerIn(packages().released, service);
+
+  test("today's client says what its server cannot do, and goes on", async () => {
+    const members = { a: (await startReleased({})).address };
+    const unsupported = (feature: string) => ({
+      code: "ERR_UNSUPPORTED",
+      outcome: "not-applied",
+      message: expect.stringContaining(`${feature} needs version 3 of the protocol`),
+    });
+    await expect(connect({ members, work: { job() {} } })).rejects.toMatchObject(unsupported("the option work"));
+    await using client = await connect({ members });
+    const note = Buffer.from("note one");
+    await expect(client.submit(note, { idempotencyKey: "k" })).rejects.toMatchObject(unsupported("idempotencyKey"));
+    const answers = client.watch(Buffer.from("all"))[Symbol.asyncIterator]();
+    await expect(answers.next()).rejects.toMatchObject(unsupported("watch()"));
+    expect(Buffer.from(await client.submit(note)).toString()).toBe("1");
+  });
+
+  test.each([
+    ["entries", false],
+    ["a snapshot", true],
+  ])("it refuses a data directory with %s in format 2, which stays whole", async (_what, snapshotAtStop) => {
+    const directory = mkdtempSync(join(packages().today, "data-"));
+    const server = await serve({ directory, snapshotAtStop });
+    await converse({ members: { a: server.address } });
+    await server.stop();
+    await expect(startReleased({ directory })).rejects.toThrow(newerLogError);
+    await using again = await serve({ directory });
+    expect(await notesAt(again)).toHaveLength(3);
   });
 }
 

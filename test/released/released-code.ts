@@ -12,20 +12,45 @@ export interface Release {
   readonly command: string;
   /** The program that writes the generated files, if they are not under version control. */
   readonly generator?: string;
-  /** How its server refuses a log in a newer format. */
-  readonly newerLogError: RegExp;
+  /** The examples with a `demo.ts`. */
+  readonly demos: readonly string[];
+  /** The types that have got required properties since. Each breaks programs, so no list may grow. */
+  readonly grown: readonly string[];
 }
+
+/** The tables of all limits and metrics. Programs read them, and change single limits. */
+const tables = ["Limits", "Catalogue"];
+/** docs/compatibility.md says what programs for e0564ad must do about these. */
+const contexts = ["ApplyContext", "CommandContext", "TypedApplyContext", "TypedCommandContext", "SessionInfo"];
 
 export const fcb8afe: Release = {
   commit: "fcb8afe1ac111d8a5728241b00fa4fd5b75839cd",
   command: "codegen/cli.ts",
-  newerLogError: /frame\.version is 2, expected 1[\s\S]*ERR_WIRE_UNSUPPORTED_VERSION/,
+  demos: ["key-value", "counter", "work-queue"],
+  grown: [
+    ...tables,
+    ...contexts,
+    "AdminStatus",
+    "SessionRow",
+    "SessionsAnswer",
+    "ReceivedServerRequest",
+    "ClientEffect",
+    "ServerEffect",
+  ],
 };
 export const e0564ad: Release = {
   commit: "e0564ad3c129d5c0ab2f352951c9b0b71f41cf01",
   command: "cli/main.ts",
   generator: "cli/project/generate.ts",
-  newerLogError: /written by a newer hawser[\s\S]*ERR_STORE_VERSION/,
+  demos: ["key-value", "counter", "work-queue"],
+  grown: [...tables, ...contexts, "AdminStatus"],
+};
+export const commit8c7fee1: Release = {
+  commit: "8c7fee1515615111a8507ffe0f1058a02cd4b51e",
+  command: "cli/main.ts",
+  generator: "cli/project/generate.ts",
+  demos: ["key-value", "counter"],
+  grown: tables,
 };
 
 const root = join(import.meta.dirname, "../..");

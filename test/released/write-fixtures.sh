@@ -45,6 +45,13 @@ else
     run $stock/write-stock.child.ts $kind "$fixtures/stock-$kind" || [ $? -eq 137 ]
   done
 fi
+if [ "$commit" != fcb8afe ]; then
+  # The project as its owner has it after a build, without the copy of hawser.
+  run cli/main.ts init "$old/warehouse" >/dev/null
+  (cd warehouse && run ../cli/main.ts generate schema.yaml --out src/generated --import-extension .ts >/dev/null)
+  mkdir "$fixtures/project"
+  tar -cf "$fixtures/project/project.tar" -C warehouse --exclude ./vendor --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner .
+fi
 chmod 600 "$keys"/*.key
 write_store stopped "$fixtures/lmdb-stopped" "$keys"
 write_store killed "$fixtures/lmdb-killed" || [ $? -eq 137 ]

@@ -10,18 +10,21 @@ export { freePort } from "../../examples/free-ports.ts";
 export class ChildServer {
   readonly #script: string;
   readonly #args: readonly string[];
+  readonly #environment: NodeJS.ProcessEnv;
   #child: ChildProcess | undefined;
   /** The output on standard error over all starts. */
   errors = "";
 
-  constructor(script: URL, args: readonly string[]) {
+  constructor(script: URL, args: readonly string[], environment: NodeJS.ProcessEnv = {}) {
     this.#script = fileURLToPath(script);
     this.#args = args;
+    this.#environment = environment;
   }
 
   /** Resolves with that line, when the program serves. */
   async start(): Promise<string> {
     const child = spawn(process.execPath, [...sourceFlags, this.#script, ...this.#args], {
+      env: { ...process.env, ...this.#environment },
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.#child = child;
