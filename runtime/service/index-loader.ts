@@ -6,55 +6,73 @@ import type { RowOrder } from "./row-order.ts";
 import type { RowText } from "./row-text.ts";
 
 /**
- * Builds the indexes of a table from rows that come in another order. Inserted as they come, each would go to another part of
- * a tree, and miss the processor's cache more often the larger the tree is. So the keys wait in flat arrays, which take less
- * memory than the trees, and are sorted at the end.
+ * Builds the trees of a table and its indexes from the rows of a snapshot. Inserted as they come, each row would go to another
+ * part of an index, and miss the processor's cache more often the larger the tree is. So the keys wait in flat arrays, which
+ * take less memory than the trees, and are sorted at the end.
  */
 export class IndexLoader {
   readonly #texts: RowText[] = [];
-  /** The keys of each index, at the positions of their rows. */
-  readonly #waiting: { readonly index: RowOrder; readonly keys: (TreeKey | undefined)[] }[];
+  /** The keys of each order, at the positions of their rows. */
+  readonly #waiting: { readonly order: RowOrder; readonly keys: (TreeKey | undefined)[] }[];
+  #rowsInTurn = 0;
 
-  constructor(indexes: Iterable<RowOrder>) {
-    this.#waiting = Array.from(indexes, (index) => ({ index, keys: [] }));
+  /** The order of the table's own key comes first. */
+  constructor(orders: readonly RowOrder[]) {
+    this.#waiting = orders.map((order) => ({ order, keys: [] }));
   }
 
-  /** Returns the heap that the row will take in the indexes. */
+  /** Returns the heap that the row's keys will take. */
   add(row: Readonly<Record<string, unknown>>, text: RowText): number {
     let heapBytes = 0;
-    for (const { index, keys } of this.#waiting) {
-      const key = index.keys.ofRow(row);
+    for (const { order, keys } of this.#waiting) {
+      const key = order.keys.ofRow(row);
       keys.push(key);
       heapBytes += placeBytes(key);
     }
-    if (this.#waiting.length > 0) this.#texts.push(text);
+    this.#texts.push(text);
     return heapBytes;
   }
 
-  /** Fills one index after the other, and lets the event loop answer probes meanwhile. */
-  async finish(): Promise<void> {
-    let rowCount = 0;
-    for (let next = this.#waiting.pop(); next !== undefined; next = this.#waiting.pop()) {
-      for (const count of this.#fill(next.index, next.keys)) {
-        rowCount += count;
-        if (rowCount < ROWS_PER_TURN) continue;
-        rowCount = 0;
-        await new Promise<void>((resolve) => inNextTurn(resolve));
+  /** Fills one tree after the other. Returns false if two rows have the same key. */
+  async finish(): Promise<boolean> {
+    const own = this.#waiting[0]?.order;
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
+      const { order, keys } = next;
+      const positions = presentPositions(keys);
+      if (!isAscending(keys, positions)) {
+        const texts = typeof keys[0] === "number" ? (keys as number[]).map(keyText) : (keys as string[]);
+        for (const count of sortByText(positions, texts)) if (this.#isTurnOver(count)) await nextTurn();
+        // The key of an index ends with that of the table, so it cannot repeat if that one does not.
+        if (order === own && !isAscending(keys, positions)) return false;
+      }
+      for (let start = 0; start < positions.length; start += ROWS_PER_TURN) {
+        const part = positions.subarray(start, start + ROWS_PER_TURN);
+        order.append(picked(keys, part) as TreeKey[], picked(this.#texts, part));
+        if (this.#isTurnOver(part.length)) await nextTurn();
       }
     }
+    return true;
   }
 
-  *#fill(index: RowOrder, keys: readonly (TreeKey | undefined)[]): Generator<number, void> {
-    const positions = presentPositions(keys);
-    // Only an index that repeats a key of one number has numbers.
-    const texts = typeof keys[0] === "number" ? (keys as number[]).map(keyText) : (keys as string[]);
-    yield* sortByText(positions, texts);
-    for (let start = 0; start < positions.length; start += ROWS_PER_TURN) {
-      const part = positions.subarray(start, start + ROWS_PER_TURN);
-      index.append(picked(keys, part) as TreeKey[], picked(this.#texts, part));
-      yield part.length;
-    }
+  /** The event loop must answer probes meanwhile. */
+  #isTurnOver(rowCount: number): boolean {
+    this.#rowsInTurn += rowCount;
+    if (this.#rowsInTurn < ROWS_PER_TURN) return false;
+    this.#rowsInTurn = 0;
+    return true;
   }
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => inNextTurn(resolve));
+}
+
+/** A snapshot has its rows in the order of their table, and an index of times often has the same. */
+function isAscending(keys: readonly (TreeKey | undefined)[], positions: Uint32Array): boolean {
+  for (let at = 1; at < positions.length; at++) {
+    if ((keys[positions[at - 1] as number] as TreeKey) >= (keys[positions[at] as number] as TreeKey)) return false;
+  }
+  return true;
 }
 
 function presentPositions(keys: readonly unknown[]): Uint32Array {

@@ -137,6 +137,20 @@ function sortableNumber(value: number): string {
     if (value < 2 ** 24) return String.fromCharCode(0x83, value >>> 16, (value >>> 8) & 0xff, value & 0xff);
     return String.fromCharCode(0x84, value >>> 24, (value >>> 16) & 0xff, (value >>> 8) & 0xff, value & 0xff);
   }
+  // Times in milliseconds have six bytes.
+  if (value >= 2 ** 40 && value < 2 ** 48) {
+    const high = Math.floor(value / 2 ** 32);
+    const low = value >>> 0;
+    return String.fromCharCode(
+      0x86,
+      high >>> 8,
+      high & 0xff,
+      low >>> 24,
+      (low >>> 16) & 0xff,
+      (low >>> 8) & 0xff,
+      low & 0xff,
+    );
+  }
   const mask = value < 0 ? 0xff : 0;
   let digits = "";
   for (let rest = value < 0 ? -value - 1 : value; rest > 0; rest = Math.floor(rest / 256)) {

@@ -70,19 +70,18 @@ export class StoredTable {
     return this.rows.keys.ofRow(row) as TreeKey;
   }
 
-  /** Adds a row of a snapshot, or returns false if the table has its key. The indexes lack it until `finishLoading`. */
-  load(row: Row, text: RowText): boolean {
-    const key = this.keyOf(row);
-    if (!this.rows.tree.set(key, text)) return false;
-    this.#loader ??= new IndexLoader(this.indexes.values());
+  /** Adds a row of a snapshot to a table that was empty. The trees lack it until `finishLoading`. */
+  load(row: Row, text: RowText): void {
+    this.#loader ??= new IndexLoader([this.rows, ...this.indexes.values()]);
     this.#sums.count(text, 1);
-    this.#sums.heapBytes += rowBytes(text) + placeBytes(key) + this.#loader.add(row, text);
-    return true;
+    this.#sums.heapBytes += rowBytes(text) + this.#loader.add(row, text);
   }
 
-  async finishLoading(): Promise<void> {
-    await this.#loader?.finish();
+  /** Returns false if two rows have the same key. The table cannot be used then. */
+  async finishLoading(): Promise<boolean> {
+    const loader = this.#loader;
     this.#loader = undefined;
+    return loader?.finish() ?? true;
   }
 
   /** Replaces the row at a key. `undefined` stands for no row. A caller that has the decoded new row passes it. */

@@ -31,14 +31,15 @@ export async function restored(definition: ServiceDefinition, chunks: AsyncItera
       const stored = decodedRow(definition, bytes);
       const table = tables.get(stored.type);
       if (table === undefined) throw new Error(`the definition has no table for the row ${stored.type}`);
-      if (!table.load(rowIn(stored), textOf(bytes))) {
-        throw new UnreadableTablesError(
-          `two stored rows of ${table.rows.name} have the same key: give the table its former key again`,
-        );
-      }
+      table.load(rowIn(stored), textOf(bytes));
     }
   }
-  for (const table of database.stored) await table.finishLoading();
+  for (const table of database.stored) {
+    if (await table.finishLoading()) continue;
+    throw new UnreadableTablesError(
+      `two stored rows of ${table.rows.name} have the same key: give the table its former key again`,
+    );
+  }
   return database;
 }
 

@@ -47,7 +47,9 @@ flows:
   read: { ask: Read, answer: [Seen] }
 `);
 
-const edges = [0, 1, 255, 256, 65_535, 2 ** 32, Number.MAX_SAFE_INTEGER].flatMap((one) => [one, -one || 0, 1 - one]);
+const edges = [0, 1, 255, 256, 65_535, 2 ** 32, 2 ** 40, 1_767_225_600_000, 2 ** 48, Number.MAX_SAFE_INTEGER].flatMap(
+  (one) => [one, -one || 0, 1 - one],
+);
 const row = fc.record(
   {
     number: fc.constantFrom(...edges),
