@@ -4,14 +4,15 @@ import { serverCodec } from "./generated/codec.ts";
 import type { CommandMessage, Done, Kept, Order } from "./generated/messages.ts";
 import { definition } from "./generated/service.ts";
 
-/** The same orders in three kinds of state. */
+/** The same orders in four kinds of state. */
 export const machines: Readonly<Record<string, () => StateMachine>> = {
   Map: () => typed(serverCodec(1), new OrderMap()),
   table: () => orderTable("plain"),
   "table with an index": () => orderTable("indexed"),
+  "table with three indexes": () => orderTable("thrice"),
 };
 
-function orderTable(name: "plain" | "indexed"): StateMachine {
+function orderTable(name: "plain" | "indexed" | "thrice"): StateMachine {
   return service(definition, {
     commands: {
       Add({ orders }, { tables }) {

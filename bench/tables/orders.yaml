@@ -21,6 +21,7 @@ types:
 tables:
   plain: { tag: 1, row: Order, key: [id] }
   indexed: { tag: 2, row: Order, key: [id], indexes: { byUser: [user] } }
+  thrice: { tag: 3, row: Order, key: [id], indexes: { byUser: [user], bySeat: [seat], byTime: [at] } }
 
 messages:
   command:
