@@ -13,9 +13,12 @@ export interface Collection {
 export function heapLimitBytes(): number {
   const total = getHeapStatistics().heap_size_limit;
   const oldMiB = flagValue("max-old-space-size") ?? resourceLimits.maxOldGenerationSizeMb;
-  if (oldMiB !== undefined && oldMiB * MiB < total) return oldMiB * MiB;
   const semiMiB = flagValue("max-semi-space-size");
-  return total - (semiMiB === undefined ? Math.min(total / 16, YOUNG_BYTES_MAX) : 3 * semiMiB * MiB);
+  const youngBytesMax = semiMiB === undefined ? YOUNG_BYTES_MAX : 3 * semiMiB * MiB;
+  // A program may change `NODE_OPTIONS` for its children, so the value counts only if it fits the sum.
+  const youngBytes = total - (oldMiB ?? 0) * MiB;
+  if (oldMiB !== undefined && youngBytes > 0 && youngBytes <= youngBytesMax) return oldMiB * MiB;
+  return total - (semiMiB === undefined ? Math.min(total / 16, YOUNG_BYTES_MAX) : youngBytesMax);
 }
 
 /** The last full collection since the first call. Between two of them nobody can tell the living objects from garbage. */

@@ -13,7 +13,7 @@ import { type Collection, heapLimitBytes, lastCollection } from "./heap-gauge.ts
  */
 export class HeapWatch {
   readonly budget: HeapBudget;
-  /** The limits of the process, with less room for watches if the heap is small. */
+  /** The limits of the process, with less room for watches and sessions if the heap is small. */
   readonly endpointLimits: ServerEndpointLimits;
   readonly #limitBytes = heapLimitBytes();
   readonly #table: SessionTable;
@@ -28,8 +28,13 @@ export class HeapWatch {
     this.#machine = machine;
     this.#onReport = onReport;
     this.budget = new HeapBudget(this.#limitBytes);
-    const get = () => Math.min(limits.watchBytesMax, this.budget.watchBytesMax);
-    this.endpointLimits = Object.create(limits, { watchBytesMax: { get } });
+    const lowered = (name: "watchBytesMax" | "sessionsMax") => ({
+      get: () => Math.min(limits[name], this.budget[name]),
+    });
+    this.endpointLimits = Object.create(limits, {
+      watchBytesMax: lowered("watchBytesMax"),
+      sessionsMax: lowered("sessionsMax"),
+    });
     this.#update();
   }
 

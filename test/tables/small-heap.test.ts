@@ -135,3 +135,21 @@ test("idempotency keys, which lie outside the heap, need none to be loaded", asy
   await first.stop();
   await expect(submit(await start(directory, 40), 7, 1)).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED" });
 }, 180_000);
+
+test("watches are refused before they fill the heap", async () => {
+  const { child, members } = await start(newStore(), 36);
+  for (let first = 0; !child.lines.includes("report overloaded"); first += 4_000) {
+    const client = await connect({ members, codec });
+    onTestFinished(() => client.close());
+    const answers = Array.from({ length: 4_000 }, (_, next) =>
+      client
+        .watch({ type: "GetSizes", page: first + next })
+        [Symbol.asyncIterator]()
+        .next()
+        .catch(() => {}),
+    );
+    await Promise.race([Promise.all(answers), child.said("report overloaded")]);
+  }
+  child.tell("heap?");
+  expect(Number((await child.said("heap")).split(" ")[1])).toBeLessThan(0.8 * 36 * MiB);
+}, 180_000);

@@ -77,6 +77,12 @@ export class HeapBudget {
     return Math.max(this.#heapBytes / 16, this.#sharedRoom);
   }
 
+  /** The room for sessions. They are stored, so a start needs their heap too. */
+  get sessionsMax(): number {
+    const free = this.#heapBytes * ENTRY_SHARE - PROCESS_BYTES - this.#stateBytes;
+    return Math.floor(Math.max(this.#heapBytes / 16, free) / SESSION_BYTES);
+  }
+
   /** Comes before the rules that give an entry more room. */
   readonly share: LimitRule = (given) => {
     const free = this.#sharedRoom;
@@ -203,5 +209,7 @@ const PART_FACTOR = 31;
 const PROCESS_BYTES = 16 * 2 ** 20;
 /** A piece with a payload of up to 64 bytes, and its record during a snapshot. V8 keeps longer payloads outside the heap. */
 const PIECE_BYTES = 850;
+/** A session with its lease and a few answers, without its connection. */
+const SESSION_BYTES = 2 * 1024;
 /** The place of an idempotency key in the order of expiry, and in a snapshot's copy of it. */
 const KEY_BYTES = 24;

@@ -5,6 +5,7 @@ import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LoggedValues } from "../../../runtime/protocol/replicated/limits-in-force.ts";
 import { HeapBudget } from "../../../runtime/protocol/server/heap-budget.ts";
 import type { NextEntry } from "../../../runtime/protocol/server/leader-limits.ts";
+import { limits as endpointLimits } from "../../../runtime/protocol/server/limits.ts";
 import { tries } from "../../support/effort.ts";
 
 const MiB = 2 ** 20;
@@ -92,6 +93,16 @@ test("Node's largest default heap leaves the default limits of a state machine w
   const budget = new HeapBudget(3_952 * MiB);
   budget.update({ tables: undefined, timerBytes: 0, timerHeapBytes: 0, pieces: 0, keys: 0 });
   expect(budget.cap(budget.share(limits, PLAIN), PLAIN)).toEqual(limits);
+});
+
+test("full tables leave the default room for sessions and watches in a large heap, and less in a small one", () => {
+  const sharesIn = (heapMiB: number) => {
+    const stage = new Stage(heapMiB);
+    while (stage.put(heapMiB * 200, 3));
+    return (["sessionsMax", "watchBytesMax"] as const).map((name) => stage.budget[name] / endpointLimits[name]);
+  };
+  expect(Math.min(...sharesIn(4_096))).toBeGreaterThanOrEqual(1);
+  expect(sharesIn(256)).toEqual([expect.closeTo(0.15, 1), 1 / 16]);
 });
 
 test("a queue that fills the heap leaves room for rows, and one from a larger heap can drain", () => {
