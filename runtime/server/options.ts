@@ -153,6 +153,8 @@ export type CheckedServerOptions = {
 } & {
   /** How many times `snapshotEntries` a large state may wait for its next snapshot. */
   readonly snapshotStretchMax: number;
+  /** Writes the counts of the lines that the log has left out. */
+  readonly flushLog?: (() => void) | undefined;
 };
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
@@ -186,6 +188,7 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     throw new InvalidArgumentError(`onReport is ${describe(onReport)}, it must be a function`);
   }
   const { telemetry, logging } = checkObservation(options, { member: memberId });
+  const log = logging && serverLog(logging);
   return {
     memberId,
     address: text("address", options.address),
@@ -214,7 +217,8 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     admission: checkAdmission(options.admission),
     insecure: flag("insecure", options.insecure),
     telemetry,
-    onReport: deliverReports(options.onReport, logging && serverLog(logging)),
+    onReport: deliverReports(options.onReport, log),
+    flushLog: log?.flush,
   };
 }
 

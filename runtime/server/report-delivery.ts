@@ -2,6 +2,7 @@ import { RAISE_HEAP } from "../protocol/replicated/limits.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { roughDuration } from "../protocol/shared/rough-duration.ts";
 import { harmlessly, textOfThrown, warn as warnOnStandardError } from "../shell/harmless.ts";
+import { loggedText } from "../telemetry/logged-text.ts";
 
 type Taker = (report: ServerReport) => void;
 
@@ -45,6 +46,11 @@ function copyOf(report: ServerReport): ServerReport {
   return "client" in report ? { ...report, client: { ...report.client } } : { ...report };
 }
 
+function subjectOf({ timer, workId, capability }: ServerReport & { readonly type: "stateMachineError" }): string {
+  if (timer !== undefined) return ` at the timer ${loggedText(timer)}`;
+  return workId === undefined ? "" : ` at the end of work ${workId} (${capability})`;
+}
+
 /** Describes a problem of the server itself; undefined for ordinary events. */
 function troubleOf(report: ServerReport): string | undefined {
   switch (report.type) {
@@ -55,7 +61,7 @@ function troubleOf(report: ServerReport): string | undefined {
     case "snapshotFailed":
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
-      return `the state machine has a mistake: ${textOfThrown(report.error)}`;
+      return `the state machine has a mistake${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}`;
     case "diverged":
       return `the state machine decides entry ${report.index} otherwise than clients were told`;
     case "memberDiverged":

@@ -549,6 +549,7 @@ export class Server implements AsyncDisposable {
     await this.#close();
     await this.#options.engine.stop();
     this.#telemetry?.detach();
+    this.#options.flushLog?.();
   }
 
   /** Ends the server's own work. An engine whose start has failed needs no stop, and may belong to another server. */

@@ -1,8 +1,10 @@
 import type { ClientStatus } from "../protocol/client/client-events.ts";
+import { retryReasons } from "../protocol/client/client-state.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
+import { harmlessly, textOfThrown, warnOnceOf } from "../shell/harmless.ts";
 import { limits } from "./limits.ts";
+import { loggedText, loggedTimer } from "./logged-text.ts";
 
 /** Receives log lines: a pino logger, or any object with these methods. */
 export interface Logger {
@@ -23,14 +25,22 @@ export interface LoggingOptions {
   readonly now: () => number;
 }
 
+/** Logs a server's reports. */
+export interface ServerLog {
+  (report: ServerReport): void;
+  /** Writes the counts of the lines that were left out, because the server stops. */
+  flush(): void;
+}
+
 /**
- * Creates a function that logs a server's reports. No line contains payloads or keys. Error messages that may contain
- * some of them, because the application or a peer wrote them, are left out; the log then shows only the error's class
- * and code. Events that a hostile peer can cause at will are logged once in `limits.logIntervalMs`, with the number of
- * events left out.
+ * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may contain
+ * some, so it is left out if a caller gets it; the log then shows only the error's class and code. Errors of timers and work
+ * have no caller, and their messages are logged without what looks like a secret. Events that a hostile peer can cause at
+ * will are thinned, and a line gives the number of those left out.
  */
-export function serverLog(options: LoggingOptions): (report: ServerReport) => void {
-  return new Log<ServerReport>(options, serverLines).write;
+export function serverLog(options: LoggingOptions): ServerLog {
+  const { write, flush } = new Log<ServerReport>(options, serverLines);
+  return Object.assign(write, { flush });
 }
 
 /** Creates a function that logs a client's statuses, with the same restrictions. */
@@ -41,7 +51,7 @@ export function clientLog(options: LoggingOptions): (status: ClientStatus) => vo
 class Log<Event extends { readonly type: string }> {
   readonly #options: LoggingOptions;
   readonly #lines: Lines<Event>;
-  readonly #gates = new Map<string, { openAt: number; leftOut: number }>();
+  readonly #gates = new Map<string, Gate>();
 
   constructor(options: LoggingOptions, lines: Lines<Event>) {
     this.#options = options;
@@ -54,31 +64,69 @@ class Log<Event extends { readonly type: string }> {
   readonly #failed = (error: unknown): void =>
     warnOnceOf(this.#options.logger, "the logger threw, and lines of the log are missing", error);
 
+  readonly flush = (): void => {
+    for (const gate of this.#gates.values()) this.#tellLeftOut(gate);
+  };
+
   readonly #write = (event: Event): unknown => {
     const line = this.#lines[event.type as Event["type"]] as Line<Event>;
-    const leftOut = line.isFrequent === true ? this.#leftOut(event.type) : 0;
+    const level = typeof line.level === "function" ? line.level(event) : line.level;
+    const hasSubject = line.hasSubject?.(event) ?? false;
+    const leftOut = line.isFrequent === true ? this.#pass(event.type, level, hasSubject) : 0;
     if (leftOut === undefined) return undefined;
     const { logger, fields, logSessionIds } = this.#options;
-    const level = typeof line.level === "function" ? line.level(event) : line.level;
     const named = logSessionIds ? { ...sessionOf(event), ...line.identity?.(event) } : {};
     const counted = leftOut > 0 ? { leftOut } : {};
     return logger[level]({ ...fields, event: event.type, ...line.fields?.(event), ...named, ...counted }, line.message);
   };
 
   /** The number of similar events that were left out before this one; `undefined` if this one must be left out too. */
-  #leftOut(type: string): number | undefined {
+  #pass(type: string, level: Level, hasSubject: boolean): number | undefined {
     const now = this.#options.now();
-    const gate = this.#gates.get(type) ?? { openAt: Number.NEGATIVE_INFINITY, leftOut: 0 };
-    this.#gates.set(type, gate);
-    if (now < gate.openAt) {
-      gate.leftOut += 1;
-      return undefined;
+    // Events of one type have separate gates, so that a flood of lesser ones hides no graver one.
+    const name = `${type} ${level} ${hasSubject}`;
+    const gate = this.#gates.get(name) ?? { type, level, openAt: Number.NEGATIVE_INFINITY, linesLeft: 0, leftOut: 0 };
+    this.#gates.set(name, gate);
+    if (now >= gate.openAt) {
+      gate.openAt = now + limits.logIntervalMs;
+      gate.linesLeft = hasSubject ? limits.logSubjectLinesMax : 1;
     }
-    const { leftOut } = gate;
-    gate.openAt = now + limits.logIntervalMs;
-    gate.leftOut = 0;
-    return leftOut;
+    if (gate.linesLeft > 0) {
+      gate.linesLeft -= 1;
+      return takeLeftOut(gate);
+    }
+    gate.leftOut += 1;
+    // No later event may come to carry the count.
+    gate.timer ??= setTimeout(() => this.#tellLeftOut(gate), limits.logIntervalMs).unref();
+    return undefined;
   }
+
+  #tellLeftOut(gate: Gate): void {
+    const leftOut = takeLeftOut(gate);
+    if (leftOut === 0) return;
+    const { logger, fields } = this.#options;
+    const tell = () => logger[gate.level]({ ...fields, event: gate.type, leftOut }, "more such events were left out");
+    harmlessly(tell, undefined, this.#failed);
+  }
+}
+
+/** Thins the lines of similar events. */
+interface Gate {
+  readonly type: string;
+  readonly level: Level;
+  /** When the next interval begins. */
+  openAt: number;
+  linesLeft: number;
+  leftOut: number;
+  timer?: NodeJS.Timeout | undefined;
+}
+
+function takeLeftOut(gate: Gate): number {
+  const { leftOut } = gate;
+  clearTimeout(gate.timer);
+  gate.timer = undefined;
+  gate.leftOut = 0;
+  return leftOut;
 }
 
 /** How to log one kind of event. */
@@ -90,6 +138,8 @@ interface Line<Event> {
   readonly identity?: (event: Event) => Readonly<Record<string, unknown>>;
   /** Set for events that others can cause as often as they like. */
   readonly isFrequent?: true;
+  /** Whether a frequent event is the only record of what happened to one timer or piece of work, so that many pass. */
+  readonly hasSubject?: (event: Event) => boolean;
 }
 
 type Level = "debug" | "info" | "warn" | "error";
@@ -180,12 +230,19 @@ const serverLines: Lines<ServerReport> = {
   stateMachineError: {
     level: "error",
     message: "the state machine has a mistake",
-    fields: ({ call, event, index, error }) => ({
-      call: call ?? event,
-      index,
-      error: { ...classOf(error), ...placeOf(error) },
-    }),
+    fields: (report) => {
+      const { call, event, index, timer, workId, capability, error } = report;
+      const told = hasCaller(report) ? {} : { message: loggedText(messageOf(error)) };
+      return {
+        call: call ?? event,
+        index,
+        ...(timer !== undefined && loggedTimer(timer)),
+        ...(workId !== undefined && { workId, capability }),
+        error: { ...classOf(error), ...told, ...placeOf(error) },
+      };
+    },
     isFrequent: true,
+    hasSubject: (report) => !hasCaller(report),
   },
   diverged: {
     level: "error",
@@ -211,9 +268,11 @@ const serverLines: Lines<ServerReport> = {
   attemptFailed: {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
     message: "an attempt at a piece of work has failed",
-    // The problem is the worker's text, and may contain a payload.
-    fields: ({ workId, capability, attempt, isLast }) => ({ workId, capability, attempt, isLast }),
+    fields: ({ workId, capability, attempt, isLast, problem }) => {
+      return { workId, capability, attempt, isLast, problem: loggedText(problem) };
+    },
     isFrequent: true,
+    hasSubject: () => true,
   },
   workUnreadable: {
     level: "warn",
@@ -377,7 +436,8 @@ const clientLines: Lines<ClientStatus> = {
   },
   members: { level: "info", message: "the cluster reported its members", fields: ({ members }) => ({ members }) },
   disconnected: {
-    level: "warn",
+    // If the server stays away after an orderly stop, the next attempt warns.
+    level: ({ reason, retryInMs }) => (retryInMs === undefined || reason === retryReasons.Shutdown ? "info" : "warn"),
     message: "the client has no connection",
     fields: ({ reason, retryInMs }) => ({ reason, retryInMs }),
   },
@@ -409,6 +469,10 @@ const clientLines: Lines<ClientStatus> = {
   closed: { level: "info", message: "the application closed the client" },
 };
 
+function hasCaller({ call }: ServerReport & { readonly type: "stateMachineError" }): boolean {
+  return call === "apply" || call === "query";
+}
+
 /** The session of an event. */
 function sessionOf(event: object): Readonly<Record<string, unknown>> {
   return "sessionId" in event && event.sessionId !== undefined ? { sessionId: event.sessionId } : {};
@@ -438,5 +502,5 @@ function codeOf(error: Error): Readonly<Record<string, unknown>> {
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return error instanceof Error ? String(error.message) : textOfThrown(error);
 }

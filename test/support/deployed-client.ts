@@ -131,7 +131,8 @@ export class DeployedClient {
         this.#answered(message.requestId, message.result);
         return;
       case "RequestError":
-        this.#answered(message.requestId, undefined);
+        if (this.#kind === "scala" && this.#pending.has(message.requestId)) this.#end(message.reason.type);
+        else this.#answered(message.requestId, undefined);
         return;
       default:
         return;

@@ -5,6 +5,8 @@ import { memoryEngine } from "hawser/server/memory";
 import pino from "pino";
 import { expect, test } from "vitest";
 import { Notebook } from "../support/notebook.ts";
+import { Pinboard } from "../support/pinboard.ts";
+import { until } from "../support/until.ts";
 
 const serverKeys = generateKeyPair();
 const clientKeys = generateKeyPair();
@@ -72,4 +74,44 @@ test("with logSessionIds it tells sessions and clients apart, and still has no p
   }
   expect(lines.filter((line) => line.includes(secrets.byDefault[1] ?? "?")).length).toBeGreaterThan(3);
   expect(log).toContain(JSON.stringify(strangersKeys.publicKey).slice(1, -1));
+});
+
+test("a log names each timer and piece of work that has failed, and counts what it has left out by the stop", async () => {
+  class Failing extends Pinboard {
+    override timerFired(name: string): void {
+      throw new Error(`no hold for ${name}`);
+    }
+    override workFailed(): void {
+      throw new Error("no such job");
+    }
+  }
+  const lines: Record<string, unknown>[] = [];
+  const logger = pino({}, { write: (line: string) => lines.push(JSON.parse(line)) });
+  const engine = memoryEngine();
+  const server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine,
+    stateMachine: new Failing(),
+    logger,
+  });
+  const job = () => Promise.reject(new Error("the hook answered 500"));
+  const client = await connect({ members: { a: server.address }, work: { job } });
+  await Promise.all(["timer a 1", "timer b 1", "job c"].map((command) => client.submit(Buffer.from(command))));
+  const of = (event: string) => lines.filter((line) => line["event"] === event);
+  await until(() => of("stateMachineError").length === 3);
+  await Promise.allSettled(["x", "y", "z"].map((command) => client.submit(Buffer.from(command))));
+  await client.close();
+  await server.stop();
+  expect(of("stateMachineError")).toMatchObject([
+    { timer: "a", error: { message: "no hold for a" } },
+    { timer: "b", error: { message: "no hold for b" } },
+    { call: "workFailed", capability: "job", workId: 1, error: { message: "no such job" } },
+  ]);
+  const problem = expect.stringContaining("the hook answered 500");
+  expect(of("attemptFailed")).toMatchObject([
+    { workId: 1, problem },
+    { isLast: true, problem },
+  ]);
+  expect(of("requestRefused")).toMatchObject([{ call: "apply" }, { leftOut: 2 }]);
 });

@@ -1,6 +1,6 @@
 import { Writable } from "node:stream";
 import pino from "pino";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { clientLog, type Logger, serverLog } from "../../runtime/telemetry/logging.ts";
@@ -106,6 +106,65 @@ describe("a server's log", () => {
       ["protocolViolation", 999],
       ["protocolViolation", undefined],
     ]);
+  });
+});
+
+describe("errors without a caller", () => {
+  const fired = (timer: string, error: unknown = new Error("no such invoice")): ServerReport => {
+    return { type: "stateMachineError", event: "timerFired", timer, index: 7, sessionId: undefined, error };
+  };
+  const attempt = (workId: number, isLast: boolean, problem = "the hook answered 500"): ServerReport => {
+    return { type: "attemptFailed", workId, capability: "Hook", attempt: 1, isLast, problem };
+  };
+
+  test("have their message, their kind and their key", () => {
+    const { logger, lines } = keeping();
+    const log = serving(logger);
+    for (const name of ['["remind","t1",8]', "hold 7", "[broken", '["a",{"b":1}]']) log(fired(name));
+    log(fired("a", "a text"));
+    log(fired("a", Object.create(null)));
+    expect(lines).toMatchObject([
+      { call: "timerFired", timer: "remind", key: ["t1", 8], error: { message: "no such invoice" } },
+      { timer: "hold 7" },
+      { timer: "[broken" },
+      { timer: '["a",{"b":1}]' },
+      { error: { message: "a text" } },
+      { error: { message: "something without a text" } },
+    ]);
+  });
+
+  test.each([
+    ["one\n\u001b[2Jtwo\u202e", "one ?[2Jtwo?"],
+    [
+      "context.tables.invoices.get(...).total is not a function",
+      "context.tables.invoices.get(...).total is not a function",
+    ],
+    ["cannot reach postgres://ann:hunter2@db/shop", "cannot reach postgres://(hidden)@db/shop"],
+    [
+      '401 for Bearer hunter2 at https://t1.example/hook?token=hunter2&t=1 {"password":"hunter2"}',
+      '401 for Bearer (hidden) at https://t1.example/hook?token=(hidden)&t=1 {"password":"(hidden)"}',
+    ],
+    ["the key Yne@$w-vo<fVvi]a<NY6T1ed:M$fCG*[IaLV{hID", "the key (hidden)"],
+    [`${"ab ".repeat(338)}0123456789abcdef0123456789abcdef`, `${"ab ".repeat(338)}…`],
+  ])("stay one line of text without secrets: %#", (text, logged) => {
+    const { logger, lines } = keeping();
+    const log = serving(logger);
+    log(attempt(1, false, text));
+    log(fired(JSON.stringify(["remind", text]), new Error(text)));
+    expect(lines).toMatchObject([{ problem: logged }, { key: [logged], error: { message: logged } }]);
+  });
+
+  test("each get a line up to a limit, then a count, and retries hide no last attempt", () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { logger, lines } = keeping();
+    const log = serving(logger);
+    for (let workId = 1; workId <= limits.logSubjectLinesMax + 5; workId++) log(attempt(workId, false));
+    log(attempt(0, true));
+    expect(new Set(lines.map(({ workId }) => workId)).size).toBe(limits.logSubjectLinesMax + 1);
+    expect(lines.at(-1)).toMatchObject({ level: "error", workId: 0, problem: "the hook answered 500" });
+    vi.advanceTimersByTime(limits.logIntervalMs);
+    expect(lines.at(-1)).toMatchObject({ level: "warn", event: "attemptFailed", leftOut: 5 });
   });
 });
 

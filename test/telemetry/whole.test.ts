@@ -8,7 +8,7 @@ import { type ConsensusEngine, type Limits, limits, type Server, type ServerOpti
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { zmtp } from "hawser/transport/zmtp";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { encodeStoreMessage } from "../../generated/log/codec.ts";
 import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
@@ -395,6 +395,15 @@ describe("what servers and clients do is seen", () => {
     expect(waitingBytes).toBeGreaterThan(KiB);
     await short;
   });
+});
+
+test("a step of the wall clock shows", async () => {
+  const watch = new Watch();
+  await watch.serve({ onReport() {} });
+  const real = Date.now;
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => real() - 60_000);
+  cleanups.push(() => clock.mockRestore());
+  expect(watch.of("hawser.server.time.ahead")).toBeCloseTo(60, -1);
 });
 
 test("every metric of the catalogue has moved", () => {

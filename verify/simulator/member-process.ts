@@ -439,8 +439,7 @@ export class MemberProcess extends SimulatedProcess {
     if (report.type === "rateLimited") this.world.count(`over ${report.rate}`);
     if (report.type === "notOwner" || report.type === "authorizationFailed") this.world.count(report.type);
     const problem = report.type === "protocolViolation" ? report.problem : undefined;
-    // A late frame may arrive on a connection that has lost its session meanwhile.
-    check(problem === undefined || problem.includes("without a session"), "no fault of ours", () => {
+    check(problem === undefined, "no fault of ours", () => {
       return `${this.memberId} complains of what a client of ours sent: ${problem}`;
     });
   }

@@ -8,7 +8,10 @@ import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkCon
 import { isMistake, type StateMachineReport } from "./state-machine-report.ts";
 import type { Piece } from "./work-piece.ts";
 
-type Where = Pick<StateMachineReport & { type: "stateMachineError" }, "call" | "event">;
+type Where = Pick<
+  StateMachineReport & { type: "stateMachineError" },
+  "call" | "event" | "timer" | "workId" | "capability"
+>;
 
 /**
  * Tells the state machine of everything that is not a command. An error that it throws is reported and does not stop the
@@ -42,7 +45,9 @@ export class MachineEvents {
   }
 
   timerFired(name: string): void {
-    this.#notify({ event: "timerFired" }, undefined, (context) => this.#machine.timerFired?.(name, context));
+    this.#notify({ event: "timerFired", timer: name }, undefined, (context) =>
+      this.#machine.timerFired?.(name, context),
+    );
   }
 
   /** Returns the reason if the state machine refuses the result. */
@@ -54,7 +59,7 @@ export class MachineEvents {
       this.#calls.drop();
       const error = legible(thrown);
       if (!isMistake(error)) return refusalOf(error);
-      this.#report({ event: "workDone" }, session.sessionId, error);
+      this.#report({ event: "workDone", workId: piece.workId, capability: piece.capability }, session.sessionId, error);
       // `workFailed` may store the reason, and the texts of such errors differ between versions of Node.
       return `workDone has failed with a ${(error as Error).constructor.name}, which the server has reported`;
     }
@@ -63,7 +68,7 @@ export class MachineEvents {
   }
 
   workFailed(piece: Piece, problem: string): void {
-    this.#notify({ event: "workFailed" }, undefined, (context) =>
+    this.#notify({ event: "workFailed", workId: piece.workId, capability: piece.capability }, undefined, (context) =>
       this.#machine.workFailed?.(givenBytes(piece.payload), problem, withPiece(context, piece)),
     );
   }

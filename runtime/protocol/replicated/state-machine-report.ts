@@ -19,6 +19,11 @@ export type StateMachineReport =
       readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded";
       /** In place of `call`, whose values released programs may list. */
       readonly event?: "versionChanged" | "timerFired" | "workDone" | "workFailed";
+      /** The name of the timer that has fired. In a service it is the kind and the parts of the key, as an array in JSON. */
+      readonly timer?: string;
+      /** The piece of work that has ended. */
+      readonly workId?: number;
+      readonly capability?: string;
       /** Index of the log entry that was being applied; `undefined` for a query. */
       readonly index?: number | undefined;
       readonly sessionId: SessionId | undefined;

@@ -7,6 +7,7 @@ import type {
   QueryFailure,
   RequestFailure,
   RequestId,
+  Watch,
 } from "../../../generated/protocol/messages.ts";
 import type { Session } from "../replicated/session.ts";
 import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
@@ -261,7 +262,7 @@ export class SessionRequests {
         this.#query(recipient, session, message);
         return;
       case "Watch":
-        this.#watches.add(recipient, session, message);
+        if (!this.#refusesLength(recipient, message)) this.#watches.add(recipient, session, message);
         return;
       case "WatchCredit":
         this.#watches.addCredit(recipient.connectionId, message.watchId, message.credit);
@@ -296,10 +297,7 @@ export class SessionRequests {
   ): void {
     const { requestId } = message;
     const { requests: counts } = this.#output.tally;
-    if (payloadLengthOf(message) > sharedLimits.payloadBytesMax) {
-      this.#tooLarge(recipient, message);
-      return;
-    }
+    if (this.#refusesLength(recipient, message)) return;
     const known = state?.lookup(requestId);
     if (known?.state === "answered" && this.#longAnswers.isUnderWay(session, requestId)) {
       counts.under_way += 1;
@@ -355,15 +353,21 @@ export class SessionRequests {
     this.#output.send(recipient, { type: "RequestError", requestId, reason: NEEDS_FORMAT_2 });
   }
 
-  #tooLarge(recipient: Recipient, message: Command): void {
-    const { requestId } = message;
-    const detail = `a payload of ${payloadLengthOf(message)} bytes, the limit is ${sharedLimits.payloadBytesMax}`;
+  /** Refuses a request whose payload is too long, and returns whether it has. A query of version 1 gets no answer then. */
+  #refusesLength(recipient: Recipient, message: Command | Query | Watch): boolean {
+    const length = isCommand(message) ? payloadLengthOf(message) : message.payload.length;
+    if (length <= sharedLimits.payloadBytesMax) return false;
+    const detail = `a payload of ${length} bytes, the limit is ${sharedLimits.payloadBytesMax}`;
     this.#output.report({ type: "protocolViolation", problem: detail });
-    if (!canRefuseRequests(recipient.version)) this.#giveUp(recipient, requestId);
+    if (isCommand(message) && !canRefuseRequests(recipient.version)) this.#giveUp(recipient, message.requestId);
     else this.#fail(recipient, message, { type: "InvalidRequest", detail });
+    return true;
   }
 
-  /** Ends a single command in version 1 and lets later ones continue. Only this error of version 1 does that. */
+  /**
+   * Answers with the only error of version 1 that leaves the session alive. zio-raft's TypeScript client then fails this one
+   * command, but its Scala client ends for good.
+   */
   #giveUp(recipient: Recipient, requestId: RequestId): void {
     this.#output.tally.requests.refused += 1;
     this.#output.send(recipient, { type: "RequestError", requestId, reason: EVICTED });
@@ -372,7 +376,7 @@ export class SessionRequests {
   #query(recipient: Recipient, session: LiveSession, message: Query): void {
     const { sessionId } = session;
     const { correlationId, payload, createdAt, caller } = message;
-    if (this.#longAnswers.isUnderWay(session, message)) return;
+    if (this.#refusesLength(recipient, message) || this.#longAnswers.isUnderWay(session, message)) return;
     if (this.#reads.size >= this.#limits.queriesPendingMax) this.#overloaded(recipient, message, "queriesPendingMax");
     else this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt, caller });
   }
@@ -420,8 +424,7 @@ export class SessionRequests {
       for (const item of items) this.#fail(recipient, item, { type: "SessionExpired" });
       return;
     }
-    const problem = `${message.type} on a connection without a session`;
-    this.#output.report({ type: "protocolViolation", problem });
+    // This is no violation: ZeroMQ connects again without telling its client, and a frame may cross the loss of a session.
     this.#askToContinue(recipient);
   }
 

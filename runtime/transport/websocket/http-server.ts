@@ -98,7 +98,9 @@ function guard(listener: WebSocketListener, http: Server): void {
     ignoreErrors(socket);
     const isTooLong = error.code === "HPE_HEADER_OVERFLOW";
     const why = isTooLong ? "the headers, which include the token, are too long" : (error.reason ?? error.message);
-    listener.report(socket as Socket, `the handshake failed: ${why} (${error.code})`);
+    // Probes of load balancers reset their connections before the first byte. Behind TLS the count misses its handshake.
+    const isProbe = error.code === "ECONNRESET" && !("encrypted" in socket) && (socket as Socket).bytesRead === 0;
+    if (!isProbe) listener.report(socket as Socket, `the handshake failed: ${why} (${error.code})`);
     if (error.code?.startsWith("HPE_") === true) answer(socket, isTooLong ? 431 : 400);
     else socket.destroy();
   });

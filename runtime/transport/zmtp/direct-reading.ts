@@ -15,8 +15,8 @@ export function connectDirectly(options: TcpNetConnectOpts): Socket {
 }
 
 /**
- * Returns the socket to use instead of one that a server with `pauseOnConnect` has accepted. It reads after `resume`. The
- * server may no longer count it as a connection.
+ * Returns the socket to use instead of one that a server with `pauseOnConnect` has accepted. It reads at once, so attach
+ * its handlers in the same turn. The server may no longer count it as a connection.
  *
  * Servers have no option `onread`, so the handle moves to a new socket, as it does when Node passes a socket to a child process.
  */

@@ -126,7 +126,8 @@ class ZmtpListener implements Listener {
       lost: (reason) => {
         const wasGuest = this.#guests.delete(socket);
         if (this.#forget(routingId)) this.#handlers.lost(routingId);
-        else if (wasGuest) this.#handlers.refused?.({ address, publicKey: socket.peerPublicKey }, reason);
+        else if (wasGuest && !hasLeftSilently(tcp))
+          this.#handlers.refused?.({ address, publicKey: socket.peerPublicKey }, reason);
       },
     });
     this.#guests.add(socket);
@@ -181,6 +182,11 @@ class ZmtpListener implements Listener {
     for (const routingId of [...this.#clients.keys()]) this.drop(routingId);
     await Promise.all([...this.#finishing, closed]);
   }
+}
+
+/** Whether the peer closed its connection before its first byte, as a probe does, or a client that has found another member. */
+function hasLeftSilently(tcp: Socket): boolean {
+  return tcp.bytesRead === 0 && (tcp.readableEnded || tcp.errored !== null);
 }
 
 /** The greatest integer that V8 always stores without a separate object. Maps find such keys faster. */

@@ -8,13 +8,13 @@ import { Notebook } from "../../support/notebook.ts";
 
 /** A leader with one session, on connection 1. */
 class Leader {
-  readonly #version: 1 | 2;
+  readonly #version: 1 | 2 | 3;
   readonly #table = new SessionTable(new Notebook());
   readonly #endpoint = new ServerEndpoint({
     table: this.#table,
     memberId: "node-1",
     members: [],
-    protocolVersionMax: 2,
+    protocolVersionMax: 3,
     sessionTimeoutMs: limits.sessionTimeoutMs,
     sessionTimeoutMinMs: limits.sessionTimeoutMinMs,
     sessionTimeoutMaxMs: limits.sessionTimeoutMaxMs,
@@ -23,7 +23,7 @@ class Leader {
     newSessionId: () => "s1",
   });
 
-  constructor(version: 1 | 2) {
+  constructor(version: 1 | 2 | 3) {
     this.#version = version;
     this.#endpoint.step({ type: "leadership", leadership: { role: "leader", term: 1 } }, 0);
     const [proposal] = this.receive({ type: "CreateSession", capabilities: { a: "1" }, nonce: 7n });
@@ -94,7 +94,17 @@ describe("a payload over the limit", () => {
     ]);
   });
 
-  test("ends that command alone in version 1", () => {
+  test("reaches no state machine as a query or a watch", () => {
+    const query = { type: "Query", correlationId: "q", payload, createdAt: 5 } as const;
+    const report = { report: { type: "protocolViolation", problem } };
+    const reason = { type: "InvalidRequest", detail: problem };
+    expect(new Leader(1).receive(query)).toMatchObject([report]);
+    expect(new Leader(2).receive(query)).toMatchObject([report, { message: { type: "QueryError", reason } }]);
+    const watch = { type: "Watch", watchId: 1, credit: 1, payload } as const;
+    expect(new Leader(3).receive(watch)).toMatchObject([report, { message: { type: "WatchError", reason } }]);
+  });
+
+  test("gets the only error of version 1", () => {
     expect(new Leader(1).receive(message)).toMatchObject([
       { report: { type: "protocolViolation", problem } },
       { message: { type: "RequestError", requestId: 1, reason: { type: "ResponseEvicted" } } },
