@@ -1,5 +1,5 @@
 import type { Member, MemberId, ProtocolVersion, ServerReport, StateMachine } from "../protocol/index.ts";
-import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import { needsFormat2, versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { Admission } from "../protocol/server/rates.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -61,7 +61,10 @@ export interface ServerOptions extends ObservationOptions {
   readonly otherServiceNames?: readonly string[] | undefined;
   /** The newest format that the log may get. With 1 a hawser from before format 2 can use the store. Default: 2. */
   readonly logFormatMax?: 1 | 2 | undefined;
-  /** Whether `stop` stores a snapshot, so that the next release applies no old entries. Default: true. */
+  /**
+   * Whether `stop` stores a snapshot, so that the next release applies no old entries. Default: true, except if a state
+   * machine without `version` and hooks for timers and work returns no byte, because its `snapshot` may not be written yet.
+   */
   readonly snapshotAtStop?: boolean | undefined;
   /**
    * Names and addresses at which clients reach the cluster's members, including this one: `{ a: "tcp://10.0.0.1:7000"
@@ -155,6 +158,7 @@ export type CheckedServerOptions = {
   readonly snapshotStretchMax: number;
   /** Writes the counts of the lines that the log has left out. */
   readonly flushLog?: (() => void) | undefined;
+  readonly distrustsEmptyState?: boolean;
 };
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
@@ -200,6 +204,7 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     otherServiceNames: [...otherServiceNames],
     logFormatMax: checkLogFormat(options),
     snapshotAtStop: flag("snapshotAtStop", options.snapshotAtStop ?? true),
+    distrustsEmptyState: options.snapshotAtStop === undefined && !needsFormat2(options.stateMachine),
     members,
     sessionTimeoutMs: duration("sessionTimeoutMs", options.sessionTimeoutMs, sharedLimits.sessionTimeoutMs),
     sessionTimeoutMinMs,

@@ -1,3 +1,4 @@
+import { isHook } from "../protocol/replicated/machine-versions.ts";
 import { MIGRATOR, migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, StateMachine } from "../protocol/replicated/state-machine.ts";
 
@@ -34,18 +35,18 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
     versionChanged(from, context) {
       if (!refused.has(context.index)) return stateMachine.versionChanged?.(from, context);
     },
-    ...(timerFired && {
+    ...(isHook(timerFired) && {
       timerFired(name, context) {
         if (!refused.has(context.index)) return timerFired.call(stateMachine, name, context);
       },
     }),
-    ...(workDone && {
+    ...(isHook(workDone) && {
       workDone(payload, result, context) {
         check(context);
         return workDone.call(stateMachine, payload, result, context);
       },
     }),
-    ...(workFailed && {
+    ...(isHook(workFailed) && {
       workFailed(payload, problem, context) {
         if (!refused.has(context.index)) return workFailed.call(stateMachine, payload, problem, context);
       },

@@ -2,6 +2,7 @@ import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
 import { type ConsensusEngine, NotLeaderError, UnavailableError } from "./consensus.ts";
+import { EmptyStateError, refusingEmptyState } from "./empty-state.ts";
 import { limits } from "./limits.ts";
 import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
 import { withTimeout } from "./with-timeout.ts";
@@ -15,6 +16,8 @@ export interface SnapshotTakerOptions {
   readonly snapshotBytes: number;
   /** How many times `snapshotEntries` a large state may wait. */
   readonly snapshotStretchMax: number;
+  /** Whether a stop keeps the log if the state machine returns no state. */
+  readonly distrustsEmptyState?: boolean;
   readonly onReport: (report: ServerReport) => void;
   /** The state's applied index minus the engine's. */
   readonly indexBase: () => number;
@@ -178,6 +181,7 @@ export class SnapshotTaker {
   /** A snapshot that the server's stop has interrupted is no failure, because the log still has everything. */
   #isInterruption(error: unknown): boolean {
     if (error instanceof SilentStateMachineError) return false;
+    if (error instanceof EmptyStateError) return true;
     return this.#isStopped || error instanceof StopIsDueError || (this.#isLeaving && error instanceof NotLeaderError);
   }
 
@@ -186,6 +190,7 @@ export class SnapshotTaker {
     let view: StateView;
     try {
       view = viewOf(this.#options.state);
+      if (this.#isLeaving && this.#options.distrustsEmptyState === true) view = refusingEmptyState(view);
     } catch (error) {
       return Promise.resolve({ error });
     }

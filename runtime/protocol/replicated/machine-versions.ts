@@ -21,9 +21,12 @@ export function isVersion(value: unknown): value is number {
   return typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= 0xffff_ffff;
 }
 
-/** Whether a state machine has something that needs format 2 of the log, so that no hawser without it can be running it. */
-export function needsFormat2(machine: StateMachine): boolean {
-  return isVersion(machine.version) || [machine.timerFired, machine.workDone, machine.workFailed].some(isHook);
+/**
+ * Whether a state machine has something that needs format 2 of the log, so that no hawser without it can be running it.
+ * `versions` are those of its start, because its own property `version` may be a counter that commands raise.
+ */
+export function needsFormat2(machine: StateMachine, versions: MachineVersions = versionsOf(machine)): boolean {
+  return versions.isDeclared || [machine.timerFired, machine.workDone, machine.workFailed].some(isHook);
 }
 
 /** A state machine from before timers and counted work may keep its own data under the name of a hook. */

@@ -106,10 +106,13 @@ export class EntryGuard {
       return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
-    const advice =
-      objection.version > version
-        ? "start the newer code"
-        : `start the former code once and stop it cleanly, or keep its behaviour and set oldestVersion: ${objection.version}`;
+    const keep = `keep the former behaviour and set oldestVersion: ${objection.version}`;
+    // A hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of their own.
+    const remedy =
+      entry.format === 1
+        ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
+        : `start the former code once and stop it cleanly, or ${keep}`;
+    const advice = objection.version > version ? "start the newer code" : remedy;
     return new EngineError(
       "ERR_STATE_MACHINE_VERSION",
       `entry ${entry.index} needs version ${objection.version} of the state machine, and this code has ${own}: ${advice}`,

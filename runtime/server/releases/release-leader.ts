@@ -83,7 +83,8 @@ export class ReleaseLeader {
   /** Members of a new cluster may still run a released hawser, unless the program needs format 2. They are asked first. */
   get #firstFormat(): LogFormat {
     const { options, state, notes } = this.#server;
-    const asksFirst = notes.isShared && !needsFormat2(state.stateMachine) && this.#server.memberIds().length > 1;
+    const asksFirst =
+      notes.isShared && !needsFormat2(state.stateMachine, state.versions) && this.#server.memberIds().length > 1;
     return asksFirst ? 1 : options.logFormatMax;
   }
 
@@ -117,7 +118,7 @@ export class ReleaseLeader {
     if (this.#lacksVersion || service.owedGap !== undefined || guard.hasAccepted) return this.#prepare(leadership);
     if (service.format > 1 || options.logFormatMax === 1 || this.#isNewStore) return undefined;
     // On one machine, a program that needs format 2 has replaced the last one that needed format 1.
-    if (needsFormat2(state.stateMachine) && !notes.isShared) this.#beginFormat2();
+    if (needsFormat2(state.stateMachine, state.versions) && !notes.isShared) this.#beginFormat2();
     else options.onReport({ type: "logUnchecked" });
     return undefined;
   }

@@ -1,0 +1,33 @@
+import type { StateView } from "./snapshot.ts";
+
+/** The state machine has returned no byte of state, so its `snapshot` may not be written yet. */
+export class EmptyStateError extends Error {
+  constructor() {
+    super("the state machine has returned no state, so the log is kept");
+  }
+}
+
+/** The same view, which throws `EmptyStateError` at its end if the state machine has returned no byte. */
+export function refusingEmptyState(view: StateView): StateView {
+  const { application } = view;
+  return { ...view, application: Symbol.iterator in application ? checked(application) : checkedLater(application) };
+}
+
+/** An ordinary iterable stays one, because that is much faster to read. */
+function* checked(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  let isEmpty = true;
+  for (const chunk of chunks) {
+    yield chunk;
+    isEmpty &&= chunk.length === 0;
+  }
+  if (isEmpty) throw new EmptyStateError();
+}
+
+async function* checkedLater(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let isEmpty = true;
+  for await (const chunk of chunks) {
+    yield chunk;
+    isEmpty &&= chunk.length === 0;
+  }
+  if (isEmpty) throw new EmptyStateError();
+}
