@@ -78,7 +78,7 @@ export class ClusterLink {
   }
 
   #noteLink(): void {
-    this.#route.noteLink(this.#lostAt === undefined ? undefined : this.#failure);
+    this.#route.noteLink?.(this.#lostAt === undefined ? undefined : this.#failure);
   }
 
   async #follow({ client }: Gateway): Promise<void> {

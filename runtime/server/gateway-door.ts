@@ -22,7 +22,7 @@ export interface GatewayRoute {
   readonly authorize: Authorize | undefined;
   report(report: ServerReport): void;
   /** Called regularly while the gateway has no connection, with the reason, and without one when it has a connection. */
-  noteLink(problem: string | undefined): void;
+  noteLink?(problem: string | undefined): void;
 }
 
 /**
