@@ -8,7 +8,7 @@ import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import { SessionTable } from "../protocol/replicated/session-table.ts";
 import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
-import { LeaderLimits, type LimitRule } from "../protocol/server/leader-limits.ts";
+import { LeaderLimits, type LimitRule } from "../protocol/server/limit-rules.ts";
 import { ReportRoom } from "../protocol/server/report-room.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent } from "../protocol/server/server-events.ts";

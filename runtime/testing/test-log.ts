@@ -4,7 +4,7 @@ import type { SessionId } from "../../generated/protocol/messages.ts";
 import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { TableEffect } from "../protocol/replicated/session-table.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
-import { LeaderLimits } from "../protocol/server/leader-limits.ts";
+import { LeaderLimits } from "../protocol/server/limit-rules.ts";
 import { entryHead } from "../protocol/server/release-rules.ts";
 import { ReportRoom } from "../protocol/server/report-room.ts";
 import { type Refusal, refusalOfVersion, roomForMigration } from "../protocol/server/version-trial.ts";

@@ -14,7 +14,13 @@ import {
 import { lmdbEngine } from "hawser/server/lmdb";
 import { type Handlers, type ServiceOptions, service } from "hawser/service";
 import { onTestFinished } from "vitest";
-import { type AnyCodec, type AnyMessage, type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
+import {
+  type AnyCodec,
+  type AnyMessage,
+  type AnyTypes,
+  type BuiltService,
+  buildService,
+} from "../support/build-service.ts";
 
 // Releases of a billing service. Version 2 replaces the table `subs` by `plans`, and adds fields, values and messages.
 

@@ -9,7 +9,7 @@ import {
 } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { type AnyMessage, type AnyTypes, buildService } from "./build-service.ts";
+import { type AnyMessage, type AnyTypes, buildService } from "../support/build-service.ts";
 
 /** What handlers can do, and what happens when they do something wrong. */
 type Types = AnyTypes<"notes", "byText", "plain" | "mixed">;

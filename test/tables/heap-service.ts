@@ -1,5 +1,5 @@
 import { type Service, type ServiceContext, type ServiceDefinition, service } from "hawser/service";
-import type { AnyTypes } from "./build-service.ts";
+import type { AnyTypes } from "../support/build-service.ts";
 
 export type HeapTypes = AnyTypes<"orders" | "links" | "pages", never, "remind">;
 

@@ -5,8 +5,8 @@ import { sortByText } from "../../runtime/service/radix-sort.ts";
 import { RowSums } from "../../runtime/service/row-sums.ts";
 import { textOf } from "../../runtime/service/row-text.ts";
 import { type Row, StoredTable } from "../../runtime/service/stored-table.ts";
+import { buildService } from "../support/build-service.ts";
 import { tries } from "../support/effort.ts";
-import { buildService } from "./build-service.ts";
 
 const { definition } = await buildService(`
 protocol: loading

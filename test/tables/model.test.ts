@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { type Range, type ReadTables, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { expect, test } from "vitest";
+import { type AnyTypes, buildService } from "../support/build-service.ts";
 import { tries } from "../support/effort.ts";
-import { type AnyTypes, buildService } from "./build-service.ts";
 
 /**
  * Runs random commands against tables and against plain arrays. The twin of `testMachine` adds a restore after each entry,

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { type AnyCodec, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { eventually, until } from "../support/until.ts";
-import { type AnyCodec, writeService } from "./build-service.ts";
 
 /** Real servers whose heap is far smaller than their limits. */
 const HEAP_MIB = 96;

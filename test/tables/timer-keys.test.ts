@@ -1,7 +1,7 @@
 import { service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { expect, test } from "vitest";
-import { type AnyTypes, buildService } from "./build-service.ts";
+import { type AnyTypes, buildService } from "../support/build-service.ts";
 
 const { definition, clientCodec } = await buildService<AnyTypes<never, never, "ends">>(`
 protocol: holds

@@ -1,7 +1,7 @@
 import { type Handlers, type ServiceOptions, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { expect, expectTypeOf, test } from "vitest";
-import { type AnyTypes, buildService } from "./build-service.ts";
+import { type AnyTypes, buildService } from "../support/build-service.ts";
 
 /** Version 2 replaces the timer `old` by `fresh`. */
 type Types = AnyTypes<never, never, "old" | "fresh"> & { removedTimers: "old" };

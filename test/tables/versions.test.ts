@@ -9,8 +9,8 @@ import { type ServiceOptions, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
+import { type AnyTypes, type BuiltService, buildService } from "../support/build-service.ts";
 import { ScriptedTable } from "../support/scripted-table.ts";
-import { type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 /** Three releases of one service: the second adds a field and replaces a table, the third retires version 1. */
 type Types = AnyTypes<"users" | "old" | "fresh">;

@@ -7,12 +7,14 @@ import { type PrometheusTelemetry, prometheus } from "hawser/prometheus";
 import { type ConsensusEngine, type Limits, limits, type Server, type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
+import { service } from "hawser/service";
 import { zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { encodeStoreMessage } from "../../generated/log/codec.ts";
 import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
 import { changed } from "../support/admin-stage.ts";
+import { type AnyTypes, buildService } from "../support/build-service.ts";
 import { bytes, desk } from "../support/desk.ts";
 import { ClientEnd } from "../support/ends.ts";
 import { followerEngine } from "../support/follower-engine.ts";
@@ -404,6 +406,45 @@ test("a step of the wall clock shows", async () => {
   const clock = vi.spyOn(Date, "now").mockImplementation(() => real() - 60_000);
   cleanups.push(() => clock.mockRestore());
   expect(watch.of("hawser.server.time.ahead")).toBeCloseTo(60, -1);
+});
+
+test("the rewriting of rows shows until it has ended", async () => {
+  Object.assign(limits, { rowsRewrittenPerEntryMax: 1 });
+  const { definition } = await buildService<AnyTypes<"items">>(`
+protocol: items
+doc: Items.
+versions: { 1: { status: draft, packing: byte, doc: First. } }
+frame: { version: u8, tag: u8 }
+types:
+  Item: { doc: An item., struct: { id: { type: u8, example: 1, doc: Its number. } } }
+tables:
+  items: { tag: 1, row: Item, key: [id] }
+messages:
+  query: { Ask: { tag: 1, doc: Asks. } }
+  queryResult: { Told: { tag: 1, doc: Tells. } }
+flows:
+  ask: { ask: Ask, answer: [Told] }
+`);
+  const stateMachine = service(
+    definition,
+    {
+      commands: {},
+      queries: { Ask: () => ({ type: "Told" }) },
+      work: {},
+      versionChanged: (_, { tables }) => [1, 2, 3].map((id) => tables.items.put({ id })),
+    },
+    { version: 2, oldestVersion: 1 },
+  );
+  const watch = new Watch();
+  const shown: number[] = [];
+  const onReport = ({ type }: { readonly type: string }) => {
+    if (type.startsWith("version")) shown.push(watch.of("hawser.server.state_machine.rewriting"));
+  };
+  const server = await watch.serve({ stateMachine, onReport });
+  await server.upgrade({ version: 1 });
+  shown.length = 0;
+  await server.upgrade();
+  expect(shown).toEqual([1, 0]);
 });
 
 test("every metric of the catalogue has moved", () => {

@@ -5,7 +5,7 @@ import { limits } from "../../runtime/limits.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
 import { holdsCommands } from "../../runtime/protocol/server/commands.ts";
-import { LeaderLimits, type LimitRule } from "../../runtime/protocol/server/leader-limits.ts";
+import { LeaderLimits, type LimitRule } from "../../runtime/protocol/server/limit-rules.ts";
 import { divergence, entryHead } from "../../runtime/protocol/server/release-rules.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
 import type {

@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { LoggedValues } from "../replicated/limits-in-force.ts";
-import type { LimitRule, NextEntry } from "./leader-limits.ts";
+import type { LimitRule, NextEntry } from "./limit-rules.ts";
 
 /** The state of a member, as its limits count it and as it lies in the heap. */
 export interface StateSizes {

@@ -3,7 +3,7 @@ import type { LoggedValues } from "../replicated/limits-in-force.ts";
 import type { Migrator } from "../replicated/migrator.ts";
 import type { SessionTable } from "../replicated/session-table.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
-import type { LimitRule } from "./leader-limits.ts";
+import type { LimitRule } from "./limit-rules.ts";
 
 /**
  * Keeps room for what follows a worker's report. If a limit stopped `workDone`, the worker would have to repeat its effect,

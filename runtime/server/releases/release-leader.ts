@@ -3,7 +3,7 @@ import type { LogRecord, MemberNote, ServiceRecord } from "../../../generated/lo
 import type { MemberId } from "../../protocol/index.ts";
 import { isVersion, needsFormat2 } from "../../protocol/replicated/machine-versions.ts";
 import type { LogFormat } from "../../protocol/replicated/service-state.ts";
-import type { LeaderLimits } from "../../protocol/server/leader-limits.ts";
+import type { LeaderLimits } from "../../protocol/server/limit-rules.ts";
 import { type EntryHead, entryHead } from "../../protocol/server/release-rules.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";

@@ -1,7 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { type Migrator, migratorOf, type VersionChange } from "../../protocol/replicated/migrator.ts";
 import type { AppliedEntry, TableEffect } from "../../protocol/replicated/session-table.ts";
-import type { LeaderLimits } from "../../protocol/server/leader-limits.ts";
+import type { LeaderLimits } from "../../protocol/server/limit-rules.ts";
 import {
   pauseAfter,
   type Refusal,

@@ -28,8 +28,8 @@ const ofTables: readonly Mutation[] = [
     name: "undo-forgets-digest",
     doc: "rows that were undone stay in the digest",
     file: storedTable,
-    original: "if (old !== undefined) this.#sums.count(old, -1);",
-    mutated: "if (old !== undefined && listener !== undefined) this.#sums.count(old, -1);",
+    original: "if (old !== undefined) sums.count(old, -1);",
+    mutated: "if (old !== undefined && listener !== undefined) sums.count(old, -1);",
   },
   {
     name: "view-is-no-clone",
