@@ -53,6 +53,8 @@ types:
     example: www.example.com
     doc: >-
       A name, without a dot at its end. The root is empty. A backslash comes before a dot or a backslash within a label.
+      Each character is one byte, as in Latin-1. So the UTF-8 in a name of multicast DNS must be decoded from these
+      bytes.
 
   ResponseCode:
     doc: Whether the query succeeded.

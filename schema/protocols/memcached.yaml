@@ -233,7 +233,13 @@ messages:
     Done:
       tag: [1, 2, 3, 4, 7, 8, 10, 14, 15, 17, 18, 19, 20, 23, 24, 25, 26, 28]
       doc: Answers the commands that have no result.
-      fields: { explanation: { type: string<rest>, example: "", doc: "Explains the status if it is not Ok." } }
+      fields:
+        flags:
+          type: "sized<extrasLength, u32>"
+          when: extrasLength
+          example: 0
+          doc: What the client has stored with the value. The answer to a successful Touch has it.
+        explanation: { type: string<rest>, example: "", doc: "Explains the status if it is not Ok." }
 
     Version:
       tag: 11
