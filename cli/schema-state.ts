@@ -1,9 +1,10 @@
-import { dirname, relative, sep } from "node:path";
+import { dirname, relative, resolve, sep } from "node:path";
 import type { SchemaState } from "../codegen/evolution/compare-schemas.ts";
 import type { SchemaText } from "../codegen/evolution/finding-diagnostics.ts";
 import type { Lock } from "../codegen/evolution/lock.ts";
 import { GitError, readGitFile, readGitFileNow } from "../codegen/git-file.ts";
 import { reasonOf, replaceFile } from "../codegen/output.ts";
+import { realPath } from "../codegen/schema/imports/import-paths.ts";
 import type { ImportSource } from "../codegen/schema/imports/import-source.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
 import { countText, printDiagnostics, readTextFile, requirePeers } from "./schema-file.ts";
@@ -53,7 +54,14 @@ export async function loadSchemaState(
     if (!(error instanceof GitError)) throw error;
     throw new CommandError(error.message, { cause: error });
   }
-  const read = (file: string) => readGitFileNow(ref, inGit(file), directory ?? ".");
+  const { readImportedFile } = await requirePeers(() => import("../codegen/schema/imports/import-source.ts"));
+  // Git does not follow links, and has no installed packages. So both count as they are on the disk now.
+  const read = (file: string) => {
+    const [real, folder] = [realPath(file), directory ?? "."];
+    if (real.split(sep).includes("node_modules")) return readImportedFile(file);
+    const behindLinks = `./${relative(realPath(folder), real).replaceAll(sep, "/")}`;
+    return readGitFileNow(ref, real === resolve(file) ? inGit(file) : behindLinks, folder);
+  };
   return loadSchemaText(text, operand, output, { path, read, nameOf: (file) => `git:${ref}:${file}` });
 }
 

@@ -2,6 +2,7 @@ import { EventEmitter, on } from "node:events";
 import { existsSync, type FSWatcher, watch } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { reasonOf } from "../codegen/output.ts";
+import { realPath } from "../codegen/schema/imports/import-paths.ts";
 import { readImportedFile } from "../codegen/schema/imports/import-source.ts";
 import { loadSchema } from "../codegen/schema/load.ts";
 import { CommandError } from "./command.ts";
@@ -33,6 +34,7 @@ export class SchemaWatcher {
     const read = (path: string) => {
       // The watcher listens before the file is read, so that no change is missed.
       this.#watch(path);
+      this.#watch(realPath(path));
       const text = readImportedFile(path);
       texts.push(path, text);
       return text;

@@ -110,7 +110,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary: "Types, values, cases and messages are UpperCamelCase; fields, families and flows are lowerCamelCase.",
   },
 
-  I001: { topic: "import", summary: "An import names a readable file by a relative path, and imports form no circle." },
+  I001: {
+    topic: "import",
+    summary: "An import names a readable file by a relative path or a package, and imports form no circle.",
+  },
   I002: { topic: "import", summary: "An imported file has the types and families that the import names." },
   I003: { topic: "import", summary: "A name has one definition among a schema and all that it imports." },
   I004: { topic: "import", summary: "Imported fields that share a byte have the `bitOrder` of the schema." },

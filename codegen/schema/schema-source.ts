@@ -27,8 +27,8 @@ export class SchemaSource {
   readonly data: SchemaValue;
   readonly #text: string;
   readonly #places: Map<string, Place>;
-  /** The sources of imported definitions, by the pointers of their parts. */
-  readonly #imported = new Map<string, SchemaSource>();
+  /** The parts of imported definitions: their source, and their pointer in it. */
+  readonly #imported = new Map<string, readonly [SchemaSource, string]>();
 
   constructor(text: string, data: SchemaValue, places: Map<string, Place>) {
     this.data = data;
@@ -36,13 +36,17 @@ export class SchemaSource {
     this.#places = places;
   }
 
-  /** Takes over the places of imported definitions, which have the same pointers in their own file. */
-  adopt(definitions: ReadonlySet<string>, source: SchemaSource, origin: DiagnosticSink): void {
+  /** Takes over the places of imported definitions. `definitions` has their pointers here, and those in their own file. */
+  adopt(definitions: ReadonlyMap<string, string>, source: SchemaSource, origin: DiagnosticSink): void {
+    const pointersHere = new Map<string, readonly string[]>();
+    for (const [here, there] of definitions) pointersHere.set(there, [...(pointersHere.get(there) ?? []), here]);
     for (const [pointer, { key, value, verbatimStart }] of source.#places) {
-      const keys = pointer.split("/");
-      if (![3, 4].some((count) => definitions.has(keys.slice(0, count).join("/")))) continue;
-      this.#places.set(pointer, { key: { ...key, origin }, value: { ...value, origin }, verbatimStart });
-      this.#imported.set(pointer, source);
+      const there = pointer.split("/", pointer.startsWith("/types/") ? 3 : 4).join("/");
+      for (const here of pointersHere.get(there) ?? []) {
+        const inner = here + pointer.slice(there.length);
+        this.#places.set(inner, { key: { ...key, origin }, value: { ...value, origin }, verbatimStart });
+        this.#imported.set(inner, [source, pointer]);
+      }
     }
   }
 
@@ -81,11 +85,12 @@ export class SchemaSource {
 
   /** The data at a pointer. */
   dataAt(pointer: string): SchemaValue | undefined {
-    return pointer
+    const [source, there] = this.#imported.get(pointer) ?? [this, pointer];
+    return there
       .split("/")
       .slice(1)
       .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"))
-      .reduce<SchemaValue | undefined>(entryOf, (this.#imported.get(pointer) ?? this).data);
+      .reduce<SchemaValue | undefined>(entryOf, source.data);
   }
 
   /**

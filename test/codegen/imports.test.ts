@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -176,6 +176,86 @@ describe("errors", () => {
         'doc: Bits.\nframe: { bitOrder: little }\ntypes:\n  Price: { doc: "Two halves.", struct: { low: { type: u4, value: 1 }, high: { type: u4, value: 2 } } }\n',
     });
     expect(problemsOf(shop(imports, more))).toEqual([problem]);
+  });
+});
+
+describe("paths", () => {
+  const down =
+    'doc: Down.\nimports: { ../units.yaml: [Cents] }\ntypes:\n  Price: { doc: "Costs.", struct: { amount: Cents } }\n';
+  const units = (type: string) => `doc: Units.\ntypes:\n  Cents: { type: ${type}, example: 1, doc: "A hundredth." }\n`;
+
+  test("begin where a file really is, and a file behind a link is the same file, also in git", async () => {
+    save({ "real/common/down.yaml": down, "real/units.yaml": units("u32"), "units.yaml": units("u16") });
+    symlinkSync("real/common", "common");
+    const text = shop("./common/down.yaml: [Price], ./real/common/down.yaml: [Price]");
+    expect(orderBytes(text)).toBe("0100000102");
+    save({ "shop.yaml": text });
+    execFileSync("git", ["init", "--quiet"]);
+    execFileSync("git", ["add", "."]);
+    execFileSync("git", ["-c", "user.name=A", "-c", "user.email=a@example.org", "commit", "--quiet", "-m", "One"]);
+    save({ "real/units.yaml": units("u16") });
+    expect((await runHawser(["check", "shop.yaml", "--against", "git:HEAD"])).stderr).toContain("C001");
+  });
+
+  test("can name a package, which finds its own packages as pnpm links them", () => {
+    const store = "node_modules/.pnpm/money/node_modules";
+    save({
+      [`${store}/money/down.yaml`]: down.replace("../units", "'@a/units/units").replace("yaml:", "yaml':"),
+      [`${store}/@a/units/units.yaml`]: units("u32"),
+    });
+    symlinkSync(".pnpm/money/node_modules/money", "node_modules/money");
+    expect(orderBytes(shop("money/down.yaml: [Price]"))).toBe("0100000102");
+    save({ "money/down.yaml": money });
+    expect(orderBytes(shop("money/down.yaml: [Price]"))).toBe("010102");
+  });
+});
+
+describe("a list", () => {
+  const calls = `protocol: calls
+doc: Calls.
+frame: { tag: u8 }
+types:
+  Cents: { type: u8, example: 1, doc: "Another." }
+  Name: { type: string<u8>, example: a, doc: "Only one message has it." }
+messages:
+  request:
+    Pay: { tag: 1, doc: "Pays.", fields: { cents: { type: "list<u8, Cents>", doc: "Coins." } } }
+    Greet: { tag: 2, doc: "Greets.", fields: { name: Name } }
+  response:
+    Paid: { tag: 1, doc: "It is paid." }
+reserved: { request: [9] }
+flows:
+  pay: { ask: Pay, answer: [Paid] }
+  greet: { ask: Greet, answer: [Paid] }
+`;
+  const importing = (list: string, more = "") => {
+    save({ "common/money.yaml": money, "calls.yaml": calls });
+    return shop(`./common/money.yaml: [Price], ./calls.yaml: [${list}]`, more);
+  };
+
+  test("renames types, families and messages, and leaves messages out with their types and flows", () => {
+    const list = "request as call, response, Cents as Coin, request.Pay as Settle, without request.Greet";
+    const { types, messages, flows, reserved } = documentOf(importing(list));
+    expect(Object.keys(types)).toEqual(["Cents", "Price", "Coin"]);
+    expect(messages["call"]).toEqual({
+      Settle: expect.objectContaining({ fields: { cents: { type: "list<u8, Coin>", doc: "Coins." } } }),
+    });
+    expect([flows, reserved]).toEqual([{ pay: { ask: "Settle", answer: ["Paid"] } }, { call: [9] }]);
+  });
+
+  test("leaves a type out for one of the schema", () => {
+    expect(documentOf(importing("request.Pay, without Cents")).types["Cents"]).toMatchObject({ type: "u16" });
+  });
+
+  test.each([
+    ["request", "shop.yaml:3 I003 request brings Cents, which is defined in common/money.yaml:3 too"],
+    ["request.Pay, Cents as coin", 'shop.yaml:3 I002 "coin" cannot be the name of Cents'],
+    ["Cents as Coin, without Cents", "shop.yaml:3 I002 Cents is in this list already"],
+    ["response, without request.Pai", 'shop.yaml:3 I002 ./calls.yaml has no message "request.Pai"'],
+    ["request.Greet, Name as Array", "calls.yaml:6 N002 Array is a type that generated code needs"],
+    ["Name as Coin, Cents as Coin", "shop.yaml:3 I003 Coin is defined in calls.yaml:6 too"],
+  ])("[%s] is refused", (list, problem) => {
+    expect(problemsOf(importing(list))).toEqual([problem]);
   });
 });
 

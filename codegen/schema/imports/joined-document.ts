@@ -1,11 +1,16 @@
-import { dirname, join, relative } from "node:path";
+import { dirname, relative } from "node:path";
 import { type FamilyDefinition, isLibrary, type SchemaDocument } from "../document.ts";
+import { answerFamilies, askFamilies, familiesIn } from "../flow-messages.ts";
+import { child } from "../schema-source.ts";
+import { locate } from "./import-paths.ts";
 import type { SchemaFile } from "./schema-files.ts";
 import { type Definition, hasBitFields, usesFunctions, withByteOrder } from "./type-texts.ts";
 
 /** A type or a message, and where it comes from. */
 export interface Entry {
   readonly pointer: string;
+  /** Its pointer in its home, which differs if an import has renamed it. */
+  readonly homePointer: string;
   /** Only a message has one. */
   readonly family?: string;
   readonly name: string;
@@ -25,8 +30,10 @@ export function joinedDocument(root: SchemaFile, scope: Scope): SchemaDocument |
   const imported = [...scope.values()].filter(({ home }) => home !== root);
   const homes = [...new Set(imported.map(({ home }) => home))];
   for (const home of homes) {
-    const pointers = imported.filter((entry) => entry.home === home).map(({ pointer }) => pointer);
-    root.source.adopt(new Set(pointers), home.source, home.sink);
+    const pointers = imported
+      .filter((entry) => entry.home === home)
+      .map(({ pointer, homePointer }) => [pointer, homePointer] as const);
+    root.source.adopt(new Map(pointers), home.source, home.sink);
   }
   if (!checkBitOrder(root, imported)) return undefined;
   const { byteOrder: usual = "big" } = document.frame;
@@ -70,7 +77,7 @@ function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaD
     ({ home, definition }) => home.document.functions !== undefined && usesFunctions(definition),
   );
   if (root.document.functions !== undefined || user === undefined) return {};
-  const module = join(dirname(user.home.file), user.home.document.functions ?? "");
+  const module = locate(user.home.file, user.home.document.functions ?? "");
   const path = relative(dirname(root.file), module).replaceAll("\\", "/");
   return { functions: path.startsWith("../") ? path : `./${path}` };
 }
@@ -78,12 +85,21 @@ function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaD
 /** Imported families bring their reserved tags, and the flows among their messages. The schema's own ones come first. */
 function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document: SchemaDocument): SchemaDocument {
   const messages = imported.filter((entry) => entry.home === home && entry.family !== undefined);
-  const reserved = Object.entries(home.document.reserved ?? {})
-    .filter(([name]) => messages.some(({ family }) => family === name))
-    .map(([family, tags]) => [family, [...(document.reserved?.[family] ?? []), ...tags]]);
-  const flows = Object.entries(home.document.flows ?? {}).filter(([, { ask, answer, refusal = [] }]) =>
-    [ask, ...answer, ...refusal].every((one) => messages.some(({ name }) => name === one)),
-  );
+  const reserved = Object.entries(home.document.reserved ?? {}).flatMap(([name, tags]) => {
+    const family = messages.find(({ homePointer }) => homePointer.startsWith(`${child("/messages", name)}/`))?.family;
+    return family === undefined ? [] : [[family, [...(document.reserved?.[family] ?? []), ...tags]]];
+  });
+  const familiesOf = familiesIn(home.document);
+  const nameHere = ([family = ""]: readonly string[], name: string) =>
+    messages.find(({ homePointer }) => homePointer === child(child("/messages", family), name))?.name;
+  const flows = Object.entries(home.document.flows ?? {}).flatMap(([name, flow]) => {
+    const ask = nameHere(askFamilies(flow.ask, familiesOf), flow.ask);
+    const [answer = [], refusal] = [flow.answer, flow.refusal].map((names) =>
+      names?.map((one) => nameHere(answerFamilies(one, flow.ask, familiesOf), one)),
+    );
+    const isWhole = ![ask, ...answer, ...(refusal ?? [])].includes(undefined);
+    return isWhole ? [[name, { ...flow, ask, answer, ...(refusal && { refusal }) }]] : [];
+  });
   return {
     ...document,
     ...(reserved.length === 0 ? {} : { reserved: { ...document.reserved, ...Object.fromEntries(reserved) } }),

@@ -1,12 +1,12 @@
-import { didYouMean } from "../../nearest-name.ts";
+import { isDeepStrictEqual } from "node:util";
 import type { Span } from "../diagnostics.ts";
 import { isLibrary } from "../document.ts";
 import { child } from "../schema-source.ts";
 import type { ShapeResult } from "../shape.ts";
+import { broughtBy } from "./import-list.ts";
 import type { ImportSource } from "./import-source.ts";
 import { type Entry, joinedDocument, type Scope } from "./joined-document.ts";
 import { type SchemaFile, SchemaFiles } from "./schema-files.ts";
-import { typesUsedBy } from "./type-texts.ts";
 
 /**
  * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part of it, and their
@@ -42,13 +42,16 @@ class Resolver {
       const offered = this.#offered(file, path, chain);
       isValid &&= offered !== undefined;
       if (offered === undefined) continue;
-      for (const [index, name] of names.entries()) {
+      for (const [index, brought] of broughtBy(names, path, offered).entries()) {
         const span = file.source.value(child(pointer, index));
-        const wanted = wantedEntries(name, offered);
-        const problem = wanted.length === 0 ? missingName(name, path, offered) : undefined;
-        if (problem !== undefined) file.sink.report("I002", span, ...problem);
-        const added = wanted.map((entry) => add(withOrderOf(file, entry), { file, span, name }, own, scope));
-        isValid &&= problem === undefined && added.every(Boolean);
+        if ("problem" in brought) {
+          file.sink.report("I002", span, brought.problem, brought.hint);
+          isValid = false;
+          continue;
+        }
+        const site = { file, span, name: brought.name };
+        const added = brought.entries.map((entry) => add(withOrderOf(file, entry), site, own, scope));
+        isValid &&= added.every(Boolean);
       }
     }
     return isValid ? new Map([...scope, ...own]) : undefined;
@@ -67,7 +70,7 @@ class Resolver {
 
 function ownEntries(home: SchemaFile): Scope {
   const { types, messages } = home.document;
-  const entries: Entry[] = [
+  const entries: Omit<Entry, "homePointer">[] = [
     ...Object.entries(types).map(([name, definition]) => ({ pointer: child("/types", name), name, definition, home })),
     ...Object.entries(messages).flatMap(([family, members]) =>
       Object.entries(members).map(([name, definition]) => {
@@ -75,7 +78,7 @@ function ownEntries(home: SchemaFile): Scope {
       }),
     ),
   ];
-  return new Map(entries.map((entry) => [entry.pointer, withOrderOf(home, entry)]));
+  return new Map(entries.map((entry) => [entry.pointer, withOrderOf(home, { ...entry, homePointer: entry.pointer })]));
 }
 
 /** A definition keeps the orders of the first file that has some. A file with only types need not have any. */
@@ -83,26 +86,6 @@ function withOrderOf({ document }: SchemaFile, entry: Entry): Entry {
   const usual = isLibrary(document) ? undefined : "big";
   const { byteOrder = usual, bitOrder = usual } = document.frame;
   return { ...entry, byteOrder: entry.byteOrder ?? byteOrder, bitOrder: entry.bitOrder ?? bitOrder };
-}
-
-/** A type or the messages of a family, and all types that they use, in the order of their file. */
-function wantedEntries(name: string, offered: Scope): readonly Entry[] {
-  const wanted = new Set([...offered.values()].filter((entry) => (entry.family ?? entry.name) === name));
-  for (const { definition } of wanted) {
-    for (const used of typesUsedBy(definition)) {
-      const entry = offered.get(child("/types", used));
-      if (entry !== undefined) wanted.add(entry);
-    }
-  }
-  return [...offered.values()].filter((entry) => wanted.has(entry));
-}
-
-function missingName(name: string, path: string, offered: Scope): [message: string, hint: string] {
-  const entries = [...offered.values()];
-  const family = entries.find((entry) => entry.name === name)?.family;
-  if (family !== undefined) return [`${name} is a message, not a type`, `import its family: ${family}`];
-  const names = [...new Set(entries.map((entry) => entry.family ?? entry.name))];
-  return [`${path} has no type or family "${name}"`, didYouMean(name, names) ?? `it has ${names.join(", ")}`];
 }
 
 /** The place that imports a name. */
@@ -115,19 +98,29 @@ interface ImportSite {
 /** Adds an imported definition, unless its name means something else already. Two imports can lead to the same definition. */
 function add(entry: Entry, { file, span, name }: ImportSite, own: Scope, scope: Map<string, Entry>): boolean {
   const other = own.get(entry.pointer) ?? scope.get(entry.pointer) ?? entry;
-  if (other.home === entry.home && other.byteOrder === entry.byteOrder && other.bitOrder === entry.bitOrder) {
+  const isSame =
+    other.home === entry.home &&
+    other.homePointer === entry.homePointer &&
+    isDeepStrictEqual(other.definition, entry.definition);
+  if (isSame && other.byteOrder === entry.byteOrder && other.bitOrder === entry.bitOrder) {
     scope.set(entry.pointer, entry);
     return true;
   }
   const subject = entry.name === name ? name : `${name} brings ${entry.name}, which`;
-  const line = other.home.sink.lineOf(other.home.source.key(other.pointer).start);
-  if (other.home === entry.home)
+  const line = other.home.sink.lineOf(other.home.source.key(other.homePointer).start);
+  if (isSame)
     file.sink.report(
       "I003",
       span,
       `${subject} is imported with another order of bytes or bits already`,
       `write frame.byteOrder and frame.bitOrder in ${other.home.file}`,
     );
-  else file.sink.report("I003", span, `${subject} is defined in ${other.home.file}:${line} too`, "rename one of them");
+  else
+    file.sink.report(
+      "I003",
+      span,
+      `${subject} is defined in ${other.home.file}:${line} too`,
+      `import one under another name, as in ${entry.family === undefined ? "" : `${entry.family}.`}${entry.name} as Other${entry.name}`,
+    );
   return false;
 }

@@ -1,7 +1,7 @@
-import { dirname, join, resolve } from "node:path";
 import type { DiagnosticSink } from "../diagnostics.ts";
 import { child, readSchemaSource, type SchemaSource } from "../schema-source.ts";
 import { checkShape, type ShapeResult } from "../shape.ts";
+import { locate, realPath } from "./import-paths.ts";
 import type { ImportSource } from "./import-source.ts";
 
 /** A file whose YAML and shape are checked. */
@@ -11,20 +11,20 @@ export interface SchemaFile extends ShapeResult {
   readonly sink: DiagnosticSink;
 }
 
-/** The most files that one schema imports, directly or not. It ends circles that links hide. */
+/** The most files that one schema imports, directly or not. */
 const importedFilesMax = 256;
 
 /** Reads each imported file once. */
 export class SchemaFiles {
   readonly #root: SchemaFile;
   readonly #imports: ImportSource;
-  /** By absolute path; `undefined` for a file with errors. */
+  /** By real path; `undefined` for a file with errors. */
   readonly #files = new Map<string, SchemaFile | undefined>();
 
   constructor(root: SchemaFile, imports: ImportSource) {
     this.#root = root;
     this.#imports = imports;
-    this.#files.set(resolve(root.file), root);
+    this.#files.set(realPath(root.file), root);
   }
 
   /** The file at a path that `importer` names. Without one, the reason is reported. */
@@ -37,8 +37,8 @@ export class SchemaFiles {
         `"${path}" would not be found on other machines`,
         "write a path from this file, such as ../common/types.yaml",
       );
-    const file = join(dirname(importer.file), path);
-    if (this.#files.has(resolve(file))) return this.#files.get(resolve(file));
+    const file = locate(importer.file, path);
+    if (this.#files.has(realPath(file))) return this.#files.get(realPath(file));
     if (this.#files.size > importedFilesMax)
       return refuse(`a schema imports at most ${importedFilesMax} files`, "join some of them");
     let text: string;
@@ -46,13 +46,14 @@ export class SchemaFiles {
       text = this.#imports.read(file);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      return refuse(`cannot read ${file}: ${reason}`, "the path begins at the folder of this file");
+      const orPackage = path.includes("/") && !path.startsWith(".") ? ", or with the name of an installed package" : "";
+      return refuse(`cannot read ${file}: ${reason}`, `the path begins at the folder of this file${orPackage}`);
     }
     const sink = this.#root.sink.imported(text, this.#imports.nameOf?.(file) ?? file);
     const source = readSchemaSource(text, sink);
     const shape = source && checkShape(source, sink);
     const found = source && shape && sink.diagnostics.length === 0 ? { ...shape, file, source, sink } : undefined;
-    this.#files.set(resolve(file), found);
+    this.#files.set(realPath(file), found);
     return found;
   }
 }

@@ -39,6 +39,11 @@ export function withByteOrder<One extends Definition>(definition: One, order: "b
   );
 }
 
+/** A copy that uses types by their new names. */
+export function withTypeNames<One extends Definition>(definition: One, names: ReadonlyMap<string, string>): One {
+  return withTypeTexts(definition, (text) => text.replace(/"[^"]*"|\b[A-Z]\w*/g, (word) => names.get(word) ?? word));
+}
+
 function typeTextsOf(definition: Definition): readonly string[] {
   const texts: string[] = [];
   withTypeTexts(definition, (text) => {
