@@ -10,6 +10,7 @@ import sys
 import time
 import uuid
 from collections.abc import Mapping, Sequence
+from contextvars import ContextVar
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
@@ -39,6 +40,26 @@ class Reply:
     body: bytes
 
 
+@dataclass(frozen=True)
+class Attempt:
+    """One attempt at a piece of work."""
+
+    work_id: int
+    # Counts from 1, over all workers.
+    number: int
+    # The idempotency key for other services: the same in all attempts, and different in every store.
+    # None only if the server is of a release whose stores have no identity.
+    work_key: str | None
+
+
+_attempt: ContextVar[Attempt] = ContextVar("attempt")
+
+
+def current_attempt() -> Attempt:
+    """The attempt for which `Members.work` has called the worker's method."""
+    return _attempt.get()
+
+
 class Members:
     """The HTTP addresses of a service. Threads may share one object."""
 
@@ -63,17 +84,19 @@ class Members:
 
     def work(self, kind: str, worker: service.Worker) -> None:
         """Waits for a piece of work, and does it. Returns after one piece, or after a while without any."""
-        piece = self._post(f"/work/{kind}?waitMs={POLL_MS}", b"")
+        versions = ", ".join(map(str, service.WORK_VERSIONS))
+        piece = self._post(f"/work/{kind}?waitMs={POLL_MS}", b"", {"Work-Versions": versions})
         if piece.status == 204:
             return
-        attempt = f"/work/{kind}/{piece.headers['Work-Id']}/{piece.headers['Work-Attempt']}"
+        attempt = Attempt(int(piece.headers["Work-Id"]), int(piece.headers["Work-Attempt"]), piece.headers["Work-Key"])
+        _attempt.set(attempt)
         try:
             end, body, content_type = "done", service.do_work(worker, piece.body), BYTES
         except Exception as error:
             print(f"{kind} has failed: {error!r}", file=sys.stderr)
             end, body, content_type = "failed", json.dumps({"problem": repr(error)}).encode(), "application/json"
         try:
-            self._post(f"{attempt}/{end}", body, {"Content-Type": content_type})
+            self._post(f"/work/{kind}/{attempt.work_id}/{attempt.number}/{end}", body, {"Content-Type": content_type})
         except ServiceError as error:
             # An earlier report has counted, or the piece has gone to another worker.
             if error.code != "ERR_ATTEMPT_OVER":

@@ -6,14 +6,16 @@ import sys
 import time
 
 from generated import stock
-from members import Members, ServiceError
+from members import Members, ServiceError, current_attempt
 
 
 class Supplier:
     """Has a method for each kind of work. A piece can come more than once, but only one result counts."""
 
     def fetch(self, piece: stock.Fetch, /) -> stock.Fetched:
-        print(f"fetched {piece.count} {piece.item}", flush=True)
+        # Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
+        key = current_attempt().work_key
+        print(f"fetched {piece.count} {piece.item} with the key {key}", flush=True)
         return stock.Fetched(piece.count)
 
 

@@ -22,12 +22,14 @@ class FlowFile {
   readonly #names: PackageNames;
   readonly #calls: readonly Call[];
   readonly #isVersioned: boolean;
+  readonly #versions: readonly number[];
   readonly #taken: Set<string>;
 
   constructor(model: Model, names: PackageNames, calls: readonly Call[]) {
     this.#names = names;
     this.#calls = calls;
     this.#isVersioned = isVersioned(model);
+    this.#versions = model.versions.map(({ number }) => number);
     this.#taken = new Set(declaredNames(model, names));
   }
 
@@ -120,6 +122,10 @@ class FlowFile {
     writer.block(`func ${kinds}() []string`, () => {
       writer.line(`return []string{${calls.map(([{ ask }]) => `"${ask.name}"`).join(", ")}}`);
     });
+    writer.line("");
+    const versions = this.#declare("WorkVersions");
+    writer.doc(`${versions} returns the versions of the schema in which such a worker reads its pieces.`);
+    writer.block(`func ${versions}() []int`, () => writer.line(`return []int{${this.#versions.join(", ")}}`));
     writer.line("");
     writer.doc(`${worker} has a method for each kind of work. An error fails the attempt.`);
     writer.block(`type ${worker} interface`, () => {

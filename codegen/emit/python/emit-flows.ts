@@ -143,6 +143,8 @@ function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[])
   const methodOf = ({ ask }: Call) => functionName(ask.name);
   writer.raw(["", "", "# The capabilities of a worker that does every kind of work."]);
   writer.line(`WORK: tuple[str, ...] = (${calls.map(({ ask }) => `"${ask.name}",`).join(" ")})`);
+  writer.raw(["# The versions of the schema in which such a worker reads its pieces."]);
+  writer.line(`WORK_VERSIONS: tuple[int, ...] = (${model.versions.map(({ number }) => `${number},`).join(" ")})`);
   writer.raw(["", ""]);
   writer.block("class Worker(Protocol)", () => {
     writer.raw(docstring("Has a method for each kind of work. An exception fails the attempt."));

@@ -82,20 +82,45 @@ func (m *Members) Send(ctx context.Context, request stock.ServiceRequest) ([]byt
 	return frame, err
 }
 
+// Attempt is one attempt at a piece of work.
+type Attempt struct {
+	WorkID uint64
+	// Number counts from 1, over all workers.
+	Number uint64
+	// WorkKey is the idempotency key for other services: the same in all attempts, and different in every store.
+	// It is empty only if the server is of a release whose stores have no identity.
+	WorkKey string
+}
+
+type attemptName struct{}
+
+// AttemptOf returns the attempt for which Work has called a worker's method with this context.
+func AttemptOf(ctx context.Context) Attempt {
+	attempt, _ := ctx.Value(attemptName{}).(Attempt)
+	return attempt
+}
+
 // Work waits for a piece of work, and does it. It returns after one piece, or after a while without any.
 func (m *Members) Work(ctx context.Context, kind string, worker stock.ServiceWorker) error {
 	header := http.Header{"Content-Type": {bytesType}}
+	for _, version := range stock.WorkVersions() {
+		header.Add("Work-Versions", strconv.Itoa(version))
+	}
 	piece, frame, err := m.post(ctx, fmt.Sprintf("/work/%s?waitMs=%d", kind, pollMs), header, nil)
 	if err != nil || piece.StatusCode == http.StatusNoContent {
 		return err
 	}
+	attempt := Attempt{WorkKey: piece.Header.Get("Work-Key")}
+	if _, err := fmt.Sscan(piece.Header.Get("Work-Id")+" "+piece.Header.Get("Work-Attempt"), &attempt.WorkID, &attempt.Number); err != nil {
+		return fmt.Errorf("the piece lacks Work-Id or Work-Attempt: %w", err)
+	}
 	end := "done"
-	if frame, err = stock.DoWork(ctx, worker, frame); err != nil {
+	if frame, err = stock.DoWork(context.WithValue(ctx, attemptName{}, attempt), worker, frame); err != nil {
 		log.Printf("%s has failed: %v", kind, err)
 		end, header = "failed", http.Header{"Content-Type": {"application/json"}}
 		frame, _ = json.Marshal(map[string]string{"problem": err.Error()})
 	}
-	path := fmt.Sprintf("/work/%s/%s/%s/%s", kind, piece.Header.Get("Work-Id"), piece.Header.Get("Work-Attempt"), end)
+	path := fmt.Sprintf("/work/%s/%d/%d/%s", kind, attempt.WorkID, attempt.Number, end)
 	// A piece that is done is reported even if the worker stops meanwhile.
 	_, _, err = m.post(context.WithoutCancel(ctx), path, header, frame)
 	if problem := (*Error)(nil); errors.As(err, &problem) && problem.Code == "ERR_ATTEMPT_OVER" {

@@ -17,8 +17,10 @@ import (
 // supplier has a method for each kind of work. A piece can come more than once, but only one result counts.
 type supplier struct{}
 
-func (supplier) Fetch(_ context.Context, piece *stock.Fetch) (*stock.Fetched, error) {
-	fmt.Printf("fetched %d %s\n", piece.Count, piece.Item)
+func (supplier) Fetch(ctx context.Context, piece *stock.Fetch) (*stock.Fetched, error) {
+	// Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
+	key := members.AttemptOf(ctx).WorkKey
+	fmt.Printf("fetched %d %s with the key %s\n", piece.Count, piece.Item, key)
 	return &stock.Fetched{Count: piece.Count}, nil
 }
 

@@ -9,8 +9,9 @@ const worker = await connect({
   codec: clientCodec(1),
   renewSession: true,
   work: {
-    async Fetch({ item, count }) {
-      console.log(`fetched ${count} ${item}`);
+    async Fetch({ item, count }, { workKey }) {
+      // Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
+      console.log(`fetched ${count} ${item} with the key ${workKey}`);
       return { type: "Fetched", count };
     },
   },
