@@ -7,7 +7,7 @@ Object.assign(limits, JSON.parse(process.env["LIMITS"] ?? "{}"));
 const barred = process.env["BARRED_USER"];
 
 await runService({
-  stateMachine: bank(),
+  stateMachine: bank({ letterTimeoutMs: Number(process.env["LETTER_TIMEOUT_MS"] ?? 3_600_000) }),
   api,
   webSocket: true,
   authorize: barred === undefined ? undefined : ({ user }) => user !== barred || { allow: false, reason: "barred" },

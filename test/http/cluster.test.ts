@@ -13,7 +13,7 @@ import { type Answer, post, watch } from "./stage.ts";
 
 const [ann, mailer] = ["a", "m"].map((letter) => ({ authorization: `Bearer ${letter.repeat(16)}` }));
 
-async function startMembers(hasKeys: boolean) {
+async function startMembers(hasKeys: boolean, letterTimeoutMs?: number) {
   const etcd = await startEtcd(1);
   const directory = mkdtempSync(join(tmpdir(), "hawser-http-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -24,6 +24,7 @@ async function startMembers(hasKeys: boolean) {
     MEMBERS: ports.map((port, at) => `m${at}=tcp://127.0.0.1:${port}`).join(","),
     HTTP_USERS: join(directory, "users"),
     HTTP_WORKERS: "mailer",
+    ...(letterTimeoutMs !== undefined && { LETTER_TIMEOUT_MS: `${letterTimeoutMs}` }),
     CURVE_KEYS: hasKeys ? writeKeyFiles(generateKeyPair(), { directory, name: "server", force: false }).secretPath : "",
   };
   const program = [...sourceFlags, join(import.meta.dirname, "bank.child.ts")];
@@ -108,6 +109,43 @@ describeWithEtcd("the HTTP API of three members", () => {
     await expect.poll(readiness).toMatchObject({ ready: true });
     expect((await repeated([httpAddress], "commands/Sign", {}, ann)).status).toBe(200);
   });
+
+  test.each([
+    ["follower", "SIGKILL"],
+    ["follower", "SIGSTOP"],
+    ["leader", "SIGKILL"],
+  ] as const)("loses no attempt to the open poll of a %s that gets %s", async (role, signal) => {
+    const { members } = await startMembers(false, 2_000);
+    const victim = members.find(({ process }) => process.leads === (role === "leader"));
+    const urls = members.filter((member) => member !== victim).map(({ url }) => url);
+    // The answer to a later poll shows that the cluster knows of the first.
+    const polls = ["300000", "0"].map((ms) => post(`${victim?.url}/work/Letter?waitMs=${ms}`, undefined, mailer));
+    polls[0]?.catch(() => {});
+    await polls[1];
+    victim?.process.signal(signal);
+    await repeated(urls, "commands/Post", { account: "ann" }, { ...ann, "idempotency-key": "letter" });
+    const piece = await repeated(urls, "work/Letter?waitMs=300000", undefined, mailer);
+    victim?.process.signal("SIGKILL");
+    expect(piece.headers.get("work-attempt")).toBe("1");
+  });
+
+  test.each(["SIGKILL", "SIGSTOP"] as const)(
+    "takes a result that was ready while the leader had got %s",
+    async (signal) => {
+      const { members } = await startMembers(false, 1_000);
+      const leader = members.find(({ process }) => process.leads);
+      const urls = members.filter((member) => member !== leader).map(({ url }) => url);
+      await post(`${urls[0]}/commands/Post`, { account: "ann" }, ann);
+      const piece = await post(`${urls[0]}/work/Letter`, undefined, mailer);
+      leader?.process.signal(signal);
+      await eventually(() => expect(members.some((member) => member !== leader && member.process.leads)).toBe(true));
+      await repeated(urls, `work/Letter/${piece.headers.get("work-id")}/1/done`, { postage: 2 }, mailer);
+      leader?.process.signal("SIGKILL");
+      expect((await repeated(urls, "queries/GetBalance", { account: "postage" }, ann)).body).toMatchObject({
+        balance: 2,
+      });
+    },
+  );
 
   test("says that no leader is there while etcd is down", async () => {
     const { etcd, members } = await startMembers(false);

@@ -74,6 +74,19 @@ test("the successor of a cancelled piece waits for its handler", async () => {
   await expect.poll(texts).toEqual(["a", "b"]);
 });
 
+test("a cancel fires the signal, and the next piece goes to a worker with a free place in its first attempt", async () => {
+  const { open, machine } = await openWorkshop();
+  const { started, work, texts } = heldHandler();
+  const busy = await open({ work });
+  await Promise.all([addWork(busy, "a"), addWork(busy, "b", { attemptsMax: 1 })]);
+  await until(() => started.length === 1);
+  await busy.submit(bytesOf("cancel 1"));
+  await open({ work: { job: (piece) => piece } });
+  await expect.poll(() => machine.ends).toEqual(["b done in attempt 1: b"]);
+  expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_ABORTED", message: "the work was cancelled" });
+  expect(texts()).toEqual(["a"]);
+});
+
 test("the signal fires at the time limit, and a handler that hangs blocks no other piece", async () => {
   const { open, machine } = await openWorkshop({ sessionTimeoutMs: 900_000 });
   const { started, work, texts } = heldHandler();

@@ -10,6 +10,8 @@ import type { World } from "./world.ts";
 export interface CommittedEntry {
   readonly index: number;
   readonly bytes: Uint8Array;
+  /** The last entry that its leader had applied when it proposed this one. */
+  readonly proposedAfter: number;
 }
 
 /** A record that a leader has proposed. */
@@ -19,6 +21,8 @@ export interface Proposal {
   /** The term in which it was proposed. */
   readonly term: number;
   readonly proposedAt: number;
+  /** The last entry that the member had applied then. */
+  readonly proposedAfter: number;
   readonly records: readonly LogRecord[];
   readonly head: EntryHead;
   /** `limbo`: the proposer was told that the result is uncertain, and the record may still enter the log. */
@@ -185,6 +189,7 @@ export class Consensus {
     const index = this.log.length + 1;
     this.log.push({
       index,
+      proposedAfter: proposal.proposedAfter,
       bytes: encodeLogMessage({ type: "LogEntry", proposedAt, records, ...head, epoch }, format),
     });
     this.#world.committed(index, proposal);

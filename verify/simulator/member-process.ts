@@ -490,7 +490,8 @@ export class MemberProcess extends SimulatedProcess {
     const head = entryHead(this.table, versionsOf({}), firstFormat, service, () =>
       this.#limits.next({ records, service }),
     );
-    this.#inFlight = { member: this, incarnation, term, proposedAt, records, head, state: "open" };
+    const proposedAfter = this.table.appliedIndex;
+    this.#inFlight = { member: this, incarnation, term, proposedAt, proposedAfter, records, head, state: "open" };
     this.world.consensus.propose(this.#inFlight);
   }
 

@@ -48,6 +48,7 @@ export type PromiseName =
   | "no ticks"
   | "steady time"
   | "attempts"
+  | "chance"
   | "worker's limit"
   | "idempotency"
   | "watch answers"

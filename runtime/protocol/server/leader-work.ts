@@ -111,9 +111,9 @@ export class LeaderWork {
     const unixMs = entryUnixMs();
     if (unixMs < nextDeadlineUnixMs || this.#grace.isUsedUp(now)) return false;
     for (const attempt of table.work.overdue(unixMs)) {
-      const { state, excusedUntil = now } = this.#attempts.get(attempt.workId) ?? {};
-      if (hasStalled || now < excusedUntil || state === "parked" || state === "unconfirmed") return true;
-      if (this.#grace.covers(attempt, state === "unsent", now)) return true;
+      const followed = this.#attempts.get(attempt.workId);
+      if (hasStalled || this.#grace.covers(attempt, followed?.state === "unsent", now)) return true;
+      if (followed !== undefined && this.#isExcused(followed, now, unixMs)) return true;
     }
     return false;
   }
@@ -125,8 +125,9 @@ export class LeaderWork {
     const { table, entryUnixMs } = this.#parts;
     for (const attempt of table.work.overdue(entryUnixMs())) {
       const followed = this.#attempts.get(attempt.workId);
-      const isLost = followed?.state === "unconfirmed" && !this.#grace.covers(attempt, false, now);
-      if (followed?.state === "parked" || isLost) this.#handBack(followed, now);
+      if (followed === undefined) continue;
+      const isLost = this.#isUnconfirmed(followed) && !this.#grace.covers(attempt, false, now);
+      if (followed.state === "parked" || isLost) this.#handBack(followed, now);
     }
     return true;
   }
@@ -286,6 +287,20 @@ export class LeaderWork {
 
   // ---------------------------------------------------------------- details
 
+  /** Whether a record that ends an overdue attempt is on its way, or is about to be. */
+  #isExcused(followed: Followed, now: number, unixMs: number): boolean {
+    const { attempt, sessionId, state, excusedUntil } = followed;
+    if (state === "parked" || this.#isUnconfirmed(followed)) return true;
+    if (excusedUntil !== undefined) return now < excusedUntil;
+    // The piece waits behind long frames, and will be recalled when they have left.
+    const isQueued = state === "unsent" && this.#parts.sessionOf(sessionId)?.connection !== undefined;
+    return isQueued && unixMs < attempt.endsAtUnixMs + this.#parts.limits.workGraceMinMs;
+  }
+
+  #isUnconfirmed(followed: Followed): boolean {
+    return this.#unconfirmed.get(followed.sessionId)?.has(followed) === true;
+  }
+
   #reported(session: LiveSession, report: FinishWork, now: number): FinishWork {
     const { table, limits } = this.#parts;
     const { workId, outcome } = report;
@@ -297,6 +312,7 @@ export class LeaderWork {
     const followed = this.#attempts.get(workId) ?? this.#follow(attempt, session.sessionId, "inherited");
     followed.excusedUntil = now + limits.workGraceMinMs;
     followed.isReported = true;
+    this.#stopAwaiting(followed);
     if (outcome.type === "Done") {
       const result = this.#wording.result(outcome.result);
       return result === outcome.result ? report : { ...report, outcome: { type: "Done", result } };
@@ -327,7 +343,21 @@ export class LeaderWork {
       this.#wording.learn(session.sessionId, read);
     }
     trouble.isUnread = !this.#wording.versionsOf(attempt).some((version) => read.includes(version));
+    if (trouble.isUnread && session.isGateway && trouble.otherPolls < this.#idlePolls(attempt.capability)) {
+      // The next poll may be that of a newer worker.
+      trouble.otherPolls += 1;
+      trouble.isUnread = false;
+      trouble.unnamedRead = undefined;
+    }
     return true;
+  }
+
+  #idlePolls(capability: string): number {
+    let count = 0;
+    for (const { load, wanted = 0 } of this.#parts.table.work.routes.takersOf(capability)) {
+      if (!this.owns(load.sessionId)) count += wanted;
+    }
+    return Math.min(count, OTHER_POLLS_MAX);
   }
 
   /** What a session gets for an attempt. `isNew`: the attempt has not waited for a connection. */
@@ -396,11 +426,11 @@ export class LeaderWork {
     // A piece that kills its worker must reach its time limit, although the worker continues its session each time.
     if (state === "sent") return this.#grace.covers(attempt, false, now);
     if (!isNew) return true;
-    // If each commit or the worker's link takes this long, a second try is as good as any later one.
+    // If every commit or the worker's link takes this long, no later try would be better.
     const trouble = this.#troubleOf(attempt.workId);
-    const isFirst = trouble.lateAttempt !== attempt.attempt;
-    trouble.lateAttempt = attempt.attempt;
-    return isFirst;
+    const count = trouble.late?.attempt === attempt.attempt ? trouble.late.count + 1 : 1;
+    trouble.late = { attempt: attempt.attempt, count };
+    return count <= LATE_TRIES_MAX;
   }
 
   #isNew({ sessionId }: LiveSession): boolean {
@@ -438,9 +468,12 @@ export class LeaderWork {
     if (trouble.parkings === 0) output.report({ type: "workUnreadable", workId, capability, versions });
     // Only another try shows whether a worker without a name has been replaced.
     const retryMs =
-      trouble.unnamedRead === undefined ? Number.POSITIVE_INFINITY : FIRST_RETRY_MS * 2 ** trouble.parkings;
+      trouble.unnamedRead === undefined
+        ? Number.POSITIVE_INFINITY
+        : Math.min(FIRST_RETRY_MS * 2 ** trouble.parkings, RETRY_MAX_MS);
     const restMs = Math.max((endsAtUnixMs - entryUnixMs()) * PARKED_PART, limits.retryAfterMs);
     trouble.parkings += 1;
+    trouble.otherPolls = 0;
     trouble.isUnread = false;
     followed.state = "parked";
     this.#parked.add(attempt, versions, now + Math.min(retryMs, restMs));
@@ -511,7 +544,7 @@ export class LeaderWork {
   }
 
   #troubleOf(workId: WorkId): Trouble {
-    const trouble = this.#troubles.get(workId) ?? { isUnread: false, parkings: 0 };
+    const trouble = this.#troubles.get(workId) ?? { isUnread: false, parkings: 0, otherPolls: 0 };
     this.#troubles.set(workId, trouble);
     return trouble;
   }
@@ -540,10 +573,12 @@ interface Trouble {
   /** Whether its last worker can read no version that says it. */
   isUnread: boolean;
   parkings: number;
+  /** To how many more polls it was offered since it was last parked. */
+  otherPolls: number;
   /** What the workers without names read that have got it from a gateway. */
   unnamedRead?: readonly number[] | undefined;
-  /** The attempt that was late although its worker had a connection. */
-  lateAttempt?: number;
+  /** How often an attempt was late although its worker had a connection. */
+  late?: { readonly attempt: number; readonly count: number };
 }
 
 function overNotice({ workId, attempt, capability }: RunningAttempt): WorkContent {
@@ -566,8 +601,12 @@ const TIMEOUT_MAX_MS = 2 ** 32 - 1;
 /** An attempt is late if it has lost this part of its time limit, and more than an ordinary commit takes. */
 const LATE_PART = 0.1;
 const LATE_MIN_MS = 250;
+const LATE_TRIES_MAX = 3;
 /** A parked piece is an attempt too. It returns to the queue after this part of its time, so that no deadline waits for that. */
 const PARKED_PART = 0.9;
+/** How soon, and to how many polls at a time, a piece is offered again that a worker without a name could not decode. */
 const FIRST_RETRY_MS = 1_000;
+const RETRY_MAX_MS = 300_000;
+const OTHER_POLLS_MAX = 8;
 /** The leader's session outlasts its last request by this time, in which a piece that it has asked for passes the idle workers. */
 const OWN_IDLE_MS = 1_000;

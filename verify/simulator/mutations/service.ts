@@ -7,6 +7,7 @@ const alarm = "server/deadline-alarm.ts";
 const watches = "server/watches/watches.ts";
 const clientWatches = "client/client-watches.ts";
 const clientWork = "client/client-work.ts";
+const leaderWork = "server/leader-work.ts";
 const storedTable = "../service/stored-table.ts";
 
 const ofTables: readonly Mutation[] = [
@@ -166,6 +167,31 @@ const ofWork: readonly Mutation[] = [
   },
 ];
 
+const ofChances: readonly Mutation[] = [
+  {
+    name: "no-grace-after-election",
+    doc: "a new leader ends overdue attempts before their workers can report",
+    file: leaderWork,
+    original: "this.#grace.began(now, entryUnixMs());",
+    mutated: "",
+  },
+  {
+    name: "dead-gateway-uses-attempts",
+    doc: "a piece that a gateway has never got waits for its time limit",
+    file: leaderWork,
+    original: "this.#own.handBack(followed.attempt);",
+    mutated: "",
+  },
+  {
+    name: "dead-worker-uses-attempts",
+    doc: "the end of a worker's session counts for a piece that was never sent to it",
+    file: leaderWork,
+    original: "return attempts.length > 0 && attempts.every(isUnsent);",
+    mutated: "return false;",
+    seed: 95,
+  },
+];
+
 const ofKeys: readonly Mutation[] = [
   {
     name: "key-never-expires",
@@ -266,6 +292,11 @@ const ofWatches: readonly Mutation[] = [
 ];
 
 /** Planted bugs in tables, timers, work, idempotency keys and watches. */
-export const serviceMutations: readonly Mutation[] = [...ofTables, ...ofTimers, ...ofWork, ...ofKeys, ...ofWatches].map(
-  (mutation) => ({ ...mutation, isOfService: true }),
-);
+export const serviceMutations: readonly Mutation[] = [
+  ...ofTables,
+  ...ofTimers,
+  ...ofWork,
+  ...ofChances,
+  ...ofKeys,
+  ...ofWatches,
+].map((mutation) => ({ ...mutation, isOfService: true }));

@@ -4,6 +4,7 @@ import { readLogEntry } from "../../../runtime/server/log-reading.ts";
 import { check } from "../violation.ts";
 import type { SessionTruth, World } from "../world.ts";
 import { Attempts } from "./attempts.ts";
+import { Chances } from "./chances.ts";
 import { Depot, stateOf } from "./depot.ts";
 import { decodeCommandMessage, encodeResultMessage } from "./generated/codec.ts";
 import { SLOTS } from "./handlers.ts";
@@ -45,6 +46,7 @@ export class ServiceTruth implements SessionTruth {
   readonly memberStates: string[] = [""];
   readonly depot: Depot;
   readonly table: SessionTable;
+  readonly chances: Chances;
   readonly #world: World;
   readonly #calls: RecordedCall[] = [];
   readonly #attempts: Attempts;
@@ -56,6 +58,7 @@ export class ServiceTruth implements SessionTruth {
     this.#world = world;
     this.depot = new Depot(recording(this.#calls));
     this.table = new SessionTable(this.depot.machine);
+    this.chances = new Chances(this.table, world);
     this.#attempts = new Attempts(this.table, world);
   }
 
@@ -69,7 +72,8 @@ export class ServiceTruth implements SessionTruth {
 
   committed(index: number, atUnixMs: number, records: readonly LogRecord[]): readonly string[] {
     const payload = this.#world.consensus.log[index - 1]?.bytes as Uint8Array;
-    const effects = this.table.applyEntry(readLogEntry({ index, term: 0, payload }));
+    const logged = readLogEntry({ index, term: 0, payload });
+    const effects = this.table.applyEntry(logged);
     const entry = { index, atUnixMs, effects };
     this.#state = this.#state.copy();
     this.#checkContexts();
@@ -78,6 +82,7 @@ export class ServiceTruth implements SessionTruth {
     this.#endWork();
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
     this.#attempts.committed(atUnixMs, records, effects, this.#state.pieces);
+    this.chances.committed(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);
     this.memberStates.push(stateOf(this.depot, this.table));

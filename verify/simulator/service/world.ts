@@ -19,7 +19,7 @@ export class ServiceWorld extends World {
   readonly calls: CallChecks = new CallChecks(this.truth);
   readonly requests: Requests = new Requests(this.chance, () => this.truth.present.lastWorkId);
   readonly checks: MemberChecks = {
-    said() {},
+    said: (_member, _link, message) => this.truth.chances.said(message),
     applied: (member, index) => this.#agrees(member, index),
     loaded: (member, index) => this.#agrees(member, index),
   };

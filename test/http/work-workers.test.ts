@@ -1,0 +1,241 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { connect, type WorkAttempt } from "hawser/client";
+import { httpApi } from "hawser/http";
+import { type ServerReport, startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { memoryEngine } from "hawser/server/memory";
+import { service } from "hawser/service";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { until } from "../support/until.ts";
+import { post } from "./stage.ts";
+import { type AnyMessage, type Release, release } from "./work-releases.ts";
+
+const [first, second] = [await release(1), await release(2)];
+
+/** Starts a release of the shop, in which each piece has one attempt. `ends` says how the pieces have ended. */
+async function startShop({ api }: Release, { directory = "", address = "tcp://127.0.0.1:0" } = {}) {
+  const ends: string[] = [];
+  const reports: ServerReport[] = [];
+  const ending = {
+    attemptsMax: 1,
+    done: ({ name }: AnyMessage, { tracking }: AnyMessage) => void ends.push(`${name} ${tracking ?? "done"}`),
+    failed: ({ name }: AnyMessage, problem: string) => void ends.push(`${name} failed: ${problem}`),
+  };
+  type Adding = { work: { add(piece: AnyMessage, options: object): unknown } };
+  const Add = ({ kind, name, currency, timeoutMs }: AnyMessage, { work }: Adding) => {
+    work.add({ type: String(kind), name, currency: currency ?? "EUR" }, { timeoutMs: timeoutMs ?? 1e9 });
+    return { type: "Added" };
+  };
+  const handlers = { commands: { Add }, work: { Charge: ending, Letter: ending } };
+  const server = await startServer({
+    memberId: "a",
+    address,
+    engine: directory === "" ? memoryEngine() : lmdbEngine({ directory }),
+    stateMachine: service(api.definition, handlers as never, { oldestVersion: 1 }),
+    onReport: (report) => reports.push(report),
+  });
+  const http = httpApi({ server, api });
+  const stop = () => http.stop().then(() => server.stop());
+  onTestFinished(stop);
+  const url = await http.listen({ address: "http://127.0.0.1:0" });
+  const add = async (name: string, more: object = {}) =>
+    expect((await post(`${url}/commands/Add`, { kind: "Charge", name, ...more })).status).toBe(200);
+  const unreadable = () => reports.filter(({ type }) => type === "workUnreadable");
+  return { server, url, ends, add, stop, unreadable };
+}
+
+type Shop = Awaited<ReturnType<typeof startShop>>;
+
+function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-work-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** Starts a worker of a release. `seen` has the name and the attempt of each piece that its handlers have got. */
+type StartWorker = (shop: Shop, code: Release, kind?: string) => Promise<{ readonly seen: readonly string[] }>;
+
+function answerOf({ api }: Release, { type }: AnyMessage): AnyMessage {
+  if (type === "Charge") return { type: "Charged" };
+  return { type: "Sent", postage: 1, ...(api.definition.versions.length > 1 && { tracking: "tracked" }) };
+}
+
+function withClient(namesVersions: boolean): StartWorker {
+  return async ({ server }, code, kind = "Charge") => {
+    const seen: string[] = [];
+    const own = code.clientCodec(code.api.definition.versions.length);
+    const codec = namesVersions ? own : { ...own, work: { decode: own.work.decode } };
+    const handler = (piece: AnyMessage, { attempt }: WorkAttempt) => {
+      seen.push(`${piece["name"]} ${attempt}`);
+      return answerOf(code, piece);
+    };
+    const worker = await connect({ members: { a: server.address }, codec, work: { [kind]: handler } });
+    onTestFinished(() => worker.close());
+    return { seen };
+  };
+}
+
+/** Works as the workers of `hawser init` do: it answers in the version of the piece, and reports what a decoder throws. */
+function overHttp(namesVersions: boolean): StartWorker {
+  return async ({ url }, code, kind = "Charge") => {
+    const seen: string[] = [];
+    const { versions, codecs } = code.api.definition;
+    const stopping = new AbortController();
+    onTestFinished(() => stopping.abort());
+    const bytes = { "content-type": "application/octet-stream" };
+    const headers = { ...bytes, ...(namesVersions && { "work-versions": versions.join(", ") }) };
+    const work = async () => {
+      const { signal } = stopping;
+      const piece = await fetch(`${url}/work/${kind}?waitMs=300000`, { method: "POST", headers, signal });
+      if (piece.status !== 200) return stopping.abort();
+      const attempt = piece.headers.get("work-attempt");
+      const path = `${url}/work/${kind}/${piece.headers.get("work-id")}/${attempt}`;
+      try {
+        const { version = 0, message } = codecs.work?.decode(new Uint8Array(await piece.arrayBuffer())) ?? {};
+        seen.push(`${(message as AnyMessage)["name"]} ${attempt}`);
+        const body = codecs.workResult?.encode(answerOf(code, message as AnyMessage), version).slice() ?? null;
+        await fetch(`${path}/done`, { method: "POST", headers: bytes, body });
+      } catch (error) {
+        await post(`${path}/failed`, { problem: (error as Error).message });
+      }
+    };
+    void (async () => {
+      while (!stopping.signal.aborted) await work();
+    })().catch(() => {});
+    return { seen };
+  };
+}
+
+describe.each([
+  ["a client that names its versions", withClient(true), 2],
+  ["a client that names none", withClient(false), 2],
+  ["an HTTP worker that names its versions", overHttp(true), 2],
+  ["an HTTP worker that names none", overHttp(false), 1],
+])("%s", (_, start, oldCount) => {
+  test("gets what its old version can say, and leaves the rest to a new worker", async () => {
+    const shop = await startShop(second);
+    for (const name of ["x", "y"]) await shop.add(name, { currency: "USD" });
+    await shop.add("a");
+    const olds = await Promise.all(Array.from({ length: oldCount }, () => start(shop, first)));
+    await shop.add("b");
+    await until(() => shop.ends.length >= 2 && shop.unreadable().length === 2);
+    expect(shop.ends.toSorted()).toEqual(["a done", "b done"]);
+    expect(shop.unreadable()).toContainEqual({
+      type: "workUnreadable",
+      workId: 1,
+      capability: "Charge",
+      versions: [2],
+    });
+    const before = shop.server.appliedIndex;
+    await delay(200);
+    expect(shop.server.appliedIndex - before).toBeLessThan(40);
+    const { seen } = await start(shop, second);
+    await until(() => shop.ends.length === 4);
+    expect(shop.ends.toSorted()).toEqual(["a done", "b done", "x done", "y done"]);
+    expect(seen.toSorted()).toEqual(["x 1", "y 1"]);
+    expect(olds.flatMap((old) => old.seen).toSorted()).toEqual(["a 1", "b 1"]);
+  });
+
+  test.each([
+    ["old", first, "a done"],
+    ["new", second, "a tracked"],
+  ])("of the %s release gives its whole answer, although that has a new field", async (_, code, end) => {
+    const shop = await startShop(second);
+    await start(shop, code, "Letter");
+    await shop.add("a", { kind: "Letter" });
+    await expect.poll(() => shop.ends).toEqual([end]);
+  });
+
+  test("of the new release works after the way back", async () => {
+    const shop = await startShop(second);
+    await shop.add("a");
+    await shop.server.upgrade({ version: 1 });
+    await start(shop, second);
+    await expect.poll(() => shop.ends).toEqual(["a done"]);
+  });
+});
+
+test("a poll for JSON that names its versions gets no piece that they cannot say", async () => {
+  const { url, add } = await startShop(second);
+  await add("x", { currency: "USD" });
+  await add("a");
+  const poll = (versions: string) => post(`${url}/work/Charge?waitMs=300000`, undefined, { "work-versions": versions });
+  expect((await poll("1")).body).toMatchObject({ name: "a" });
+  const piece = await poll("1, 2");
+  expect([piece.body?.["currency"], piece.headers.get("work-attempt")]).toEqual(["USD", "1"]);
+  expect((await poll("1..2")).body).toMatchObject({ status: 400, code: "ERR_BAD_REQUEST" });
+});
+
+test("a handler that fails to decode something else has had its attempt", async () => {
+  const { url, add, ends } = await startShop(second);
+  await add("a");
+  await post(`${url}/work/Charge`);
+  await post(`${url}/work/Charge/1/1/failed`, { problem: "frame.version is 77, expected 5" });
+  expect(ends).toEqual(["a failed: frame.version is 77, expected 5"]);
+});
+
+test("a piece that waits for a new worker outlives its time limit and a restart", async () => {
+  const directory = newDirectory();
+  const before = await startShop(second, { directory });
+  await before.add("x", { currency: "USD", timeoutMs: 300 });
+  await overHttp(true)(before, first);
+  await until(() => before.unreadable().length === 1);
+  await delay(700);
+  await before.stop();
+  await delay(300);
+  const after = await startShop(second, { directory });
+  await withClient(true)(after, second);
+  await expect.poll(() => [...before.ends, ...after.ends]).toEqual(["x done"]);
+});
+
+test("the key of a piece differs between stores, and is the same at both doors and after a restart", async () => {
+  const keyOverHttp = async ({ url }: Shop) => (await post(`${url}/work/Charge`)).headers.get("work-key");
+  const directory = newDirectory();
+  const [one, other] = [await startShop(first, { directory }), await startShop(first)];
+  await Promise.all([one.add("a"), other.add("a")]);
+  const keys: unknown[] = [];
+  const Charge = (_: unknown, { workKey }: WorkAttempt) => new Promise<never>(() => keys.push(workKey));
+  const worker = await connect({ members: { a: one.server.address }, work: { Charge } });
+  await until(() => keys.length === 1);
+  expect(keys[0]).toMatch(/^[\da-f-]{36}-1$/);
+  expect(await keyOverHttp(other)).not.toBe(keys[0]);
+  await worker.close();
+  await one.stop();
+  const again = await startShop(first, { directory });
+  await again.add("b");
+  expect(await keyOverHttp(again)).toBe(String(keys[0]).replace(/1$/, "2"));
+});
+
+test("results that were ready during an outage count, and a piece that was never sent keeps its attempt", async () => {
+  const directory = newDirectory();
+  const timeoutMs = 2_000;
+  const before = await startShop(first, { directory });
+  const { address } = before.server;
+  let isDisconnected = false;
+  const seen: unknown[] = [];
+  const Charge = async ({ name }: AnyMessage) => {
+    seen.push(name);
+    await until(() => isDisconnected);
+    return { type: "Charged" };
+  };
+  const codec = first.clientCodec(1);
+  const worker = await connect({ members: { a: address }, codec, work: { Charge }, workConcurrency: 2 });
+  onTestFinished(() => worker.close());
+  const poll = post(`${before.url}/work/Letter`);
+  await Promise.all([before.add("letter", { kind: "Letter", timeoutMs }), before.add("a", { timeoutMs })]);
+  const letter = `work/Letter/${(await poll).headers.get("work-id")}/1`;
+  await until(() => seen.length === 1);
+  await worker.disconnect();
+  isDisconnected = true;
+  await before.add("b", { timeoutMs });
+  await before.stop();
+  await delay(timeoutMs);
+  const after = await startShop(first, { directory, address });
+  await worker.connect();
+  expect((await post(`${after.url}/${letter}/done`, { postage: 1 })).status).toBe(204);
+  await expect.poll(() => after.ends.toSorted()).toEqual(["a done", "b done", "letter done"]);
+  expect(seen).toEqual(["a", "b"]);
+});

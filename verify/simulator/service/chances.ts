@@ -1,0 +1,92 @@
+import type { ServerMessage } from "../../../generated/protocol/messages.ts";
+import { limits } from "../../../runtime/limits.ts";
+import type { AppliedEntry, SessionTable, TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
+import { check } from "../violation.ts";
+import type { World } from "../world.ts";
+
+interface Begun {
+  readonly index: number;
+  readonly epoch: number;
+  readonly atUnixMs: number;
+  readonly endsAtUnixMs: number;
+  readonly isTaken: boolean;
+  /** Whether it is the only piece that its worker can hold. */
+  readonly isAlone: boolean;
+  /** Whether a leader has sent it, or has recalled it. */
+  isTold: boolean;
+}
+
+/** Checks that an attempt without a report counts only if it had a chance. */
+export class Chances {
+  readonly #table: SessionTable;
+  readonly #world: World;
+  readonly #begun = new Map<number, Begun>();
+  #last = { epoch: 0, atUnixMs: 0 };
+  /** The time of the last entry of an earlier leader. The present one began no earlier. */
+  #outageUnixMs = 0;
+
+  constructor(table: SessionTable, world: World) {
+    this.#table = table;
+    this.#world = world;
+  }
+
+  said(message: ServerMessage): void {
+    for (const item of message.type === "Batch" ? message.items : [message]) {
+      // A leader that is always slower than the time limit sends the piece in the end, without any time.
+      const isTold = item.type === "WorkRequest" && (item.timeout !== 0 || item.payload.length > 0);
+      const begun = isTold ? this.#begun.get(item.workId) : undefined;
+      if (begun !== undefined) begun.isTold = true;
+    }
+  }
+
+  committed(entry: AppliedEntry, effects: readonly TableEffect[]): void {
+    const { index, epoch = 0, proposedAt: atUnixMs, records } = entry;
+    if (epoch !== this.#last.epoch) this.#outageUnixMs = this.#last.atUnixMs;
+    this.#last = { epoch, atUnixMs };
+    for (const effect of effects) {
+      if (effect.type === "assigned") {
+        const { workId, endsAtUnixMs } = effect.attempt;
+        const heldMax = this.#table.work.routes.loadOf(effect.sessionId)?.heldMax;
+        const isTaken = this.#table.work.get(workId)?.stage === "Taken";
+        this.#begun.set(workId, {
+          index,
+          epoch,
+          atUnixMs,
+          endsAtUnixMs,
+          isTaken,
+          isAlone: heldMax === 1,
+          isTold: false,
+        });
+      } else if (effect.type === "attemptEnded") {
+        const isReported = records.some((record) => record.type === "FinishWork" && record.workId === effect.workId);
+        if (!isReported) this.#lost(effect.workId, entry);
+      }
+    }
+  }
+
+  #lost(workId: number, { index }: AppliedEntry): void {
+    const begun = this.#begun.get(workId);
+    const { epoch, atUnixMs } = this.#last;
+    // An attempt can begin and end in one entry, and a row of excuses has an end.
+    if (
+      begun === undefined ||
+      begun.atUnixMs === atUnixMs ||
+      atUnixMs - begun.endsAtUnixMs >= limits.workGraceMaxMs / 2
+    )
+      return;
+    const isOverdue = atUnixMs >= begun.endsAtUnixMs;
+    if (begun.epoch !== epoch) {
+      // The time of entries may run at half speed, and may not have moved since the attempt began.
+      const isTooEarly = atUnixMs - this.#outageUnixMs < limits.workGraceMinMs / 2;
+      check(!(begun.isTaken && isOverdue && isTooEarly && begun.atUnixMs < this.#outageUnixMs), "chance", () => {
+        return `the time limit of work ${workId} ends ${atUnixMs - this.#outageUnixMs} ms after a change of leaders`;
+      });
+    } else if (begun.index <= (this.#world.consensus.log[index - 1]?.proposedAfter ?? 0)) {
+      // A leader that applies slowly may propose an entry before it knows of the attempt.
+      check(begun.isTold || !(begun.isTaken || (begun.isAlone && !isOverdue)), "chance", () => {
+        return `an attempt at work ${workId} counts, and its leader has never sent it: ${JSON.stringify(begun)}`;
+      });
+    }
+    this.#world.count("attempt lost");
+  }
+}
