@@ -196,7 +196,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "follower-keeps-own-time",
-    seed: 84,
+    seed: 175,
     doc: "a member that has started with a wrong clock ignores the time of the entries that it follows",
     file: "server/entry-clock.ts",
     original: " || unixMs > latestUnixMs",
