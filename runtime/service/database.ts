@@ -75,6 +75,11 @@ export class Database {
     context.addToDigest(this.sums.digest());
   }
 
+  /** Frees the rows that the running call has replaced. The call must end in `commit`, which needs only know of one change. */
+  keepChanges(): void {
+    if (this.#undo.length > 1) this.#undo.length = 1;
+  }
+
   rollBack(): void {
     this.#writer = undefined;
     for (let change = this.#undo.pop(); change !== undefined; change = this.#undo.pop()) {

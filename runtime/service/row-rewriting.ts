@@ -1,5 +1,6 @@
 import type { Database } from "./database.ts";
 import type { FamilyCodec } from "./definition.ts";
+import type { TreeKey } from "./keys.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
 import { rowIn, type StoredTable } from "./stored-table.ts";
 
@@ -34,6 +35,8 @@ export function rewriteRows(
       const text = `rows of ${name} stay in version ${stored.version} of the schema, because version ${version} cannot hold them`;
       problem ??= new Error(`${text}: ${cause instanceof Error ? cause.message : cause}`, { cause });
     }
+    // Nothing undoes a way back, and the heap may not hold all rows in both versions.
+    if (countMax === Number.POSITIVE_INFINITY) database.keepChanges();
     count += 1;
     if (count < countMax) continue;
     database.rewrittenUpTo = text;
@@ -43,13 +46,26 @@ export function rewriteRows(
   return problem;
 }
 
-/** Reads clones of the trees, because the caller changes them meanwhile. */
+/** Reads the trees in pages, because the caller changes them meanwhile, and a clone would keep all old rows. */
 function* placesAfter({ stored, rewrittenUpTo }: Database, codec: FamilyCodec): Generator<Place> {
   const last = rewrittenUpTo === undefined ? undefined : codec.decode(bytesOf(rewrittenUpTo)).message;
   const first = last === undefined ? 0 : stored.findIndex(({ definition }) => definition.message === last.type);
   for (const table of stored.slice(first)) {
     const isBegun = last !== undefined && table === stored[first];
-    const from = isBegun ? table.rows.keys.above(table.keyOf(rowIn(last))) : undefined;
-    for (const text of table.rows.tree.clone().values(from)) yield { table, text };
+    let from = isBegun ? table.rows.keys.above(table.keyOf(rowIn(last))) : undefined;
+    for (let page = pageFrom(table, from); page.length > 0; page = pageFrom(table, from)) {
+      for (const [key, text] of page) {
+        from = table.rows.keys.above(key);
+        yield { table, text };
+      }
+    }
   }
 }
+
+function pageFrom({ rows }: StoredTable, from: TreeKey | undefined): readonly (readonly [TreeKey, RowText])[] {
+  const page: [TreeKey, RowText][] = [];
+  for (const pair of rows.tree.entries(from)) if (page.push(pair) === PAGE_ROWS) break;
+  return page;
+}
+
+const PAGE_ROWS = 16;

@@ -17,7 +17,7 @@ export type RunHandler = (database: Database, tables: Database["tables"]) => voi
  */
 export class RowTrial {
   readonly #target: RowTarget;
-  readonly #seen: Database;
+  readonly #seen: StoredTable[];
   /** The rows of the first step that do not fit. The handler may still mend them. */
   readonly #misfits = new Set<RowText>();
   /** By how many bytes the rows grow when they are written anew. */
@@ -25,11 +25,11 @@ export class RowTrial {
 
   constructor(database: Database, target: RowTarget) {
     this.#target = target;
-    this.#seen = database.copy();
+    this.#seen = [...database.copy().stored];
   }
 
   async lookAhead(): Promise<void> {
-    for (const table of this.#seen.stored) {
+    for (const table of this.#seen) {
       if (!hasTable(this.#target.version, table.definition)) continue;
       await visitRows(table, (text) => {
         const fit = fitOf(table, text, this.#target);
@@ -40,6 +40,8 @@ export class RowTrial {
   }
 
   finish(database: Database, change: SchemaChange, bytesMax: number, run: RunHandler): readonly string[] {
+    // The change itself needs the heap of the rows that it replaces, so the trial must not keep them.
+    const seen = this.#seen.splice(0);
     const copy = database.copy();
     const findings = new Findings();
     const carried = new CarriedRows(copy, change, this.#target.acceptsLoss ? new Findings() : findings);
@@ -50,8 +52,7 @@ export class RowTrial {
     }
     carried.check();
     for (const [position, table] of copy.stored.entries()) {
-      if (hasTable(change.to, table.definition))
-        this.#recheck(table, this.#seen.stored[position] as StoredTable, findings);
+      if (hasTable(change.to, table.definition)) this.#recheck(table, seen[position] as StoredTable, findings);
       else this.#leave(table, findings);
     }
     const bytes = copy.sums.bytes + this.#growth;

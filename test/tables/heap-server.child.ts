@@ -15,7 +15,8 @@ const server = await startServer({
   onReport: ({ type }) => console.log(`report ${type}`),
 });
 console.log(`address ${server.address}`);
-for await (const _ of process.stdin) {
+for await (const line of process.stdin) {
+  if (String(line).startsWith("back")) await server.upgrade({ version: 1 });
   globalThis.gc?.();
   console.log(`heap ${process.memoryUsage().heapUsed} ${server.serviceStatus().heap?.bytes}`);
 }

@@ -22,29 +22,33 @@ export const additions: Readonly<Record<string, (id: number, context: ServiceCon
 
 /** The service of `heap.yaml`. */
 export function heapService(definition: ServiceDefinition<HeapTypes>): Service<HeapTypes> {
-  return service(definition, {
-    commands: {
-      Add({ kind, first, count }, context) {
-        for (let at = 0; at < Number(count); at++) additions[String(kind)]?.(Number(first) + at, context);
-        return { type: "Done" };
+  return service(
+    definition,
+    {
+      commands: {
+        Add({ kind, first, count }, context) {
+          for (let at = 0; at < Number(count); at++) additions[String(kind)]?.(Number(first) + at, context);
+          return { type: "Done" };
+        },
+        Remove({ first, count }, { tables }) {
+          for (let at = 0; at < Number(count); at++) tables.orders.delete(Number(first) + at);
+          return { type: "Done" };
+        },
       },
-      Remove({ first, count }, { tables }) {
-        for (let at = 0; at < Number(count); at++) tables.orders.delete(Number(first) + at);
-        return { type: "Done" };
+      queries: {
+        GetSizes: (_, { tables }) => ({
+          type: "Sizes",
+          rows: tables.orders.size + tables.links.size + tables.pages.size,
+        }),
+      },
+      timers: { remind() {} },
+      work: {
+        First: { done: ({ id }, _, { work }) => work.add({ type: "Next", id }), failed() {} },
+        Next: { done: ({ id }, _, context) => void additions["orders"]?.(Number(id), context), failed() {} },
       },
     },
-    queries: {
-      GetSizes: (_, { tables }) => ({
-        type: "Sizes",
-        rows: tables.orders.size + tables.links.size + tables.pages.size,
-      }),
-    },
-    timers: { remind() {} },
-    work: {
-      First: { done: ({ id }, _, { work }) => work.add({ type: "Next", id }), failed() {} },
-      Next: { done: ({ id }, _, context) => void additions["orders"]?.(Number(id), context), failed() {} },
-    },
-  });
+    { oldestVersion: 1 },
+  );
 }
 
 /** Another number for each id, in no order. */

@@ -1,5 +1,8 @@
 protocol: heap
 doc: A service whose state fills the heap in different ways.
+versions:
+  1: { status: draft, packing: byte, doc: The first release. }
+  2: { status: draft, packing: byte, doc: A release whose rows a way back writes anew. }
 frame: { version: u8, tag: u8 }
 types:
   Count: { type: u53, example: 1, doc: A number. }

@@ -41,7 +41,7 @@ export class ChangeCollector {
     for (let at = 0; at < listed.length; at += 2) {
       const topic = listed[at] as string;
       const key = listed[at + 1];
-      if (key === undefined) topics.set(topic, undefined);
+      if (key === undefined || topics.get(topic)?.size === KEYS_MAX) topics.set(topic, undefined);
       else if (topics.has(topic)) topics.get(topic)?.add(key);
       else topics.set(topic, new Set([key]));
     }
@@ -51,3 +51,5 @@ export class ChangeCollector {
 
 /** Bounds the memory for an entry that names the same changes again and again. */
 const LISTED_MAX = 64 * 1024;
+/** With more changed keys the whole topic counts as changed, so that an entry which changes all rows needs no heap for each. */
+const KEYS_MAX = 16 * 1024;
