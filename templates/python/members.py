@@ -12,9 +12,8 @@ import uuid
 from collections.abc import Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass
+from typing import Protocol, TypeVar
 from urllib.parse import urlsplit
-
-from generated.stock import service
 
 BYTES = "application/octet-stream"
 # A member answers within 10 s, if only to say that it has no leader.
@@ -22,6 +21,29 @@ ATTEMPT_SECONDS = 15
 POLL_MS = 10_000
 # With these statuses a later attempt, or another member, may succeed.
 PASSING = (429, 502, 503, 504)
+
+Worker = TypeVar("Worker", contravariant=True)
+
+
+class Request(Protocol):
+    """A call of the generated `service.Client`. This module imports nothing generated, so it serves any protocol."""
+
+    @property
+    def kind(self) -> str: ...
+    @property
+    def name(self) -> str: ...
+    @property
+    def frame(self) -> bytes: ...
+    @property
+    def idempotency_key(self) -> str | None: ...
+
+
+class Service(Protocol[Worker]):
+    """The generated module `service`."""
+
+    WORK_VERSIONS: tuple[int, ...]
+
+    def do_work(self, worker: Worker, frame: bytes) -> bytes: ...
 
 
 class ServiceError(Exception):
@@ -75,20 +97,21 @@ class Members:
     def from_environment() -> Members:
         return Members(os.environ.get("URLS", "http://127.0.0.1:8080").split(","), os.environ.get("TOKEN", ""))
 
-    def send(self, request: service.Request) -> bytes:
+    def send(self, request: Request) -> bytes:
         """Carries a call of `service.Client`. All attempts at a command have one key, so it is applied once."""
         if request.kind == "query":
             return self._post(f"/queries/{request.name}", request.frame).body
         key = json.dumps(request.idempotency_key or str(uuid.uuid4()))
         return self._post(f"/commands/{request.name}", request.frame, {"Idempotency-Key": key}).body
 
-    def work(self, kind: str, worker: service.Worker) -> None:
+    def work(self, service: Service[Worker], kind: str, worker: Worker) -> None:
         """Waits for a piece of work, and does it. Returns after one piece, or after a while without any."""
         versions = ", ".join(map(str, service.WORK_VERSIONS))
         piece = self._post(f"/work/{kind}?waitMs={POLL_MS}", b"", {"Work-Versions": versions})
         if piece.status == 204:
             return
-        attempt = Attempt(int(piece.headers["Work-Id"]), int(piece.headers["Work-Attempt"]), piece.headers["Work-Key"])
+        headers = piece.headers
+        attempt = Attempt(int(headers["Work-Id"]), int(headers["Work-Attempt"]), headers["Work-Key"])
         _attempt.set(attempt)
         try:
             end, body, content_type = "done", service.do_work(worker, piece.body), BYTES

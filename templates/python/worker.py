@@ -6,6 +6,7 @@ import sys
 import time
 
 from generated import stock
+from generated.stock import service
 from members import Members, ServiceError, current_attempt
 
 
@@ -23,7 +24,7 @@ def main() -> None:
     members = Members.from_environment()
     while True:
         try:
-            members.work("Fetch", Supplier())
+            members.work(service, "Fetch", Supplier())
         except ServiceError as error:
             print(error, file=sys.stderr)
             time.sleep(1)

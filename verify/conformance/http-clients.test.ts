@@ -55,7 +55,11 @@ func must[T any](value T, err error) T {
 }
 
 func main() {
-	ctx, client := context.Background(), stock.NewServiceClient(members.FromEnvironment().Send, stock.V1)
+	service := members.FromEnvironment()
+	send := func(ctx context.Context, request stock.ServiceRequest) ([]byte, error) {
+		return service.Send(ctx, members.Request(request))
+	}
+	ctx, client := context.Background(), stock.NewServiceClient(send, stock.V1)
 	var callers sync.WaitGroup
 	for range ${CALLERS} {
 		callers.Add(1)
@@ -88,6 +92,14 @@ const programs = {
   python: (name: string) => ["python3", join(python, `${name}.py`)],
   go: (name: string) => [join(go, "bin", name === "ledger" ? "hawser-client" : name)],
 };
+
+test("the module members needs no generated package, so it stays as it is when the protocol gets another name", async () => {
+  const [alone, goAlone] = [join(folder, "python-alone"), join(folder, "go-alone")];
+  cpSync(join(root, "templates/python"), alone, { recursive: true });
+  cpSync(join(root, "templates/go"), goAlone, { recursive: true });
+  expect(await run(alone, ["python3", "-c", "import members"])).toMatchObject({ output: "", status: 0 });
+  expect(await run(goAlone, ["go", "vet", "-trimpath", "./members"])).toMatchObject({ output: "", status: 0 });
+});
 
 test("they pass the usual linters and type checkers", async () => {
   useRegistry();

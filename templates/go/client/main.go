@@ -28,7 +28,11 @@ func run(ctx context.Context, item, count, how string) error {
 	if err != nil {
 		return err
 	}
-	client := stock.NewServiceClient(members.FromEnvironment().Send, stock.V1)
+	service := members.FromEnvironment()
+	send := func(ctx context.Context, request stock.ServiceRequest) ([]byte, error) {
+		return service.Send(ctx, members.Request(request))
+	}
+	client := stock.NewServiceClient(send, stock.V1)
 	if how == "order" {
 		_, err = client.Order(ctx, &stock.Order{Item: item, Count: number})
 	} else {

@@ -20,8 +20,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
-
-	"example.com/hawser-client/generated/stock"
 )
 
 const (
@@ -70,8 +68,14 @@ func WithKey(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, keyName{}, key)
 }
 
-// Send carries a call of stock.ServiceClient. All attempts at a command have one key, so it is applied once.
-func (m *Members) Send(ctx context.Context, request stock.ServiceRequest) ([]byte, error) {
+// Request has the fields of the generated ServiceRequest. This package imports nothing generated, so it serves any protocol.
+type Request struct {
+	Kind, Name string
+	Frame      []byte
+}
+
+// Send carries a call of the generated ServiceClient. All attempts at a command have one key, so it is applied once.
+func (m *Members) Send(ctx context.Context, request Request) ([]byte, error) {
 	path, header := "/queries/"+request.Name, http.Header{"Content-Type": {bytesType}}
 	if request.Kind == "command" {
 		key, _ := ctx.Value(keyName{}).(string)
@@ -101,9 +105,10 @@ func AttemptOf(ctx context.Context) Attempt {
 }
 
 // Work waits for a piece of work, and does it. It returns after one piece, or after a while without any.
-func (m *Members) Work(ctx context.Context, kind string, worker stock.ServiceWorker) error {
+// versions is the generated WorkVersions(), and do calls the generated DoWork.
+func (m *Members) Work(ctx context.Context, kind string, versions []int, do func(context.Context, []byte) ([]byte, error)) error {
 	header := http.Header{"Content-Type": {bytesType}}
-	for _, version := range stock.WorkVersions() {
+	for _, version := range versions {
 		header.Add("Work-Versions", strconv.Itoa(version))
 	}
 	piece, frame, err := m.post(ctx, fmt.Sprintf("/work/%s?waitMs=%d", kind, pollMs), header, nil)
@@ -115,7 +120,7 @@ func (m *Members) Work(ctx context.Context, kind string, worker stock.ServiceWor
 		return fmt.Errorf("the piece lacks Work-Id or Work-Attempt: %w", err)
 	}
 	end := "done"
-	if frame, err = stock.DoWork(context.WithValue(ctx, attemptName{}, attempt), worker, frame); err != nil {
+	if frame, err = do(context.WithValue(ctx, attemptName{}, attempt), frame); err != nil {
 		log.Printf("%s has failed: %v", kind, err)
 		end, header = "failed", http.Header{"Content-Type": {"application/json"}}
 		frame, _ = json.Marshal(map[string]string{"problem": err.Error()})

@@ -28,8 +28,9 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	service := members.FromEnvironment()
+	do := func(ctx context.Context, frame []byte) ([]byte, error) { return stock.DoWork(ctx, supplier{}, frame) }
 	for ctx.Err() == nil {
-		if err := service.Work(ctx, "Fetch", supplier{}); err != nil && ctx.Err() == nil {
+		if err := service.Work(ctx, "Fetch", stock.WorkVersions(), do); err != nil && ctx.Err() == nil {
 			log.Print(err)
 			time.Sleep(time.Second)
 		}
