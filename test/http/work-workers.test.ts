@@ -169,6 +169,16 @@ test("a poll for JSON that names its versions gets no piece that they cannot say
   expect((await poll("1..2")).body).toMatchObject({ status: 400, code: "ERR_BAD_REQUEST" });
 });
 
+test("the error of a decoder, as a worker in Python reports it, costs no attempt", async () => {
+  const { url, add, ends } = await startShop(second);
+  await add("x", { currency: "USD" });
+  await post(`${url}/work/Charge`);
+  const problem = "WireError('ERR_WIRE_UNSUPPORTED_VERSION', 'frame.version', 0, 'is 2, expected 1')";
+  expect((await post(`${url}/work/Charge/1/1/failed`, { problem })).status).toBe(204);
+  const piece = await post(`${url}/work/Charge`, undefined, { "work-versions": "2" });
+  expect([ends, piece.headers.get("work-attempt")]).toEqual([[], "1"]);
+});
+
 test("a handler that fails to decode something else has had its attempt", async () => {
   const { url, add, ends } = await startShop(second);
   await add("a");
