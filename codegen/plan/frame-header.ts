@@ -1,5 +1,6 @@
 import type { Model, NumberStep, VersionModel } from "../model/model.ts";
 import { partWith } from "./frame-parts.ts";
+import { bytesOfNumber } from "./numbers.ts";
 
 /** What begins every frame: bytes that are always the same, then the number of the version. */
 export interface Header {
@@ -22,4 +23,10 @@ export function headerOf(model: Model): Header {
 export function wireNumberOf(version: VersionModel): number {
   const [family] = version.families;
   return (family === undefined ? undefined : partWith(family.frame, "version")?.role.value) ?? version.number;
+}
+
+/** The bytes that begin every frame of a version. */
+export function headerBytes(model: Model, version: VersionModel): Uint8Array {
+  const { magic, version: step } = headerOf(model);
+  return Uint8Array.of(...magic, ...(step === undefined ? [] : bytesOfNumber(wireNumberOf(version), step)));
 }

@@ -2,8 +2,9 @@ import { caseNamed, keepsTag, takenTags } from "../model/measure.ts";
 import type { BytesStep, Case, Family, Part, VersionModel } from "../model/model.ts";
 import type { FieldOwner } from "./fields.ts";
 import { bodyIn, choiceOf, messageIn } from "./frame-parts.ts";
+import { bytesOfNumber } from "./numbers.ts";
 import { referencesOf } from "./references.ts";
-import { hasPlainTag } from "./tags.ts";
+import { hasPlainTag, tagStep } from "./tags.ts";
 
 /** A message with the parts of the header before it. */
 export function frameOwner(version: VersionModel, family: Family, name: string, functionName: string): FieldOwner {
@@ -51,6 +52,16 @@ export function hasTagApart(version: VersionModel, family: Family, name: string)
   if (choice === undefined || !hasPlainTag(body.parts, choice)) return false;
   const { isOther, step } = caseNamed(choice, name) as Case;
   return !isOther && !referencesOf(step).has("tag");
+}
+
+/** The bytes of the tag of a message. There are none if its function writes the tag with the fields. */
+export function tagApart(version: VersionModel, family: Family, name: string): Uint8Array {
+  const choice = choiceOf(bodyIn(version, family));
+  if (choice === undefined || !hasTagApart(version, family, name)) return new Uint8Array();
+  const [step, tag = ""] = [tagStep(choice), caseNamed(choice, name)?.is[0]];
+  if (step.kind === "number") return bytesOfNumber(Number(tag), step);
+  const text = Buffer.from(String(tag), "latin1");
+  return Uint8Array.of(text.length, ...text);
 }
 
 const tagParts = new WeakSet<Part>();

@@ -32,6 +32,11 @@ export function layoutIn(
   return { version: first, suffix: firstByKey.size === 1 ? "" : `V${first.number}` };
 }
 
+/** The layout of a named type in one version. */
+export function typeLayoutIn(model: Model, version: VersionModel, name: string): Layout {
+  return layoutIn(model, version, ({ types }) => types.find((type) => type.name === name)?.step);
+}
+
 /**
  * Some messages count as different in each version, because what they depend on is not compared here: those that hold others, and
  * those that have the tags which no other one has.

@@ -1,4 +1,4 @@
-import type { NumberStep } from "../model/model.ts";
+import type { NumberStep, Scale } from "../model/model.ts";
 
 /** Whether a number takes more bytes the greater it is. */
 export function isVarint({ coding, longer }: NumberStep): boolean {
@@ -8,4 +8,25 @@ export function isVarint({ coding, longer }: NumberStep): boolean {
 /** The bytes that encoders leave for a number that they know later. One of varying length can need more, and then moves what follows. */
 export function reservedSizeOf({ coding, bits }: NumberStep): number {
   return coding === "fixed" ? bits / 8 : 1;
+}
+
+/** The bytes of a number that fills whole bytes. */
+export function bytesOfNumber(number: number, { bits, order }: Pick<NumberStep, "bits" | "order">): Uint8Array {
+  const bytes = Uint8Array.from({ length: bits / 8 }, (_, index) =>
+    Number(BigInt.asUintN(8, BigInt(number) >> BigInt(8 * index))),
+  );
+  return order === "little" ? bytes : bytes.reverse();
+}
+
+/** A scale whose result fits 64 bits with a sign, also after offsets are added to it. */
+export interface BoundedScale extends Scale {
+  /** A number that is further from 0 counts as this one or its negative. No frame has such a length, so it is refused all the same. */
+  readonly limit: bigint | undefined;
+}
+
+export function boundedScale({ bits, longer = [] }: NumberStep, scale: Scale): BoundedScale {
+  const limit = 2n ** 62n / BigInt(scale.times);
+  const most = 2n ** BigInt(Math.max(bits, ...longer.map((one) => one?.bits ?? 0)));
+  const isPlain = scale.times === 1 && scale.more === 0;
+  return { ...scale, limit: isPlain || most <= limit ? undefined : limit };
 }

@@ -1,7 +1,8 @@
 import { type LengthField, lengthFields } from "../../plan/frame-length.ts";
+import { boundedScale } from "../../plan/numbers.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { quoted } from "./go-text.ts";
-import { emitScaled, lengthText, readText } from "./numbers.ts";
+import { lengthText, readText } from "./numbers.ts";
 
 /** Emits functions that say how long the frame at the start of some bytes is, for streams. */
 export function emitFrameLengths(file: CodecFile): void {
@@ -11,6 +12,7 @@ export function emitFrameLengths(file: CodecFile): void {
 
 function emitFrameLength(file: CodecFile, name: string, { name: field, offset, number, scale }: LengthField): void {
   const path = quoted(`frame.${field}`);
+  const bounded = boundedScale(number, scale);
   file.function(name, () => ({
     doc: [
       `${name} returns how many bytes the frame has that begins the data, which can be a piece of a stream. It returns 0 while too few bytes are there to say, and a [*WireError] if no frame can have this length, or if it does not fit an int. It checks neither constants nor a limit. For bytes from a peer, use the decoders of streams, which do.`,
@@ -22,7 +24,7 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
       if (number.coding === "fixed") {
         writer.block(`if len(data) < ${start}`, () => writer.line("return 0, nil"));
         const [text, type] = readText(number, { first: `data[${offset}]`, rest: `data[${offset}:]` });
-        writer.line(`length := ${lengthText(text, type)}`);
+        writer.line(`length := ${lengthText(text, type, bounded, true)}`);
       } else {
         writer.block(`if !hasVarintAt(data, ${offset}, ${Math.ceil(number.bits / 7)})`, () =>
           writer.line("return 0, nil"),
@@ -39,9 +41,8 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
         const { bytesMax, isShortest } = number;
         if (bytesMax !== undefined) refuse(`start > ${offset + bytesMax}`, `which takes more than ${bytesMax} bytes`);
         if (isShortest) refuse(`start > ${offset + 1} && data[start-1] == 0`, "which is not in its shortest form");
-        writer.line(`length := ${lengthText("number", isZigzag ? "int64" : "uint64")}`);
+        writer.line(`length := ${lengthText("number", isZigzag ? "int64" : "uint64", bounded, true)}`);
       }
-      emitScaled(writer, "length", scale);
       if (number.isSigned || scale.more > 0)
         writer.block("if length < 0", () =>
           writer.line(`return 0, lengthOutOfRange(${path}, ${offset}, length, "the smallest is 0")`),

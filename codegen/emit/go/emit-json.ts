@@ -2,9 +2,9 @@ import { jsonShapes } from "../../json/json-shapes.ts";
 import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
+import type { CodecFile } from "./codec-file.ts";
 import { unmarked } from "./libraries.ts";
 import { goName, type PackageNames } from "./names.ts";
-import { shapeOf } from "./value-types.ts";
 
 /** What JSON and streams add to a package. */
 export interface GoAddition {
@@ -15,12 +15,12 @@ export interface GoAddition {
 }
 
 /** Emits `codec_json.go`, with `MarshalClientMessageJSON` and `UnmarshalClientMessageJSON`. `free` avoids the names of the schema. */
-export function emitJson(model: Model, names: PackageNames, free: (name: string) => string): GoAddition {
+export function emitJson({ model, names, types: goTypes }: CodecFile, free: (name: string) => string): GoAddition {
   const { all } = model;
   const types = new Map<string, string>();
   const shapes = jsonShapes(model, (shape, step, { family, isCase }) => {
     if (!isCase) return shape;
-    const text = unmarked(shapeOf(step, { all, names, family }).text);
+    const text = unmarked(goTypes.text(goTypes.shapes.of(step, family)));
     // The prefix keeps it apart from the name of a record, which Go can spell in another way.
     types.set(`Go ${text}`, text);
     return { ...shape, goType: `Go ${text}` };

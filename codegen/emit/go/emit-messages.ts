@@ -1,14 +1,12 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
-import { typeNamed } from "../../model/measure.ts";
-import type { Family, Lifetime, Model, NamedType, Plain, SequenceStep, Step, VersionModel } from "../../model/model.ts";
-import { stepsIn } from "../../model/steps-in.ts";
-import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
-import { frameOwner, isTag } from "../../plan/framed-messages.ts";
+import type { Model, Plain } from "../../model/model.ts";
+import { isVersioned } from "../../plan/frame-parts.ts";
+import { isTag } from "../../plan/framed-messages.ts";
+import type { Declaration, EnumDeclaration, RecordDeclaration, UnionDeclaration } from "../../plan/shapes.ts";
 import { partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
 import { GoWriter, quoted } from "./go-text.ts";
 import type { Library } from "./libraries.ts";
-import { fieldNames, type PackageNames } from "./names.ts";
-import { numberType, shapeOf } from "./value-types.ts";
+import type { GoTypes } from "./value-types.ts";
 
 export interface EmittedMessages {
   readonly text: string;
@@ -16,74 +14,57 @@ export interface EmittedMessages {
 }
 
 /** Emits the declarations of `messages.go`: types and constants for everything in the schema, with its docs. */
-export function emitMessages(model: Model, names: PackageNames): EmittedMessages {
+export function emitMessages(model: Model, types: GoTypes): EmittedMessages {
   const libraries = new Set<Library>();
   const writer = new GoWriter(libraries);
-  const file = new MessagesFile(model, names, writer);
-  file.versions();
-  for (const family of model.all.families) file.family(family);
-  for (const type of model.all.types) file.type(type);
+  const file = new MessagesFile(types, writer);
+  if (isVersioned(model)) file.versions(model);
+  for (const declaration of types.shapes.declarations) file.declare(declaration);
   return { text: writer.toString(), libraries };
 }
 
 class MessagesFile {
-  readonly #model: Model;
-  readonly #names: PackageNames;
+  readonly #types: GoTypes;
   readonly #writer: GoWriter;
 
-  constructor(model: Model, names: PackageNames, writer: GoWriter) {
+  constructor(types: GoTypes, writer: GoWriter) {
+    this.#types = types;
     this.#writer = writer;
-    this.#model = model;
-    this.#names = names;
   }
 
-  versions(): void {
-    if (!isVersioned(this.#model)) return;
+  versions({ versions }: Model): void {
     this.#begin("ProtocolVersion is a version of the protocol.");
     this.#writer.line("type ProtocolVersion uint32");
     this.#begin("Versions of the protocol that this package speaks.");
     this.#constants(
-      this.#model.versions.map(({ number, doc }) => ({ name: `V${number}`, type: "ProtocolVersion", number, doc })),
+      "ProtocolVersion",
+      versions.map(({ number, doc }) => ({ constant: `V${number}`, number, doc })),
     );
   }
 
-  type(type: NamedType): void {
-    const { name, doc, step, kind, unit } = type;
-    const goType = this.#names.type(name);
-    if (kind === "enum" && step.kind === "number") this.#enum(type, goType);
-    else if (kind === "struct" && step.kind === "sequence") this.#record(goType, [doc], step, type, undefined, []);
-    else if (kind === "union" && step.kind === "choice") {
-      const cases = messagesOf(step);
-      const types = cases.map((one) => `[*${this.#names.type(one.type.typeName)}]`);
-      if (step.keepsUnknown) types.push("[*UnknownCase] for a case that the schema does not know");
-      this.#interface(goType, [doc, `It is one of ${types.join(", ")}.`]);
-      for (const [index, unionCase] of cases.entries())
-        this.#tagged(unionCase, step.cases[index]?.is, undefined, goType);
-      if (step.keepsUnknown) this.#marker("UnknownCase", goType);
-    } else {
-      this.#begin(doc, wireLine(...wireParts(step, unit)));
-      // Go has no alias that contains itself, unless a struct or interface is between.
-      const isAlias = step.kind === "named" || !leadsTo(step, name, this.#model.all);
-      this.#writer.line(`type ${goType} ${isAlias ? "= " : ""}${shapeOf(step, this.#context(undefined)).text}`);
+  declare(one: Declaration): void {
+    if (one.kind === "enum") this.#enum(one);
+    else if (one.kind === "record") this.#record(one, [one.doc], []);
+    else if (one.kind === "union") this.#union(one);
+    else {
+      this.#begin(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
+      this.#writer.line(`type ${this.#types.text(one)} ${one.isCircular ? "" : "= "}${this.#types.text(one.of)}`);
     }
   }
 
-  family(family: Family): void {
-    const { all } = this.#model;
-    const messages = messagesIn(all, family);
-    const goType = this.#names.type(family.typeName);
-    const types = messages.map(({ type }) => `[*${this.#names.type(type.typeName)}]`);
-    this.#interface(goType, [`${goType} is a message of the family ${family.name}: ${types.join(", ")}.`]);
-    const choice = choiceOf(family.frame);
-    for (const [index, message] of messages.entries()) {
-      const { parts } = frameOwner(all, family, message.type.name, "");
-      this.#tagged({ ...message, parts }, choice?.cases[index]?.is, family, goType);
-    }
-  }
-
-  #interface(name: string, docs: readonly string[]): void {
-    this.#begin(...docs);
+  #union(union: UnionDeclaration): void {
+    const { doc, family, variants, isOpen } = union;
+    const name = this.#types.text(union);
+    const types = variants.map(({ record }) => `[*${this.#types.text(record)}]`);
+    if (isOpen) types.push("[*UnknownCase] for a case that the schema does not know");
+    if (family === undefined) this.#begin(doc, `It is one of ${types.join(", ")}.`);
+    else this.#begin(`${name} is a message of the family ${family.name}: ${types.join(", ")}.`);
     this.#writer.line(`type ${name} interface{ is${name}() }`);
+    for (const { record, tags } of variants) {
+      this.#record(record, [record.doc, wireLine(...tags.map(describeTag), describeLifetime(record.lifetime))], tags);
+      this.#marker(this.#types.text(record), name);
+    }
+    if (isOpen) this.#marker("UnknownCase", name);
   }
 
   #marker(type: string, owner: string): void {
@@ -91,19 +72,21 @@ class MessagesFile {
     this.#writer.line(`func (*${type}) is${owner}() {}`);
   }
 
-  #enum({ name, doc, step }: NamedType, goType: string): void {
-    if (step.kind !== "number") return;
+  #enum(shape: EnumDeclaration): void {
+    const { doc, step, number } = shape;
+    const type = this.#types.text(shape);
     this.#begin(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
-    this.#writer.line(`type ${goType} ${numberType({ ...step, value: "number" })}`);
-    const values = (step.names ?? []).map((value) => ({ ...value, constant: this.#names.constant(name, value.name) }));
+    this.#writer.line(`type ${type} ${this.#types.text(number)}`);
+    const values = (step.names ?? []).map((value) => ({
+      ...value,
+      constant: this.#types.literal({ kind: "name", name: value.name, shape }),
+    }));
     if (values.length > 0) {
-      this.#begin(`Values of [${goType}].`);
-      this.#constants(
-        values.map(({ constant, number, doc: about }) => ({ name: constant, type: goType, number, doc: about })),
-      );
+      this.#begin(`Values of [${type}].`);
+      this.#constants(type, values);
     }
     this.#begin("String is the name of the value, or its number if it has no name.");
-    this.#writer.block(`func (v ${goType}) String() string`, () => {
+    this.#writer.block(`func (v ${type}) String() string`, () => {
       if (values.length > 0)
         this.#writer.choose(
           "v",
@@ -113,68 +96,34 @@ class MessagesFile {
     });
   }
 
-  #tagged(step: MessageStep, tags: readonly Plain[] = [], family: Family | undefined, owner: string): void {
-    const { type } = step;
-    const goType = this.#names.type(type.typeName);
-    const wire = wireLine(...tags.map(describeTag), describeLifetime(type));
-    this.#record(goType, [type.doc, wire], step, type, family, tags);
-    this.#marker(goType, owner);
-  }
-
-  #record(
-    name: string,
-    docs: readonly string[],
-    step: SequenceStep,
-    owner: Lifetime,
-    family: Family | undefined,
-    tags: readonly Plain[],
-  ): void {
+  #record(record: RecordDeclaration, docs: readonly string[], tags: readonly Plain[]): void {
+    const head = `type ${this.#types.text(record)} struct`;
     this.#begin(...docs);
-    const fields = [...fieldNames(step)];
-    if (fields.length === 0) {
-      this.#writer.line(`type ${name} struct{}`);
-      return;
-    }
-    this.#writer.block(`type ${name} struct`, () => {
-      for (const [index, [part, field]] of fields.entries()) {
+    if (record.fields.length === 0) return void this.#writer.line(`${head}{}`);
+    this.#writer.block(head, () => {
+      for (const [index, { name, shape, part }] of record.fields.entries()) {
         if (index > 0) this.#writer.line("");
-        const type =
-          isTag(part) && part.step.kind === "bytes" ? "string" : shapeOf(part.step, this.#context(family)).text;
         if (isTag(part)) this.#writer.doc(tagDoc(tags));
-        else this.#writer.doc(part.doc, partWireLine(part, owner));
-        this.#writer.line(`${field} ${type}`);
+        else this.#writer.doc(part.doc, partWireLine(part, record.lifetime));
+        this.#writer.line(`${this.#types.field(record, name)} ${this.#types.text(shape)}`);
       }
     });
   }
 
-  #constants(
-    values: readonly { readonly name: string; readonly type: string; readonly number: number; readonly doc: string }[],
-  ): void {
+  #constants(type: string, values: readonly Readonly<{ constant: string; number: number; doc: string }>[]): void {
     this.#writer.line("const (");
     this.#writer.indented(() => {
-      for (const [index, { name, type, number, doc }] of values.entries()) {
+      for (const [index, { constant, number, doc }] of values.entries()) {
         if (index > 0) this.#writer.line("");
         this.#writer.doc(doc);
-        this.#writer.line(`${name} ${type} = ${number}`);
+        this.#writer.line(`${constant} ${type} = ${number}`);
       }
     });
     this.#writer.line(")");
-  }
-
-  #context(family: Family | undefined) {
-    return { all: this.#model.all, names: this.#names, family };
   }
 
   #begin(...docs: readonly (string | undefined)[]): void {
     this.#writer.line("");
     this.#writer.doc(...docs);
   }
-}
-
-/** Whether a step has the type `name` in it, with only lists and other names for types between. */
-function leadsTo(step: Step, name: string, all: VersionModel, seen = new Set<string>()): boolean {
-  if (step.kind !== "named") return stepsIn(step).some((inner) => leadsTo(inner, name, all, seen));
-  if (step.name === name) return true;
-  const type = typeNamed(step.name, all);
-  return type.kind === "alias" && !seen.has(type.name) && leadsTo(type.step, name, all, seen.add(type.name));
 }

@@ -15,13 +15,6 @@ export class GoWriter {
     this.#lines.push(text === "" ? "" : "\t".repeat(this.#depth) + unmarked(text, this.#libraries));
   }
 
-  /** Writes a line, and returns a function that takes it back. Go refuses a variable that later lines turn out not to use. */
-  provisionalLine(text: string): () => void {
-    const position = this.#lines.length;
-    this.line(text);
-    return () => void this.#lines.splice(position, 1);
-  }
-
   /** `head {`, the lines of `body`, `}` */
   block(head: string, body: () => void): void {
     this.line(`${head} {`);

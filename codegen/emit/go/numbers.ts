@@ -1,9 +1,6 @@
-import { integerBounds } from "../../model/accepted-values.ts";
-import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
-import { isVarint } from "../../plan/numbers.ts";
-import type { GoWriter } from "./go-text.ts";
+import type { FloatStep, NumberStep } from "../../model/model.ts";
+import { type BoundedScale, isVarint } from "../../plan/numbers.ts";
 import { std } from "./libraries.ts";
-import { widthOf } from "./value-types.ts";
 
 /** Where the bytes of a number are: `data[at]` and `data[at:]`. */
 export interface Source {
@@ -35,13 +32,11 @@ export function converted(text: string, from: string, to: string): string {
 }
 
 /** The statement that appends a number that fits. */
-export function appendText(step: NumberStep, text: string, type = ""): string {
+export function appendText(step: NumberStep, text: string, type: string): string {
   const { bits, order } = step;
   if (step.longer !== undefined) return `b = withLonger(b, uint64(${text}), ${longerArguments(step)})`;
   if (step.coding === "base128") return `b = withVarint(b, uint64(${text}))`;
   if (step.coding === "zigzag") return `b = withZigzag(b, int64(${text}))`;
-  if (step.value === "boolean")
-    return bits === 8 ? `b = append(b, bit(${text}))` : `b = withBig(b, uint64(bit(${text})), ${bits / 8})`;
   if (bits === 8) return `b = append(b, ${type === "uint8" ? text : `byte(${text})`})`;
   if (![16, 32, 64].includes(bits))
     return `b = with${order === "big" ? "Big" : "Little"}(b, uint64(${text}), ${bits / 8})`;
@@ -67,25 +62,21 @@ export function longerArguments({ bits, order, longer = [] }: NumberStep): strin
   return [order === "little" ? -bits / 8 : bits / 8, ...forms].join(", ");
 }
 
-/** The bounds of a number that a value of its type in Go can pass. */
-export function limitsOf(step: NumberStep): { readonly min: bigint | undefined; readonly max: bigint | undefined } {
-  const { min, max } = integerBounds(step);
-  const values = 2n ** BigInt(widthOf(step));
-  const [least, most] = step.isSigned ? [-values / 2n, values / 2n - 1n] : [0n, values - 1n];
-  return { min: min > least ? min : undefined, max: max < most ? max : undefined };
-}
-
 export function byteOrder(order: "big" | "little"): string {
   return `${std.binary}.${order === "big" ? "Big" : "Little"}Endian`;
 }
 
-/** Emits lines that turn a number on the wire into what it counts. */
-export function emitScaled(writer: GoWriter, local: string, { times, more }: Scale): void {
-  if (times !== 1) writer.line(`${local} *= ${times}`);
-  if (more !== 0) writer.line(`${local} ${more > 0 ? "-" : "+"}= ${Math.abs(more)}`);
-}
-
-/** A number as a length: any that is too large for one stays too large. */
-export function lengthText(text: string, type: string): string {
-  return type === "uint64" ? `lengthOf(${text})` : converted(text, type, "int64");
+/**
+ * What a number on the wire counts, as an `int64`. One that is too large for a length stays too large. `isWhole` says that it is no part
+ * of another expression, because gofmt puts spaces there.
+ */
+export function lengthText(text: string, type: string, scale: BoundedScale | undefined, isWhole = false): string {
+  const { times = 1, more = 0, limit } = scale ?? {};
+  let number = type === "uint64" ? `lengthOf(${text})` : converted(text, type, "int64");
+  // `lengthOf` gives at most 2^53.
+  if (limit !== undefined && type !== "uint64") number = `max(-${limit}, min(${number}, ${limit}))`;
+  else if (limit !== undefined && limit < 2n ** 53n) number = `min(${number}, ${limit})`;
+  const space = isWhole ? " " : "";
+  const product = times === 1 ? number : [number, "*", times].join(more === 0 ? space : "");
+  return more === 0 ? product : [product, more > 0 ? "-" : "+", Math.abs(more)].join(space);
 }

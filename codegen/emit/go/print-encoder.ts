@@ -1,389 +1,267 @@
-import { integerBounds } from "../../model/accepted-values.ts";
-import { baseOf } from "../../model/measure.ts";
-import type { NumberStep, Part } from "../../model/model.ts";
-import { type BitGroup, type BitMember, shiftOf } from "../../plan/bit-groups.ts";
-import { bytesOf, numberOf } from "../../plan/constants.ts";
-import type { EncoderPlan, FieldOperation, WriteOperation, WriteOperationOf } from "../../plan/encoder-operations.ts";
-import { type FieldOwner, scalarSize, type WireValue } from "../../plan/fields.ts";
-import { reservedSizeOf } from "../../plan/numbers.ts";
-import { planEncoder } from "../../plan/plan-encoder.ts";
-import type { Context } from "./codec-file.ts";
-import { bytesText, type GoWriter } from "./go-text.ts";
-import type { Variables } from "./inherited.ts";
-import { fieldNames, type LocalNames } from "./names.ts";
-import { appendText, setText } from "./numbers.ts";
-import { presenceText } from "./shared.ts";
-import { differsText, literalOf, needsPointer, numberType } from "./value-types.ts";
-import { type EarlierFields, unsignedText, ValueWriter } from "./value-writer.ts";
+import { pascalCase } from "../../model/naming.ts";
+import type {
+  Bits,
+  Block,
+  EncoderFunction,
+  Statement,
+  StatementOf,
+  Term,
+  WriteStatement,
+} from "../../plan/encoder-program.ts";
+import { amongText, goOperators, hasRanges } from "../among-text.ts";
+import type { CodecFile } from "./codec-file.ts";
+import { type GoWriter, quoted } from "./go-text.ts";
+import { std, unmarked } from "./libraries.ts";
+import { appendText, byteOrder, setText } from "./numbers.ts";
+import { indexed, TermPrinter } from "./print-terms.ts";
+import { receiver } from "./value-types.ts";
 
-/** Prints the plan for the fields of a message, struct or case: code that appends those of the variable `source` to `b`. */
-export function printEncoder(
-  writer: GoWriter,
-  context: Context,
-  owner: FieldOwner,
-  source: string,
-  variables: Variables,
-): void {
-  const names = new Map(
-    [...fieldNames({ kind: "sequence", parts: owner.parts })].map(([part, field]) => [part.name, field]),
-  );
-  new Printer(
-    writer,
-    context,
-    planEncoder(owner, context.version, variables.inherited.fields),
-    variables,
-    ({ name }) => `${source}.${names.get(name)}`,
-  ).print();
+/** Prints a function of the plan, and those that it calls. Returns its name. */
+export function printEncoder(file: CodecFile, key: string): string {
+  const planned = file.encoders.functions.get(key) as EncoderFunction;
+  return file.function(`encode${file.nameFor(planned.name, key)}`, () => {
+    const { kind, value, inherited, usesMemory, body } = planned;
+    const terms = new TermPrinter(file);
+    const star = isRecord(file, value) ? "*" : "";
+    terms.bind(value, star + value.name);
+    const parameters = [
+      `b []byte, ${value.name} ${star}${file.types.text(value.shape)}`,
+      ...(usesMemory && kind === "type" ? ["memory map[string]int"] : []),
+      ...inherited.map((one) => `${terms.declare(one)} ${file.types.text(one.shape)}`),
+    ];
+    return {
+      parameters: parameters.join(", "),
+      returns: kind === "family" ? "([]byte, *WireError)" : "(_ []byte, err *WireError)",
+      body: (writer) => {
+        if (usesMemory && kind === "message") writer.line("memory := map[string]int{}");
+        new Printer(file, writer, terms).all(body);
+        if (kind !== "family") writer.line("return b, nil");
+      },
+    };
+  });
+}
+
+/** Functions take a struct by its pointer. */
+function isRecord({ types }: CodecFile, { shape }: Term): boolean {
+  return types.shapes.resolved(shape).kind === "record";
 }
 
 class Printer {
+  readonly #file: CodecFile;
   readonly #writer: GoWriter;
-  readonly #context: Context;
-  readonly #plan: EncoderPlan;
-  readonly #fieldOf: (part: Part) => string;
-  readonly #names: LocalNames;
-  readonly #variables: Variables;
-  readonly #fields: EarlierFields;
-  readonly #values: ValueWriter;
-  /** The fields at which a checksum begins. */
-  readonly #covered: ReadonlySet<string | undefined>;
-  /** The offsets of these fields, and of those that are computed after the others. */
-  readonly #offsets = new Map<string, string>();
-  /** For a size field that shares bytes with others, the statement that sets it. */
-  readonly #bitSetters = new Map<string, (number: string) => string>();
+  readonly #terms: TermPrinter;
 
-  constructor(
-    writer: GoWriter,
-    context: Context,
-    plan: EncoderPlan,
-    variables: Variables,
-    fieldOf: (part: Part) => string,
-  ) {
+  constructor(file: CodecFile, writer: GoWriter, terms: TermPrinter) {
+    this.#file = file;
     this.#writer = writer;
-    this.#context = context;
-    this.#plan = plan;
-    this.#fieldOf = fieldOf;
-    this.#names = variables.names;
-    this.#variables = variables;
-    this.#fields = { ...plan, sizes: new Map() };
-    this.#values = new ValueWriter(writer, context, variables, this.#fields);
-    this.#covered = new Set(plan.operations.map((one) => (one.op === "setChecksum" ? one.from : undefined)));
+    this.#terms = terms;
   }
 
-  print(): void {
-    for (const one of this.#plan.operations) this.#operation(one);
+  all(block: Block): void {
+    for (const one of block) this.#statement(one);
   }
 
-  #operation(one: WriteOperation): unknown {
-    const writer = this.#writer;
-    if ("part" in one && this.#covered.has(one.value.name)) this.#offsetOf(one.value);
+  #statement(one: Statement): unknown {
+    const [writer, terms, { types }] = [this.#writer, this.#terms, this.#file];
     switch (one.op) {
-      case "refuseIfSet":
-        return this.#refuseIfSet(one);
-      case "given":
-        return this.#given(one);
-      case "constant":
-        this.#rememberConstant(one);
-        return this.#constant(one);
-      case "flag":
-        return writer.line(appendText(one.step, this.#flag(one)));
-      case "reserveSize":
-        this.#reserve(one.value, reservedSizeOf(one.step));
-        return this.#declareSize(one);
-      case "reserveLength":
-        return this.#reserve(one.value, reservedSizeOf(one.step));
-      case "reserveChecksum":
-        return this.#reserve(one.value, one.size);
-      case "padding":
-        return this.#padding(one);
-      case "bitFields":
-        return this.#bitFields(one);
-      case "packed":
-        return this.#packed(one);
-      case "scope":
-        return this.#values.delimited(one.value, one.extent, () => {
-          for (const inner of one.body) this.#operation(inner);
+      case "let": {
+        const text = terms.text(one.value);
+        const typed = one.value.kind === "literal" ? `${types.text(one.into.shape)}(${text})` : text;
+        return writer.line(`${terms.declare(one.into)} := ${typed}`);
+      }
+      case "set":
+        return writer.line(`${terms.text(one.into)} = ${terms.text(one.value)}`);
+      case "fail":
+        return this.#refuse(one.condition && terms.text(one.condition), terms.error(one.error));
+      case "if":
+        return writer.block(`if ${terms.text(one.condition)}`, () => this.all(one.body));
+      case "ifPresent": {
+        const value = terms.text(one.value);
+        terms.bind(one.into, types.needsPointer(one.into.shape) ? `*${value}` : value);
+        if (one.otherwise.length === 0) return writer.block(`if ${value} != nil`, () => this.all(one.body));
+        return writer.either(
+          `${value} == nil`,
+          () => this.all(one.otherwise),
+          () => this.all(one.body),
+        );
+      }
+      case "switch": {
+        const [value, isRanged] = [terms.text(one.value), hasRanges(one.cases)];
+        const cases = one.cases.map((each) => {
+          const labels = isRanged
+            ? [amongText(value, each, goOperators)]
+            : each.is?.map((plain) => JSON.stringify(plain));
+          return [`case ${labels?.join(", ")}`, () => this.all(each.body)] as const;
         });
-      case "setSize":
-        return this.#setSize(one);
-      case "setLength":
-        return this.#setLength(one);
-      case "setChecksum":
-        return this.#setChecksum(one);
+        return writer.choose(isRanged ? "" : value, [...cases, ["default", () => this.all(one.otherwise)]]);
+      }
+      case "match":
+        return this.#match(one);
+      case "narrow":
+        return this.#narrow(one);
+      case "each":
+        return this.#each(one);
+      case "call":
+        return this.#call(one);
+      case "encodeText": {
+        const [data, fits] = [terms.declare(one.into), terms.names.declare(one.into.name, "Fits")];
+        writer.line(`${data}, ${fits} := ${this.#file.encoding(one.encoding)}.bytes(${terms.text(one.value)})`);
+        return this.#refuse(`!${fits}`, terms.error(one.error));
+      }
       default:
-        return one satisfies never;
+        return this.#write(one);
     }
   }
 
-  // ------------------------------------------------------------- given values
-
-  #refuseIfSet({ part, value }: WriteOperationOf<"refuseIfSet">): void {
-    const { file, family } = this.#context;
-    const context = { all: file.model.all, names: file.names, family };
-    const differs = differsText(this.#fieldOf(part), part.default ?? null, part.step, context);
-    this.#values.refuse(differs, `notInVersion(${value.path}, len(b), "set")`);
+  #refuse(condition: string | undefined, error: string): void {
+    const leave = () => this.#writer.line(`return b, ${error}`);
+    if (condition === undefined) leave();
+    else this.#writer.block(`if ${condition}`, leave);
   }
 
-  #padding({ part, value, to, isKept }: WriteOperationOf<"padding">): void {
-    if (isKept) {
-      const [source, room] = [this.#fieldOf(part), this.#names.declare(value.name, "Room")];
-      this.#writer.line(`${room} := aligned(len(b), ${to}) - len(b)`);
-      this.#values.refuse(
-        `len(${source}) > ${room}`,
-        `lengthOutOfRange(${value.path}, len(b), int64(len(${source})), "the largest is "+shown(${room}))`,
-      );
-      this.#writer.line(`b = append(b, ${source}...)`);
-    }
-    this.#writer.line(`b = withFill(b, (${to}-len(b)%${to})%${to}, 0)`);
-  }
-
-  #given(one: WriteOperationOf<"given">): void {
-    const { part, value, presence, tags, emptyWithout } = one;
-    const source = this.#fieldOf(part);
-    const base = baseOf(value.step, this.#context.version);
-    this.#requireTag(one);
-    if (presence?.kind === "condition") {
-      const earlier = this.#variables.deciding(presence.by, this.#context);
-      this.#requirePresence(one, `(${source} != nil) != (${presenceText(presence.by, earlier)})`, presence.decider);
-    } else if (presence !== undefined) {
-      const other = this.#fieldOf(presence.other);
-      const isWrong =
-        presence.kind === "after" ? `${source} != nil && ${other} == nil` : `(${source} == nil) != (${other} == nil)`;
-      this.#requirePresence(one, isWrong, presence.decider);
-    }
-    // A tag of bytes is a string in a message.
-    const step = tags !== undefined && base.kind === "bytes" ? ({ ...base, form: "utf8" } as const) : value.step;
-    this.#remember({ ...value, step }, source);
-    if (part.step.kind === "optional") this.#values.optional(value, part.step.by, source);
-    else if (emptyWithout === undefined) this.#values.write({ ...value, step }, source);
-    else {
-      const at = this.#offsetOf(value);
-      this.#values.write({ ...value, step }, source);
-      this.#values.refuse(
-        `${this.#fieldOf(emptyWithout)} == nil && len(${source}) > 0`,
-        `invalidValue(${value.path}, ${at}, "not empty", "an empty value, because ${emptyWithout.name} is absent")`,
-      );
-    }
-  }
-
-  #remember({ name, step }: WireValue, text: string): void {
-    this.#variables.given.set(name, { text, step: baseOf(step, this.#context.version) });
-  }
-
-  #rememberConstant({ value, constant }: WriteOperationOf<"constant">): void {
-    const { file, family } = this.#context;
-    if (this.#plan.givenFields.has(value.name))
-      this.#remember(value, literalOf(constant, value.step, { all: file.model.all, names: file.names, family }));
-  }
-
-  #requirePresence({ part, value }: Pick<FieldOperation, "part" | "value">, isWrong: string, decider: string): void {
-    this.#values.refuse(
-      isWrong,
-      `wrongPresence(${value.path}, ${this.#values.at}, ${this.#fieldOf(part)} != nil, "${decider}")`,
-    );
-  }
-
-  #requireTag({ tags, part, value }: WriteOperationOf<"given">): void {
-    if (tags === undefined || tags.values.length === 0) return;
-    const source = this.#fieldOf(part);
-    const shown = typeof tags.values[0] === "string" ? `shownText(${source})` : `shown(${source})`;
-    const [operator, joint] = tags.isOther ? ["==", " || "] : ["!=", " && "];
-    this.#values.refuse(
-      tags.values.map((tag) => `${source} ${operator} ${JSON.stringify(tag)}`).join(joint),
-      `invalidValue(${value.path}, ${this.#values.at}, ${shown}, "${tags.expected}")`,
-    );
-  }
-
-  #constant({ value, constant }: WriteOperationOf<"constant">): void {
-    const { file, version, family } = this.#context;
-    const base = baseOf(value.step, version);
-    const size = scalarSize(base, version);
-    if (base.kind === "number") {
-      const number = unsignedText(base, String(numberOf(constant, value.step, version)));
-      this.#writer.line(appendText({ ...base, value: "number" }, number, "uint8"));
-    } else if (base.kind === "bytes" && size !== undefined && (base.form === "bytes" || base.form === "utf8")) {
-      const bytes = new Uint8Array(size).fill(base.fill ?? 0);
-      bytes.set(bytesOf(constant));
-      this.#writer.line(`b = append(b, ${bytesText(bytes)}...)`);
-    } else {
-      const local = this.#names.declare(value.name, "Constant");
-      this.#writer.line(
-        `${local} := ${literalOf(constant, value.step, { all: file.model.all, names: file.names, family })}`,
-      );
-      this.#values.write(value, local);
-    }
-  }
-
-  // --------------------------------------------------------- computed numbers
-
-  #flag({ source }: WriteOperationOf<"flag">): string {
-    return source === undefined ? "false" : `${this.#fieldOf(source)} != nil`;
-  }
-
-  /** The variable with the offset of a field. The first call emits it. */
-  #offsetOf({ name }: WireValue): string {
-    const known = this.#offsets.get(name);
-    if (known !== undefined) return known;
-    const offset = this.#names.declare(name, "Offset");
-    this.#writer.line(`${offset} := len(b)`);
-    this.#offsets.set(name, offset);
-    return offset;
-  }
-
-  #reserve(value: WireValue, size: number): void {
-    this.#offsetOf(value);
-    this.#writer.line(size > 8 ? `b = withFill(b, ${size}, 0)` : `b = append(b, ${Array(size).fill(0).join(", ")})`);
-  }
-
-  #declareSize({ value }: WriteOperationOf<"reserveSize">): void {
-    const local = this.#names.declare(value.name, "Number");
-    this.#fields.sizes.set(value.name, local);
-    this.#writer.line(`${local} := int64(-1)`);
-  }
-
-  #setSize({ value, step, isSetOnce, unused, checks, announces }: WriteOperationOf<"setSize">): void {
-    const [local, at] = [this.#fields.sizes.get(value.name) ?? "", this.#offsetOf(value)];
-    if (!isSetOnce) this.#writer.block(`if ${local} == -1`, () => this.#writer.line(`${local} = ${unused}`));
-    this.#values.beginningAt(at, () => {
-      this.#values.check(checks, { base: step, value: local, path: value.path });
-      for (const one of announces)
-        this.#requirePresence(one, `(${this.#fieldOf(one.part)} == nil) != (${local} == 0)`, value.name);
+  /** A switch over the pointer in an interface. It refuses other types, nil, and pointers that are nil. */
+  #match(one: StatementOf<"match">): void {
+    const local = this.#terms.text(one.value);
+    const error = (shown: string) => `invalidValue(${this.#terms.site(one)}, ${shown}, ${quoted(one.expected)})`;
+    const cases = one.cases.map(({ into, body }) => {
+      const print = () => {
+        this.#terms.bind(into, `*${local}`);
+        this.#refuse(`${local} == nil`, error('"nil"'));
+        this.all(body);
+      };
+      return [`case *${this.#file.types.text(into.shape)}`, print] as const;
     });
-    this.#writer.line(this.#bitSetters.get(value.name)?.(local) ?? setText(step, at, local));
+    // Printing the value itself would move every message to the heap.
+    const other = () => this.#refuse(undefined, error(`otherType(${local} == nil)`));
+    this.#writer.choose(`${local} := ${local}.(type)`, [...cases, ["default", other]]);
   }
 
-  #setLength({ value, step, scale, checks }: WriteOperationOf<"setLength">): void {
-    const [size, at] = [this.#names.declare(value.name, "Size"), this.#offsetOf(value)];
-    this.#writer.line(`${size} := len(b) - ${at} - ${reservedSizeOf(step)}`);
-    this.#values.check(checks, { size, path: value.path, at });
-    this.#writer.line(setText(step, at, this.#values.unscaled(value, size, scale)));
+  #narrow(one: StatementOf<"narrow">): void {
+    const [terms, { types }] = [this.#terms, this.#file];
+    const value = terms.text(one.value);
+    if (types.text(types.shapes.resolved(one.value.shape)) !== "any") return void terms.bind(one.into, value);
+    const [local, fits] = [terms.declare(one.into), terms.names.declare(one.into.name, "Fits")];
+    const type = types.text(one.into.shape);
+    this.#writer.line(`${local}, ${fits} := ${indexed(value)}.(${type})`);
+    const expected = quoted(`${unmarked(type)}, as ${one.decider} says`);
+    this.#refuse(`!${fits}`, `invalidValue(${terms.site(one)}, otherType(${value} == nil), ${expected})`);
   }
 
-  #setChecksum({ value, step, function: name, from }: WriteOperationOf<"setChecksum">): void {
-    const { file, version } = this.#context;
-    const [sum, at] = [this.#names.declare(value.name, "Checksum"), this.#offsetOf(value)];
-    const size = scalarSize(step, version) ?? 0;
-    const covered = from === undefined ? `${at}+${size}, len(b)` : `${this.#offsets.get(from)}, ${at}`;
-    this.#writer.line(`${sum} := ${file.checksum(name)}(slice(b, ${covered}))`);
-    // A result that is cut to fit would give a frame that the decoder refuses.
-    if (step.kind !== "number") {
-      this.#values.refuse(
-        `len(${sum}) != ${size}`,
-        `invalidValue(${value.path}, ${at}, shownText(string(${sum})), "${size} bytes")`,
-      );
-      this.#writer.line(`copy(b[${at}:], ${sum})`);
+  #each({ value, by, into, body }: StatementOf<"each">): void {
+    const [writer, terms] = [this.#writer, this.#terms];
+    const [list, key] = [terms.text(value), terms.declare(by)];
+    const item = `${indexed(list)}[${key}]`;
+    if (by.shape.kind === "offset") {
+      terms.bind(into, item);
+      writer.block(`for ${key} := range ${list}`, () => this.all(body));
       return;
     }
-    const { min, max } = integerBounds(step);
-    if (step.bits < 64 && !(name === "crc32" && max >= 0xffff_ffffn))
-      this.#values.refuse(
-        `int64(${sum}) < ${min} || int64(${sum}) > ${max}`,
-        `outOfRange(${value.path}, ${at}, shown(${sum}), "the largest is ${max}")`,
-      );
-    this.#writer.line(setText(step, at, sum));
-  }
-
-  // --------------------------------------------------------------------- bits
-
-  #bitFields({ group, fields }: WriteOperationOf<"bitFields">): void {
-    const { members, size, order } = group;
-    const writer = this.#writer;
-    const isLong = size > 8;
-    const isPatched = isLong || fields.some(({ op, value }) => op === "reserveSize" || this.#covered.has(value.name));
-    const start = isPatched ? this.#offsetOf((fields[0] as FieldOperation).value) : "len(b)";
-    const terms = members.flatMap((member, index) => {
-      const one = fields[index] as FieldOperation;
-      const at = member.offset < 8 ? start : `${start}+${Math.floor(member.offset / 8)}`;
-      if (isPatched) this.#offsets.set(one.value.name, at);
-      if (one.op === "reserveSize")
-        this.#bitSetters.set(one.value.name, (number) => setBitsText(start, member, group, number));
-      const number = this.#values.beginningAt(at, () =>
-        this.#bitValue(one, member.step, size === 1 ? "byte" : "uint64"),
-      );
-      if (number === undefined) return [];
-      if (isLong) return [setBitsText(start, member, group, number)];
-      const shift = shiftOf(member, group);
-      const bits =
-        member.step.isSigned && one.op === "given" ? `${number}&${2n ** BigInt(member.step.bits) - 1n}` : number;
-      return [shift === 0 ? bits : `${bits}<<${shift}`];
+    const few = terms.names.declare(by.name, "Few");
+    writer.line("// Most maps are small: their keys need no memory of their own.");
+    writer.line(`var ${few} [16]string`);
+    writer.block(`for _, ${key} := range sortedKeys(${few}[:0], ${list})`, () => {
+      writer.line(`${terms.declare(into)} := ${item}`);
+      this.all(body);
     });
-    const word = terms.join("|") || "0";
-    if (isLong) for (const line of [`b = withFill(b, ${size}, 0)`, ...terms]) writer.line(line);
-    else
-      writer.line(
-        size === 1 ? `b = append(b, ${word})` : `b = with${order === "big" ? "Big" : "Little"}(b, ${word}, ${size})`,
-      );
   }
 
-  /** Emits the checks of a number that shares bytes. Returns it as a `type`, or `undefined` if it is 0 for now. */
-  #bitValue(one: FieldOperation, step: NumberStep, type: string): string | undefined {
+  #call({ key, value, inherited, path }: StatementOf<"call">): void {
+    const callee = this.#file.encoders.functions.get(key) as EncoderFunction;
+    const text = this.#terms.text(value);
+    const pointer = text.startsWith("*") ? text.slice(1) : `&${text}`;
+    const others = [
+      ...(callee.usesMemory && callee.kind === "type" ? ["memory"] : []),
+      ...inherited.map((one) => this.#terms.text(one, 2)),
+    ];
+    const call = `${printEncoder(this.#file, key)}(${["b", isRecord(this.#file, callee.value) ? pointer : text, ...others].join(", ")})`;
+    const error = path === undefined ? "err" : `within(err, ${this.#terms.path(path)})`;
+    if (callee.kind === "message") this.#writer.line(`return ${call}`);
+    else this.#refuse(`b, err = ${call}; err != nil`, error);
+  }
+
+  // -------------------------------------------------------------------- bytes
+
+  #write(one: WriteStatement): unknown {
+    const [writer, terms] = [this.#writer, this.#terms];
+    const x = (term: Term) => terms.text(term, 2);
     switch (one.op) {
-      case "constant": {
-        this.#rememberConstant(one);
-        const number = BigInt.asUintN(step.bits, BigInt(numberOf(one.constant, one.part.step, this.#context.version)));
-        return number === 0n ? undefined : String(number);
+      case "number":
+        return writer.line(this.#number(one));
+      case "bytes":
+        return one.at === undefined ? this.#bytes(one.value) : writer.line(`copy(b[${x(one.at)}:], ${x(one.value)})`);
+      case "fill": {
+        const { count, byte } = one;
+        if (count.kind !== "literal" || Number(count.value) > 8)
+          return writer.line(`b = withFill(b, ${x(count)}, ${byte})`);
+        return writer.line(`b = append(b, ${Array(Number(count.value)).fill(byte).join(", ")})`);
       }
+      case "trim":
+        return writer.line(`b = b[:trimEnd(b, ${x(one.from)}, len(b), 0)]`);
+      case "word": {
+        const { size, order, members } = one;
+        const word = members.map((member) => this.#inWord(member, size === 1 ? "byte" : "uint64")).join("|") || "0";
+        return writer.line(size === 1 ? `b = append(b, ${word})` : `b = with${pascalCase(order)}(b, ${word}, ${size})`);
+      }
+      case "bits": {
+        const { size, order, member } = one;
+        const [at, wide] = [x(one.at), this.#asNumber(member.value, "uint64")];
+        if (size > 8) return writer.line(`${order}SetBits(b[${at}:], ${member.offset}, ${member.bits}, ${wide})`);
+        if (size > 1) return writer.line(`${order}Or(b[${at}:], ${wide}<<${member.shift}, ${size})`);
+        return writer.line(`b[${at}] |= byte(${x(member.value)} << ${member.shift})`);
+      }
+      case "beginBits":
+        writer.line("// From here on flags are single bits, and what follows them is not aligned to a byte.");
+        return writer.line("used := 0");
       case "flag":
-        return one.source && `${type}(bit(${this.#flag(one)}))`;
-      case "reserveSize":
-        return void this.#declareSize(one);
-      case "given": {
-        const source = this.#fieldOf(one.part);
-        this.#requireTag(one);
-        this.#remember(one.value, source);
-        if (step.null === undefined) {
-          this.#values.checkNumber(one.value, step, source);
-          return `${type}(${step.value === "boolean" ? `bit(${source})` : source})`;
-        }
-        const number = this.#names.declare(one.value.name, "Number");
-        this.#writer.line(`${number} := ${numberType(step)}(${step.null})`);
-        this.#writer.block(`if ${source} != nil`, () => {
-          this.#values.checkNumber(one.value, step, `*${source}`);
-          this.#writer.line(`${number} = *${source}`);
-        });
-        return `${type}(${number})`;
+        return writer.line(`b, used = withBit(b, used, ${x(one.value)})`);
+      case "pack":
+        return writer.line(`b = packed(b, ${x(one.from)}, used)`);
+      case "custom": {
+        const [frame, refused] = ["Frame", "Refused"].map((role) => terms.names.declare(one.field, role));
+        writer.line(`${frame}, ${refused} := append${pascalCase(one.name)}(b, ${x(one.value)}, memory)`);
+        this.#refuse(`${refused} != nil`, `refusedByFunction(${terms.site(one)}, ${refused})`);
+        return writer.line(`b = ${frame}`);
       }
     }
   }
 
-  #packed({ fields }: WriteOperationOf<"packed">): void {
-    const writer = this.#writer;
-    const { file, family, version } = this.#context;
-    writer.line("// From here on flags are single bits, and what follows them is not aligned to a byte.");
-    writer.line("used := 0");
-    let bits = 0;
-    const putFlag = (text: string) => {
-      writer.line(`b, used = withBit(b, used, ${text})`);
-      bits++;
-    };
-    for (const { part, value } of fields) {
-      const source = this.#fieldOf(part);
-      const put = (text: string) => {
-        const base = baseOf(value.step, version);
-        if (base.kind === "number" && base.value === "boolean") return putFlag(text);
-        const start = this.#names.declare(value.name, "Start");
-        writer.line(`${start} := len(b)`);
-        // The value begins in the byte of the last flag, unless flags fill that.
-        this.#values.beginningAt(bits % 8 === 0 ? "len(b)" : "len(b)-1", () => this.#values.write(value, text));
-        writer.line(`b = packed(b, ${start}, used)`);
-      };
-      if (part.step.kind === "optional") {
-        putFlag(`${source} != nil`);
-        writer.block(`if ${source} != nil`, () =>
-          put(needsPointer(file.shape(value.step, family)) ? `*${source}` : source),
-        );
-      } else put(source);
-    }
+  #number({ step, value, at }: StatementOf<"number">): string {
+    const { types } = this.#file;
+    const text = this.#terms.text(value, 2);
+    if (step.kind === "float")
+      return `b = ${byteOrder(step.order)}.AppendUint${step.bits}(b, ${std.math}.Float${step.bits}bits(${text}))`;
+    if (at !== undefined) return setText(step, this.#terms.text(at, 2), text);
+    const shape = types.shapes.resolved(value.shape);
+    if (shape.kind === "bool") return appendText(step, `bit(${text})`, "uint8");
+    if (value.kind !== "literal") return appendText(step, text, types.text(shape));
+    // Go converts no negative constant to an unsigned type.
+    const isFixed = step.coding === "fixed" && step.longer === undefined;
+    return appendText(step, isFixed ? String(BigInt.asUintN(step.bits, BigInt(text))) : text, "uint8");
   }
-}
 
-/** The statement that sets a number among the zero bits of a group at `start`. */
-function setBitsText(start: string, member: BitMember, group: BitGroup, number: string): string {
-  const { size, order } = group;
-  const shift = shiftOf(member, group);
-  const wide = number.startsWith("uint64(") ? number : `uint64(${number})`;
-  if (size > 8) return `${order}SetBits(b[${start}:], ${member.offset}, ${member.step.bits}, ${wide})`;
-  return size === 1
-    ? `b[${start}] |= byte(${number} << ${shift})`
-    : `${order}Or(b[${start}:], ${wide}<<${shift}, ${size})`;
+  #bytes(value: Term): void {
+    const { kind } = this.#file.types.shapes.resolved(value.shape);
+    let text = this.#terms.text(value, 2);
+    if (kind === "ipv4" || kind === "ipv6") {
+      const local = this.#terms.names.declare("name" in value ? value.name : "address", "Bytes");
+      this.#writer.line(`${local} := ${receiver(text)}.As${kind === "ipv4" ? 4 : 16}()`);
+      text = local;
+    }
+    const isArray = kind === "uuid" || kind === "ipv4" || kind === "ipv6";
+    this.#writer.line(`b = append(b, ${isArray ? `${receiver(text)}[:]` : text}...)`);
+  }
+
+  #inWord({ value, bits, shift }: Bits, type: string): string {
+    const { shapes } = this.#file.types;
+    const shape = shapes.resolved(value.shape);
+    const number = shape.kind === "enum" ? shapes.declared("enum", shape).number : shape;
+    const mask = number.kind === "integer" && number.isSigned ? `&${2n ** BigInt(bits) - 1n}` : "";
+    const text = value.kind === "literal" ? this.#terms.text(value) : this.#asNumber(value, type);
+    return `${text}${mask}${shift === 0 ? "" : `<<${shift}`}`;
+  }
+
+  #asNumber(value: Term, type: string): string {
+    const text = this.#terms.text(value, 2);
+    return `${type}(${this.#file.types.shapes.resolved(value.shape).kind === "bool" ? `bit(${text})` : text})`;
+  }
 }

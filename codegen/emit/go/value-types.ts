@@ -1,277 +1,173 @@
-import { baseOf, typeNamed } from "../../model/measure.ts";
-import type { Extent, Family, NumberStep, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
-import { bytesOf } from "../../plan/constants.ts";
-import type { SchemaValue } from "../../schema/document.ts";
+import type { Literal } from "../../plan/literals.ts";
+import type { IntegerShape, Shape, Shapes } from "../../plan/shapes.ts";
 import { bytesText, quoted } from "./go-text.ts";
 import { std } from "./libraries.ts";
 import { customType, fieldNames, type PackageNames } from "./names.ts";
 
-/** What the text of a type depends on. */
-export interface TypeContext {
-  /** All versions in one. */
-  readonly all: VersionModel;
-  readonly names: PackageNames;
-  /** The family whose messages a nested message can be. */
-  readonly family: Family | undefined;
-  /** The type has a name, so its text is not needed. That of a list which contains itself would have no end. */
-  readonly isInAlias?: boolean;
-}
+/** Spells shapes, and values of them, in Go. */
+export class GoTypes {
+  readonly shapes: Shapes;
+  readonly #names: PackageNames;
+  readonly #fields = new Map<string, ReadonlyMap<string | undefined, string>>();
 
-/** A type of Go. */
-export interface Shape {
-  readonly text: string;
-  /** Slices, maps, interfaces and pointers can be nil. */
-  readonly canBeNil: boolean;
-  /** nil says already that there is no value. */
-  readonly usesNil: boolean;
-}
-
-/** The type of a step's values. */
-export function shapeOf(step: Step, context: TypeContext): Shape {
-  const { all, names, family } = context;
-  switch (step.kind) {
-    case "number":
-      return orNil(plain(numberType(step)), step.null !== undefined);
-    case "float":
-      return plain(`float${step.bits}`);
-    case "bytes":
-      return orNil(step.form === "bytes" ? nilable("[]byte") : plain(textTypes[step.form]), hasNull(step.extent));
-    case "list": {
-      const item = context.isInAlias ? "" : shapeOf(step.item, context).text;
-      return orNil(nilable(step.key === undefined ? `[]${item}` : `map[string]${item}`), hasNull(step.extent));
-    }
-    case "sequence":
-      if (step.type === undefined) throw new Error("a value of several fields has a name");
-      return plain(names.type(step.type.typeName));
-    case "optional":
-      return orNil(shapeOf(step.step, context), true);
-    case "scope":
-      return orNil(shapeOf(step.step, context), hasNull(step.extent));
-    case "choice": {
-      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
-      const [first, ...others] = steps.map((one) => shapeOf(one, context));
-      return first !== undefined && others.every(({ text }) => text === first.text) ? first : nilable("any");
-    }
-    case "lacking":
-      return shapeOf(step.step, context);
-    case "named": {
-      const { kind, step: target } = typeNamed(step.name, all);
-      const text = names.type(step.name);
-      if (kind === "struct") return plain(text);
-      return kind === "union" ? nilable(text) : { ...shapeOf(target, { ...context, isInAlias: true }), text };
-    }
-    case "held":
-      if (family === undefined) throw new Error("only a field of a message holds messages");
-      return nilable(names.type(family.typeName));
-    case "function":
-      return plain(customType(step.name));
-    case "padding":
-      return nilable("[]byte");
+  constructor(shapes: Shapes, names: PackageNames) {
+    this.shapes = shapes;
+    this.#names = names;
   }
-}
 
-const address = `${std.netip}.Addr`;
-const textTypes: Readonly<Record<"utf8" | "uuid" | "ipv4" | "ipv6", string>> = {
-  utf8: "string",
-  uuid: "[16]byte",
-  ipv4: address,
-  ipv6: address,
-};
-
-function plain(text: string): Shape {
-  return { text, canBeNil: false, usesNil: false };
-}
-
-function nilable(text: string): Shape {
-  return { text, canBeNil: true, usesNil: false };
-}
-
-function orNil(shape: Shape, isOptional: boolean): Shape {
-  if (!isOptional) return shape;
-  return needsPointer(shape) ? { text: `*${shape.text}`, canBeNil: true, usesNil: true } : { ...shape, usesNil: true };
-}
-
-/** Whether a value that can be absent is after a pointer. */
-export function needsPointer({ canBeNil, usesNil }: Shape): boolean {
-  return !canBeNil || usesNil;
-}
-
-export function hasNull(extent: Extent): boolean {
-  return extent.kind === "prefix" && extent.null !== undefined;
-}
-
-/** The smallest type of Go that holds a number: `uint32`. */
-export function numberType(step: NumberStep): string {
-  if (step.value === "boolean") return "bool";
-  return `${step.isSigned ? "int" : "uint"}${widthOf(step)}`;
-}
-
-/** The size in bits of that type. */
-export function widthOf({ bits, longer = [] }: NumberStep): number {
-  const most = Math.max(bits, ...longer.map((one) => one?.bits ?? 0));
-  return most <= 8 ? 8 : most <= 16 ? 16 : most <= 32 ? 32 : 64;
-}
-
-/** The name of the enum, struct or union that a step leads to. */
-export function targetName(step: Step, version: VersionModel): string {
-  if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking")
-    return targetName(step.step, version);
-  if (step.kind !== "named") return "";
-  const { step: target } = typeNamed(step.name, version);
-  return target.kind === "named" ? targetName(target, version) : step.name;
-}
-
-/** Writes a value of a schema, such as a default, as an expression. */
-export function literalOf(value: SchemaValue, step: Step, context: TypeContext): string {
-  const { all, names } = context;
-  if (value === null) return "nil";
-  const base = baseOf(step, all);
-  const isWrapped =
-    base.kind === "optional" ||
-    (base.kind === "number" && base.null !== undefined) ||
-    ("extent" in base && hasNull(base.extent));
-  if (isWrapped) {
-    const inner = withoutNull(base);
-    const shape = shapeOf(inner, context);
-    const text = literalOf(value, inner, context);
-    return needsPointer(shape) ? `pointerTo[${shape.text}](${text})` : text;
-  }
-  switch (base.kind) {
-    case "scope":
-    case "lacking":
-      return literalOf(value, base.step, context);
-    case "number":
-      if (typeof value === "object" && "unknown" in value) return String(value["unknown"]);
-      return base.value === "name" ? names.constant(targetName(step, all), String(value)) : String(value);
-    case "padding":
-      return `[]byte(${bytesText(bytesOf(value))})`;
-    case "float":
-      return floatText(Number(value), base.bits);
-    case "bytes":
-      if (base.form === "bytes") return `[]byte(${bytesText(bytesOf(value))})`;
-      if (base.form === "utf8") return quoted(String(value));
-      if (base.form !== "uuid") return `${std.netip}.MustParseAddr(${quoted(String(value))})`;
-      return `[16]byte([]byte(${bytesText(Buffer.from(String(value).replaceAll("-", ""), "hex"))}))`;
-    case "list": {
-      const { text } = shapeOf({ ...base, extent: { kind: "end", before: 0 } }, context);
-      const items = isList(value)
-        ? value.map((item) => literalOf(item, base.item, context))
-        : Object.entries(value).map(([key, item]) => `${quoted(key)}: ${literalOf(item, base.item, context)}`);
-      return `${text}{${items.join(", ")}}`;
+  text(shape: Shape): string {
+    switch (shape.kind) {
+      case "integer":
+        return integerType(shape);
+      case "float":
+        return `float${shape.bits}`;
+      case "list":
+        return `[]${this.text(shape.of)}`;
+      case "map":
+        return `map[string]${this.text(shape.of)}`;
+      case "option":
+        return `${this.needsPointer(shape.of) ? "*" : ""}${this.text(shape.of)}`;
+      case "chosen": {
+        const [first = "any", ...others] = shape.among.map((one) => this.text(one));
+        return others.every((text) => text === first) ? first : "any";
+      }
+      case "custom":
+        return customType(shape.name);
+      default:
+        return "name" in shape ? this.#names.type(shape.name) : plainTypes[shape.kind];
     }
-    case "sequence":
-      return recordText(value, base, names.type(base.type?.typeName ?? targetName(step, all)), context);
-    case "choice": {
-      const one = caseOf(
-        value,
-        base.cases.map(({ step: each }) => each),
-      );
-      return `&${recordText(value, one, names.type(one.type?.typeName ?? ""), context)}`;
+  }
+
+  canBeNil(shape: Shape): boolean {
+    return ["bytes", "list", "map", "option", "union", "chosen"].includes(this.#inGo(shape).kind);
+  }
+
+  /** Whether an option holds its value after a pointer: the value cannot be nil, or nil has a meaning for it already. */
+  needsPointer(shape: Shape): boolean {
+    return !this.canBeNil(shape) || this.#inGo(shape).kind === "option";
+  }
+
+  /** Different shapes can have one type in Go, which then takes the place of `any`. */
+  #inGo(shape: Shape): Shape {
+    const target = this.shapes.resolved(shape);
+    return target.kind === "chosen" && this.text(target) !== "any" ? this.#inGo(target.among[0] as Shape) : target;
+  }
+
+  field(record: Shape, name: string): string {
+    const declared = this.shapes.declared("record", record);
+    if (!this.#fields.has(declared.name)) {
+      const names = fieldNames({ kind: "sequence", parts: declared.fields.map(({ part }) => part) });
+      this.#fields.set(declared.name, new Map([...names].map(([part, field]) => [part.name, field])));
     }
-    default:
-      throw new Error(`a ${base.kind} has no default`);
+    const found = this.#fields.get(declared.name)?.get(name);
+    if (found === undefined) throw new Error(`${declared.name} has no field ${name}`);
+    return found;
   }
-}
 
-/** A step whose value is always there. */
-export function withoutNull(base: Step): Step {
-  if (base.kind === "optional") return base.step;
-  if (base.kind === "number") return { ...base, null: undefined };
-  if ("extent" in base && base.extent.kind === "prefix")
-    return { ...base, extent: { ...base.extent, null: undefined } } as Step;
-  return base;
-}
-
-/** Writes the condition that an expression does not have a value of the schema. */
-export function differsText(expression: string, value: SchemaValue, step: Step, context: TypeContext): string {
-  const isEqual = equalText(expression, value, step, context);
-  return /^\S+ == [^&]*$/.test(isEqual) ? isEqual.replace("==", "!=") : `!(${isEqual})`;
-}
-
-function equalText(expression: string, value: SchemaValue, step: Step, context: TypeContext): string {
-  const { all, names } = context;
-  const base = baseOf(step, all);
-  if (value === null) return `${expression} == nil`;
-  if (
-    base.kind === "optional" ||
-    (base.kind === "number" && base.null !== undefined) ||
-    ("extent" in base && hasNull(base.extent))
-  ) {
-    const inner = withoutNull(base);
-    const text = needsPointer(shapeOf(inner, context)) ? `(*${expression})` : expression;
-    return `${expression} != nil && ${equalText(text, value, inner, context)}`;
+  literal(literal: Literal): string {
+    const { shape } = literal;
+    switch (literal.kind) {
+      case "none":
+        return "nil";
+      case "some": {
+        const [inner, text] = [this.shapes.inside(shape), this.literal(literal.of)];
+        return this.needsPointer(inner) ? `pointerTo[${this.text(inner)}](${text})` : text;
+      }
+      case "variant":
+        return `&${this.literal(literal.of)}`;
+      case "name":
+        return this.#names.constant(this.shapes.declared("enum", shape).name, literal.name);
+      case "list":
+        return `${this.text(shape)}{${literal.items.map((item) => this.literal(item)).join(", ")}}`;
+      case "map":
+        return `${this.text(shape)}{${literal.entries.map(([key, item]) => `${quoted(key)}: ${this.literal(item)}`).join(", ")}}`;
+      case "record": {
+        const given = literal.entries.filter(([, one]) => one.kind !== "none");
+        return `${this.text(shape)}{${given.map(([name, one]) => `${this.field(shape, name)}: ${this.literal(one)}`).join(", ")}}`;
+      }
+      case "plain":
+        return plainText(literal.value, shape);
+    }
   }
-  switch (base.kind) {
-    case "scope":
-    case "lacking":
-      return equalText(expression, value, base.step, context);
-    case "float":
-      return `sameFloat(float64(${expression}), float64(${floatText(Number(value), base.bits)}))`;
-    case "bytes":
-      return base.form === "bytes"
-        ? `string(${expression}) == ${bytesText(bytesOf(value))}`
-        : `${expression} == ${literalOf(value, step, context)}`;
-    case "list": {
-      const entries = isList(value)
-        ? value.map((item, index) => equalText(`${expression}[${index}]`, item, base.item, context))
-        : Object.entries(value).flatMap(([key, item]) => [
+
+  /** The condition that an expression does not equal a literal. */
+  differs(expression: string, literal: Literal): string {
+    const conditions = this.#equal(expression, literal);
+    const text = conditions.join(" && ") || "true";
+    return conditions.length === 1 && /^\S+ == /.test(text) ? text.replace("==", "!=") : `!(${text})`;
+  }
+
+  #equal(expression: string, literal: Literal): readonly string[] {
+    const { shape } = literal;
+    switch (literal.kind) {
+      case "some": {
+        const inner = this.needsPointer(this.shapes.inside(shape)) ? `(*${expression})` : expression;
+        return [`${expression} != nil`, ...this.#equal(inner, literal.of)];
+      }
+      case "variant": {
+        const type = this.text(literal.of.shape);
+        return [`is[${type}](${expression})`, ...this.#equal(`${expression}.(*${type})`, literal.of)];
+      }
+      case "list":
+        return [
+          `len(${expression}) == ${literal.items.length}`,
+          ...literal.items.flatMap((item, index) => this.#equal(`${expression}[${index}]`, item)),
+        ];
+      case "map":
+        return [
+          `len(${expression}) == ${literal.entries.length}`,
+          ...literal.entries.flatMap(([key, item]) => [
             `mapHasKey(${expression}, ${quoted(key)})`,
-            equalText(`${expression}[${quoted(key)}]`, item, base.item, context),
-          ]);
-      return [`len(${expression}) == ${Object.keys(value).length}`, ...entries].join(" && ");
+            ...this.#equal(`${expression}[${quoted(key)}]`, item),
+          ]),
+        ];
+      case "record":
+        return literal.entries.flatMap(([name, one]) => this.#equal(`${expression}.${this.field(shape, name)}`, one));
+      default:
+        if (literal.kind === "plain" && literal.value instanceof Uint8Array && shape.kind === "bytes")
+          return [`string(${expression}) == ${bytesText(literal.value)}`];
+        if (literal.kind === "plain" && shape.kind === "float")
+          return [`sameFloat(float64(${expression}), float64(${this.literal(literal)}))`];
+        return [`${expression} == ${this.literal(literal)}`];
     }
-    case "sequence":
-      return recordEqual(expression, value, base, context);
-    case "choice": {
-      const one = caseOf(
-        value,
-        base.cases.map(({ step: each }) => each),
-      );
-      const found = `is[${names.type(one.type?.typeName ?? "")}](${expression})`;
-      const fields = recordEqual(`${expression}.(*${names.type(one.type?.typeName ?? "")})`, value, one, context);
-      return fields === "true" ? found : `${found} && ${fields}`;
-    }
-    default:
-      return `${expression} == ${literalOf(value, step, context)}`;
+  }
+
+  /** Bytes, a UUID or an address as the string that constraints compare. Other values stay as they are. */
+  compared(value: string, shape: Shape): string {
+    const { kind } = this.shapes.resolved(shape);
+    if (kind === "uuid") return `uuidText(${value})`;
+    if (kind === "bytes") return `string(${value})`;
+    return kind === "ipv4" || kind === "ipv6" ? `${receiver(value)}.String()` : value;
+  }
+
+  /** A value as errors show it. */
+  shown(value: string, shape: Shape): string {
+    const { kind } = this.shapes.resolved(shape);
+    if (kind === "bool") return `${std.strconv}.FormatBool(${value})`;
+    if (kind === "enum") return `${receiver(value)}.String()`;
+    if (kind === "float") return `shownFloat(float64(${value}))`;
+    return ["integer", "offset", "length"].includes(kind)
+      ? `shown(${value})`
+      : `shownText(${this.compared(value, shape)})`;
   }
 }
 
-function recordEqual(expression: string, value: SchemaValue, step: SequenceStep, context: TypeContext): string {
-  const conditions = [...fieldNames(step)].flatMap(([part, field]) => {
-    const given = fieldOf(value, part);
-    const isNone = given === undefined && baseOf(part.step, context.all).kind === "optional";
-    if (given === undefined && !isNone) return [];
-    return [equalText(`${expression}.${field}`, given ?? null, part.step, context)];
-  });
-  return conditions.length === 0 ? "true" : conditions.join(" && ");
+/** `uint32` */
+export function integerType({ bits, isSigned }: IntegerShape): string {
+  return `${isSigned ? "int" : "uint"}${bits}`;
 }
 
-function recordText(value: SchemaValue, step: SequenceStep, name: string, context: TypeContext): string {
-  const fields = [...fieldNames(step)].flatMap(([part, field]) => {
-    const given = fieldOf(value, part);
-    return given === undefined || given === null ? [] : [`${field}: ${literalOf(given, part.step, context)}`];
-  });
-  return `${name}{${fields.join(", ")}}`;
+/** A value as what a field or method belongs to. Go follows one pointer by itself. */
+export function receiver(value: string): string {
+  return value.startsWith("**") ? `(${value.slice(1)})` : value.replace(/^\*/, "");
 }
 
-function caseOf(value: SchemaValue, steps: readonly Step[]): SequenceStep {
-  const name = propertyOf(value, "type");
-  for (const step of steps) if (step.kind === "sequence" && step.type?.name === name) return step;
-  throw new Error("a default of a union has a type");
-}
-
-/** A value of the schema can leave out a field that has a default. */
-function fieldOf(value: SchemaValue, part: Part): SchemaValue | undefined {
-  const given = propertyOf(value, part.name);
-  return given === undefined ? part.default : given;
-}
-
-function propertyOf(value: SchemaValue, name: string | undefined): SchemaValue | undefined {
-  return Object.entries(value ?? {}).find(([key]) => key === name)?.[1];
-}
-
-function isList(value: SchemaValue): value is readonly SchemaValue[] {
-  return Array.isArray(value);
+function plainText(value: Extract<Literal, { kind: "plain" }>["value"], shape: Shape): string {
+  if (value instanceof Uint8Array)
+    return shape.kind === "uuid" ? `[16]byte([]byte(${bytesText(value)}))` : `[]byte(${bytesText(value)})`;
+  if (shape.kind === "float") return floatText(Number(value), shape.bits);
+  if (typeof value !== "string") return String(value);
+  return shape.kind === "text" ? quoted(value) : `${std.netip}.MustParseAddr(${quoted(value)})`;
 }
 
 function floatText(number: number, bits: 32 | 64): string {
@@ -279,3 +175,15 @@ function floatText(number: number, bits: 32 | 64): string {
   if (!Number.isFinite(number)) return `float${bits}(${std.math}.Inf(${Math.sign(number)}))`;
   return Object.is(number, -0) ? `float${bits}(${std.math}.Copysign(0, -1))` : `float${bits}(${number})`;
 }
+
+const plainTypes = {
+  bool: "bool",
+  bytes: "[]byte",
+  text: "string",
+  uuid: "[16]byte",
+  ipv4: `${std.netip}.Addr`,
+  ipv6: `${std.netip}.Addr`,
+  unknownCase: "UnknownCase",
+  offset: "int",
+  length: "int64",
+} as const;

@@ -1,13 +1,14 @@
 import { unmarked } from "../../../../codegen/emit/go/libraries.ts";
 import { fieldNames, goName, PackageNames } from "../../../../codegen/emit/go/names.ts";
-import { shapeOf, type TypeContext, targetName } from "../../../../codegen/emit/go/value-types.ts";
+import { GoTypes } from "../../../../codegen/emit/go/value-types.ts";
 import { ExampleValues } from "../../../../codegen/interpret/example-values.ts";
 import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
 import { hexOf, isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
 import { baseOf } from "../../../../codegen/model/measure.ts";
-import type { Family, Model, Part, SequenceStep, Step } from "../../../../codegen/model/model.ts";
+import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../../codegen/model/model.ts";
 import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
 import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
+import { Shapes } from "../../../../codegen/plan/shapes.ts";
 import { tagOf } from "../../../../codegen/plan/tags.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 
@@ -16,14 +17,14 @@ export type GoValue = null | boolean | string | readonly GoValue[] | { readonly 
 
 /** Turns messages into the fields that they have in Go. */
 export class GoValues {
-  readonly #context: TypeContext;
+  readonly #context: Spelling & { readonly all: VersionModel; readonly family: Family | undefined };
   readonly #defaults: ExampleValues;
   readonly #version: number;
 
   constructor(model: Model, family: Family | undefined, version = 1) {
     this.#version = version;
     this.#defaults = new ExampleValues(model.all);
-    this.#context = { all: model.all, names: new PackageNames(model), family };
+    this.#context = { all: model.all, family, ...spellingOf(model) };
   }
 
   message(value: ValueRecord): GoValue {
@@ -66,7 +67,7 @@ export class GoValues {
   }
 
   #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): GoValue {
-    const { all, names } = this.#context;
+    const { all, names, family, typeOf } = this.#context;
     const base = baseOf(step, all);
     // A value that is there and null is behind one more pointer than an absent one.
     if (value === null && base.kind !== "choice") return base.kind === "optional" ? { null: null } : null;
@@ -77,9 +78,7 @@ export class GoValues {
       const chosen = chosenBy(base, deciding(base.by, known.get(base.by.part), all));
       if (chosen === undefined) throw new Error("no case fits");
       const inner = this.#value(value, chosen, known);
-      return shapeOf(step, this.#context).text === "any"
-        ? this.#typed(unmarked(shapeOf(chosen, this.#context).text), inner)
-        : inner;
+      return typeOf(step, family) === "any" ? this.#typed(typeOf(chosen, family), inner) : inner;
     }
     if (base.kind === "number") {
       const number = this.#numberOf(value, step);
@@ -101,9 +100,27 @@ export class GoValues {
       if (one.kind === "sequence" && one.type?.name === value["type"])
         return this.#typed(`*${names.type(one.type?.typeName ?? "")}`, this.#record(value, one, known));
     }
-    throw new Error(`${targetName(step, all)} has no ${String(value["type"])}`);
+    throw new Error(`${typeOf(step, family)} has no ${String(value["type"])}`);
   }
 }
+
+interface Spelling {
+  readonly names: PackageNames;
+  readonly typeOf: (step: Step, family: Family | undefined) => string;
+}
+
+function spellingOf(model: Model): Spelling {
+  const known = spellings.get(model);
+  if (known !== undefined) return known;
+  const names = new PackageNames(model);
+  const types = new GoTypes(new Shapes(model.all), names);
+  const spelling: Spelling = { names, typeOf: (step, family) => unmarked(types.text(types.shapes.of(step, family))) };
+  spellings.set(model, spelling);
+  return spelling;
+}
+
+/** Every case of a schema needs it. */
+const spellings = new WeakMap<Model, Spelling>();
 
 /** A tag with a sign has its bits in an unsigned number. */
 function unknownTag(tag: Value, union: Step): string {
@@ -124,7 +141,7 @@ function plainValue(value: Value): GoValue {
 export function interfaceTypes(model: Model): ReadonlySet<string> {
   const types = new Set<string>();
   const { all } = model;
-  const names = new PackageNames(model);
+  const { names, typeOf } = spellingOf(model);
   const look = (step: Step, family: Family | undefined): void => {
     if (step.kind === "sequence") {
       if (step.type !== undefined) types.add(`*${names.type(step.type.typeName)}`);
@@ -136,7 +153,7 @@ export function interfaceTypes(model: Model): ReadonlySet<string> {
     if (step.keepsUnknown) types.add("*UnknownCase");
     const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
     for (const one of steps) {
-      if (step.by.kind === "part") types.add(unmarked(shapeOf(one, { all, names, family }).text));
+      if (step.by.kind === "part") types.add(typeOf(one, family));
       look(one, family);
     }
   };

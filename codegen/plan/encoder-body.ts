@@ -1,0 +1,128 @@
+import type { Decider, Family, NamedStep, Plain, VersionModel } from "../model/model.ts";
+import type { Block, Refusal, Site, Statement, Term, Variable, WritePath } from "./encoder-program.ts";
+import { type Inherited, Nesting } from "./inherited.ts";
+import type { Shapes } from "./shapes.ts";
+import { type Operand, offsetShape, plus, term, variable } from "./terms.ts";
+
+/** What a function of an encoder is planned for. */
+export interface EncoderContext {
+  readonly shapes: Shapes;
+  readonly version: VersionModel;
+  /** `undefined` in types, which cannot hold messages. */
+  readonly family: Family | undefined;
+  /** These plan other functions, and return their keys. */
+  readonly typeFunction: (step: NamedStep, inherited: Inherited) => string;
+  readonly heldFunction: () => string;
+}
+
+/** Collects the statements of one function of an encoder, and knows the fields and depths around its value. */
+export class EncoderBody {
+  readonly context: EncoderContext;
+  readonly inherited: Inherited;
+  readonly parameters: readonly Variable[];
+  /** The earlier fields that the program gives, and constants. */
+  readonly given: Map<string, Term>;
+  readonly nesting: Nesting<Term>;
+  #statements: Statement[] = [];
+
+  constructor(context: EncoderContext, inherited: Inherited) {
+    const fields = [...inherited.fields].map(([name, step]) => variable(name, "", context.shapes.of(step)));
+    const depths = inherited.depths.map((type) => [type, variable(`depthOf${type}`, "", offsetShape)] as const);
+    this.context = context;
+    this.inherited = inherited;
+    this.parameters = [...fields, ...depths.map(([, parameter]) => parameter)];
+    this.given = new Map(fields.map((one) => [one.name, one]));
+    this.nesting = new Nesting<Term>(depths);
+  }
+
+  add(statement: Statement): void {
+    this.#statements.push(statement);
+  }
+
+  /** The variable is left out if nothing uses it. */
+  let(name: string, role: string, value: Term): Variable {
+    const into = variable(name, role, value.shape);
+    this.add({ op: "let", into, value });
+    return into;
+  }
+
+  /** Returns what `plan` adds. */
+  block(plan: () => void): Block {
+    const outer = this.#statements;
+    this.#statements = [];
+    plan();
+    const inner = this.#statements;
+    this.#statements = outer;
+    return inner;
+  }
+
+  fail(condition: Term | undefined, name: Refusal["name"], { path, at }: Site, ...details: readonly Operand[]): void {
+    this.add({ op: "fail", condition, error: { name, path, at, details: details.map(term) } });
+  }
+
+  ifPresent(name: string, value: Term, plan: (present: Term) => void, otherwise = (): void => {}): void {
+    const into = variable(name, "", this.context.shapes.inside(value.shape));
+    this.add({ op: "ifPresent", value, into, body: this.block(() => plan(into)), otherwise: this.block(otherwise) });
+  }
+
+  call(key: string, value: Term, { fields, depths }: Inherited, path: WritePath | undefined): void {
+    const counts = depths
+      .map((type) => this.nesting.depthOf(type))
+      .map(({ parameter, more }) => (parameter === undefined ? term(more) : plus(parameter, more)));
+    const inherited = [...[...fields.keys()].map((name) => this.earlier(name)), ...counts];
+    this.add({ op: "call", key, value, inherited, path });
+  }
+
+  field(of: Term, name: string): Term {
+    return { kind: "field", of, name, shape: this.context.shapes.field(of.shape, name) };
+  }
+
+  earlier(name: string): Term {
+    const found = this.given.get(name);
+    if (found === undefined) throw new Error(`the field ${name} is used before it is written`);
+    return found;
+  }
+
+  /** The earlier field, or the field of one, that decides on a value. */
+  deciding({ part, path = [] }: Decider): Term {
+    return path.reduce((of, name) => this.field(of, name), this.earlier(part));
+  }
+
+  /** What a decider is compared with: the numbers for the names of an enum, and other values as they are. */
+  plainsFor({ shape }: Term, plains: readonly Plain[]): readonly Plain[] {
+    const { shapes } = this.context;
+    const names = shapes.resolved(shape).kind === "enum" ? shapes.declared("enum", shape).step.names : [];
+    return plains.map((plain) => names?.find(({ name }) => name === plain)?.number ?? plain);
+  }
+}
+
+/** A body without the variables that nothing reads. Some compilers refuse them. */
+export function withoutUnused(body: Block, read: Set<unknown> = new Set()): Block {
+  return body
+    .toReversed()
+    .flatMap((one): Statement[] => {
+      if (one.op === "let" && !read.has(one.into)) return [];
+      const pruned = withBlocks(one, (block) => withoutUnused(block, read));
+      for (const [name, value] of Object.entries(one)) if (!notRead.has(name)) noteVariables(value, read);
+      return [pruned];
+    })
+    .reverse();
+}
+
+function withBlocks(one: Statement, change: (block: Block) => Block): Statement {
+  return {
+    ...one,
+    ...("body" in one ? { body: change(one.body) } : {}),
+    ...("otherwise" in one ? { otherwise: change(one.otherwise) } : {}),
+    ...("cases" in one ? { cases: one.cases.map((each) => ({ ...each, body: change(each.body) })) } : {}),
+  } as Statement;
+}
+
+function noteVariables(value: unknown, read: Set<unknown>): void {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
+  if ("kind" in value && value.kind === "variable") read.add(value);
+  else for (const [name, inner] of Object.entries(value)) if (!notRead.has(name)) noteVariables(inner, read);
+}
+
+/** The properties of statements and terms that have blocks, or parts of the model. */
+const notRead: ReadonlySet<string> = new Set(["body", "otherwise", "cases", "shape", "step", "literal", "version"]);

@@ -1,0 +1,68 @@
+import type { SchemaValue } from "../schema/document.ts";
+import { bytesOf } from "./constants.ts";
+import type { Shape, Shapes } from "./shapes.ts";
+
+/**
+ * A default or constant of the schema, with the defaults of its fields filled in. Its shape is no alias.
+ *
+ * A value equals a literal if all their parts do. Floats compare by their bits, so 0 is not -0, but any NaN equals another.
+ */
+export type Literal = { readonly shape: Shape } & Readonly<
+  /** A UUID has its bytes, an address its text, and an enum a number without a name. */
+  | { kind: "plain"; value: bigint | number | boolean | string | Uint8Array }
+  /** A value of an enum. */
+  | { kind: "name"; name: string }
+  | { kind: "none" }
+  /** The value of an option, or the record of a union's case. */
+  | { kind: "some" | "variant"; of: Literal }
+  | { kind: "list"; items: readonly Literal[] }
+  | { kind: "map" | "record"; entries: readonly (readonly [name: string, Literal])[] }
+>;
+
+export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Literal {
+  const shape = shapes.resolved(wanted);
+  if (value === null) return { shape, kind: "none" };
+  const given = new Map<string, SchemaValue>(typeof value === "object" ? Object.entries(value) : []);
+  const plain = (one: Extract<Literal, { kind: "plain" }>["value"]): Literal => ({ shape, kind: "plain", value: one });
+  switch (shape.kind) {
+    case "option":
+      return { shape, kind: "some", of: literalOf(value, shape.of, shapes) };
+    case "list":
+      return { shape, kind: "list", items: [...given.values()].map((item) => literalOf(item, shape.of, shapes)) };
+    case "map":
+      return { shape, kind: "map", entries: [...given].map(([key, item]) => [key, literalOf(item, shape.of, shapes)]) };
+    case "record": {
+      const entries = shapes.declared("record", shape).fields.flatMap((field) => {
+        const absent = field.shape.kind === "option" ? null : undefined;
+        const one = given.has(field.name) ? given.get(field.name) : (field.part.default ?? absent);
+        return one === undefined ? [] : [[field.name, literalOf(one, field.shape, shapes)] as const];
+      });
+      return { shape, kind: "record", entries };
+    }
+    case "union": {
+      const variant = shapes.declared("union", shape).variants.find(({ name }) => name === given.get("type"));
+      if (variant === undefined) throw new Error(`a default of ${shape.name} has no type`);
+      return { shape, kind: "variant", of: literalOf(value, { kind: "record", name: variant.record.name }, shapes) };
+    }
+    case "enum":
+      return typeof value === "string"
+        ? { shape, kind: "name", name: value }
+        : plain(BigInt(String(given.get("unknown") ?? value)));
+    case "integer":
+      return plain(BigInt(String(value)));
+    case "float":
+      return plain(Number(value));
+    case "bool":
+      return plain(value === true);
+    case "bytes":
+      return plain(bytesOf(value));
+    case "uuid":
+      return plain(bytesOf({ hex: String(value).replaceAll("-", "") }));
+    case "text":
+    case "ipv4":
+    case "ipv6":
+      return plain(String(value));
+    default:
+      throw new Error(`the shape ${shape.kind} has no default`);
+  }
+}
