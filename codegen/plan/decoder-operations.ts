@@ -168,8 +168,18 @@ export type ControlOperation = Readonly<
   | { op: "declare"; into: Local; value?: Expression | undefined }
   /** `isOptional`: the local can also be absent or null, which the value cannot. */
   | { op: "set"; into: Local; value: Expression; isOptional?: boolean }
-  /** `count` is known to fit the frame. */
-  | { op: "newList"; into: Local; item: Step; isMap: boolean; count?: Local | undefined }
+  /**
+   * `count` is known to fit the frame. With `reserveMax` the elements are not checked yet: at first the list gets room for at most so
+   * many, and it grows as they are read.
+   */
+  | {
+      op: "newList";
+      into: Local;
+      item: Step;
+      isMap: boolean;
+      count?: Local | undefined;
+      reserveMax: number | undefined;
+    }
   | { op: "append"; list: Local; value: Local; index?: Local | undefined; key?: Local | undefined }
   | { op: "fail"; condition?: Condition | undefined; error: Failure }
   | { op: "if"; condition: Condition; body: readonly Operation[] }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"unicode/utf8"
 )
 
 // DomainNameValue has no dot at its end. The root is empty.
@@ -21,29 +22,33 @@ func lettersOf(text string) []rune {
 	return []rune(escapedLetter.ReplaceAllString(text, "$1"))
 }
 
-// readDomainName reads labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already.
-func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
-	name := []byte{}
-	after := -1
+// expandName reads labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already.
+// It appends the name as it would be without pointers, and returns where it ends in the frame.
+func expandName(labels, frame []byte, at, end int) ([]byte, int, error) {
+	after, pointers, start := -1, 0, len(labels)
 	for {
 		if at >= end {
-			return "", at, errors.New("does not end")
+			return nil, at, errors.New("does not end")
 		}
 		length := int(frame[at])
 		if length == 0 {
 			if after == -1 {
 				after = at + 1
 			}
-			return string(name), after, nil
+			return append(labels, 0), after, nil
 		}
 		if length >= pointer {
 			if at+2 > end {
-				return "", at, errors.New("does not end")
+				return nil, at, errors.New("does not end")
 			}
 			target := length&0x3f<<8 | int(frame[at+1])
 			// Only pointers to earlier bytes are allowed, so that every name ends.
 			if target >= at {
-				return "", at, errors.New("points forward, not to an earlier name")
+				return nil, at, errors.New("points forward, not to an earlier name")
+			}
+			// One for each label of the longest name. Without a limit, every name could lead through all earlier ones.
+			if pointers++; pointers > 127 {
+				return nil, at, errors.New("has more than 127 pointers")
 			}
 			if after == -1 {
 				after = at + 2
@@ -52,25 +57,37 @@ func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
 			continue
 		}
 		if length > 63 {
-			return "", at, fmt.Errorf("has a label of %d bytes, at most 63 are allowed", length)
+			return nil, at, fmt.Errorf("has a label of %d bytes, at most 63 are allowed", length)
 		}
 		if at+1+length > end {
-			return "", at, errors.New("does not end")
+			return nil, at, errors.New("does not end")
 		}
-		if len(name) > 0 {
-			name = append(name, '.')
-		}
-		for _, char := range frame[at+1 : at+1+length] {
-			if char == '.' || char == '\\' {
-				name = append(name, '\\')
-			}
-			name = append(name, string(rune(char))...)
-		}
-		if len(lettersOf(string(name))) > 253 {
-			return "", at, errors.New("has more than 253 characters")
+		labels = append(labels, frame[at:at+1+length]...)
+		if len(labels)-start-1 > 253 {
+			return nil, at, errors.New("has more than 253 characters")
 		}
 		at += 1 + length
 	}
+}
+
+func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
+	labels, after, err := expandName(make([]byte, 0, 320), frame, at, end)
+	if err != nil {
+		return "", after, err
+	}
+	name := make([]byte, 0, 512)
+	for ; labels[0] != 0; labels = labels[1+labels[0]:] {
+		if len(name) > 0 {
+			name = append(name, '.')
+		}
+		for _, char := range labels[1 : 1+labels[0]] {
+			if char == '.' || char == '\\' {
+				name = append(name, '\\')
+			}
+			name = utf8.AppendRune(name, rune(char))
+		}
+	}
+	return string(name), after, nil
 }
 
 // appendDomainName remembers where the names stand that the frame has already.
@@ -167,14 +184,10 @@ func expanding(before, texts, names int) func([]byte, int, int) ([]byte, int, er
 		}
 		data := append([]byte{}, frame[start:at]...)
 		for count := 0; count < names && at < end; count++ {
-			name, after, err := readDomainName(frame, at, end)
-			if err == nil {
-				data, err = appendDomainName(data, name, map[string]int{})
-			}
-			if err != nil {
+			var err error
+			if data, at, err = expandName(data, frame, at, end); err != nil {
 				return nil, at, err
 			}
-			at = after
 		}
 		return append(data, frame[at:end]...), end, nil
 	}

@@ -22,16 +22,25 @@ LABEL = re.compile(r"((?:[^.\\]|\\[.\\])*)(\.|\Z)")
 
 
 def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
+    labels, after = _read_labels(frame, at, end)
+    name = b".".join(labels)
+    if b"\\" in name or name.count(b".") >= len(labels):
+        name = b".".join([label.replace(b"\\", b"\\\\").replace(b".", b"\\.") for label in labels])
+    return name.decode("latin-1"), after
+
+
+def _read_labels(frame: bytes, at: int, end: int) -> tuple[list[bytes], int]:
     """Labels with their lengths, up to an empty one. The last ones can be a pointer to earlier ones."""
-    labels: list[str] = []
+    labels: list[bytes] = []
+    name_length = -1
+    pointers = 0
     after = None
     while True:
         if at >= end:
             raise ValueError("does not end")
         length = frame[at]
         if length == 0:
-            name = ".".join(re.sub(r"([.\\])", r"\\\1", label) for label in labels)
-            return name, at + 1 if after is None else after
+            return labels, at + 1 if after is None else after
         if length >= POINTER:
             if at + 2 > end:
                 raise ValueError("does not end")
@@ -39,6 +48,10 @@ def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
             # Only pointers to earlier bytes are allowed, so that every name ends.
             if target >= at:
                 raise ValueError("points forward, not to an earlier name")
+            # One for each label of the longest name. Without a limit, every name could lead through all earlier ones.
+            pointers += 1
+            if pointers > 127:
+                raise ValueError("has more than 127 pointers")
             after = after or at + 2
             at, end = target, at
             continue
@@ -46,8 +59,9 @@ def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
             raise ValueError(f"has a label of {length} bytes, at most 63 are allowed")
         if at + 1 + length > end:
             raise ValueError("does not end")
-        labels.append(frame[at + 1 : at + 1 + length].decode("latin-1"))
-        if len(".".join(labels)) > 253:
+        labels.append(frame[at + 1 : at + 1 + length])
+        name_length += 1 + length
+        if name_length > 253:
             raise ValueError("has more than 253 characters")
         at += 1 + length
 
@@ -96,8 +110,8 @@ def _expanding(before: int, texts: int, names: int) -> Callable[[bytes, int, int
         data = bytes(frame[start:at])
         for _ in range(names):
             if at < end:
-                name, at = read_domain_name(frame, at, end)
-                data += write_domain_name(name, 0, {})
+                labels, at = _read_labels(frame, at, end)
+                data += b"".join([b"%c%b" % (len(label), label) for label in labels]) + b"\0"
         return data + frame[at:end], end
 
     return read

@@ -9,6 +9,7 @@ export const domainName: OwnType<string> = {
   read(frame, start, end) {
     let count = 0;
     let nameLength = -1;
+    let pointers = 0;
     let at = start;
     let limit = end;
     /** Where the name ends in its own place, once a pointer has led elsewhere. */
@@ -22,6 +23,7 @@ export const domainName: OwnType<string> = {
         const target = ((length & 0x3f) << 8) | (frame[at + 1] as number);
         // Only pointers to earlier bytes are allowed, so that every name ends.
         if (target >= at) throw new Error("points forward, not to an earlier name");
+        if (++pointers > pointersMax) throw new Error(`has more than ${pointersMax} pointers`);
         if (after === -1) after = at + 2;
         limit = at;
         at = target;
@@ -198,6 +200,8 @@ const pointer = 0xc0;
 const pointerMax = 0x3fff;
 const labelLengthMax = 63;
 const nameLengthMax = 253;
+/** One for each label of the longest name. Without a limit, every name of a message could lead through all earlier ones. */
+const pointersMax = 127;
 
 /** The text of the name that is being read. One string for all labels costs less than joining them. */
 const characters = new Uint8Array(2 * nameLengthMax);

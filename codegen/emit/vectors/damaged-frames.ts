@@ -159,7 +159,26 @@ function sizes(
   const huge = { name: `${kind}-huge`, rule: `${kind}-beyond`, size: max, note: note(max) } as const;
   const negativeNote = "The smallest is 0.";
   const negative = { name: `${kind}-negative`, rule: `${kind}-negative`, size: -1, note: negativeNote } as const;
-  return [...(least < max ? [beyond] : []), ...(least <= max ? [huge] : []), ...(number.isSigned ? [negative] : [])];
+  // In 64 bits these products would become negative, or small.
+  const overflowing = [63n, 64n].flatMap((bits) => {
+    const times = BigInt(part.step === undefined ? 1 : prefixFactor(part.step, version));
+    const size = Number((2n ** bits + times - 1n) / times);
+    const about = `The ${kind} is ${size} times ${times}, which is at least 2^${bits}.`;
+    return size <= max ? [{ ...beyond, name: `${kind}-overflow-${bits}`, size, note: about }] : [];
+  });
+  return [
+    ...(least < max ? [beyond] : []),
+    ...(least <= max ? [huge] : []),
+    ...overflowing,
+    ...(number.isSigned ? [negative] : []),
+  ];
+}
+
+/** What the length prefix of a value is multiplied with. */
+function prefixFactor(step: Step, version: VersionModel): number {
+  const base = baseOf(step, version);
+  if (base.kind === "optional") return prefixFactor(base.step, version);
+  return "extent" in base && base.extent.kind === "prefix" ? base.extent.scale.times : 1;
 }
 
 /** The fewest bytes of an entry of a list or map. */

@@ -52,7 +52,7 @@ const files: readonly string[] = [
   ...["defaults", "every-type", "nothing-in-one-version", "parameter-names", "signed", "text-tags", "versions"].map(
     (name) => `test/codegen/emit/${name}.yaml`,
   ),
-  ...["align", "bits", "corners", "growing", "numbers", "odd-tags"].map(
+  ...["align", "bits", "corners", "costly", "growing", "numbers", "odd-tags"].map(
     (name) => `verify/conformance/schemas/${name}.yaml`,
   ),
   ...["choices", "circles", "composed", "ends", "headers", "numbers", "open", "strict"].map(

@@ -537,6 +537,13 @@ func joined(dst, frame []byte) []byte {
 	return append(dst, frame...)
 }
 
+// wireGrown returns a longer copy of a list whose elements have all been read, with room for at most count.
+func wireGrown[T any](items []T, count int64) []T {
+	longer := make([]T, min(count, 16*int64(len(items))))
+	copy(longer, items)
+	return longer
+}
+
 func sortedKeys[T any](keys []string, entries map[string]T) []string {
 	for key := range entries {
 		keys = append(keys, key)
