@@ -11,6 +11,8 @@ import type { SchemaValue } from "../schema/document.ts";
 export interface DecoderPlan {
   /** By key. */
   readonly functions: Readonly<Record<string, DecoderFunction>>;
+  /** The key of the function that checks magic and version, if frames have any. It returns the number of the version. */
+  readonly header: string | undefined;
   /** The key of the function that reads a frame after its magic and version: `entries[family][version]`. */
   readonly entries: Readonly<Record<string, Readonly<Record<number, string>>>>;
 }
@@ -111,6 +113,8 @@ export interface Failure {
     | "countOutOfRange"
     | "invalidValue"
     | "wrongBytes"
+    | "badSignature"
+    | "unsupportedVersion"
     | "tooDeep";
   readonly path: Path;
   readonly at: Offset;

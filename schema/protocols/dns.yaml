@@ -9,6 +9,7 @@
 #
 # Does not cover: the compression of other programs. The encoder compresses each name as far as it may, so a message can
 # come back as other bytes with the same meaning. Pass on the received bytes of a message with a signature (TSIG).
+# A name that leads through more than 127 pointers is refused.
 
 protocol: dns
 doc: >

@@ -6,6 +6,8 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { planDecoder } from "../../codegen/plan/plan-decoder.ts";
+import { planEncoderProgram } from "../../codegen/plan/plan-encoder-program.ts";
+import { Shapes } from "../../codegen/plan/shapes.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { buildCodec } from "../support/build-codec.ts";
@@ -53,8 +55,9 @@ const strictText = readFileSync(join(import.meta.dirname, "emit/steps/strict.yam
 const strict = await codecOf(strictText);
 
 test("a plan is plain data", () => {
-  const plan = planDecoder(lowerSchema(documentOf(strictText)));
-  expect(structuredClone(plan)).toStrictEqual(plan);
+  const model = lowerSchema(documentOf(strictText));
+  for (const plan of [planDecoder(model), planEncoderProgram(model, new Shapes(model.all))])
+    expect(structuredClone(plan)).toStrictEqual(plan);
 });
 
 describe("a decoder checks all that it reads", () => {

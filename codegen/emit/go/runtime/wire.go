@@ -198,14 +198,8 @@ func (e *WireError) forVersion(version int) *WireError {
 	return e
 }
 
-func checkMagic(data []byte, magic string) *WireError {
-	if len(data) < len(magic) {
-		return truncated(0, len(data), part{"frame.signature", int64(len(magic))})
-	}
-	if string(data[:len(magic)]) != magic {
-		return fail(CodeBadSignature, "frame.signature", 0, "is % x, expected % x", data[:len(magic)], magic)
-	}
-	return nil
+func wireBadSignature(path string, offset int, found, expected string) *WireError {
+	return fail(CodeBadSignature, path, offset, "is % x, expected % x", found, expected)
 }
 
 // index is the path of an element.

@@ -1,0 +1,60 @@
+import type { Model, NumberStep } from "../model/model.ts";
+import {
+  type DecoderFunction,
+  type Failure,
+  type Local,
+  literal,
+  type Operation,
+  offsetOf,
+  plus,
+} from "./decoder-operations.ts";
+import { headerOf, wireNumberOf } from "./frame-header.ts";
+
+/** Plans the function that checks magic and version, and returns the number of the version. Frames without them need none. */
+export function planHeader(model: Model): DecoderFunction | undefined {
+  const { magic, version: step, size } = headerOf(model);
+  const [[family], [first]] = [model.all.families, model.versions];
+  if (size === 0 || family === undefined || first === undefined) return undefined;
+  const [start, end] = [offsetOf(local(0, "start", "offset")), offsetOf(local(1, "end", "offset"))];
+  const at = plus(start, magic.length);
+  const body: Operation[] = [];
+  if (magic.length > 0) {
+    const path = "frame.signature";
+    const details = [{ kind: "slice", from: start, to: at } as const, literal(String.fromCharCode(...magic))];
+    const error: Failure = { name: "badSignature", path, at: start, details };
+    body.push(
+      { op: "need", at: start, end, fields: [{ path, size: magic.length }] },
+      { op: "fail", condition: { kind: "bytesDiffer", at: start, bytes: magic }, error },
+    );
+  }
+  if (step === undefined) body.push({ op: "return", value: literal(first.number) });
+  else {
+    const [path, value] = ["frame.version", local(2, "version", step)];
+    const known = literal(model.versions.map(wireNumberOf).join(", "));
+    const cases = model.versions.map((version) => ({
+      is: [wireNumberOf(version)],
+      body: [{ op: "return", value: literal(version.number) } as const],
+    }));
+    const error: Failure = { name: "unsupportedVersion", path, at, details: [value, known] };
+    body.push(
+      { op: "need", at, end, fields: [{ path, size: step.bits / 8 }] },
+      { op: "readNumber", into: value, step, path, at },
+      { op: "switch", value, cases, otherwise: [{ op: "fail", error }] },
+    );
+  }
+  const signature = { name: "Header", result: versionStep, isNested: false, returnsEnd: false };
+  return { ...signature, family: family.name, version: first.number, parameters: [start.base, end.base], body };
+}
+
+function local(id: number, name: string, type: Local["type"]): Local {
+  return { kind: "local", id, name, type };
+}
+
+const versionStep: NumberStep = {
+  kind: "number",
+  bits: 32,
+  coding: "fixed",
+  isSigned: false,
+  order: "big",
+  value: "number",
+};
