@@ -8,7 +8,7 @@ import type { Shape, Shapes } from "./shapes.ts";
  * A value equals a literal if all their parts do. Floats compare by their bits, so 0 is not -0, but any NaN equals another.
  */
 export type Literal = { readonly shape: Shape } & Readonly<
-  /** A UUID has its bytes, an address its text, and an enum a number without a name. */
+  /** A UUID or an address has its text, and an enum a number without a name. */
   | { kind: "plain"; value: bigint | number | boolean | string | Uint8Array }
   /** A value of an enum. */
   | { kind: "name"; name: string }
@@ -57,7 +57,6 @@ export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Li
     case "bytes":
       return plain(bytesOf(value));
     case "uuid":
-      return plain(bytesOf({ hex: String(value).replaceAll("-", "") }));
     case "text":
     case "ipv4":
     case "ipv6":

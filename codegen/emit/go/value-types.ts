@@ -124,7 +124,7 @@ export class GoTypes {
       case "record":
         return literal.entries.flatMap(([name, one]) => this.#equal(`${expression}.${this.field(shape, name)}`, one));
       default:
-        if (literal.kind === "plain" && literal.value instanceof Uint8Array && shape.kind === "bytes")
+        if (literal.kind === "plain" && literal.value instanceof Uint8Array)
           return [`string(${expression}) == ${bytesText(literal.value)}`];
         if (literal.kind === "plain" && shape.kind === "float")
           return [`sameFloat(float64(${expression}), float64(${this.literal(literal)}))`];
@@ -163,8 +163,9 @@ export function receiver(value: string): string {
 }
 
 function plainText(value: Extract<Literal, { kind: "plain" }>["value"], shape: Shape): string {
-  if (value instanceof Uint8Array)
-    return shape.kind === "uuid" ? `[16]byte([]byte(${bytesText(value)}))` : `[]byte(${bytesText(value)})`;
+  if (value instanceof Uint8Array) return `[]byte(${bytesText(value)})`;
+  if (shape.kind === "uuid")
+    return `[16]byte([]byte(${bytesText(Buffer.from(String(value).replaceAll("-", ""), "hex"))}))`;
   if (shape.kind === "float") return floatText(Number(value), shape.bits);
   if (typeof value !== "string") return String(value);
   return shape.kind === "text" ? quoted(value) : `${std.netip}.MustParseAddr(${quoted(value)})`;

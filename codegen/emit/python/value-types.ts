@@ -1,7 +1,8 @@
-import { baseOf, fieldsOf, isProperty, typeNamed } from "../../model/measure.ts";
-import type { Extent, Family, NumberStep, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { baseOf, fieldsOf, isProperty } from "../../model/measure.ts";
+import type { Extent, Family, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
-import { bytesOf } from "../../plan/constants.ts";
+import { type Literal, literalOf } from "../../plan/literals.ts";
+import { nullOf, type Shape, shapesOf } from "../../plan/shapes.ts";
 import type { SchemaValue } from "../../schema/document.ts";
 import type { Imported } from "./imports.ts";
 import { customTypeName, fieldNames, memberName } from "./names.ts";
@@ -25,63 +26,46 @@ type ValueContext = Pick<TypeContext, "all" | "use">;
 
 /** The type of a step's values as an annotation. */
 export function annotation(step: Step, context: TypeContext): string {
-  const { all, family, use, need } = context;
-  const inner = (one: Step) => annotation(one, context);
-  switch (step.kind) {
-    case "number":
-      return orNone(numberType(step), step.null !== undefined);
-    case "float":
-      return "float";
-    case "bytes":
-      return orNone(step.form === "bytes" ? "bytes" : "str", hasNull(step.extent));
+  return typeText(shapesOf(context.all).of(step, context.family), context);
+}
+
+function typeText(shape: Shape, context: TypeContext): string {
+  const { all, use, need } = context;
+  const shapes = shapesOf(all);
+  const inner = (one: Shape) => typeText(one, context);
+  switch (shape.kind) {
     case "list":
-      return orNone(
-        step.key === undefined
-          ? `${need("Sequence")}[${inner(step.item)}]`
-          : `${need("Mapping")}[str, ${inner(step.item)}]`,
-        hasNull(step.extent),
-      );
-    case "sequence":
-      if (step.type === undefined) throw new Error("a value of several fields has a name");
-      return use(step.type.typeName);
-    case "optional": {
-      const type = inner(step.step);
-      return canBeNull(step.step, all)
-        ? `${type.replace(/ \| None$/, "")} | ${need("Null")} | None`
-        : orNone(type, true);
+      return `${need("Sequence")}[${inner(shape.of)}]`;
+    case "map":
+      return `${need("Mapping")}[str, ${inner(shape.of)}]`;
+    case "option": {
+      const type = inner(shape.of);
+      if (shape.none === "absent" && shapes.resolved(shape.of).kind === "option")
+        return `${type.replace(/ \| None$/, "")} | ${need("Null")} | None`;
+      return type.split(" | ").includes("None") ? type : `${type} | None`;
     }
-    case "choice": {
-      const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
-      return [...new Set(steps.flatMap((one) => inner(one).split(" | ")))].join(" | ");
-    }
-    case "scope":
-      return orNone(inner(step.step), hasNull(step.extent));
-    case "lacking":
-      return inner(step.step);
-    case "named": {
-      const { kind, step: target } = typeNamed(step.name, all);
-      if (context.withoutAliases && kind === "alias" && !isRecursive(step.name, all)) return inner(target);
-      return target.kind === "number" && target.keepsUnknown ? `${use(step.name)} | int` : use(step.name);
-    }
-    case "held":
-      if (family === undefined) throw new Error("only a field of a message holds messages");
-      return use(family.typeName);
-    case "function":
-      return `${need("functions")}.${customTypeName(step.name)}`;
-    case "padding":
-      return "bytes";
+    case "chosen":
+      return [...new Set(shape.among.flatMap((one) => inner(one).split(" | ")))].join(" | ");
+    case "alias":
+      if (context.withoutAliases && !isRecursive(shape.name, all)) return inner(shapes.declared("alias", shape).of);
+      return use(shape.name);
+    case "enum":
+      return shapes.declared("enum", shape).step.keepsUnknown ? `${use(shape.name)} | int` : use(shape.name);
+    case "custom":
+      return `${need("functions")}.${customTypeName(shape.name)}`;
+    default:
+      return "name" in shape ? use(shape.name) : plainTypes[shape.kind];
   }
 }
 
-function numberType({ value }: NumberStep): string {
-  return value === "boolean" ? "bool" : "int";
-}
+const plainTypes = {
+  ...{ bool: "bool", integer: "int", offset: "int", length: "int", float: "float", bytes: "bytes" },
+  ...{ text: "str", uuid: "str", ipv4: "str", ipv6: "str", unknownCase: "UnknownCase" },
+};
 
 /** Whether null is a value of a step. If such a value can also be absent, `None` says that it is absent, and `NULL` that it is null. */
 export function canBeNull(step: Step, version: VersionModel): boolean {
-  const base = baseOf(step, version);
-  if (base.kind === "number") return base.null !== undefined;
-  return (base.kind === "bytes" || base.kind === "list" || base.kind === "scope") && hasNull(base.extent);
+  return nullOf(baseOf(step, version)) !== undefined;
 }
 
 /** Whether the values of a step are lists, maps or dataclasses. */
@@ -96,10 +80,6 @@ export function hasNull(extent: Extent): boolean {
   return extent.kind === "prefix" && extent.null !== undefined;
 }
 
-function orNone(type: string, isOptional: boolean): string {
-  return isOptional && !type.split(" | ").includes("None") ? `${type} | None` : type;
-}
-
 /** The fields of a dataclass. */
 export function propertiesOf(step: SequenceStep): readonly Part[] {
   return fieldsOf(step).filter(isProperty);
@@ -110,50 +90,45 @@ export function propertiesOf(step: SequenceStep): readonly Part[] {
  * a decoder gives them.
  */
 export function valueText(value: SchemaValue, step: Step, context: ValueContext, isRounded = true): string {
-  const { all, use } = context;
-  if (value === null) return "None";
-  const base = baseOf(step, all);
-  switch (base.kind) {
-    case "optional":
-    case "scope":
-    case "lacking":
-      return valueText(value, base.step, context, isRounded);
-    case "number": {
-      if (base.value === "boolean") return value ? "True" : "False";
-      if (base.value !== "name") return String(value);
-      if (typeof value === "object" && "unknown" in value) return String(value["unknown"]);
-      return `${use(enumName(step, all))}.${memberName(String(value))}`;
-    }
-    case "float":
-      return floatText(base.bits === 32 && isRounded ? Math.fround(Number(value)) : Number(value));
-    case "bytes":
-      return base.form === "bytes" ? bytesLiteral(bytesOf(value)) : quoted(String(value));
-    case "padding":
-      return bytesLiteral(bytesOf(value));
-    case "list": {
-      if (isList(value)) return `[${value.map((item) => valueText(item, base.item, context, isRounded)).join(", ")}]`;
-      const entries = Object.entries(value).map(
-        ([key, item]) => `${quoted(key)}: ${valueText(item, base.item, context, isRounded)}`,
-      );
-      return `{${entries.join(", ")}}`;
-    }
-    case "sequence":
-      return recordText(value, base, nameOf(step, all), context, isRounded);
-    case "choice": {
-      const name = typeof value === "object" && "type" in value ? value["type"] : undefined;
-      for (const { step: one } of base.cases) {
-        if (one.kind === "sequence" && one.type?.name === name)
-          return recordText(value, one, one.type?.typeName ?? "", context, isRounded);
-      }
-      throw new Error("a default of a union has a type");
-    }
-    default:
-      throw new Error(`a ${base.kind} has no default`);
-  }
+  const shapes = shapesOf(context.all);
+  return literalText(literalOf(value, shapes.of(step), shapes), context, isRounded);
 }
 
-function isList(value: SchemaValue): value is readonly SchemaValue[] {
-  return Array.isArray(value);
+function literalText(literal: Literal, context: ValueContext, isRounded: boolean): string {
+  const { shape } = literal;
+  const shapes = shapesOf(context.all);
+  const inner = (one: Literal) => literalText(one, context, isRounded);
+  switch (literal.kind) {
+    case "none":
+      return "None";
+    case "some":
+    case "variant":
+      return inner(literal.of);
+    case "name":
+      return `${context.use(shapes.declared("enum", shape).name)}.${memberName(literal.name)}`;
+    case "list":
+      return `[${literal.items.map(inner).join(", ")}]`;
+    case "map":
+      return `{${literal.entries.map(([key, item]) => `${quoted(key)}: ${inner(item)}`).join(", ")}}`;
+    case "record": {
+      const { name, fields } = shapes.declared("record", shape);
+      const entries = new Map(literal.entries);
+      const texts = [...fieldNames(fields.map(({ part }) => part))].flatMap(([part, field]) => {
+        const one = entries.get(part.name ?? "");
+        const isImplied = one?.kind === "none" && part.step.kind === "optional" && part.default === undefined;
+        return one === undefined || isImplied ? [] : [`${field}=${inner(one)}`];
+      });
+      return `${context.use(name)}(${texts.join(", ")})`;
+    }
+    case "plain": {
+      const { value } = literal;
+      if (value instanceof Uint8Array) return bytesLiteral(value);
+      if (shape.kind === "float")
+        return floatText(shape.bits === 32 && isRounded ? Math.fround(Number(value)) : Number(value));
+      if (typeof value === "boolean") return value ? "True" : "False";
+      return typeof value === "string" ? quoted(value) : String(value);
+    }
+  }
 }
 
 function floatText(number: number): string {
@@ -161,34 +136,6 @@ function floatText(number: number): string {
   if (Object.is(number, -0)) return "-0.0";
   const text = String(number);
   return /[.e]/.test(text) ? text : `${text}.0`;
-}
-
-function recordText(
-  value: SchemaValue,
-  step: SequenceStep,
-  name: string,
-  context: ValueContext,
-  isRounded: boolean,
-): string {
-  const names = fieldNames(propertiesOf(step));
-  const fields = [...names].flatMap(([part, field]) => {
-    const given = Object.entries(value ?? {}).find(([key]) => key === part.name)?.[1];
-    return given === undefined ? [] : [`${field}=${valueText(given, part.step, context, isRounded)}`];
-  });
-  return `${context.use(name)}(${fields.join(", ")})`;
-}
-
-/** The name of the struct that a step leads to. */
-function nameOf(step: Step, version: VersionModel): string {
-  if (step.kind !== "named") return step.kind === "sequence" ? (step.type?.typeName ?? "") : "";
-  const target = version.types.find(({ name }) => name === step.name);
-  return target?.step.kind === "named" ? nameOf(target.step, version) : step.name;
-}
-
-/** The name of the enum that a step leads to. */
-function enumName(step: Step, version: VersionModel): string {
-  if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking") return enumName(step.step, version);
-  return nameOf(step, version);
 }
 
 /** The names of the fields in Python, by those of the schema. `step` has the fields of every version. */

@@ -8,7 +8,7 @@ import { baseOf } from "../../../../codegen/model/measure.ts";
 import type { Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../../codegen/model/model.ts";
 import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
 import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
-import { Shapes } from "../../../../codegen/plan/shapes.ts";
+import { shapesOf } from "../../../../codegen/plan/shapes.ts";
 import { tagOf } from "../../../../codegen/plan/tags.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
 
@@ -113,7 +113,7 @@ function spellingOf(model: Model): Spelling {
   const known = spellings.get(model);
   if (known !== undefined) return known;
   const names = new PackageNames(model);
-  const types = new GoTypes(new Shapes(model.all), names);
+  const types = new GoTypes(shapesOf(model.all), names);
   const spelling: Spelling = { names, typeOf: (step, family) => unmarked(types.text(types.shapes.of(step, family))) };
   spellings.set(model, spelling);
   return spelling;
