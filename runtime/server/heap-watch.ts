@@ -55,10 +55,14 @@ export class HeapWatch {
   }
 
   async *#guarded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    const before = lastCollection();
+    let seen = lastCollection();
+    let tightCount = 0;
     for await (const chunk of chunks) {
       const collection = lastCollection();
-      if (collection !== before && (collection?.liveBytes ?? 0) > LOAD_SHARE * this.#limitBytes) {
+      const share = collection === seen ? undefined : (collection?.liveBytes ?? 0) / this.#limitBytes;
+      seen = collection;
+      if (share !== undefined) tightCount = share > TIGHT_SHARE ? tightCount + 1 : 0;
+      if ((share ?? 0) > LOAD_SHARE || tightCount > TIGHT_COLLECTIONS_MAX) {
         const problem = `the stored state does not fit into Node's heap of ${Math.round(this.#limitBytes / 2 ** 20)} MiB`;
         throw new EngineError("ERR_HEAP_TOO_SMALL", `${problem}: ${RAISE_HEAP}`);
       }
@@ -80,3 +84,6 @@ const FIRST_REPORT_AT = 0.8;
 const REPORT_STEP = 0.15;
 /** A server with less free heap would spend its time on collections, until V8 gives up. */
 const LOAD_SHARE = 0.9;
+/** V8 may give up at the fourth collection in a row that leaves this share. */
+const TIGHT_SHARE = 0.8;
+const TIGHT_COLLECTIONS_MAX = 2;

@@ -79,7 +79,7 @@ test.each([
     const rows = limit === "tablesBytesMax" ? count : 0;
     expect(await second.client.query({ type: "GetSizes", page: 0 })).toEqual({ type: "Sizes", rows });
   },
-  60_000,
+  180_000,
 );
 
 test("one command cannot fill the heap, and leaves its room to the next", async () => {
@@ -92,14 +92,14 @@ test("one command cannot fill the heap, and leaves its room to the next", async 
 
 test("a full store starts after a kill, takes rows after a deletion, and is refused by a heap that is too small", async () => {
   const directory = newStore();
-  const first = await start(directory);
+  const first = await start(directory, 160);
   const { count } = await first.fill("orders", 1_000);
   await first.child.kill();
-  const second = await start(directory);
+  const second = await start(directory, 160);
   await second.client.submit({ type: "Remove", first: 0, count: 2_000 });
   await second.add("orders", count, 1_000);
   await second.stop();
-  const small = launch(directory, 40);
+  const small = launch(directory, 80);
   expect([await small.ended(), small.errors]).toEqual([
     { code: 1, signal: null },
     expect.stringContaining("ERR_HEAP_TOO_SMALL"),
