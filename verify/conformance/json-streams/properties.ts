@@ -36,7 +36,7 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
 
 /** The refusals that docs/json.md lists as beyond JSON Schema. */
 const beyondJsonSchema =
-  /has a length of|its prefix can say|others need|has no place for it|would be read|does not begin with/;
+  /has a length of|its prefix can say|others need|has no place for it|would be read|does not begin with|appears twice/;
 
 /** JSON Schema knows nothing of functions, and of fields around a type. */
 function isSelfContained({ functions, all }: Model): boolean {
