@@ -1,3 +1,4 @@
+import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
 import { lowerVersion } from "../model/lower.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
 import { fieldsOf, sequencesOf, typeNamed } from "../model/measure.ts";
@@ -18,7 +19,6 @@ import {
   type TypeDefinition,
   type VarintForm,
 } from "../schema/document.ts";
-import { answerFamilies, askFamilies, familiesIn } from "../schema/flow-messages.ts";
 import { parseRange } from "../schema/rules/integer-range.ts";
 import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";

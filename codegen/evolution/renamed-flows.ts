@@ -1,4 +1,4 @@
-import { answerFamilies, askFamilies, familiesIn } from "../schema/flow-messages.ts";
+import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
 import type { FlowProjection, VersionProjection } from "./projection.ts";
 import { isSameTag } from "./taken.ts";
 

@@ -300,6 +300,7 @@ test("the manual reads the file of the output model, and nothing else of the sch
   const allowed = [
     "model/conditions.ts",
     "model/encodings.ts",
+    "model/flow-messages.ts",
     "model/measure.ts",
     "model/read-model.ts",
     "model/recursion.ts",

@@ -1,5 +1,5 @@
+import { answerFamilies, askFamilies } from "../../model/flow-messages.ts";
 import type { Flow, Lifetime } from "../../model/model.ts";
-import { answerFamilies, askFamilies } from "../../schema/flow-messages.ts";
 import { anchorOfFlow, anchorOfMessage } from "./anchors.ts";
 import { type Arrow, type Block, code, joined, paragraph, type Section, section } from "./block.ts";
 import { type FamilyMessage, isEverywhere, lifetimeText, type ManualSource, messagesNamed } from "./manual-source.ts";

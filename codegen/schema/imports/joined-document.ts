@@ -1,6 +1,6 @@
 import { dirname, relative } from "node:path";
+import { answerFamilies, askFamilies, familiesIn } from "../../model/flow-messages.ts";
 import { type FamilyDefinition, isLibrary, type SchemaDocument } from "../document.ts";
-import { answerFamilies, askFamilies, familiesIn } from "../flow-messages.ts";
 import { child } from "../schema-source.ts";
 import { locate } from "./import-paths.ts";
 import type { SchemaFile } from "./schema-files.ts";

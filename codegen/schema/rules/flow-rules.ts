@@ -1,9 +1,9 @@
+import { answerFamilies, askFamilies, familiesIn } from "../../model/flow-messages.ts";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import type { FlowDefinition, SchemaDocument } from "../document.ts";
-import { answerFamilies, askFamilies, familiesIn } from "../flow-messages.ts";
 import { child } from "../schema-source.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import type { RuleContext } from "./rule-context.ts";

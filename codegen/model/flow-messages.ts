@@ -1,4 +1,4 @@
-import { answeringFamilies, callKinds } from "../model/service-model.ts";
+import { answeringFamilies, callKinds } from "./service-model.ts";
 
 /** The families that have a message of a name. */
 export type FamiliesOf = (name: string) => readonly string[];
