@@ -2,7 +2,7 @@ import type { Database } from "./database.ts";
 import type { Findings } from "./findings.ts";
 import type { Index } from "./handlers.ts";
 import type { TreeKey } from "./keys.ts";
-import { ACCEPT_LOSS, hasTable, rowName } from "./row-fit.ts";
+import { ACCEPT_LOSS, hasTable, lostInPut, rowName } from "./row-fit.ts";
 import type { RowText } from "./row-text.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
 
@@ -14,12 +14,27 @@ export interface SchemaChange {
   readonly isRewriting: boolean;
 }
 
+/** What the handler has done with one table. */
+interface Use {
+  readonly table: StoredTable;
+  /** Whether the new version lacks the table. */
+  readonly isOld: boolean;
+  /** For an old table: the keys of the rows that were read, each with the number of writes before it. */
+  readonly read: Map<TreeKey, number>;
+  /** The rows that were written, and not looked at since. */
+  readonly unseen: Map<TreeKey, RowText | undefined>;
+  /** Number of writes that have not replaced such a row. */
+  copies: number;
+  /** The first row that has. */
+  replacing?: Row;
+}
+
 /**
  * Follows what `versionChanged` does in a trial, to find the rows of a removed table that it has not carried over.
  *
- * A row counts as carried over if the handler has read it, unless its copy has replaced another one unseen, as happens
- * when two rows have the same new key. A table of which the handler reads nothing is simply removed, unless a new table
- * stays empty, which suggests that the handler is missing.
+ * Nobody can see into the handler, so this counts: each row that it does not delete must be read, and there must be as many
+ * writes as such rows. A write that replaces an earlier one unseen does not count, because then two rows have the same new key.
+ * A table of which the handler reads nothing is simply removed, unless the version also adds one.
  */
 export class CarriedRows {
   /** The tables for the handler. */
@@ -27,9 +42,8 @@ export class CarriedRows {
   readonly #database: Database;
   readonly #change: SchemaChange;
   readonly #findings: Findings;
-  /** For each table that the new version lacks, the keys of the rows that the handler has read. */
-  readonly #read = new Map<StoredTable, Set<TreeKey>>();
-  #hasReadOldRows = false;
+  readonly #uses: readonly Use[];
+  #writes = 0;
   #lastRead: { readonly table: StoredTable; readonly row: Row } | undefined;
   #writing: { readonly table: StoredTable; readonly row: Row } | undefined;
 
@@ -37,7 +51,10 @@ export class CarriedRows {
     this.#database = database;
     this.#change = change;
     this.#findings = findings;
-    this.tables = Object.fromEntries(database.stored.map((table) => [table.definition.name, this.#follow(table)]));
+    this.#uses = database.stored.map((table) => {
+      return { table, isOld: !hasTable(change.to, table.definition), read: new Map(), unseen: new Map(), copies: 0 };
+    });
+    this.tables = Object.fromEntries(this.#uses.map((use) => [use.table.definition.name, this.#follow(use)]));
   }
 
   /** Says where the handler is, for the error that it has thrown. */
@@ -49,38 +66,53 @@ export class CarriedRows {
   /** Call it when the handler has returned. */
   check(): void {
     const { from, to, isRewriting } = this.#change;
-    const empty = this.#database.stored.find(
-      ({ definition, rows }) => !hasTable(from, definition) && hasTable(to, definition) && rows.tree.size === 0,
-    );
-    for (const [table, read] of this.#read) {
-      const { name, since, removed = Number.POSITIVE_INFINITY } = table.definition;
+    const addsTable = this.#uses.some(({ table, isOld }) => !isOld && !hasTable(from, table.definition));
+    for (const use of this.#uses) {
+      const { since, removed = Number.POSITIVE_INFINITY } = use.table.definition;
       // Earlier releases let a change pass whose handler had thrown, and kept the rows until the next one.
-      const isLeftOver = removed <= from;
-      if (since > to || (isLeftOver ? isRewriting : read.size === 0 && empty === undefined)) continue;
-      const hint = isLeftOver || read.size > 0 ? "" : `, and the new table ${empty?.definition.name} is empty`;
-      for (const [key, text] of table.rows.tree.entries()) {
-        if (read.has(key)) continue;
-        this.#findings.add(
-          `unread ${name}`,
-          () =>
-            `${rowName(table, table.decode(text))} would be deleted, although versionChanged has not read it${hint}: ` +
-            `copy or delete the rows there; ${ACCEPT_LOSS}`,
-        );
-      }
+      const mustCarry = removed <= from ? !isRewriting : addsTable || use.read.size > 0;
+      if (use.isOld && since <= to && mustCarry) this.#checkCarried(use);
+    }
+    this.#checkReplaced();
+  }
+
+  #checkCarried({ table, read }: Use): void {
+    const { tree } = table.rows;
+    const lost = (key: TreeKey, why: string) =>
+      this.#findings.add(`lost ${table.definition.name}`, () => {
+        const row = rowName(table, table.decode(tree.get(key) as RowText));
+        return `${row} would be deleted, although versionChanged ${why}: copy or delete each row there; ${ACCEPT_LOSS}`;
+      });
+    const unread = [...tree.keys()].filter((key) => !read.has(key));
+    for (const key of unread) lost(key, "has not read it");
+    if (unread.length > 0 || this.#writes >= tree.size) return;
+    // The rows after which nothing was written are the likely ones.
+    const marks = [...read.values(), this.#writes];
+    const skipped = [...read.keys()].find((key, at) => marks[at] === marks[at + 1] && tree.has(key));
+    lost(skipped ?? (tree.minKey() as TreeKey), `writes only ${this.#writes} rows for the ${tree.size} of this table`);
+  }
+
+  /** A table that gets a row for each old one has lost none. Beside it, a single row that is replaced holds the progress. */
+  #checkReplaced(): void {
+    const oldRows = this.#uses.reduce((sum, { read }) => sum + read.size, 0);
+    const hasWholeCopy = this.#uses.some(({ copies }) => copies >= oldRows);
+    for (const { table, copies, replacing } of this.#uses) {
+      if (replacing === undefined || copies >= oldRows || (copies === 1 && hasWholeCopy)) continue;
+      this.#findings.add(
+        `replaced ${table.definition.name}`,
+        () =>
+          `versionChanged writes ${rowName(table, replacing)} twice, so the first one would be lost: give the rows different ` +
+          `keys, or call has() or get() before a put that is meant to replace a row; ${ACCEPT_LOSS}`,
+      );
     }
   }
 
-  #follow(table: StoredTable): Database["tables"][string] {
+  #follow(use: Use): Database["tables"][string] {
+    const { table, isOld, read, unseen } = use;
     const plain = this.#database.tables[table.definition.name] as Database["tables"][string];
-    const isOld = !hasTable(this.#change.to, table.definition);
-    const read = new Set<TreeKey>();
-    /** The rows that the handler has written, and not looked at since. */
-    const unseen = new Map<TreeKey, RowText | undefined>();
-    if (isOld) this.#read.set(table, read);
     const see = (row: Row) => {
       this.#lastRead = { table, row };
-      this.#hasReadOldRows ||= isOld;
-      if (isOld) read.add(table.keyOf(row));
+      if (isOld) read.set(table.keyOf(row), this.#writes);
       else if (unseen.size > 0) unseen.delete(table.keyOf(row));
     };
     const get = (...key: unknown[]) => {
@@ -94,29 +126,30 @@ export class CarriedRows {
       get,
       has: (...key) => get(...key) !== undefined,
       delete: (...key) => get(...key) !== undefined && plain.delete(...key),
-      put: (row) => this.#put(table, row, unseen),
+      put: (row) => this.#put(use, row),
       get size() {
         return plain.size;
       },
     };
   }
 
-  #put(table: StoredTable, row: Row, unseen: Map<TreeKey, RowText | undefined>): void {
+  #put(use: Use, row: Row): void {
+    const { table, unseen } = use;
     this.#writing = { table, row };
     this.#database.put(table, row);
     this.#writing = undefined;
-    if (!this.#hasReadOldRows) return;
+    this.#writes += 1;
     const key = table.keyOf(row);
-    const text = table.rows.tree.get(key);
-    if (unseen.has(key) && unseen.get(key) !== text) {
-      this.#findings.add(
-        `replaced ${table.definition.name}`,
-        () =>
-          `versionChanged writes ${rowName(table, row)} twice, so the first one would be lost: give the rows different ` +
-          `keys, or call has() or get() before a put that is meant to replace a row; ${ACCEPT_LOSS}`,
-      );
-    }
-    unseen.set(key, text);
+    const text = table.rows.tree.get(key) as RowText;
+    if (unseen.has(key) && unseen.get(key) !== text) use.replacing ??= row;
+    else use.copies += 1;
+    // A change that only rewrites a table needs no memory for each row.
+    if (this.#uses.some(({ read }) => read.size > 0)) unseen.set(key, text);
+    const { from, to } = this.#change;
+    const field = to < from ? lostInPut(table, row, text, from) : undefined;
+    if (field === undefined) return;
+    const problem = () => `versionChanged writes ${rowName(table, row)}, whose ${field} would be lost; ${ACCEPT_LOSS}`;
+    this.#findings.add(`dropped ${table.definition.name}`, problem);
   }
 }
 

@@ -24,7 +24,7 @@ export type Section<Name extends string, Group> = keyof Group extends never
   ? { readonly [Key in Name]?: Record<string, never> }
   : { readonly [Key in Name]: Group };
 
-/** The handlers of timers. That of a removed timer may be left out; its timers then end without effect. */
+/** The handlers of timers. That of a removed timer may be left out once none of its timers waits. */
 export type TimerSection<Types extends ServiceTypes> = Types extends {
   readonly removedTimers: infer Removed extends keyof Types["timers"];
 }

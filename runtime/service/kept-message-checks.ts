@@ -6,6 +6,14 @@ import { Findings, shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 
+/** What the code of a service can read. */
+export interface ServiceCode {
+  readonly definition: ServiceDefinition;
+  readonly messages: ServiceMessages;
+  /** A removed kind of timer need not have a handler. */
+  handlesTimer(kind: string): boolean;
+}
+
 /** A way back to an older version of the schema, after which code without the newer ones must be able to start. */
 export interface WayBack {
   readonly version: number;
@@ -21,8 +29,7 @@ export interface KeptTrial {
 
 /** Says which stored work, timers and idempotency keys would be lost, because the code that runs next cannot read them. */
 export function keptProblems(
-  definition: ServiceDefinition,
-  messages: ServiceMessages,
+  { definition, messages, handlesTimer }: ServiceCode,
   kept: KeptMessages,
   trial?: KeptTrial,
 ): readonly string[] {
@@ -32,7 +39,9 @@ export function keptProblems(
     if (problem === undefined || trial?.context.work.cancel(workId) === false) continue;
     findings.add(`work ${capability}`, () => `piece ${workId} of the work ${capability} ${problem}`);
   }
-  const sinces = new Map(definition.timers.map(({ name, since = 1 }) => [name, since]));
+  const sinces = new Map(
+    definition.timers.flatMap(({ name, since = 1 }) => (handlesTimer(name) ? [[name, since]] : [])),
+  );
   for (const name of kept.timerNames()) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
     if (!name.startsWith('["')) continue;
@@ -67,7 +76,7 @@ function pieceProblem(
 
 function timerProblem(since: number | undefined, wayBack: WayBack | undefined): string | undefined {
   if (since === undefined)
-    return "is of a kind that this code lacks: keep the kind in the schema until its timers have fired";
+    return "is of a kind that this code lacks: keep the kind and its handler until its timers have fired";
   if (wayBack === undefined || since <= wayBack.version) return undefined;
   return `is of a kind that version ${wayBack.version} of the schema lacks: cancel such timers in versionChanged`;
 }

@@ -30,6 +30,24 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
   }
 }
 
+/** The field of a row that the newer version `from` would have stored, and that its stored `text` has dropped. */
+export function lostInPut(table: StoredTable, row: Row, text: RowText, from: number): string | undefined {
+  let whole: Row;
+  try {
+    whole = table.decodeBytes(table.encode(row, from));
+  } catch {
+    // The table or a value of the row belongs to the older version alone.
+    return undefined;
+  }
+  const stored = table.decode(text);
+  return Object.keys(row).find(
+    (name) =>
+      !isDeepStrictEqual(whole[name], stored[name]) &&
+      !isDeepStrictEqual(row[name], stored[name]) &&
+      row[name] !== undefined,
+  );
+}
+
 export function hasTable(version: number, { since, removed = Number.POSITIVE_INFINITY }: TableDefinition): boolean {
   return since <= version && version < removed;
 }
@@ -53,6 +71,7 @@ function lostField(row: Row, kept: Row): string | undefined {
   return Object.keys(row).find((name) => !isDeepStrictEqual(row[name], kept[name]));
 }
 
-export const ACCEPT_LOSS = "to go on all the same, upgrade with --accept-loss";
+export const ACCEPT_LOSS: string =
+  "with code that has both versions, hawser upgrade --accept-loss goes on all the same";
 
 const ROWS_PER_TURN = 2_000;

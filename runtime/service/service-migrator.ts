@@ -10,9 +10,9 @@ import type {
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Database } from "./database.ts";
-import type { FamilyCodec, ServiceDefinition } from "./definition.ts";
+import type { FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
-import { keptProblems } from "./kept-message-checks.ts";
+import { keptProblems, type ServiceCode } from "./kept-message-checks.ts";
 import { hasTable, rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, textOf } from "./row-text.ts";
 import { RowTrial } from "./row-trial.ts";
@@ -21,9 +21,7 @@ import { rowIn } from "./stored-table.ts";
 import { viewOf } from "./table-snapshots.ts";
 
 /** What `ServiceMigrator` needs of its service. */
-export interface MigratedService {
-  readonly definition: ServiceDefinition;
-  readonly messages: ServiceMessages;
+export interface MigratedService extends ServiceCode {
   schemaVersionOf(version: number): number;
   database(): Database;
   forgetRows(): void;
@@ -46,7 +44,7 @@ export class ServiceMigrator implements Migrator {
   }
 
   unreadable(kept: KeptMessages): readonly string[] {
-    return keptProblems(this.#service.definition, this.#messages, kept);
+    return keptProblems(this.#service, kept);
   }
 
   async leftBehind(serviceVersion: number): Promise<readonly string[]> {
@@ -78,7 +76,7 @@ export class ServiceMigrator implements Migrator {
           service.tryHandler(from, context, database, tables),
         );
         const wayBack = version < change.from ? { version, acceptsLoss } : undefined;
-        return [...problems, ...keptProblems(service.definition, this.#messages, kept, { context, wayBack })];
+        return [...problems, ...keptProblems(service, kept, { context, wayBack })];
       },
     };
   }
@@ -97,12 +95,13 @@ export class ServiceMigrator implements Migrator {
 
   repetition(
     command: Uint8Array,
-    { result, isComparable, hadBytes }: FirstCommand,
+    { result, neededVersion, hadBytes }: FirstCommand,
   ): ReturnType<Migrator["repetition"]> {
     const messages = this.#messages;
     const asked = messages.tryDecode("command", command);
     if (asked === undefined) return undefined;
     const answer = result && messages.tryDecode("result", result)?.message;
+    const isComparable = neededVersion <= (this.#service.definition.versions.at(-1) ?? 1);
     const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
     if (!couldBeSame && !messages.otherFrames("command", command).some(hadBytes)) return undefined;
     return { bytes: result && messages.atMost("result", result, asked.version) };
@@ -136,7 +135,7 @@ export class ServiceMigrator implements Migrator {
         !this.#messages.belongsTo({ type: ask }, given.message.type) ||
         changedIn?.every((changed) => changed <= version || changed > given.version),
     );
-    return { result: this.#messages.atMost("result", frame, version), isComparable };
+    return { result: this.#messages.atMost("result", frame, version), neededVersion: isComparable ? 0 : given.version };
   }
 
   /** A schema without this family has no tables, so the codec is never used. */

@@ -107,6 +107,7 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
       definition,
       messages: this.#messages,
       schemaVersionOf: this.schemaVersionOf,
+      handlesTimer: (kind) => handlers.timers?.[kind] !== undefined,
       database: () => this.#database,
       forgetRows: () => {
         this.#database = new Database(definition);

@@ -81,7 +81,8 @@ function decodedRow({ name, codecs }: ServiceDefinition, bytes: Uint8Array): { r
     const problem = cause instanceof Error ? cause.message : String(cause);
     throw new UnreadableTablesError(
       `the schema ${name} cannot read a stored row (${problem}). Keep each table and each version in the schema for as ` +
-        "long as rows have it, and change a row only in a new version, with since",
+        "long as rows have it, and change a row only in a new version, with since. If the rows were written anew after this " +
+        "snapshot, start the former code once and stop it cleanly",
       { cause },
     );
   }

@@ -82,9 +82,9 @@ export const second: BuiltService<Types> = await buildService<Types>(schema(2));
 /** Has retired version 1. */
 export const third: BuiltService<Types> = await buildService<Types>(schema(3));
 
-/** The first release after an edit of its schema. */
-export function edited(from: RegExp, to: string): Promise<BuiltService<Types>> {
-  return buildService<Types>(schema(1).replace(from, to));
+/** A release after an edit of its schema. */
+export function edited(from: RegExp, to: string, of: 1 | 2 = 1): Promise<BuiltService<Types>> {
+  return buildService<Types>(schema(of).replace(from, to));
 }
 
 export type Migration = NonNullable<Handlers<Types>["versionChanged"]>;

@@ -5,6 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
 import {
   copyRows,
+  edited,
   first,
   type Migration,
   newStore,
@@ -55,6 +56,27 @@ describe.each<[string, Migration, string, string[]?]>([
     "copies only a page",
     (_, { tables }) => tables.subs.range({ limit: 2 }).map((row) => tables.plans.put(row)),
     "the row [ 2 ] of subs would be deleted",
+  ],
+  [
+    "leaves a row out",
+    (_, { tables }) => {
+      for (const row of tables.subs.range()) if (row["mail"] !== "bob") tables.plans.put(row);
+    },
+    "the row [ 1 ] of subs would be deleted, although versionChanged writes only 2 rows for the 3 of this table",
+  ],
+  [
+    "fills the new table, and forgets the old one",
+    (_, { tables }) => tables.plans.put({ id: 0, mail: "house" }),
+    "the row [ 0 ] of subs would be deleted",
+  ],
+  [
+    "gives two rows one key, and writes a log of each",
+    (from, context) => {
+      copyRows(from, context);
+      for (const id of [1, 2, 3]) context.tables.invoices.put({ id, state: "Open", days: 5 });
+    },
+    "writes the row [ 'ann' ] of plans twice",
+    ["ann", "bob", "ann"],
   ],
   ["gives two rows one key", copyRows, "writes the row [ 'ann' ] of plans twice", ["ann", "bob", "ann"]],
 ])("a migration that %s", (_, migration, problem, mails = ["ann", "bob", "cy"]) => {
@@ -111,6 +133,26 @@ test("a handler may drop rows and merge them on purpose", async () => {
     }),
   );
   expect(await merged.counts()).toMatchObject({ subs: 0, plans: 1 });
+});
+
+test("a handler may copy in two passes, and keep its progress in a row", async () => {
+  const start = await storeWith("ann", "bob", "cy");
+  const copied = await start(
+    release(second, {}, (_, { tables }) => {
+      for (const row of tables.subs.range()) tables.plans.put({ ...row, id: 9 });
+      for (const row of tables.subs.range()) {
+        tables.plans.put(row);
+        tables.invoices.put({ id: 0, state: "Open", days: row["id"] });
+      }
+    }),
+  );
+  expect(await copied.counts()).toMatchObject({ subs: 0, plans: 3 });
+});
+
+test("a table is simply removed by a version that adds none", async () => {
+  const start = await storeWith("ann");
+  const removed = await start(release(await edited(/^ {2}plans: .*$/m, "", 2), {}, () => {}));
+  expect(await removed.counts()).toMatchObject({ subs: 0 });
 });
 
 test("rows that an earlier hawser has kept after a throw are reported, and no later version deletes them unread", async () => {
@@ -185,11 +227,14 @@ describe("the way back", () => {
     await expect(running.server.upgrade({ version: 1 })).rejects.toThrow("(and 1 more)");
   });
 
-  test("drops the value of an ignorable field only if the operator accepts that", async () => {
+  test.each<[string, Migration]>([
+    ["as it is", () => {}],
+    ["that the handler writes", (_, { tables }) => tables.invoices.range().map((row) => tables.invoices.put(row))],
+  ])("drops an ignorable value of a row %s only if the operator accepts that", async (_, migration) => {
     const start = newStore();
-    const running = await start(rolling());
+    const running = await start(rolling(migration));
     await running.submit({ type: "Bill", invoice: { id: 1, state: "Open", days: 7 } });
-    await expect(running.server.upgrade({ version: 1 })).rejects.toMatchObject(refused("its days would be lost"));
+    await expect(running.server.upgrade({ version: 1 })).rejects.toMatchObject(refused("days would be lost"));
     await running.server.upgrade({ version: 1, acceptLoss: true });
     await running.stop();
     expect(await (await start(release(first))).counts()).toMatchObject({ invoices: 1 });

@@ -72,6 +72,8 @@ describe("an idempotency key", () => {
     const ordered = await running.post("/commands/Order", { n: 1 }, "order");
     const billed = await running.post("/commands/Bill", bill, "bill");
     await running.server.upgrade({ version: 1 });
+    expect(await running.post("/commands/Bill", bill, "bill")).toMatchObject({ status: 200, body: billed.body });
+    expect((await running.post("/commands/Bill", { invoice: { id: 2, state: "Open" } }, "bill")).status).toBe(422);
     await running.stop();
     for (const _ of ["from the snapshot of the way back", "from its own"]) {
       const old = await start(release(first));

@@ -1,6 +1,12 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "hawser/client";
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
 import { type Handlers, type ServiceOptions, service } from "hawser/service";
 import { testMachine } from "hawser/testing";
-import { expect, expectTypeOf, test } from "vitest";
+import { expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
 
 /** Version 2 replaces the timer `old` by `fresh`. */
@@ -26,7 +32,7 @@ flows:
 function alarms(timers: Handlers<Types>["timers"], options?: ServiceOptions) {
   const commands: Handlers<Types>["commands"] = {
     Set({ isFresh }, { timers, atUnixMs }) {
-      timers[isFresh ? "fresh" : "old"].set(1, atUnixMs + 1000);
+      timers[isFresh ? "fresh" : "old"].set(1, atUnixMs + 3_600_000);
       return { type: "Done" };
     },
   };
@@ -43,7 +49,7 @@ test("a timer can be set only in its versions, and fires after them", async () =
   await machine.upgrade();
   await session.submit({ type: "Set", isFresh: true });
   await expect(session.submit({ type: "Set", isFresh: false })).rejects.toThrow("version 2 of the schema lacks it");
-  await machine.advance(1000);
+  await machine.advance(3_600_000);
   expect(fired).toEqual(new Set(["old", "fresh"]));
 });
 
@@ -52,4 +58,20 @@ test("a removed timer needs a handler only while the service can run a version t
   expect(alarms({ fresh }).version).toBe(2);
   expect(() => alarms({ fresh }, { oldestVersion: 1 })).toThrow("timers.old is missing; oldestVersion is 1");
   expectTypeOf({ old: fresh }).not.toExtend<Handlers<Types>["timers"]>();
+});
+
+test("code without the handler of a removed timer does not take a store in which such a timer waits", async () => {
+  const engine = () => lmdbEngine({ directory });
+  const directory = mkdtempSync(join(tmpdir(), "hawser-timers-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const place = { memberId: "a", address: "tcp://127.0.0.1:0", onReport() {} };
+  const fresh = () => {};
+  const old = alarms({ old() {}, fresh }, { version: 1, schemaVersionOf: () => 1 });
+  {
+    await using server = await startServer({ ...place, engine: engine(), stateMachine: old });
+    await using client = await connect({ members: { a: server.address }, codec: clientCodec(1) });
+    await client.submit({ type: "Set", isFresh: false });
+  }
+  const start = startServer({ ...place, engine: engine(), stateMachine: alarms({ fresh }) });
+  await expect(start).rejects.toThrow('the timer ["old",1] is of a kind that this code lacks');
 });

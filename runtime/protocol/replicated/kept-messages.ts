@@ -1,7 +1,7 @@
 import type { KeptKeys } from "./kept-keys.ts";
 import type { KeyRecord } from "./key-records.ts";
 import type { KeptMessages, Rewording } from "./migrator.ts";
-import type { ServiceState } from "./service-state.ts";
+import type { KeyMarks, ServiceState } from "./service-state.ts";
 import type { TimerTable } from "./timer-table.ts";
 import type { WorkQueue } from "./work-queue.ts";
 
@@ -30,13 +30,16 @@ export function keptMessages({ work, timers, keys }: KeepingParts, nowUnixMs: nu
 export function reword({ work, keys, service }: KeepingParts, { piece, result }: Rewording, nowUnixMs: number): void {
   work.reword(piece);
   if (result === undefined) return;
-  const incomparable: number[] = [];
+  let marks: KeyMarks | undefined;
   for (const key of liveKeys(keys, nowUnixMs)) {
     const reworded = key.result && result(key.result);
-    if (reworded?.isComparable === false || !service.isComparable(key.index)) incomparable.push(key.index);
     if (reworded !== undefined) keys.add({ ...key, result: reworded.result });
+    const needed = Math.max(reworded?.neededVersion ?? 0, service.versionForKey(key.index));
+    if (needed === 0) continue;
+    const [from, to, version] = marks ?? [key.index, key.index, needed];
+    marks = [Math.min(from, key.index), Math.max(to, key.index), Math.max(version, needed)];
   }
-  service.markIncomparable(incomparable);
+  service.keyMarks = marks;
 }
 
 function* liveKeys(keys: KeptKeys, nowUnixMs: number): Generator<KeyRecord> {

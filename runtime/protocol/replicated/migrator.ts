@@ -67,15 +67,16 @@ export interface Rewording {
 export interface RewordedResult {
   /** `undefined` if the version has no place for the result. */
   readonly result: Uint8Array | undefined;
-  /** Whether the older code can compute the bytes that the key's first command had. */
-  readonly isComparable: boolean;
+  /** The version of the schema that code needs to compute the bytes of the key's first command; 0 if any code can. */
+  readonly neededVersion: number;
 }
 
 /** The first command of an idempotency key. The table has only a fingerprint of its bytes. */
 export interface FirstCommand {
   /** `undefined` if the command was applied without a result that could be kept. */
   readonly result: Uint8Array | undefined;
-  readonly isComparable: boolean;
+  /** See `RewordedResult`. */
+  readonly neededVersion: number;
   hadBytes(bytes: Uint8Array): boolean;
 }
 

@@ -137,9 +137,9 @@ export class NumberedRequests {
    */
   #otherBytes(requestId: RequestId, payload: Uint8Array, first: KeyRecord, answers: RunAnswers): void {
     const { machine, keys, service } = this.#parts;
-    const isComparable = service.isComparable(first.index);
+    const neededVersion = service.versionForKey(first.index);
     const hadBytes = (bytes: Uint8Array) => keys.fingerprintOf(bytes) === first.fingerprint;
-    const result = migratorOf(machine)?.repetition(payload, { result: first.result, isComparable, hadBytes });
+    const result = migratorOf(machine)?.repetition(payload, { result: first.result, neededVersion, hadBytes });
     this.#digest.failure("KeyReused");
     if (result === undefined) answers.failed(requestId, "KeyReused");
     else answers.fromKey(requestId, result.bytes, first.index);

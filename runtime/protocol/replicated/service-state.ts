@@ -6,6 +6,12 @@ import { identityIn, identityValues, type StoreIdentity } from "./store-identity
 /** The version of `schema/log.yaml` in which entries and snapshots are stored. */
 export type LogFormat = 1 | 2;
 
+/**
+ * The first and the last entry with an idempotency key whose command only a version that was taken back can write, and the
+ * newest such version of the schema.
+ */
+export type KeyMarks = readonly [from: number, to: number, version: number];
+
 type ServiceSnapshot = SnapshotRecord & { readonly type: "Service" };
 
 /** The replicated state that belongs to no session. */
@@ -22,12 +28,12 @@ export class ServiceState {
   epochs: readonly EpochStart[] = [];
   /** The values of the last record `Limits`. */
   limits: Readonly<Record<string, number>> | undefined;
+  /** @internal */
+  keyMarks: KeyMarks | undefined;
   readonly checks: OutcomeChecks = new OutcomeChecks();
   #format: LogFormat = 1;
   #lastId = 0;
   #identity: StoreIdentity | undefined;
-  /** The first and the last entry with an idempotency key whose command only a version that was taken back could write. */
-  #incomparable: readonly [number, number] | undefined;
 
   /** The newest format among the applied entries. It selects the rules, and never goes down. */
   get format(): LogFormat {
@@ -46,16 +52,10 @@ export class ServiceState {
     this.#identity = named ?? this.#identity;
   }
 
-  /** @internal Whether this code can compute the bytes of the command with a key that this entry has applied. */
-  isComparable(index: number): boolean {
-    const [from, to] = this.#incomparable ?? [1, 0];
-    return index < from || index > to;
-  }
-
-  /** @internal Replaces the marks by those for these entries, and all between them. */
-  markIncomparable(indexes: readonly number[]): void {
-    const ends = (pick: (one: number, other: number) => number) => indexes.reduce((one, other) => pick(one, other));
-    this.#incomparable = indexes.length === 0 ? undefined : [ends(Math.min), ends(Math.max)];
+  /** @internal The version of the schema that can write the command with a key that this entry has applied; 0 for any. */
+  versionForKey(index: number): number {
+    const [from, to, version] = this.keyMarks ?? [0, 0, 0];
+    return from <= index && index <= to ? version : 0;
   }
 
   /** @internal A state in which a call gets the id and the version that it would get at the change to this version. */
@@ -90,8 +90,8 @@ export class ServiceState {
   snapshot(newestAt: number): ServiceSnapshot | undefined {
     if (this.#format === 1) return undefined;
     const { version, isRetired, owedGap, checks, epochs, restoreIndex } = this;
-    const [from, to] = this.#incomparable ?? [];
-    const limits = from && to ? { ...this.limits, [INCOMPARABLE_FROM]: from, [INCOMPARABLE_TO]: to } : this.limits;
+    const marks = this.keyMarks?.map((value, at) => [MARK_NAMES[at], value]);
+    const limits = marks === undefined ? this.limits : { ...this.limits, ...Object.fromEntries(marks) };
     const { checkedIndex, unchecked } = checks;
     const lastId = this.#lastId;
     return {
@@ -117,10 +117,10 @@ export class ServiceState {
     this.owedGap = record?.owedGap;
     this.epochs = record?.epochs ?? [];
     this.restoreIndex = record?.restoreIndex ?? 0;
-    const { [INCOMPARABLE_FROM]: from, [INCOMPARABLE_TO]: to, ...limits } = record?.limits ?? {};
+    const { [MARK_NAMES[0]]: from, [MARK_NAMES[1]]: to, [MARK_NAMES[2]]: version, ...limits } = record?.limits ?? {};
     this.limits = record?.limits && limits;
     this.#identity = identityIn(this.limits);
-    this.#incomparable = from && to ? [from, to] : undefined;
+    this.keyMarks = from && to && version ? [from, to, version] : undefined;
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }
@@ -133,6 +133,5 @@ export function lastIdOfFormat1(index: number): number {
   return index * 2 ** 19;
 }
 
-/** Format 2 has no fields for these, so snapshots have them among the limits, like the identity. */
-const INCOMPARABLE_FROM = "incomparable keys from";
-const INCOMPARABLE_TO = "incomparable keys to";
+/** Format 2 has no fields for `KeyMarks`, so snapshots have them among the limits, like the identity. */
+const MARK_NAMES = ["marked keys from", "marked keys to", "marked keys version"] as const;
