@@ -14,11 +14,12 @@ Usage:
 
 Options:
   --set               set the service's time to the leader's clock. Check that clock first
-  --force             also if the time moves by hours while timers, work or keys wait. They keep their dates: after a move
-                      forward they end at once, and after a move back they end that much later
+  --force             also if the time moves by hours while timers, work or keys wait. They keep their dates: after a
+                      move forward they end at once, and after a move back they end that much later
 ${operatorUsage}
 
-Exit codes: 0 the time follows the clock; 1 they differ; 2 the leader refuses or does not answer. You may repeat the command.
+Exit codes: 0 the time follows the clock; 1 they differ; 2 the leader refuses or does not answer.
+You may repeat the command.
 
 Example:
   hawser clock http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001 --set`,

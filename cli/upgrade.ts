@@ -7,8 +7,8 @@ export const upgradeCommand: Command = discreet({
   summary: "put a new version of the state machine in force on all members",
   usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
 machine, and to the newest format of the log. If a member cannot run the version or does not answer, nothing changes.
-The change of a service is tried on a copy first, and nothing changes if it fails or would lose data. The command then waits
-until all rows are written anew. Give the admin endpoints of all members.
+The change of a service is tried on a copy first, and nothing changes if it fails or would lose data. The command then
+waits until all rows are written anew. Give the admin endpoints of all members.
 
 Usage:
   hawser upgrade URL... [--to VERSION] [--accept-loss]
