@@ -305,7 +305,7 @@ const serverLines: Lines<ServerReport> = {
   },
   clockAgrees: { level: "info", message: "the service's time follows this member's clock again" },
   timeSkipped: {
-    level: "info",
+    level: "warn",
     message: "the newest entry is old by this member's clock, and the service's time follows that clock",
     fields: ({ skippedMs }) => ({ skippedMs }),
   },

@@ -52,10 +52,8 @@ export class EntryClock {
   #isLeader = false;
   /** The time of the newest entry that was compared. */
   #newestUnixMs = 0;
-  /** Whether no entry has got or confirmed a time since the start, so that a better clock may replace that of the start. */
+  /** Whether no entry has got or confirmed a time since the start, so that an earlier clock may replace that of the start. */
   #isUnused = true;
-  /** Whether the clock was far off at the start and ever since, so that the length of the stop is still unknown. */
-  #lacksStart = false;
 
   /** `now` must be before the member opens its store. */
   constructor(options: EntryClockOptions, now: number) {
@@ -96,7 +94,6 @@ export class EntryClock {
     const unixMs = this.next(wallUnixMs, now);
     const latestUnixMs = newestUnixMs + (now - this.#createdAt) + this.#options.limits.clockStepMaxMs;
     const isWrong = unixMs < newestUnixMs || unixMs > latestUnixMs || newestUnixMs < before;
-    this.#lacksStart = false;
     if (isWrong || this.aheadMs !== undefined) this.#take(newestUnixMs, wallUnixMs, now, "entries");
   }
 
@@ -112,8 +109,9 @@ export class EntryClock {
     if (this.#unixMs === undefined) return Math.max(Math.floor(wallUnixMs), this.#options.table.newestUnixMs);
     const passedMs = Math.max(0, now - this.#readAt);
     const stepMs = wallUnixMs - (this.#unixMs - this.#aheadMs + passedMs);
-    // Many machines start with a wrong clock, and correct it soon.
-    if (this.#isLarge(stepMs) && (this.#lacksStart || (stepMs < 0 && this.#isUnused))) this.#begin(wallUnixMs, now);
+    // Many machines start with a wrong clock, and correct it soon. Only a move back is safe, because it expires nothing.
+    const isBack = stepMs < 0 && wallUnixMs < this.#unixMs + passedMs;
+    if (this.#isLarge(stepMs) && isBack && this.#isUnused) this.#begin(wallUnixMs, now);
     else this.#take(this.#after(this.#unixMs, passedMs, wallUnixMs), wallUnixMs, now, "step");
     return Math.floor(this.#unixMs);
   }
@@ -127,11 +125,8 @@ export class EntryClock {
     const { limits, report } = this.#options;
     const skippedMs = this.#newestUnixMs === 0 ? 0 : wallUnixMs - this.#newestUnixMs;
     const isBelieved = skippedMs >= 0 && skippedMs <= limits.clockStopMaxMs;
-    const isFar = Math.abs(skippedMs) > limits.clockCatchUpMaxMs;
-    const leastUnixMs = this.#isUnused ? this.#newestUnixMs : (this.#unixMs ?? wallUnixMs);
-    this.#lacksStart = isFar && !isBelieved;
-    this.#take(isBelieved ? Math.max(wallUnixMs, leastUnixMs) : leastUnixMs, wallUnixMs, now, "start");
-    if (isFar && isBelieved) report({ type: "timeSkipped", skippedMs });
+    this.#take(isBelieved ? wallUnixMs : this.#newestUnixMs, wallUnixMs, now, "start");
+    if (isBelieved && skippedMs > limits.clockCatchUpMaxMs) report({ type: "timeSkipped", skippedMs });
   }
 
   #after(lastUnixMs: number, passedMs: number, wallUnixMs: number): number {
@@ -152,7 +147,6 @@ export class EntryClock {
     this.#aheadMs = unixMs - wallUnixMs;
     const { aheadMs } = this;
     if (aheadMs === undefined) {
-      this.#lacksStart = false;
       if (this.#isLarge(beforeMs)) this.#options.report({ type: "clockAgrees" });
     } else if (!this.#isLarge(beforeMs) || this.#isLarge(aheadMs - beforeMs)) {
       this.#options.report({ type: "clockDiffers", cause, aheadMs });

@@ -125,16 +125,31 @@ test.each([3 * DAY_MS, 2 * YEAR_MS])("a start follows a stop of %i ms, and says 
 test.each([10 * YEAR_MS, -50 * YEAR_MS])(
   "a start that is %i ms off goes on from the log, until NTP comes",
   (errorMs) => {
-    const member = new Member({ errorMs, newestMs: -3 * DAY_MS });
+    const member = new Member({ errorMs, newestMs: -60_000 });
     member.wait(5_000);
-    expect(member.propose()).toBe(-3 * DAY_MS);
-    expect(member.reports).toEqual([{ type: "clockDiffers", cause: "start", aheadMs: -3 * DAY_MS - errorMs }]);
+    expect(member.propose()).toBe(-60_000);
+    expect(member.reports).toEqual([{ type: "clockDiffers", cause: "start", aheadMs: -60_000 - errorMs }]);
     member.errorMs = 0;
-    expect(member.propose()).toBe(0);
-    member.errorMs = DAY_MS;
-    expect(member.propose()).toBe(0);
+    member.wait(600_000);
+    expect([member.propose(), member.reports.at(-1)]).toEqual([0, { type: "clockAgrees" }]);
   },
 );
+
+test.each([
+  [-3 * HOUR_MS, 3 * DAY_MS],
+  [-3 * HOUR_MS, HOUR_MS],
+  [-50 * YEAR_MS, 3 * DAY_MS],
+  [10 * YEAR_MS, YEAR_MS],
+])("after a start that is %i ms off, a step to %i ms is not taken for the correction", (errorMs, laterMs) => {
+  for (const hasServed of [true, false]) {
+    const member = new Member({ errorMs });
+    if (hasServed) member.propose();
+    member.wait(15_000);
+    member.errorMs = laterMs;
+    expect(member.propose()).toBe(-1_000);
+    expect(member.reports.slice(1)).toEqual([{ type: "clockDiffers", cause: "step", aheadMs: -1_000 - laterMs }]);
+  }
+});
 
 test("a clock that is corrected before the first entry replaces that of the start", () => {
   const member = new Member({ errorMs: YEAR_MS });
