@@ -11,11 +11,14 @@ export function loggedText(text: string): string {
   return parts.map(withoutSecrets).join("").replaceAll(LABELLED_SECRET, "$1(hidden)");
 }
 
-/** The kind and the key of a timer for a log. A service's timers have both in their names, as an array in JSON. */
+/**
+ * The kind and the key of a timer for a log. A service's timers have both in their names, as an array in JSON. Nothing is cut
+ * or hidden, because many ids look like secrets, and the line is all that is left of the timer.
+ */
 export function loggedTimer(name: string): { readonly timer: string; readonly key?: readonly unknown[] } {
   const [kind, ...key] = partsOf(name);
-  if (typeof kind !== "string" || key.some((part) => typeof part === "object")) return { timer: loggedText(name) };
-  return { timer: loggedText(kind), key: key.map((part) => (typeof part === "string" ? loggedText(part) : part)) };
+  if (typeof kind !== "string" || key.some((part) => typeof part === "object")) return { timer: visibleText(name) };
+  return { timer: visibleText(kind), key: key.map((part) => (typeof part === "string" ? visibleText(part) : part)) };
 }
 
 function partsOf(name: string): readonly unknown[] {

@@ -150,8 +150,21 @@ describe("errors without a caller", () => {
     const { logger, lines } = keeping();
     const log = serving(logger);
     log(attempt(1, false, text));
-    log(fired(JSON.stringify(["remind", text]), new Error(text)));
-    expect(lines).toMatchObject([{ problem: logged }, { key: [logged], error: { message: logged } }]);
+    log(fired("a", new Error(text)));
+    expect(lines).toMatchObject([{ problem: logged }, { error: { message: logged } }]);
+  });
+
+  test.each([
+    ["pi_3MtwBwLkdIwHu7ix28a3tqPa", undefined],
+    ["0123456789abcdef0123456789abcdef01234567", undefined],
+    ["token=7", undefined],
+    ["ab ".repeat(500), undefined],
+    ["one\n\u001b[2Jtwo\u202e", "one ?[2Jtwo?"],
+  ])("have the whole key of a timer, as one line of text: %#", (key, logged = key) => {
+    const { logger, lines } = keeping();
+    const log = serving(logger);
+    for (const name of [JSON.stringify(["remind", key]), key]) log(fired(name));
+    expect(lines).toMatchObject([{ key: [logged] }, { timer: logged }]);
   });
 
   test("each get a line up to a limit, then a count, and retries hide no last attempt", () => {
