@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { fstatSync, fsync, ftruncateSync, rmSync, write } from "node:fs";
-import { open, realpath, rename, stat } from "node:fs/promises";
-import { dirname } from "node:path";
+import { fstatSync, fsync, ftruncateSync, rmSync, statSync, write } from "node:fs";
+import { open, readlink, realpath, rename, stat } from "node:fs/promises";
+import { dirname, isAbsolute, sep } from "node:path";
 import { promisify } from "node:util";
 import { CommandError } from "./command.ts";
 
@@ -20,10 +20,29 @@ export function intoPlace<Result>(out: string, fill: (place: BackupPlace) => Pro
   return fstatSync(STANDARD_OUTPUT).isFile() ? intoRedirection(fill) : fill(pipe());
 }
 
+/** Whether standard output is a device that drops what it gets. */
+export function dropsOutput(): boolean {
+  const output = fstatSync(STANDARD_OUTPUT);
+  const isOutput = (path: string) => statSync(path, { throwIfNoEntry: false })?.rdev === output.rdev;
+  return output.isCharacterDevice() && ["/dev/null", "/dev/zero"].some(isOutput);
+}
+
+/** Follows symbolic links, also to a file that is missing. A file in place of such a link would be on the wrong disk. */
+async function targetOf(path: string): Promise<string> {
+  try {
+    return await realpath(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ELOOP") throw error;
+    const target = await readlink(path).catch(() => undefined);
+    // `join` would shorten a `..` that follows another link.
+    return target === undefined ? path : targetOf(isAbsolute(target) ? target : dirname(path) + sep + target);
+  }
+}
+
 /** The file keeps its former content unless `fill` succeeds, also if the power fails. */
 async function atomically<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
-  const path = await realpath(out).catch(() => out);
-  if ((await stat(path).catch(() => undefined))?.isFile() === false || /[/\\]$/.test(out)) {
+  const path = await targetOf(out);
+  if ((await stat(path).catch(() => undefined))?.isFile() === false || /[/\\]$/.test(path) || /[/\\]$/.test(out)) {
     throw new CommandError(`${out} is no ordinary file: name a file, or write to standard output with --out -`);
   }
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;

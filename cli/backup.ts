@@ -1,6 +1,7 @@
+import { createReadStream } from "node:fs";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
-import { type BackupPlace, intoPlace, type Write } from "./backup-place.ts";
-import { describeBackup, forPeople, Progress } from "./backup-progress.ts";
+import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./backup-place.ts";
+import { describeBackup, describeStore, forPeople, Progress } from "./backup-progress.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "./operator.ts";
@@ -10,7 +11,7 @@ export const backupCommand: Command = discreet({
   summary: "copy the state of a running service into a file",
   usage: `Takes a backup from the leader of a running service, with everything that was answered, its sessions and its work.
 Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is whole, checked and on
-the disk. Only its owner can read it.
+the disk. Only its owner can read it. A backup of another service is not replaced.
 
 Usage:
   hawser backup URL... --out FILE [--final]
@@ -34,11 +35,20 @@ Example:
     if (out === undefined || out === "") throw new CommandError("backup needs --out FILE (see hawser backup --help)");
     if (out === "-" && process.stdout.isTTY)
       throw new CommandError("a backup is no text, so it is not written to a terminal");
+    if (out === "-" && isFinal && dropsOutput()) {
+      throw new CommandError("standard output keeps nothing, so the final backup would be lost");
+    }
     const leader = await findLeader("backup", positionals, values);
     for (const problem of leader.problems) output.printError(problem);
     const take = async ({ write, rehearse }: BackupPlace) => {
-      if (!isFinal) return download(leader, write, output);
-      if (!leader.isRetired) await rehearse((trial) => download(leader, trial, output));
+      const former = out === "-" ? undefined : await identityInFile(out);
+      const receive = async (into: Write) => {
+        const info = await download(leader, into, output);
+        assertSameService(out, former, info.identity);
+        return info;
+      };
+      if (!isFinal || leader.isRetired) return receive(write);
+      await rehearse(receive);
       try {
         await leader.post("api/retire");
         return await download(leader, write, output);
@@ -56,6 +66,21 @@ Example:
     return 0;
   },
 });
+
+/** Whose backup a file is; `undefined` if it is missing, is no backup, or does not say. Only its beginning is read. */
+async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
+  const { readBackup } = await import("../runtime/server/backup/backup-file.ts");
+  try {
+    for await (const { info } of readBackup(createReadStream(path))) return info.identity;
+  } catch {}
+  return undefined;
+}
+
+function assertSameService(out: string, former: BackupInfo["identity"], own: BackupInfo["identity"]): void {
+  if (former?.service === undefined || own === undefined || former.service === own.service) return;
+  const problem = `${out} is a backup of another service (${describeStore(former)}) than this one (${describeStore(own)})`;
+  throw new CommandError(`${problem}: name another file, or remove it`);
+}
 
 async function download(leader: Leader, write: Write, output: CommandOutput): Promise<BackupInfo> {
   const { verifyBackup } = await import("../runtime/server/backup/backup-file.ts");

@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
 import type { ServerOptions, StateMachine } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -67,4 +68,16 @@ test("backup and upgrade refuse the endpoints of two stores, also of an original
   );
   expect(await upgrade(address, other.admin.address)).toEqual(saying(2, "two stores: give"));
   expect([original, copy].map(({ server }) => server.status().isRetired)).toEqual([undefined, undefined]);
+});
+
+test("a backup replaces that of its own service or a file without a name, and never that of another service", async () => {
+  const { at, backup } = operator();
+  const [warehouse, bank] = [await start(at("one"), "warehouse"), await start(at("two"), "bank")];
+  writeFileSync(at("b"), "no backup");
+  for (const _ of [1, 2]) expect((await backup(warehouse.admin.address, "--out", at("b"))).code).toBe(0);
+  const before = readFileSync(at("b"));
+  for (const flags of [[], ["--final"]]) {
+    expect(await backup(bank.admin.address, "--out", at("b"), ...flags)).toEqual(saying(2, "of another service"));
+  }
+  expect([readFileSync(at("b")), bank.server.status().isRetired === true]).toEqual([before, false]);
 });
