@@ -52,6 +52,8 @@ export interface ConsensusEngine {
    * the previous snapshot and the log are unchanged.
    */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  /** The value of `performance.now()` at the last sign of life of the leader. Without it, the leader counts as alive. */
+  readonly leaderHeardAt?: number | undefined;
   /** The present figures of the store, for metrics. The call must not wait for anything, and may come before `start`. */
   figures?(): EngineFigures;
   /**

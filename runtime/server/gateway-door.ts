@@ -37,8 +37,8 @@ export class GatewayDoor {
   readonly #inProcess = createMemoryTransport();
   #isOpen = false;
   #link: MemberLink | undefined;
-  /** The leader that the gateway has failed to reach, and how many times in a row it has said so. */
-  #missed: { readonly leader: string; readonly count: number } | undefined;
+  /** The leader that the gateway has failed to reach, since when, and whether that was reported. */
+  #missed: { readonly leader: string; readonly since: number; isReported: boolean } | undefined;
 
   constructor(options: CheckedServerOptions, members: () => readonly Member[], isRetired: () => boolean) {
     this.#options = options;
@@ -48,7 +48,7 @@ export class GatewayDoor {
 
   /** Whether this member's gateway cannot reach the leader. Once is not enough, because the leader may be new. */
   get isCutOff(): boolean {
-    return this.#missed !== undefined && this.#missed.count > 1 && this.#missed.leader === this.#otherLeader;
+    return this.#missed?.isReported === true && this.#missed.leader === this.#otherLeader;
   }
 
   /** Throws `InvalidArgumentError` if members cannot connect to each other. */
@@ -88,8 +88,15 @@ export class GatewayDoor {
       this.#missed = undefined;
       return;
     }
-    this.#missed = { leader, count: leader === this.#missed?.leader ? this.#missed.count + 1 : 1 };
-    if (this.#missed.count === 2) this.#options.onReport({ type: "leaderUnreachable", leader, problem });
+    if (leader !== this.#missed?.leader) {
+      this.#missed = { leader, since: performance.now(), isReported: false };
+      return;
+    }
+    // A leader that the engine has not heard either may have died, and then an election follows.
+    const { leaderHeardAt = Number.POSITIVE_INFINITY } = this.#options.engine;
+    if (this.#missed.isReported || leaderHeardAt <= this.#missed.since) return;
+    this.#missed.isReported = true;
+    this.#options.onReport({ type: "leaderUnreachable", leader, problem });
   }
 
   /** The leader of a retired store serves nobody. */

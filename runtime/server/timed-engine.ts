@@ -62,6 +62,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.notes;
   }
 
+  get leaderHeardAt(): number | undefined {
+    return this.#engine.leaderHeardAt;
+  }
+
   get logId(): string | undefined {
     return this.#engine.logId;
   }

@@ -1,0 +1,42 @@
+import type { ServerReport } from "hawser/server";
+import { expect, test } from "vitest";
+import { GatewayDoor } from "../../runtime/server/gateway-door.ts";
+import type { CheckedServerOptions } from "../../runtime/server/options.ts";
+import { type EngineTimes, TimedEngine } from "../../runtime/server/timed-engine.ts";
+import { createMemoryTransport } from "../../runtime/transport/memory.ts";
+import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { committing, leading, startMember } from "./etcd-members.ts";
+
+describeWithEtcd("a gateway without a link", () => {
+  test("blames addresses and keys only after the leader has shown that it lives", async () => {
+    const { endpoints } = await startEtcd(1);
+    const leader = await startMember({ endpoints, prefix: "shop/", memberId: "a" });
+    await leading(leader);
+    const follower = await startMember({ endpoints, prefix: "shop/", memberId: "b" });
+    await expect.poll(() => follower.engine.leadership).toMatchObject({ leader: "a" });
+    const reports: ServerReport[] = [];
+    const engine = new TimedEngine(follower.engine, () => ({}) as EngineTimes);
+    const options: Partial<CheckedServerOptions> = {
+      engine,
+      transport: createMemoryTransport(),
+      onReport: (report) => void reports.push(report),
+    };
+    const door = new GatewayDoor(
+      options as CheckedServerOptions,
+      () => [],
+      () => false,
+    );
+    const { noteLink } = door.open();
+    // No sign of the leader can arrive between these calls, as after its death.
+    for (const _ of [1, 2, 3]) noteLink?.("no answer");
+    expect([reports, door.isCutOff]).toEqual([[], false]);
+    const missedAt = performance.now();
+    await committing(leader, "alive");
+    await expect.poll(() => engine.leaderHeardAt).toBeGreaterThan(missedAt);
+    for (const _ of [1, 2]) noteLink?.("no answer");
+    expect([reports, door.isCutOff]).toEqual([
+      [{ type: "leaderUnreachable", leader: "a", problem: "no answer" }],
+      true,
+    ]);
+  });
+});
