@@ -11,8 +11,11 @@ import { errorCodeOf } from "./data-directory.ts";
  * Errors: `EngineError` if the store cannot be used or trusted, `StoreWriteError` for a failed write.
  */
 export interface LogStore {
-  /** Opens and checks the store. If this rejects, everything is released again. */
-  open(listener: StoreListener): Promise<StoredLog>;
+  /**
+   * Opens and checks the store. If this rejects, everything is released again. `isRestore`: a new store will be claimed with
+   * a first entry, and until then it must refuse to be opened otherwise.
+   */
+  open(listener: StoreListener, isRestore?: boolean): Promise<StoredLog>;
   /** Reads and checks one stored entry after the snapshot. */
   entry(index: number): Entry;
   /**

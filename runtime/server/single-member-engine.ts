@@ -15,7 +15,7 @@ import {
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery, nextTurn } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
-import { type LogStore, StoreWriteError } from "./log-store.ts";
+import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { RoomForSnapshot } from "./room-for-snapshot.ts";
 
 /**
@@ -129,13 +129,14 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   async #load(application: Application): Promise<void> {
     try {
-      const stored = await this.#store.open({
+      const listener: StoreListener = {
         onReport: (report) => application.onReport?.(report),
         onShortOfSpace: () => {
           const comes = this.#requestSnapshot() || this.#isSavingSnapshot;
           if (comes && this.#stopping === undefined) this.#room.keep(() => this.#isSavingSnapshot);
         },
-      });
+      };
+      const stored = await this.#store.open(listener, application.firstPayload !== undefined);
       if (stored.snapshot !== undefined) {
         this.#assertStarting();
         await application.onSnapshot(stored.snapshot);

@@ -85,6 +85,16 @@ describeWithEtcd("an endpoint that cannot be used", () => {
     first.proxy.set("refuse");
     await expect.poll(() => problems(member)).toMatch(/no longer leads.*UNAVAILABLE/);
   });
+
+  test("is not named as the reason if the leader hands over", async () => {
+    const { endpoints, links } = await stage();
+    const member = await startMember({ endpoints });
+    await leading(member);
+    for (const link of links) link.proxy.set("refuse");
+    await member.engine.handOver?.(0);
+    await expect.poll(() => member.engine.leadership.role).toBe("follower");
+    expect(problems(member)).not.toContain("no longer leads");
+  });
 });
 
 /** An address of etcd, behind which the member can be exchanged. */

@@ -17,8 +17,15 @@ import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 const start = (engine: ConsensusEngine) =>
   startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine: desk({ version: 1 }) });
 
-describeWithEtcd("a restore that is killed as soon as it has created the store", () => {
-  test.each(["LMDB", "etcd"])("leaves one in %s that servers refuse, until it is repeated", async (kind) => {
+describeWithEtcd("a restore that is killed at its first traces", () => {
+  test.each([
+    ["LMDB", "."],
+    ["LMDB", ".sock"],
+    ["LMDB", "data.mdb"],
+    ["LMDB", "entry"],
+    ["etcd", "write"],
+    ["etcd", "entry"],
+  ])("leaves a place in %s that servers refuse, until it is repeated (%s)", async (kind, trace) => {
     const folder = mkdtempSync(join(tmpdir(), "hawser-restore-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const [backup, directory] = [join(folder, "backup"), join(folder, "data")];
@@ -33,8 +40,10 @@ describeWithEtcd("a restore that is killed as soon as it has created the store",
         ? lmdbEngine({ directory, mustExist })
         : etcdEngine({ endpoints, prefix: "shop/", memberId: "a", mustExist, electionTimeoutMs: 400 });
     const place = endpoints === undefined ? [directory] : ["shop/", ...endpoints];
-    const program = [...sourceFlags, join(import.meta.dirname, "restore-kill.child.ts"), backup, ...place];
+    const program = [...sourceFlags, join(import.meta.dirname, "restore-kill.child.ts"), trace, backup, ...place];
     expect(await once(spawn(process.execPath, program, { stdio: "inherit" }), "exit")).toEqual([null, "SIGKILL"]);
+    // A kill within the call that makes LMDB's two files leaves them empty.
+    if (trace === ".sock") for (const name of ["lock.mdb", "data.mdb"]) await writeFile(join(directory, name), "");
     for (const mustExist of [true, false]) {
       const started = start(engine(mustExist)).then((server) => server.stop());
       await expect(started).rejects.toMatchObject({ code: "ERR_RESTORE_UNFINISHED" });

@@ -150,6 +150,10 @@ export class EtcdEngine implements ConsensusEngine {
     return this.#options.snapshots !== undefined;
   }
 
+  get leaderHeardAt(): number | undefined {
+    return this.#member?.leaderSignAtMs;
+  }
+
   figures(): EngineFigures {
     const member = this.#member;
     return {
@@ -236,6 +240,7 @@ export class EtcdEngine implements ConsensusEngine {
         prefix: this.#options.prefix,
         timeoutMs: limits.etcdStartTimeoutMs,
         signal: this.#ending.signal,
+        firstPayload: this.#options.mustExist ? undefined : this.#application?.firstPayload,
       });
       const { memberId, prefix, electionTimeoutMs, snapshots, mustExist } = this.#options;
       if (snapshots !== undefined) this.#own = await this.#openOwn(snapshots);
@@ -251,7 +256,6 @@ export class EtcdEngine implements ConsensusEngine {
         barrier: checked.barrier,
         newStoreId: randomUUID,
         mustExist,
-        firstPayload: this.#application?.firstPayload,
         refusedIndex,
         random: Math.random,
         snapshots: this.#own?.known,
@@ -415,8 +419,8 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   #changeRole(leadership: Leadership): void {
-    const stepsDown = this.#leadership.role === "leader" && this.#stopping === undefined;
-    if (stepsDown && this.#callFailure !== undefined) {
+    const isLeaving = this.#stopping !== undefined || this.#handingOver !== undefined;
+    if (this.#leadership.role === "leader" && !isLeaving && this.#callFailure !== undefined) {
       this.#reportProblem(`this member no longer leads, and its last request has failed: ${this.#callFailure}`);
     }
     this.#leadership = leadership;

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError, UnavailableError } from "../consensus.ts";
 import type { RequestFailure } from "./client/etcd-api.ts";
@@ -6,7 +7,7 @@ import { EtcdRequestError, neverSent } from "./client/etcd-failure.ts";
 import { limits } from "./limits.ts";
 import { testGuard } from "./self-test.ts";
 import { StoreKeys } from "./store/store-keys.ts";
-import { pageOf, StoreTransactions } from "./store/store-transactions.ts";
+import { pageOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { noSpaceAdvice } from "./store/unavailable.ts";
 
 /** Options of `checkStore`. */
@@ -17,6 +18,8 @@ export interface StoreCheck {
   readonly timeoutMs: number;
   /** Ends the check, which then rejects with `UnavailableError`. */
   readonly signal: AbortSignal;
+  /** Creates a missing store with this entry, before the check writes anything else. */
+  readonly firstPayload?: Uint8Array | undefined;
 }
 
 /** The results of the check. */
@@ -46,6 +49,7 @@ export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
     if (statuses.length === 0) throw errors.find(isFinal) ?? new NobodyAnswers(errors);
     for (const { endpoint, status } of statuses) assertVersion(endpoint, status);
     client.cluster.id = clusterOf(answers);
+    if (check.firstPayload !== undefined) await createStore(check);
     await testGuard(client, prefix);
     const home = await homeOf(check);
     if (home === "other" && statuses.length <= errors.length) throw new TooFewAnswer(errors);
@@ -65,6 +69,15 @@ export function clusterOf(answers: readonly EndpointStatus[]): number | undefine
   if (first === undefined || stranger === undefined) return first?.id;
   const problem = `the endpoints ${first.endpoint} and ${stranger.endpoint} belong to different etcd clusters`;
   throw new EngineError("ERR_STORE_UNSUITABLE", `${problem}: name members of one cluster only`);
+}
+
+/** It looks first, because the conditions of a transaction are not tested yet, and must not be all that protects a store. */
+async function createStore({ client, prefix, firstPayload }: StoreCheck): Promise<void> {
+  const transactions = new StoreTransactions(new StoreKeys(prefix));
+  const storeId = randomUUID();
+  const found = await client.transact(transactions.look(storeId), limits.etcdRequestTimeoutMs);
+  if (found.succeeded || viewOf(found).storeId !== undefined) return;
+  await client.transact(transactions.create(storeId, undefined, firstPayload), limits.etcdRequestTimeoutMs);
 }
 
 async function homeOf({ client, prefix }: StoreCheck): Promise<CheckedStore["home"]> {

@@ -338,7 +338,8 @@ const descriptorsOfOpening = 5;
 /** Node reads the modules of a package at the same time. */
 const descriptorsOfLoading = 32;
 const diskFull = Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
-const lockFile = "lock.mdb";
+/** The file in which LMDB keeps its locks. */
+export const lockFile = "lock.mdb";
 const tableNames: ReadonlySet<string> = new Set(["log", "chunks", "member"]);
 /** Records are bytes, which the server's own codec creates. */
 const tableOptions = { encoding: "binary", cache: false } as const;

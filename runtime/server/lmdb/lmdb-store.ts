@@ -10,6 +10,7 @@ import { lmdbLimits } from "./limits.ts";
 import { corrupt, dataFile } from "./lmdb-data-file.ts";
 import { LmdbFiles, loadLmdb, type Space, type WritePurpose, withSystemName } from "./lmdb-files.ts";
 import { cannotWrite, commitErrorOf, LmdbWriter, supersededError } from "./lmdb-writer.ts";
+import { RestoreMark } from "./restore-mark.ts";
 
 /**
  * A log in LMDB, except for its newest entries, which are in write-ahead files (`write-ahead-store.ts`). The methods are those of
@@ -30,6 +31,7 @@ import { cannotWrite, commitErrorOf, LmdbWriter, supersededError } from "./lmdb-
 export class LmdbStore {
   readonly #directory: string;
   readonly #mustExist: boolean;
+  readonly #mark: RestoreMark;
   #lock: DirectoryLock | undefined;
   #files: LmdbFiles | undefined;
   #writer: LmdbWriter | undefined;
@@ -53,6 +55,7 @@ export class LmdbStore {
   constructor(directory: string, mustExist = false) {
     this.#mustExist = mustExist;
     this.#directory = directory;
+    this.#mark = new RestoreMark(directory);
   }
 
   /** Ids of the write-ahead files that can have entries which the store lacks, oldest first. */
@@ -60,14 +63,20 @@ export class LmdbStore {
     return this.#writeAheadFiles;
   }
 
-  async open(): Promise<StoredLog> {
+  async open(isRestore = false): Promise<StoredLog> {
     const lmdb = await loadLmdb(this.#directory);
-    if (this.#mustExist && (await isMissing(this.#dataPath()))) throw this.#absent();
+    if (this.#mustExist && (await isMissing(this.#dataPath()))) {
+      await this.#mark.assertAbsent();
+      throw this.#absent();
+    }
+    if (isRestore) await this.#mark.set();
     await prepareDataDirectory(this.#directory);
     this.#lock = await lockDirectory(this.#directory);
     try {
+      await this.#mark.dropBeginnings();
       this.#files = await LmdbFiles.open(this.#directory, lmdb);
       this.#inspect(this.#files);
+      if (!isRestore && this.#term === 0) await this.#mark.assertAbsent();
       if (this.#mustExist && this.#term === 0) throw this.#absent();
     } catch (error) {
       await this.close();
@@ -123,6 +132,7 @@ export class LmdbStore {
     this.#opened().committed();
     this.#assertSameSnapshot();
     await this.#dropLeftovers(this.#writer);
+    await this.#mark.remove();
     return this.#lastIndex;
   }
 

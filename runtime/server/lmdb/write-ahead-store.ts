@@ -78,10 +78,10 @@ export class WriteAheadStore implements LogStore {
     this.#directory = new DirectoryWatch(disk.directory);
   }
 
-  async open(listener: StoreListener): Promise<StoredLog> {
+  async open(listener: StoreListener, isRestore?: boolean): Promise<StoredLog> {
     this.#listener = listener;
     this.#space = new SpaceWatch(listener);
-    const stored = await this.#store.open();
+    const stored = await this.#store.open(isRestore);
     try {
       // A store is claimed before its first write-ahead file is made.
       if (stored.term === 0 && (await this.#list()).length > 0) {

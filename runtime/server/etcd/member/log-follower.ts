@@ -28,7 +28,6 @@ export interface LogFollowerOptions {
   readonly newStoreId: () => string;
   /** See `MemberOptions`. */
   readonly mustExist: boolean;
-  readonly firstPayload: Uint8Array | undefined;
   readonly refusedIndex: number;
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
@@ -253,13 +252,13 @@ export class LogFollower {
   }
 
   #open(): void {
-    const { transactions, hosts, mustExist, firstPayload } = this.#options;
+    const { transactions, hosts, mustExist } = this.#options;
     const storeId = this.#options.newStoreId();
     const ownHosts = hosts.unwritten;
     const { mark } = this.#known;
     this.#offeredIds.add(storeId);
     this.#ask(
-      mustExist ? transactions.look(storeId) : transactions.create(storeId, ownHosts, firstPayload),
+      mustExist ? transactions.look(storeId) : transactions.create(storeId, ownHosts),
       () => this.#open(),
       (result) => {
         const foundId = result.succeeded ? storeId : viewOf(result).storeId;
@@ -272,8 +271,7 @@ export class LogFollower {
         }
         this.#known.storeId = storeId;
         if (ownHosts !== undefined) hosts.wrote(ownHosts, result.revision);
-        const index = firstPayload === undefined ? 0 : 1;
-        this.#state = { type: "loading", goal: { index, revision: result.revision }, isAsking: false };
+        this.#state = { type: "loading", goal: { index: 0, revision: result.revision }, isAsking: false };
       },
     );
   }

@@ -197,8 +197,6 @@ export interface MemberOptions {
   readonly newStoreId: () => string;
   /** Whether the start fails if etcd has no store. Default: the member creates one. */
   readonly mustExist?: boolean | undefined;
-  /** The payload of entry 1, if this member creates the store. */
-  readonly firstPayload?: Uint8Array | undefined;
   /** An entry that an earlier process could not apply. The start prefers a snapshot that contains it. */
   readonly refusedIndex?: number | undefined;
   /** Returns random numbers from 0 up to 1, for elections. */

@@ -76,7 +76,6 @@ export class Member {
       fileFound: (file, formerIndex) => this.#keeper?.has(file, file.index, formerIndex),
       refusedIndex: options.refusedIndex ?? 0,
       newStoreId: options.newStoreId,
-      firstPayload: options.firstPayload,
       mustExist: options.mustExist === true,
       committed: (entry) => this.#committed(entry),
       leaderWritten: (keyValue) => this.#leaderWritten(keyValue),
@@ -111,6 +110,11 @@ export class Member {
   /** The identity of the store, once known. */
   get storeId(): string | undefined {
     return this.#known.storeId;
+  }
+
+  /** When the last sign of a leader came, in monotonic milliseconds. */
+  get leaderSignAtMs(): number {
+    return this.#known.signAtMs;
   }
 
   /** The term in which this member leads. Writes of a snapshot depend on it. */
