@@ -3,9 +3,10 @@ import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { HeapBudget, type TableSizes } from "../protocol/server/heap-budget.ts";
 import { limits, type ServerEndpointLimits } from "../protocol/server/limits.ts";
+import { LoadGuard } from "../protocol/server/load-guard.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
+import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "../shell/heap-gauge.ts";
 import { EngineError, type SnapshotRef } from "./consensus.ts";
-import { type Collection, heapLimitBytes, lastCollection } from "./heap-gauge.ts";
 
 /**
  * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's
@@ -49,25 +50,27 @@ export class HeapWatch {
     this.#onReport({ type: "heapFillsUp", bytes, bytesMax, heapBytes: this.#limitBytes });
   }
 
-  /** The same snapshot, whose reading ends with an error shortly before V8 would end the process. */
+  /** The same snapshot, whose reading ends with an error if the heap is nearly full, and the rest would not fit into it. */
   guarding({ index, chunks }: SnapshotRef): SnapshotRef {
     return { index, chunks: this.#guarded(chunks) };
   }
 
   async *#guarded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const guard = new LoadGuard(this.#limitBytes, Math.min(heapUsedBytes(), lastCollection()?.liveBytes ?? Infinity));
     let seen = lastCollection();
-    let tightCount = 0;
+    const waiting: Uint8Array[] = [];
     for await (const chunk of chunks) {
       const collection = lastCollection();
-      const share = collection === seen ? undefined : (collection?.liveBytes ?? 0) / this.#limitBytes;
+      const verdict = guard.next(chunk.length, collection === seen ? undefined : collection?.liveBytes);
       seen = collection;
-      if (share !== undefined) tightCount = share > TIGHT_SHARE ? tightCount + 1 : 0;
-      if ((share ?? 0) > LOAD_SHARE || tightCount > TIGHT_COLLECTIONS_MAX) {
+      if (verdict === "refuse") {
         const problem = `the stored state does not fit into Node's heap of ${Math.round(this.#limitBytes / 2 ** 20)} MiB`;
         throw new EngineError("ERR_HEAP_TOO_SMALL", `${problem}: ${RAISE_HEAP}`);
       }
-      yield chunk;
+      if (verdict === "wait") waiting.push(new Uint8Array(chunk));
+      else yield chunk;
     }
+    yield* waiting;
   }
 
   #update(): void {
@@ -82,8 +85,3 @@ export class HeapWatch {
 
 const FIRST_REPORT_AT = 0.8;
 const REPORT_STEP = 0.15;
-/** A server with less free heap would spend its time on collections, until V8 gives up. */
-const LOAD_SHARE = 0.9;
-/** V8 may give up at the fourth collection in a row that leaves this share. */
-const TIGHT_SHARE = 0.8;
-const TIGHT_COLLECTIONS_MAX = 2;

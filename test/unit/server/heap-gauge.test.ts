@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { sourceFlags } from "../../support/node-flags.ts";
 
-const gauge = new URL("../../../runtime/server/heap-gauge.ts", import.meta.url).href;
+const gauge = new URL("../../../runtime/shell/heap-gauge.ts", import.meta.url).href;
 
 test.each<[string, string[], string, string]>([
   ["the command line, which overrides NODE_OPTIONS", ["--max_old_space_size=512"], "--max-old-space-size=500", ""],

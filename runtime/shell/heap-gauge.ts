@@ -21,6 +21,17 @@ export function heapLimitBytes(): number {
   return total - (semiMiB === undefined ? Math.min(total / 16, YOUNG_BYTES_MAX) : youngBytesMax);
 }
 
+/** The living objects and the garbage. */
+export function heapUsedBytes(): number {
+  return getHeapStatistics().used_heap_size;
+}
+
+/** Whether `spareBytes` of the heap, which the caller could free, are worth some effort now. */
+export function isHeapTight(spareBytes: number): boolean {
+  limitBytes ??= heapLimitBytes();
+  return spareBytes > limitBytes / 32 && heapUsedBytes() > limitBytes * 0.7;
+}
+
 /** The last full collection since the first call. Between two of them nobody can tell the living objects from garbage. */
 export function lastCollection(): Collection | undefined {
   registry ??= awaitCollection(
@@ -46,6 +57,7 @@ function flagValue(name: string): number | undefined {
 }
 
 let registry: FinalizationRegistry<void> | undefined;
+let limitBytes: number | undefined;
 let last: Collection | undefined;
 
 const MiB = 2 ** 20;

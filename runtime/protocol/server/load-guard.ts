@@ -1,0 +1,44 @@
+/**
+ * Decides whether a snapshot is too large for the heap, before V8 ends the process. A nearly full heap is no reason, because the
+ * snapshot may be nearly over, and an earlier release may have served it like that. So the remaining chunks then wait outside
+ * the heap and are counted. They are expected to take as much heap for each byte as the loaded ones have.
+ */
+export class LoadGuard {
+  readonly #limitBytes: number;
+  readonly #startBytes: number;
+  #loadedBytes = 0;
+  #tightCount = 0;
+  /** Once the heap is nearly full: how many more bytes of chunks fit into it. */
+  #roomBytes: number | undefined;
+
+  /** `startBytes`: the heap before the first chunk. */
+  constructor(limitBytes: number, startBytes: number) {
+    this.#limitBytes = limitBytes;
+    this.#startBytes = startBytes;
+  }
+
+  /** Judges the next chunk. `liveBytes`: what a full collection has left, if there was one since the last chunk. */
+  next(chunkBytes: number, liveBytes: number | undefined): "load" | "wait" | "refuse" {
+    if (liveBytes !== undefined) this.#roomBytes ??= this.#roomIfTight(liveBytes);
+    if (this.#roomBytes === undefined) {
+      this.#loadedBytes += chunkBytes;
+      return "load";
+    }
+    this.#roomBytes -= chunkBytes;
+    return this.#roomBytes < 0 ? "refuse" : "wait";
+  }
+
+  #roomIfTight(liveBytes: number): number | undefined {
+    const share = liveBytes / this.#limitBytes;
+    this.#tightCount = share > TIGHT_SHARE ? this.#tightCount + 1 : 0;
+    if (share <= FULL_SHARE && this.#tightCount <= TIGHT_COLLECTIONS_MAX) return undefined;
+    const grownBytes = liveBytes - this.#startBytes;
+    if (this.#loadedBytes === 0 || grownBytes <= 0) return undefined;
+    return ((this.#limitBytes - liveBytes) * this.#loadedBytes) / grownBytes;
+  }
+}
+
+const FULL_SHARE = 0.9;
+/** V8 may give up at the fourth collection in a row that leaves this share. */
+const TIGHT_SHARE = 0.8;
+const TIGHT_COLLECTIONS_MAX = 2;
