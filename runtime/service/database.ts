@@ -1,14 +1,18 @@
-import { moreRoom } from "../protocol/replicated/limits.ts";
+import { isLowered, limitError, moreRoom } from "../protocol/replicated/limits.ts";
 import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, QueryContext } from "../protocol/replicated/state-machine.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import type { FamilyCodec, ServiceDefinition } from "./definition.ts";
-import type { Index, Table } from "./handlers.ts";
+import type { Index, Range, Table } from "./handlers.ts";
 import { keyText, type TreeKey } from "./keys.ts";
+import { leftBytes } from "./row-heap.ts";
 import type { RowOrder } from "./row-order.ts";
 import { RowSums, weightOf } from "./row-sums.ts";
 import { type RowText, textOf } from "./row-text.ts";
+import { RowViews } from "./row-views.ts";
 import { type Row, StoredTable } from "./stored-table.ts";
+import { TrialRoom } from "./trial-room.ts";
+import { UndoList } from "./undo-list.ts";
 
 /** A call that may change the tables. */
 interface Writer {
@@ -24,12 +28,16 @@ export class Database {
   /** The object that handlers receive. */
   readonly tables: Readonly<Record<string, Table<Row, unknown[]>>>;
   readonly sums: RowSums = new RowSums();
+  readonly views: RowViews = new RowViews();
+  /** Only a copy has it. */
+  trialRoom: TrialRoom | undefined;
   /** The last row that was looked at, while the rows are written anew in another version. */
   rewrittenUpTo: RowText | undefined;
   #writer: Writer | undefined;
   #reader: { readonly context: QueryContext | undefined } | undefined;
   /** Trees change in place, because a copy for each command would cost several times as much. */
-  #undo: { readonly table: StoredTable; readonly key: TreeKey; readonly old: RowText | undefined }[] = [];
+  readonly #undo = new UndoList();
+  #hasChanges = false;
   readonly #definition: ServiceDefinition;
 
   constructor(definition: ServiceDefinition) {
@@ -49,6 +57,7 @@ export class Database {
     const copy = new Database(this.#definition);
     for (const [position, table] of copy.stored.entries()) table.copyFrom(this.stored[position] as StoredTable);
     copy.sums.copyFrom(this.sums);
+    copy.trialRoom = new TrialRoom(copy.sums);
     return copy;
   }
 
@@ -65,27 +74,30 @@ export class Database {
   /** Opens the tables for changes, until `commit` or `rollBack`. */
   begin(context: ApplyContext, version: number): void {
     this.#writer = { context, version };
+    this.#hasChanges = false;
   }
 
   commit(): void {
     const { context } = this.#writing();
     this.#writer = undefined;
-    if (this.#undo.length === 0) return;
-    this.#undo = [];
+    if (!this.#hasChanges) return;
+    this.#undo.clear();
     context.addToDigest(this.sums.digest());
   }
 
-  /** Frees the rows that the running call has replaced. The call must end in `commit`, which needs only know of one change. */
+  /** Frees the rows that the running call has replaced. The call must end in `commit`. */
   keepChanges(): void {
-    if (this.#undo.length > 1) this.#undo.length = 1;
+    this.#undo.clear();
   }
 
   rollBack(): void {
     this.#writer = undefined;
     for (let change = this.#undo.pop(); change !== undefined; change = this.#undo.pop()) {
-      const { table, key, old } = change;
+      const [position, key, old] = change;
+      const table = this.stored[position] as StoredTable;
       table.replace(key, table.rows.tree.get(key), old);
     }
+    this.#undo.clear();
   }
 
   /** Encodes the row at once, so that a row which does not fit the schema fails its own command. */
@@ -100,11 +112,27 @@ export class Database {
     const old = table.rows.tree.get(key);
     if (old === text) return;
     const growth = weightOf(text) - weightOf(old);
-    if (growth > 0 && this.sums.bytes + growth > limitsOf(context).tablesBytesMax) {
-      throw new RangeError(`the tables are full: delete rows, or ${moreRoom(limitsOf(context), "tablesBytesMax")}`);
+    const limits = limitsOf(context);
+    if (growth > 0 && this.sums.bytes + growth > limits.tablesBytesMax) {
+      const problem = isLowered(limits, "tablesBytesMax") ? "there is no room for another row" : "the tables are full";
+      throw limitError("tablesBytesMax", `${problem}: delete rows, or ${moreRoom(limits, "tablesBytesMax")}`);
     }
-    this.#undo.push({ table, key, old });
+    this.trialRoom?.check(limits, weightOf(text));
+    this.#noteChange(table, key, old);
     table.replace(key, old, text, row, context);
+  }
+
+  #noteChange(table: StoredTable, key: TreeKey, old: RowText | undefined): void {
+    this.#hasChanges = true;
+    this.#undo.add(this.stored.indexOf(table), key, old);
+    this.views.keep(leftBytes(key, old));
+    this.trialRoom?.replaced(old);
+  }
+
+  #range(table: StoredTable, order: RowOrder, range: Range<unknown[]>): Row[] {
+    const texts = order.scan(range, this.#reading());
+    this.trialRoom?.checkRange(limitsOf(this.#writing().context), texts);
+    return texts.map((text) => table.decode(text));
   }
 
   #delete(table: StoredTable, parts: readonly unknown[]): boolean {
@@ -112,7 +140,7 @@ export class Database {
     const key = table.rows.keys.ofParts(parts);
     const old = table.rows.tree.get(key);
     if (old === undefined) return false;
-    this.#undo.push({ table, key, old });
+    this.#noteChange(table, key, old);
     table.replace(key, old, undefined, undefined, context);
     return true;
   }
@@ -126,7 +154,7 @@ export class Database {
 
   #facade(table: StoredTable): Table<Row, unknown[]> {
     const index = (order: RowOrder): Index<Row, unknown[]> => ({
-      range: (range = {}) => order.scan(range, this.#reading()).map((text) => table.decode(text)),
+      range: (range = {}) => this.#range(table, order, range),
     });
     const size = () => {
       this.#reading()?.dependOn(table.sizeTopic);

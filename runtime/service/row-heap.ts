@@ -19,6 +19,11 @@ export function placeBytes(key: TreeKey | undefined): number {
   return SLOT_BYTES + (typeof key === "string" ? textHeapBytes(key) : 0);
 }
 
+/** The most heap that a change leaves to a clone of its tree: the old row, its key, and the leaf that both trees shared. */
+export function leftBytes(key: TreeKey, old: RowText | undefined): number {
+  return rowBytes(old) + placeBytes(key) + LEAF_BYTES;
+}
+
 /**
  * The most heap that a new row takes for each byte that it counts against `limits.tablesBytesMax`, with what its entry
  * keeps for undoing and for watches. `orders`: the fields of the table's key, and of the key of each index. `texts`: usual
@@ -44,6 +49,7 @@ export function heapRatio(orders: readonly (readonly KeyField[])[], texts: "usua
 
 /** Two references, in the arrays of a node that is about three quarters full. */
 const SLOT_BYTES = 26;
+const LEAF_BYTES = 1024;
 const UNDO_BYTES = 64;
 const CHANGE_BYTES = 48;
 

@@ -1,4 +1,4 @@
-import { moreRoom } from "../protocol/replicated/limits.ts";
+import { limitError, moreRoom } from "../protocol/replicated/limits.ts";
 import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
 import type { Message, ServiceDefinition, ServiceTypes, TimerDefinition } from "./definition.ts";
@@ -60,10 +60,17 @@ export class ServiceActions implements Actions {
     const { work } = this.#running();
     const payload = this.#messages.codec("work").encode(piece, this.#schemaVersion);
     const usual = this.#workOptions.get(piece.type) ?? {};
-    const workId = work.add(piece.type, () => payload, options === undefined ? usual : overridden(usual, options));
+    let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
+    // The queue asks for the payload only if it has room for one more piece.
+    const payloadOf = () => {
+      limit = "workPendingBytesMax";
+      return payload;
+    };
+    const workId = work.add(piece.type, payloadOf, options === undefined ? usual : overridden(usual, options));
     if (workId !== undefined) return workId;
     const advice = moreRoom(limitsOf(this.#running()), "workPendingMax");
-    throw new RangeError(
+    throw limitError(
+      limit,
       `too much work is waiting: start workers, or ${advice}; long pieces need workPendingBytesMax too`,
     );
   }

@@ -240,6 +240,7 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     this.#database = copy;
     try {
       this.#handle(context, (given) => this.#handlers.versionChanged?.(from, { ...given, tables } as Context));
+      copy.trialRoom?.rethrow();
     } finally {
       this.#database = own;
     }

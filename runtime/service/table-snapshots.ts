@@ -10,11 +10,9 @@ import { rowIn } from "./stored-table.ts";
  * The chunks of the tables as they are now. A clone of a tree shares all nodes until one of them changes, so this call
  * takes the same time for any number of rows.
  */
-export function viewOf({ stored, rewrittenUpTo }: Database): Iterable<Uint8Array> {
-  return chunksOf(
-    stored.map(({ rows }) => rows.tree.clone().values()),
-    rewrittenUpTo,
-  );
+export function viewOf({ stored, rewrittenUpTo, views }: Database): Iterable<Uint8Array> {
+  const tables = stored.map(({ rows }) => rows.tree.clone().values());
+  return views.open(chunksOf(tables, rewrittenUpTo));
 }
 
 /** Reads the chunks of a view. Rows keep their bytes, so the digest does not depend on when a member has restarted. */

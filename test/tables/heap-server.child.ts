@@ -1,22 +1,40 @@
 /** Serves `heap.yaml` from a directory: `heap-server.child.ts GENERATED DIRECTORY`. It stops when its input ends. */
+import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { limits, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { heapService } from "./heap-service.ts";
+import { additions, heapService } from "./heap-service.ts";
 
 const [generated = "", directory = ""] = process.argv.slice(2);
 const { definition } = await import(join(generated, "service.ts"));
 Object.assign(limits, { workPendingMax: Number.POSITIVE_INFINITY });
+let order = "";
+const stateMachine = heapService(definition, (context) => {
+  const { blobs } = context.tables;
+  if (order === "back reading") blobs.range();
+  if (order === "back replacing") for (let id = 0; id < blobs.size; id++) additions["otherBlobs"]?.(id, context);
+});
 const server = await startServer({
   memberId: "a",
   address: "tcp://127.0.0.1:0",
   engine: lmdbEngine({ directory }),
-  stateMachine: heapService(definition),
-  onReport: ({ type }) => console.log(`report ${type}`),
+  stateMachine,
+  onReport: (report) =>
+    console.log(`report ${report.type}${report.type === "requestRefused" ? ` ${report.limit}` : ""}`),
 });
 console.log(`address ${server.address}`);
+let view: Iterable<Uint8Array> | AsyncIterable<Uint8Array> | undefined;
 for await (const line of process.stdin) {
-  if (String(line).startsWith("back")) await server.upgrade({ version: 1 });
+  order = String(line).trim();
+  if (order.startsWith("back"))
+    await server.upgrade({ version: 1 }).catch((error: Error) => console.log(`refused ${error.message}`));
+  if (order === "view") view = stateMachine.snapshotView?.({ version: 2 });
+  if (order === "hash") {
+    const hash = createHash("sha256");
+    for await (const chunk of view ?? stateMachine.snapshot({ version: 2 })) hash.update(chunk);
+    view = undefined;
+    console.log(`hash ${hash.digest("hex")}`);
+  }
   globalThis.gc?.();
   console.log(`heap ${process.memoryUsage().heapUsed} ${server.serviceStatus().heap?.bytes}`);
 }

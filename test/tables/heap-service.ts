@@ -1,7 +1,7 @@
 import { type Service, type ServiceContext, type ServiceDefinition, service } from "hawser/service";
 import type { AnyTypes } from "../support/build-service.ts";
 
-export type HeapTypes = AnyTypes<"orders" | "links" | "pages", never, "remind">;
+export type HeapTypes = AnyTypes<"orders" | "links" | "pages" | "blobs", never, "remind">;
 
 /** Each adds one item of its kind. */
 export const additions: Readonly<Record<string, (id: number, context: ServiceContext<HeapTypes>) => unknown>> = {
@@ -15,13 +15,19 @@ export const additions: Readonly<Record<string, (id: number, context: ServiceCon
     }),
   links: (id, { tables }) => tables.links.put({ id: uuidOf(id), from: uuidOf(id + 1), to: uuidOf(id + 2), at: id }),
   pages: (id, { tables }) => tables.pages.put({ path: wide(id, 930), owner: id % 7, size: mixed(id), at: id }),
+  blobs: (id, { tables }) => tables.blobs.put({ id, text: "a".repeat(5_000) }),
+  otherBlobs: (id, { tables }) => tables.blobs.put({ id, text: "b".repeat(5_000) }),
+  otherPages: (id, { tables }) => tables.pages.put({ path: wide(id, 930), owner: id % 5, size: id, at: mixed(id) }),
   timers: (id, { timers }) => timers.remind.set(wide(id, 40), 2 ** 45 + id),
   work: (id, { work }) => work.add({ type: "First", id }),
   nothing: () => {},
 };
 
 /** The service of `heap.yaml`. */
-export function heapService(definition: ServiceDefinition<HeapTypes>): Service<HeapTypes> {
+export function heapService(
+  definition: ServiceDefinition<HeapTypes>,
+  migrate?: (context: ServiceContext<HeapTypes>) => void,
+): Service<HeapTypes> {
   return service(
     definition,
     {
@@ -38,9 +44,10 @@ export function heapService(definition: ServiceDefinition<HeapTypes>): Service<H
       queries: {
         GetSizes: (_, { tables }) => ({
           type: "Sizes",
-          rows: tables.orders.size + tables.links.size + tables.pages.size,
+          rows: tables.orders.size + tables.links.size + tables.pages.size + tables.blobs.size,
         }),
       },
+      versionChanged: (_, context) => migrate?.(context),
       timers: { remind() {} },
       work: {
         First: { done: ({ id }, _, { work }) => work.add({ type: "Next", id }), failed() {} },

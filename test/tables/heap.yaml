@@ -11,10 +11,12 @@ types:
   Order: { doc: A short row., struct: { id: Count, user: Text, mail: Text, at: Count, cents: Count } }
   Link: { doc: A row whose keys are longer than itself., struct: { id: Uuid, from: Uuid, to: Uuid, at: Count } }
   Page: { doc: A row with a long key., struct: { path: Text, owner: Count, size: Count, at: Count } }
+  Blob: { doc: A long row., struct: { id: Count, text: Text } }
 tables:
   orders: { tag: 1, row: Order, key: [id], indexes: { byUser: [user], byMail: [mail], byTime: [at] } }
   links: { tag: 2, row: Link, key: [id], indexes: { byFrom: [from], byTo: [to], byTime: [at] } }
   pages: { tag: 3, row: Page, key: [path], indexes: { byOwner: [owner], bySize: [size], byTime: [at] } }
+  blobs: { tag: 4, row: Blob, key: [id] }
 timers: { remind: Text }
 messages:
   command:

@@ -45,6 +45,15 @@ async function start(directory: string, heapMiB = HEAP_MIB) {
         if (error instanceof Error) return { count: first, error };
       }
     },
+    /** Gives the server an order, and returns what it has said before it tells its heap. */
+    async order(line: string) {
+      const first = child.lines.length;
+      child.tell(line);
+      await until(
+        () => child.lines.slice(first).some((said) => said.startsWith("heap")) || child.process.signalCode !== null,
+      );
+      return child.lines.slice(first);
+    },
     async stop() {
       await client.close();
       child.process.stdin?.end();
@@ -69,7 +78,10 @@ test.each([
     expect(error.message).toMatch(new RegExp(`--max-old-space-size.*the heap has lowered limits.${limit}`));
     first.child.tell("heap?");
     const [real = 0, counted = 0] = (await first.child.said("heap")).split(" ").slice(1).map(Number);
+    expect(error.message).toContain("add less in one command");
     expect(first.child.lines).toContain("report heapFillsUp");
+    expect(first.child.lines).toContain(`report requestRefused ${limit}`);
+    expect(first.child.lines).not.toContain("report stateMachineError");
     expect(real).toBeGreaterThan(0.45 * HEAP_MIB * MiB);
     expect(real).toBeLessThan(1.05 * counted);
     await first.stop();
@@ -160,4 +172,46 @@ test("full tables can go back a version, although that writes all rows in one en
   child.tell("back");
   await child.said("heap");
   expect(child.lines).toContain("report versionChanged");
+}, 180_000);
+
+test.each([
+  ["blobs", "otherBlobs"],
+  ["pages", "otherPages"],
+])(
+  "one command replaces all %s of full tables, also when it is undone or replayed",
+  async (kind, other) => {
+    const directory = newStore();
+    const first = await start(directory, 64);
+    const hash = async ({ order }: typeof first) => (await order("hash")).find((line) => line.startsWith("hash"));
+    const { count } = await first.fill(kind, 20);
+    const before = await hash(first);
+    await expect(first.add(other, 0, 1e9)).rejects.toThrow("no room for another row");
+    expect(await hash(first)).toBe(before);
+    await first.add(other, 0, count);
+    const after = await hash(first);
+    expect(after).not.toBe(before);
+    await first.child.kill();
+    expect(await hash(await start(directory, 64))).toBe(after);
+  },
+  180_000,
+);
+
+test("a snapshot under way keeps its rows while all of them are replaced", async () => {
+  const { fill, add, order } = await start(newStore(), 64);
+  const { count } = await fill("blobs", 20);
+  const before = (await order("hash")).find((line) => line.startsWith("hash"));
+  await order("view");
+  for (let first = 0; first < count; first += 20) await add("otherBlobs", first, 20);
+  expect(await order("hash")).toContain(before);
+}, 180_000);
+
+test("a trial that would exhaust the heap refuses the version, and long rows go back without it", async () => {
+  const { fill, order } = await start(newStore(), 64);
+  await fill("blobs", 20);
+  for (const handler of ["replacing", "reading"]) {
+    expect(await order(`back ${handler}`)).toContainEqual(
+      expect.stringMatching(/^refused .*version 2 stays in force.*the heap cannot hold.*--max-old-space-size/),
+    );
+  }
+  expect(await order("back")).toContain("report versionChanged");
 }, 180_000);

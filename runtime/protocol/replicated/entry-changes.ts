@@ -12,6 +12,7 @@ export class ChangeCollector {
   #topics = new Map<string, Set<string> | undefined>();
   /** The changes that `#topics` lacks: topics and keys in turns. */
   #listed: (string | undefined)[] = [];
+  #keysLength = 0;
 
   /** Always shows the present entry. */
   readonly collected: EntryChanges = Object.defineProperties({} as EntryChanges, {
@@ -21,6 +22,7 @@ export class ChangeCollector {
 
   begin(): void {
     this.hasCalls = false;
+    this.#keysLength = 0;
     if (this.#topics.size > 0) this.#topics = new Map();
     if (this.#listed.length > 0) this.#listed = [];
   }
@@ -31,7 +33,8 @@ export class ChangeCollector {
         `a topic and its key must be strings, not ${typeof (typeof topic === "string" ? key : topic)}`,
       );
     }
-    if (this.#listed.push(topic, key) >= LISTED_MAX) this.#sorted();
+    this.#keysLength += key?.length ?? 0;
+    if (this.#listed.push(topic, this.#keysLength > KEYS_LENGTH_MAX ? undefined : key) >= LISTED_MAX) this.#sorted();
   }
 
   #sorted(): EntryChanges["topics"] {
@@ -53,3 +56,5 @@ export class ChangeCollector {
 const LISTED_MAX = 64 * 1024;
 /** With more changed keys the whole topic counts as changed, so that an entry which changes all rows needs no heap for each. */
 const KEYS_MAX = 16 * 1024;
+/** The same for few keys that are long: the characters of all keys of an entry. */
+const KEYS_LENGTH_MAX = 1024 * 1024;

@@ -58,15 +58,36 @@ export const limits: SessionTableLimits = new SessionTableLimits();
 /** What an operator does when the heap is full. */
 export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
 
-/**
- * Says how to get more room than a limit gives. `inForce` inherits from the member's own limits, and has less only if the leader
- * has lowered them. Members may word this differently, because no digest has the reason for a refusal.
- */
-export function moreRoom(inForce: SessionTableLimits, name: keyof SessionTableLimits): string {
-  const isLowered = inForce[name] < Reflect.get(Object.getPrototypeOf(inForce), name);
-  if (!isLowered) return `raise limits.${name} (${inForce[name]})`;
-  return `${RAISE_HEAP}, because the heap has lowered limits.${name} to ${inForce[name]}`;
+/** The value that this member was given. The limits in force inherit from the member's own. */
+export function ownLimit(inForce: SessionTableLimits, name: keyof SessionTableLimits): number {
+  return Reflect.get(Object.getPrototypeOf(inForce), name);
 }
+
+/** Whether the leader has lowered a limit, as it does for its heap. */
+export function isLowered(inForce: SessionTableLimits, name: keyof SessionTableLimits): boolean {
+  return inForce[name] < ownLimit(inForce, name);
+}
+
+/** Says how to get more room than a limit gives. Members may word this differently, because no digest has the reason for a refusal. */
+export function moreRoom(inForce: SessionTableLimits, name: keyof SessionTableLimits): string {
+  if (!isLowered(inForce, name)) return `raise limits.${name} (${inForce[name]})`;
+  const cause = `the heap has lowered limits.${name} to ${inForce[name]}, and one log entry gets only a part of its free room`;
+  return `add less in one command, or ${RAISE_HEAP}, because ${cause}`;
+}
+
+/** The error of a call that has reached a limit. It has no class of its own, because replicated outcomes depend on the class. */
+export function limitError(name: keyof SessionTableLimits, message: string): RangeError {
+  const error = new RangeError(message);
+  reached.set(error, name);
+  return error;
+}
+
+/** The name of the limit, if the error comes from `limitError`. */
+export function limitReachedBy(error: unknown): string | undefined {
+  return error instanceof Error ? reached.get(error) : undefined;
+}
+
+const reached = new WeakMap<Error, string>();
 
 /** Fills in the missing limits. A complete object is kept, so that later changes to it take effect. */
 export function withDefaults(given: Partial<SessionTableLimits>): SessionTableLimits {

@@ -1,6 +1,6 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOfPayload } from "./application-bytes.ts";
-import { moreRoom, type SessionTableLimits } from "./limits.ts";
+import { limitError, moreRoom, type SessionTableLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { Session } from "./session.ts";
@@ -100,7 +100,7 @@ export class StagedChanges {
     const atUnixMs = firingTime(wantedUnixMs, entry.atUnixMs);
     const bytes = this.#hasTimer(name) ? 0 : timerBytes(name);
     if (bytes > 0 && timers.bytes + this.#timerBytesChange + bytes > limits.timersBytesMax) {
-      throw new RangeError(`there is no room for another timer: ${moreRoom(limits, "timersBytesMax")}`);
+      throw limitError("timersBytesMax", `there is no room for another timer: ${moreRoom(limits, "timersBytesMax")}`);
     }
     this.#timers.set(name, true);
     this.#timerBytesChange += bytes;

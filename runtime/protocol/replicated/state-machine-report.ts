@@ -1,4 +1,5 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { limitReachedBy } from "./limits.ts";
 
 /** Reports an error that a state machine has thrown. */
 export type StateMachineReport =
@@ -7,6 +8,8 @@ export type StateMachineReport =
       readonly type: "requestRefused";
       readonly call: "apply" | "query";
       readonly sessionId: SessionId;
+      /** The name of the limit of the tables, timers or work, if the command has reached one. */
+      readonly limit?: string;
       readonly error: unknown;
     }
   /**
@@ -37,6 +40,8 @@ export function reportOfThrown(
   index: number | undefined,
   error: unknown,
 ): StateMachineReport {
+  const limit = limitReachedBy(error);
+  if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, error };
   if (isMistake(error)) return { type: "stateMachineError", call, index, sessionId, error };
   return { type: "requestRefused", call, sessionId, error };
 }

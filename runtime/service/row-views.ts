@@ -1,0 +1,63 @@
+import { isHeapTight } from "../shell/heap-gauge.ts";
+
+/**
+ * The chunks of a snapshot under way. Its trees keep each row that is replaced meanwhile. If those rows endanger the heap, all
+ * remaining chunks are written at once, because bytes lie outside the heap.
+ */
+class RowView implements IterableIterator<Uint8Array> {
+  #chunks: IterableIterator<Uint8Array>;
+  #keptBytes = 0;
+  isSharing = true;
+
+  constructor(chunks: IterableIterator<Uint8Array>) {
+    this.#chunks = chunks;
+  }
+
+  keep(bytes: number): void {
+    this.#keptBytes += bytes;
+    if (!this.isSharing || !isHeapTight(this.#keptBytes)) return;
+    this.#unshare([...this.#chunks]);
+  }
+
+  next(): IteratorResult<Uint8Array> {
+    const next = this.#chunks.next();
+    return next.done ? this.return() : next;
+  }
+
+  return(): IteratorResult<Uint8Array> {
+    this.#unshare([]);
+    return { done: true, value: undefined };
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+
+  #unshare(rest: readonly Uint8Array[]): void {
+    this.#chunks = rest.values();
+    this.isSharing = false;
+  }
+}
+
+/** The views that share rows with a database. */
+export class RowViews {
+  /** Weak, because a reader may drop a view without a word. */
+  readonly #views = new Set<WeakRef<RowView>>();
+
+  open(chunks: IterableIterator<Uint8Array>): Iterable<Uint8Array> {
+    this.keep(0);
+    const view = new RowView(chunks);
+    this.#views.add(new WeakRef(view));
+    return view;
+  }
+
+  /** Notes a change after which only the views need this much heap. */
+  keep(bytes: number): void {
+    if (this.#views.size === 0) return;
+    for (const reference of this.#views) {
+      const view = reference.deref();
+      view?.keep(bytes);
+      if (!view?.isSharing) this.#views.delete(reference);
+    }
+  }
+}
