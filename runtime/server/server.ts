@@ -139,7 +139,7 @@ export class Server implements AsyncDisposable {
     this.#guard = new EntryGuard({ ...this.#options, table, versions, serviceNames, notes: this.#notes, hasPeers });
     this.#clock = new ServiceClock(table, this.#options.onReport);
     const reportRoom = new ReportRoom(table, migratorOf(options.stateMachine));
-    const leaderLimits = new LeaderLimits(table, this.#limitRules(reportRoom), { storeId: randomUUID(), service });
+    const leaderLimits = this.#newLeaderLimits(reportRoom, service);
     const leading = {
       options: this.#options,
       state: this.#state,
@@ -196,6 +196,11 @@ export class Server implements AsyncDisposable {
     this.#applier = this.#newApplier();
     const received = () => this.#traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.#step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
+  }
+
+  #newLeaderLimits(reportRoom: ReportRoom, service: string | undefined): LeaderLimits {
+    const identity = { storeId: randomUUID(), service };
+    return new LeaderLimits(this.#state.table, this.#limitRules(reportRoom), identity, this.#clock.notes);
   }
 
   /** What may change the limits of an entry. The last rule has the last word. */
@@ -471,7 +476,7 @@ export class Server implements AsyncDisposable {
     }
     this.#loading.ended();
     this.#phase = "serving";
-    this.#clock.started();
+    this.#clock.started(async () => this.#isLeader && this.#phase === "serving" && this.#commit([]));
     this.#releases.started();
     void this.#notes.post(this.appliedIndex);
     this.#applier.started();

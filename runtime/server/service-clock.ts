@@ -1,6 +1,7 @@
 import { uptime } from "node:os";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import { type ClockReport, EntryClock } from "../protocol/server/entry-clock.ts";
+import type { ClockNote } from "../protocol/server/limit-rules.ts";
 import { limits } from "../protocol/server/limits.ts";
 import { effectOfMove } from "../protocol/server/time-setting.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -25,6 +26,7 @@ export class ServiceClock {
   readonly #report: (report: ClockReport) => void;
   readonly #clock: EntryClock;
   #timer: NodeJS.Timeout | undefined;
+  #isNoting = false;
   /** The time for which the machine was suspended, which `performance.now()` leaves out. */
   #suspendedMs = 0;
   /** By how much the wall clock and the machine's uptime were ahead of `performance.now()` at the last comparison. */
@@ -50,10 +52,17 @@ export class ServiceClock {
     return this.#clock.aheadMs;
   }
 
-  /** Notes that the server has loaded its store. From now on an idle member reports a step too. */
-  started(): void {
+  get notes(): ClockNote {
+    return this.#clock;
+  }
+
+  /**
+   * Notes that the server has loaded its store. From now on an idle member reports a step too, and tells the next start of
+   * it. `addEntry` does nothing unless the member leads.
+   */
+  started(addEntry: () => Promise<unknown>): void {
     this.#clock.loaded(...this.#readings());
-    this.#timer = setInterval(this.read, limits.deadlineLookMs).unref();
+    this.#timer = setInterval(() => void this.#look(addEntry), limits.deadlineLookMs).unref();
   }
 
   stop(): void {
@@ -84,6 +93,16 @@ export class ServiceClock {
     const index = await commit();
     if (movedMs !== 0) this.#report({ type: "timeSet", index, movedMs });
     return { index, movedMs };
+  }
+
+  async #look(addEntry: () => Promise<unknown>): Promise<void> {
+    this.read();
+    const { format, isRetired } = this.#table.service;
+    if (!this.#clock.isNoteDue || this.#isNoting || format === 1 || isRetired) return;
+    this.#isNoting = true;
+    // After a failure the next look tries again.
+    await addEntry().catch(() => {});
+    this.#isNoting = false;
   }
 
   /**

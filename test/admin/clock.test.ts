@@ -1,9 +1,11 @@
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
 import { type Client, connect } from "hawser/client";
 import type { CommandContext, ServerOptions, ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, expect, test, vi } from "vitest";
+import { limits } from "../../runtime/limits.ts";
 import { ask, open, serve } from "../support/admin-stage.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
 import { Pinboard } from "../support/pinboard.ts";
@@ -85,6 +87,38 @@ test.each([25 * HOUR_MS, -YEAR_MS])(
     expect(reports).toContainEqual({ type: "clockAgrees" });
   },
 );
+
+test.each([true, false])("a start goes on ignoring a step, until it is gone (snapshot: %s)", async (snapshotAtStop) => {
+  const directory = operator().at("data");
+  const restart = () => start({ engine: lmdbEngine({ directory }), snapshotAtStop });
+  /** Changes the clock of an idle server, and stops it after its next entry. */
+  async function stopAfterStep({ server }: Awaited<ReturnType<typeof start>>, errorMs: number): Promise<void> {
+    // The entry with the last check must not be taken for the note.
+    await delay(3 * limits.lastCheckAfterMs);
+    const index = server.appliedIndex;
+    setClock(errorMs);
+    await until(() => server.appliedIndex > index);
+    await server.stop();
+  }
+  const first = await restart();
+  const before = await open(first);
+  const answer = await submit(before, `timer a ${HOUR_MS}`, "key");
+  await before.close();
+  await stopAfterStep(first, 3 * DAY_MS);
+
+  const second = await restart();
+  const client = await open(second);
+  expect([await submit(client, `timer a ${HOUR_MS}`, "key"), await hoursOff(client)]).toEqual([answer, 0]);
+  expect([second.machine.values.size, second.server.status().timeAheadMs]).toEqual([
+    0,
+    expect.closeTo(-3 * DAY_MS, -5),
+  ]);
+  await client.close();
+  await stopAfterStep(second, 0);
+
+  setClock(4 * DAY_MS);
+  expect(await hoursOff(await open(await restart()))).toBe(96);
+});
 
 test("an idle follower reports a step, and keeps it out of the log when it leads", async () => {
   const log = new SharedLog("a");

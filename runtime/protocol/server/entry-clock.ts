@@ -1,3 +1,4 @@
+import type { ServiceState } from "../replicated/service-state.ts";
 import type { SessionTable } from "../replicated/session-table.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 
@@ -20,7 +21,7 @@ export type ClockCause = "step" | "start" | "entries";
 
 /** What `EntryClock` needs of its member. */
 export interface EntryClockOptions {
-  readonly table: Pick<SessionTable, "newestUnixMs">;
+  readonly table: Pick<SessionTable, "newestUnixMs"> & { readonly service: Pick<ServiceState, "limits"> };
   readonly limits: Pick<ServerEndpointLimits, "clockStepMaxMs" | "clockCatchUpMaxMs" | "clockStopMaxMs">;
   readonly report: (report: ClockReport) => void;
 }
@@ -34,7 +35,8 @@ export interface EntryClockOptions {
  * `clockCatchUpMaxMs` closes by itself, because the time runs a tenth faster or slower.
  *
  * Followers keep the time too, so that they know it when they lead. A start has no witness besides the log: it believes
- * a clock that is not before the newest entry, and at most `clockStopMaxMs` after it.
+ * a clock that is not before the newest entry, and at most `clockStopMaxMs` after it. But a leader notes in the log by
+ * how much its clock is ahead, and a start whose clock may still be so takes that distance off.
  *
  * Only `set` makes the time of entries go back.
  *
@@ -64,6 +66,25 @@ export class EntryClock {
   /** By how much the time was ahead of the wall clock at the last reading; `undefined` while it follows that clock. */
   get aheadMs(): number | undefined {
     return this.#isLarge(this.#aheadMs) ? Math.round(this.#aheadMs) : undefined;
+  }
+
+  /** What a leader adds to the values of a record `Limits`. Earlier releases store the name and give it no meaning. */
+  get note(): Readonly<Record<string, number>> {
+    return this.#leadMs === 0 ? {} : { [CLOCK_AHEAD]: this.#leadMs };
+  }
+
+  /** Whether the log says something else than `note`. */
+  get isNoteDue(): boolean {
+    return this.#isLarge(this.#leadMs - this.#notedLeadMs);
+  }
+
+  /** By how much the wall clock is ahead of the time. A clock that is behind cannot harm a start. */
+  get #leadMs(): number {
+    return Math.max(0, -(this.aheadMs ?? 0));
+  }
+
+  get #notedLeadMs(): number {
+    return this.#options.table.service.limits?.[CLOCK_AHEAD] ?? 0;
   }
 
   /** Notes that the table has all entries which were committed when the member opened its store. */
@@ -123,9 +144,13 @@ export class EntryClock {
 
   #begin(wallUnixMs: number, now: number): void {
     const { limits, report } = this.#options;
-    const skippedMs = this.#newestUnixMs === 0 ? 0 : wallUnixMs - this.#newestUnixMs;
+    const leadMs = this.#notedLeadMs;
+    // A wrong clock may lose a little during a stop. One that was corrected meanwhile has lost all of its lead.
+    const isStillAhead = wallUnixMs - this.#newestUnixMs >= leadMs - Math.min(leadMs / 2, limits.clockCatchUpMaxMs);
+    const unixMs = isStillAhead ? wallUnixMs - leadMs : wallUnixMs;
+    const skippedMs = this.#newestUnixMs === 0 ? 0 : unixMs - this.#newestUnixMs;
     const isBelieved = skippedMs >= 0 && skippedMs <= limits.clockStopMaxMs;
-    this.#take(isBelieved ? wallUnixMs : this.#newestUnixMs, wallUnixMs, now, "start");
+    this.#take(isBelieved ? unixMs : this.#newestUnixMs, wallUnixMs, now, "start");
     if (isBelieved && skippedMs > limits.clockCatchUpMaxMs) report({ type: "timeSkipped", skippedMs });
   }
 
@@ -158,6 +183,7 @@ export class EntryClock {
   }
 }
 
+const CLOCK_AHEAD = "clock ahead ms";
 /** The time must not stop, or a state machine that waits for an instant would not reach it. */
 const SPEED_WHILE_JUST_AHEAD = 0.5;
 /** Near the fastest rate at which programs for NTP correct a clock without a step. */

@@ -2,6 +2,7 @@ import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.t
 import { areSame, type LoggedValues, storableValues } from "../replicated/limits-in-force.ts";
 import type { SessionTable } from "../replicated/session-table.ts";
 import { identityValues, type StoreIdentity } from "../replicated/store-identity.ts";
+import type { EntryClock } from "./entry-clock.ts";
 
 /** What the leader is about to propose. */
 export interface NextEntry {
@@ -12,6 +13,9 @@ export interface NextEntry {
 /** Returns the limits for the next entry: those that it is given, or a changed copy. It must have no other effect. */
 export type LimitRule = (limits: LoggedValues, entry: NextEntry) => LoggedValues;
 
+/** What the record `Limits` says about the leader's wall clock. */
+export type ClockNote = Pick<EntryClock, "note" | "isNoteDue">;
+
 /**
  * Chooses the limits under which the next entry is applied. They are the leader's own, unless a rule changes them. Every
  * member obeys the record `Limits`, also one of an earlier release, so a rule needs no new format of the log.
@@ -20,14 +24,16 @@ export class LeaderLimits {
   readonly #table: SessionTable;
   readonly #rules: readonly LimitRule[];
   readonly #own: StoreIdentity | undefined;
+  readonly #clock: ClockNote | undefined;
   /** The values of this leader's last record, which the table may not have applied yet. */
   #proposed: LoggedValues | undefined;
 
   /** `rules`: the last one has the last word. `own`: the identity for a store that has none, and the name of the service. */
-  constructor(table: SessionTable, rules: readonly LimitRule[], own?: StoreIdentity) {
+  constructor(table: SessionTable, rules: readonly LimitRule[], own?: StoreIdentity, clock?: ClockNote) {
     this.#table = table;
     this.#rules = rules;
     this.#own = own;
+    this.#clock = clock;
   }
 
   /** The limits that this entry would get. */
@@ -44,9 +50,9 @@ export class LeaderLimits {
     const service = this.#own?.service ?? identity?.service;
     const storeId = identity?.storeId ?? this.#own?.storeId;
     const isNamed = storeId === identity?.storeId && service === identity?.service;
-    if (isNamed && areSame(limits, this.#table.limits.logged) && areSame(limits, this.#proposed ?? limits))
-      return undefined;
+    const isLogged = areSame(limits, this.#table.limits.logged) && areSame(limits, this.#proposed ?? limits);
+    if (isNamed && isLogged && this.#clock?.isNoteDue !== true) return undefined;
     this.#proposed = limits;
-    return storeId === undefined ? limits : { ...limits, ...identityValues({ storeId, service }) };
+    return { ...limits, ...this.#clock?.note, ...(storeId !== undefined && identityValues({ storeId, service })) };
   }
 }

@@ -12,13 +12,13 @@ const NOON = 1_767_268_800_000;
 class Member {
   readonly reports: ClockReport[] = [];
   readonly clock: EntryClock;
-  readonly #table: { newestUnixMs: number };
+  readonly #table: { newestUnixMs: number; service: { limits: Readonly<Record<string, number>> } };
   errorMs: number;
   now = 0;
 
-  constructor({ errorMs = 0, newestMs = -1_000, leads = true } = {}) {
+  constructor({ errorMs = 0, newestMs = -1_000, leads = true, note = {} } = {}) {
     this.errorMs = errorMs;
-    this.#table = { newestUnixMs: NOON + newestMs };
+    this.#table = { newestUnixMs: NOON + newestMs, service: { limits: note } };
     this.clock = new EntryClock({ table: this.#table, limits, report: (report) => this.reports.push(report) }, 0);
     this.clock.loaded(this.wall, 0);
     if (leads) this.lead();
@@ -149,6 +149,21 @@ test.each([
     expect(member.propose()).toBe(-1_000);
     expect(member.reports.slice(1)).toEqual([{ type: "clockDiffers", cause: "step", aheadMs: -1_000 - laterMs }]);
   }
+});
+
+test.each([
+  ["is still wrong", 3 * DAY_MS, 0],
+  ["is still wrong, and has lost an hour", 3 * DAY_MS - HOUR_MS, -60_000],
+  ["was corrected", 0, 0],
+])("a start goes by the leader's note of a step if the clock %s", (_name, errorMs, expectedMs) => {
+  const leader = new Member();
+  expect([leader.clock.isNoteDue, leader.clock.note]).toEqual([false, {}]);
+  leader.errorMs = 3 * DAY_MS;
+  leader.propose();
+  expect(leader.clock.isNoteDue).toBe(true);
+  const member = new Member({ errorMs, newestMs: -60_000, note: leader.clock.note });
+  expect([member.propose(), member.clock.isNoteDue]).toEqual([expectedMs, errorMs !== 3 * DAY_MS]);
+  expect(member.reports.map(({ type }) => type)).toEqual(errorMs === 0 ? [] : ["clockDiffers"]);
 });
 
 test("a clock that is corrected before the first entry replaces that of the start", () => {
