@@ -77,7 +77,8 @@ class Log<Event extends { readonly type: string }> {
     const { logger, fields, logSessionIds } = this.#options;
     const named = logSessionIds ? { ...sessionOf(event), ...line.identity?.(event) } : {};
     const counted = leftOut > 0 ? { leftOut } : {};
-    return logger[level]({ ...fields, event: event.type, ...line.fields?.(event), ...named, ...counted }, line.message);
+    const message = typeof line.message === "function" ? line.message(event) : line.message;
+    return logger[level]({ ...fields, event: event.type, ...line.fields?.(event), ...named, ...counted }, message);
   };
 
   /** The number of similar events that were left out before this one; `undefined` if this one must be left out too. */
@@ -132,7 +133,7 @@ function takeLeftOut(gate: Gate): number {
 /** How to log one kind of event. */
 interface Line<Event> {
   readonly level: Level | ((event: Event) => Level);
-  readonly message: string;
+  readonly message: string | ((event: Event) => string);
   readonly fields?: (event: Event) => Readonly<Record<string, unknown>>;
   /** Fields that could identify a client, besides the session. They are logged only if `logSessionIds` is set. */
   readonly identity?: (event: Event) => Readonly<Record<string, unknown>>;
@@ -222,9 +223,10 @@ const serverLines: Lines<ServerReport> = {
     isFrequent: true,
   },
   requestRefused: {
-    level: "info",
-    message: "the state machine refused a request",
-    fields: ({ call, error }) => ({ call, error: classOf(error) }),
+    level: ({ limit }) => (limit === undefined ? "info" : "warn"),
+    message: ({ limit }) => (limit === undefined ? "the state machine refused a request" : "a limit refused a command"),
+    fields: ({ call, limit, error }) =>
+      limit === undefined ? { call, error: classOf(error) } : { call, limit, problem: loggedText(messageOf(error)) },
     isFrequent: true,
   },
   stateMachineError: {

@@ -2,6 +2,8 @@ import { Writable } from "node:stream";
 import pino from "pino";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
+import { limitError } from "../../runtime/protocol/replicated/limits.ts";
+import { reportOfThrown } from "../../runtime/protocol/replicated/state-machine-report.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { clientLog, type Logger, serverLog } from "../../runtime/telemetry/logging.ts";
 import { WireError } from "../../runtime/wire/index.ts";
@@ -29,6 +31,14 @@ function serving(logger: Logger, logSessionIds = false, now = () => 0): (report:
 }
 
 describe("a server's log", () => {
+  test("names the limit that has refused a command", () => {
+    const { logger, lines } = keeping();
+    serving(logger)(reportOfThrown("apply", "s1", 7, limitError("tablesBytesMax", "the tables are full")));
+    expect(lines).toMatchObject([
+      { level: "warn", message: "a limit refused a command", limit: "tablesBytesMax", problem: "the tables are full" },
+    ]);
+  });
+
   test("has the level, the words and the fields of what happens", () => {
     const { logger, lines } = keeping();
     const log = serving(logger);
