@@ -1,7 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { namesThisMachine } from "./address.ts";
 import type { AdminAnswers } from "./admin-answers.ts";
-import { adminPage } from "./generated/page.ts";
 import { type Answer, json, messageOf, POLICY, refusal, send } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import type { OperatorRoute } from "./operations.ts";
@@ -143,7 +142,9 @@ interface Route {
   answer(parameters: URLSearchParams, isWanted: () => boolean): Answer | undefined | Promise<Answer | undefined>;
 }
 
-function page(): Answer {
+/** The page takes a third of a MiB of the heap, and most members are never asked for it. */
+async function page(): Promise<Answer> {
+  const { adminPage } = await import("./generated/page.ts");
   const { html, scriptHash, styleHash } = adminPage;
   const policy = [
     ...POLICY,
