@@ -142,7 +142,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const step = (event: ClientEvent): void => this.#step(event);
     this.#serverRequests = new ServerRequests(options, step);
     this.#watches = new Watches(options.codec, step);
-    this.#worker = new Worker(options.handlers, options.codec, step);
+    this.#worker = new Worker(options.handlers, options.codec, options.workMax ?? 0, step);
   }
 
   /** The session's name in the cluster. It changes only with `renewSession`, when the client has its new session. */
@@ -513,6 +513,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     if (status.type === "sessionRenewing") this.#serverRequests.drop();
     if (status.type === "connected" && status.sessionId !== this.#sessionId) {
       this.#sessionId = status.sessionId;
+      this.#worker.forget();
       this.#isSaved = this.#options.saveSession === undefined;
       if (!this.#isSaved) this.#claim = new SessionClaim(status.sessionId);
     }

@@ -27,7 +27,21 @@ export interface ClientCodec {
   /** Decodes the payloads of `serverRequests`. */
   readonly serverRequest?: PayloadDecoder<unknown> | undefined;
   /** Decodes the pieces that the handlers of the option `work` take. `versions`: those of the schema that it reads. */
-  readonly work?: (PayloadDecoder<unknown> & { readonly versions?: readonly number[] | undefined }) | undefined;
+  readonly work?:
+    | (PayloadDecoder<unknown> & {
+        readonly versions?: readonly number[] | undefined;
+        /**
+         * Writes a result in the version of its piece, if that is older. `readBack` is `frame` in the result's version again,
+         * so it differs from the result if fields were dropped. Throws if the piece's version cannot say the result.
+         */
+        readonly answerInVersionOf?:
+          | ((
+              piece: Uint8Array,
+              result: Uint8Array,
+            ) => { readonly frame: Uint8Array; readonly readBack: Uint8Array } | undefined)
+          | undefined;
+      })
+    | undefined;
   /** Encodes the results that those handlers return. */
   readonly workResult?: PayloadEncoder<never> | undefined;
 }

@@ -93,13 +93,17 @@ export class Worker {
   readonly #codec: ClientCodec;
   readonly #step: (event: ClientEvent) => void;
   readonly #running = new Map<WorkRequest, AbortController>();
+  readonly #workMax: number;
+  /** The newest results by piece, oldest first. The leader asks again for one whose version it cannot read. */
+  readonly #results = new Map<number, { readonly attempt: number; readonly result: Uint8Array }>();
   /** Lets handlers run. They wait until `connect` has resolved, because they may use its result. */
   open!: () => void;
   readonly #opened = new Promise<void>((resolve) => {
     this.open = resolve;
   });
 
-  constructor(handlers: CheckedHandlers, codec: ClientCodec, step: (event: ClientEvent) => void) {
+  constructor(handlers: CheckedHandlers, codec: ClientCodec, workMax: number, step: (event: ClientEvent) => void) {
+    this.#workMax = workMax;
     this.#handlers = handlers;
     this.#codec = codec;
     this.#step = step;
@@ -110,8 +114,22 @@ export class Worker {
     this.#running.set(request, abort);
     await this.#opened;
     if (!this.#running.has(request)) return;
-    const outcome = await this.#attempt(request, storeId, abort);
-    if (this.#running.delete(request)) this.#step({ type: "workEnded", request, outcome });
+    const kept = this.#results.get(request.workId);
+    const isAgain = kept?.attempt === request.attempt;
+    let outcome: WorkOutcome = isAgain
+      ? { type: "Done", result: kept.result }
+      : await this.#attempt(request, storeId, abort);
+    if (!this.#running.delete(request)) return;
+    if (outcome.type === "Done" && this.#codec.work?.answerInVersionOf !== undefined) {
+      this.#keep(request, outcome.result);
+      outcome = { type: "Done", result: this.#answer(request.payload, outcome.result, isAgain) };
+    }
+    this.#step({ type: "workEnded", request, outcome });
+  }
+
+  /** Forgets the results of a session. In the next one, the same numbers may mean other pieces. */
+  forget(): void {
+    this.#results.clear();
   }
 
   /** Fires a handler's signal, and ignores its outcome. */
@@ -124,6 +142,27 @@ export class Worker {
     const abort = this.#running.get(request);
     // Listeners of the signal may call the client, which must not interrupt the effects of this step.
     inMicrotask(() => abort?.abort(reason));
+  }
+
+  #keep({ workId, attempt }: WorkRequest, result: Uint8Array): void {
+    this.#results.delete(workId);
+    this.#results.set(workId, { attempt, result });
+    // A returned piece may come after those that have taken the free places.
+    for (const oldest of this.#results.keys()) {
+      if (this.#results.size <= 2 * this.#workMax) break;
+      this.#results.delete(oldest);
+    }
+  }
+
+  /** The result in the version of its piece, if that says it. Ignorable fields are dropped only if the leader has asked again. */
+  #answer(piece: Uint8Array, result: Uint8Array, isAgain: boolean): Uint8Array {
+    try {
+      const { frame, readBack } = this.#codec.work?.answerInVersionOf?.(piece, result) ?? {};
+      const isWhole = readBack?.length === result.length && readBack.every((byte, at) => byte === result[at]);
+      return frame !== undefined && (isWhole || isAgain) ? encoded(undefined, frame, "workResult") : result;
+    } catch {
+      return result;
+    }
   }
 
   async #attempt(request: WorkRequest, storeId: string | undefined, abort: AbortController): Promise<WorkOutcome> {

@@ -41,6 +41,11 @@ export class ClusterLink {
     return isLongLost ? limits.httpLeaderWaitMs / 10 : limits.httpCallTimeoutMs;
   }
 
+  /** The gateway, while it has a connection. */
+  get connected(): Gateway | undefined {
+    return this.#lostAt === undefined ? this.#gateway : undefined;
+  }
+
   /** Rejects with a `Problem` if the link gets no session in time. */
   async gateway(): Promise<Gateway> {
     if (this.#gateway !== undefined) return this.#gateway;

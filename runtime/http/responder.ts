@@ -77,8 +77,9 @@ export class Responder {
   }
 
   /** Ends the session with the cluster. Requests that still wait then fail. */
-  close(): Promise<void> {
-    return this.#link.close();
+  async close(): Promise<void> {
+    await this.#work.stop();
+    await this.#link.close();
   }
 
   async #admit(incoming: Incoming, visitor: Visitor): Promise<Reply> {

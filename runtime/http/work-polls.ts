@@ -31,6 +31,8 @@ export class WorkPolls {
   #asked: number | undefined = 0;
   /** What the leader knows about the versions that the polls read; `undefined` if that is not known. */
   #declared: string | undefined;
+  /** The pieces that are kept from a leader of an earlier release for a while. */
+  readonly #kept = new Set<TakenPiece>();
   #isAsking = false;
   #withdrawal: NodeJS.Timeout | undefined;
 
@@ -91,7 +93,11 @@ export class WorkPolls {
       return;
     }
     // A leader of an earlier release would send the piece straight back. Meanwhile it sends those behind it.
-    setTimeout(() => this.#handBack(piece), Math.min(UNREAD_KEPT_MS, (piece.timeout ?? 0) / 2)).unref();
+    this.#kept.add(piece);
+    setTimeout(
+      () => this.#kept.delete(piece) && this.#handBack(piece),
+      Math.min(UNREAD_KEPT_MS, (piece.timeout ?? 0) / 2),
+    ).unref();
     void this.#ask();
   }
 
@@ -105,6 +111,15 @@ export class WorkPolls {
   reconnected(): void {
     if (this.#declared !== this.#usualNotice) this.#declared = undefined;
     this.askAgain();
+  }
+
+  /** Call this after the last poll has ended. Resolves when the cluster sends no more pieces, and has got back those without a poll. */
+  async stop(gateway: Gateway): Promise<void> {
+    for (const piece of this.#kept) void this.#handBack(piece);
+    this.#kept.clear();
+    // The pieces that were on their way arrive before the first answer, and are handed back before the second.
+    await this.#tell(gateway);
+    await this.#tell(gateway);
   }
 
   /** A poll that has named its versions comes first, because another may be unable to decode the piece. */

@@ -1,5 +1,6 @@
 import type { WorkOutcome } from "../../generated/protocol/messages.ts";
 import type { TakenPiece } from "../client/gateway.ts";
+import { withTimeout } from "../server/with-timeout.ts";
 import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
 import { ServiceMessages } from "../service/service-messages.ts";
 import type { Caller } from "./callers.ts";
@@ -73,6 +74,14 @@ export class WorkRoutes {
 
   arrived(piece: TakenPiece): void {
     this.#polls.get(piece.capability)?.arrived(piece);
+  }
+
+  /** Hands back the pieces that no poll has got. After the end of the session, a leader that stops too could not. */
+  async stop(): Promise<void> {
+    const gateway = this.#link.connected;
+    if (gateway === undefined) return;
+    const stopped = Promise.allSettled([...this.#polls.values()].map((polls) => polls.stop(gateway)));
+    await withTimeout(stopped, limits.httpStopTimeoutMs);
   }
 
   reconnected(): void {

@@ -19,7 +19,7 @@ export interface Release {
 
 /**
  * Generates and loads a release. Version 2 gives a charge a currency, which version 1 can say only if it is the default. It
- * also adds a field to the answer to a letter.
+ * also adds a field to the answer to a letter, and an ignorable one to that to a charge.
  */
 export async function release(version: 1 | 2): Promise<Release> {
   const lines = SCHEMA.split("\n").filter((line) => version === 2 || !/since: 2|^ {2}2:/.test(line));
@@ -49,7 +49,7 @@ types:
   Amount: { type: u32, example: 1, doc: Any number. }
 messages:
   command:
-    Add: { tag: 1, doc: A message., fields: { kind: Label, name: Label, currency: Label?, timeoutMs: Amount? } }
+    Add: { tag: 1, doc: A message., fields: { kind: Label, name: Label, currency: Label?, timeoutMs: Amount?, count: Amount? } }
   result:
     Added: { tag: 1, doc: A message. }
   work:
@@ -61,7 +61,12 @@ messages:
         currency: { type: Label, since: 2, default: EUR }
     Letter: { tag: 2, doc: A message., fields: { name: Label } }
   workResult:
-    Charged: { tag: 1, doc: A message. }
+    Charged:
+      tag: 1
+      doc: A message.
+      fields:
+        receipt: Label?
+        note: { type: Label?, since: 2, ignorable: true }
     Sent:
       tag: 2
       doc: A message.

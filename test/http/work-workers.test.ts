@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { connect, type WorkAttempt } from "hawser/client";
 import { httpApi } from "hawser/http";
 import { type ServerReport, startServer } from "hawser/server";
@@ -25,8 +25,10 @@ async function startShop({ api }: Release, { directory = "", address = "tcp://12
     failed: ({ name }: AnyMessage, problem: string) => void ends.push(`${name} failed: ${problem}`),
   };
   type Adding = { work: { add(piece: AnyMessage, options: object): unknown } };
-  const Add = ({ kind, name, currency, timeoutMs }: AnyMessage, { work }: Adding) => {
-    work.add({ type: String(kind), name, currency: currency ?? "EUR" }, { timeoutMs: timeoutMs ?? 1e9 });
+  const Add = ({ kind, name, currency, timeoutMs, count }: AnyMessage, { work }: Adding) => {
+    for (let rest = Number(count ?? 1); rest > 0; rest--) {
+      work.add({ type: String(kind), name, currency: currency ?? "EUR" }, { timeoutMs: timeoutMs ?? 1e9 });
+    }
     return { type: "Added" };
   };
   const handlers = { commands: { Add }, work: { Charge: ending, Letter: ending } };
@@ -139,6 +141,15 @@ describe.each([
     expect(olds.flatMap((old) => old.seen).toSorted()).toEqual(["a 1", "b 1"]);
   });
 
+  test("gets a piece behind a long backlog that it cannot read, in few entries", async () => {
+    const shop = await startShop(second);
+    await shop.add("x", { currency: "USD", count: 1_500 });
+    await shop.add("a");
+    await start(shop, first);
+    await until(() => shop.ends.length > 0 || shop.server.appliedIndex > 200);
+    expect(shop.ends).toEqual(["a done"]);
+  });
+
   test.each([
     ["old", first, "a done"],
     ["new", second, "a tracked"],
@@ -156,6 +167,104 @@ describe.each([
     await start(shop, second);
     await expect.poll(() => shop.ends).toEqual(["a done"]);
   });
+});
+
+test("a backlog that waits for a new worker outlives its time limits in few entries", async () => {
+  const shop = await startShop(second);
+  await shop.add("x", { currency: "USD", count: 1_000, timeoutMs: 1_000 });
+  await withClient(true)(shop, first);
+  await until(() => shop.unreadable().length === 1_000);
+  const before = shop.server.appliedIndex;
+  await delay(2_000);
+  expect(shop.server.appliedIndex - before).toBeLessThan(100);
+  await shop.add("a");
+  await until(() => shop.ends.length > 0);
+  expect(shop.ends).toEqual(["a done"]);
+});
+
+test("an old HTTP worker without a name takes no backlog away from a new one", async () => {
+  const { url, add, unreadable } = await startShop(second);
+  await add("x", { currency: "USD", count: 1_000 });
+  const take = async () => `${url}/work/Charge/${(await post(`${url}/work/Charge`)).headers.get("work-id")}/1`;
+  for (let round = 0; round < 5; round++) {
+    await post(`${await take()}/failed`, { problem: "frame.version is 2, expected 1" });
+    await post(`${await take()}/done`, {});
+  }
+  expect(unreadable().length).toBeLessThan(100);
+});
+
+describe("a worker that is newer than the server's code", () => {
+  /** `runs` has the name of the piece for each call of a handler. */
+  async function startWorker(address: string, answer: () => unknown, codec = second.clientCodec(2)) {
+    const runs: unknown[] = [];
+    const handler = async ({ name }: AnyMessage) => {
+      runs.push(name);
+      return (await answer()) as AnyMessage;
+    };
+    const worker = await connect({ members: { a: address }, codec, work: { Charge: handler, Letter: handler } });
+    onTestFinished(() => worker.close());
+    return runs;
+  }
+
+  test.each([{}, { note: "ignorable" }])("does its piece once, with the result %j", async (fields) => {
+    const shop = await startShop(first);
+    await shop.add("a");
+    const runs = await startWorker(shop.server.address, () => ({ type: "Charged", ...fields }));
+    await until(() => shop.ends.length > 0);
+    expect([shop.ends, runs]).toEqual([["a done"], ["a"]]);
+  });
+
+  test("does its piece once, although the old code has come back meanwhile", async () => {
+    const directory = newDirectory();
+    const before = await startShop(second, { directory });
+    const { address } = before.server;
+    await before.add("a");
+    let after: Shop | undefined;
+    const runs = await startWorker(address, () => until(() => after !== undefined).then(() => ({ type: "Charged" })));
+    await until(() => runs.length === 1);
+    await before.server.upgrade({ version: 1 });
+    await before.stop();
+    after = await startShop(first, { directory, address });
+    const { ends } = after;
+    await until(() => ends.length > 0);
+    expect([ends, runs]).toEqual([["a done"], ["a"]]);
+  });
+
+  const own = second.clientCodec(2);
+  test.each([
+    ["the old version cannot say its result", own, "tracked"],
+    ["its codec writes only the new version", { ...own, work: { decode: own.work.decode } }, undefined],
+  ])("leaves the piece to another worker if %s", async (_, codec, tracking) => {
+    const shop = await startShop(first);
+    await shop.add("a", { kind: "Letter", timeoutMs: 500 });
+    const runs = await startWorker(shop.server.address, () => ({ type: "Sent", postage: 1, tracking }), codec);
+    await until(() => shop.unreadable().length + shop.ends.length > 0);
+    await delay(700);
+    expect([shop.ends, runs, shop.unreadable()]).toMatchObject([[], ["a"], [{ versions: [] }]]);
+    const { seen } = await withClient(true)(shop, first, "Letter");
+    await until(() => shop.ends.length > 0);
+    expect([shop.ends, seen]).toEqual([["a done"], ["a 1"]]);
+  });
+});
+
+test("an orderly stop takes back the pieces that were on their way to a poll", async () => {
+  for (let turns = 0; turns < 6; turns++) {
+    const directory = newDirectory();
+    const before = await startShop(first, { directory });
+    const polls = Array.from({ length: 8 }, () => post(`${before.url}/work/Charge`).catch(() => undefined));
+    const members = { a: before.server.address };
+    const client = await connect({ members, codec: first.clientCodec(1) });
+    await delay(50);
+    void client.submit({ type: "Add", kind: "Charge", name: "a", count: 8 }).catch(() => {});
+    for (let turn = 0; turn < turns; turn++) await nextTurn();
+    await before.stop();
+    await client.disconnect();
+    const delivered = (await Promise.all(polls)).filter((poll) => poll?.status === 200);
+    const after = await startShop(first, { directory });
+    const running = after.server.serviceStatus().work.find(({ capability }) => capability === "Charge")?.running;
+    expect(running ?? 0).toBe(delivered.length);
+    await after.stop();
+  }
 });
 
 test("a poll for JSON that names its versions gets no piece that they cannot say", async () => {

@@ -79,12 +79,32 @@ function partMember(family: Family, part: Part, hasVersion: boolean, calls: read
 }
 
 /** A worker names the versions that it reads, so that the leader writes its pieces in one of them. */
-function workMember(family: Family, { versions }: Model): Member {
+function workMember(family: Family, model: Model): Member {
   const { name, type, value } = decodeMember(family, true);
+  const reword = rewordMember(family, model);
+  const versions = model.versions.map(({ number }) => number).join(", ");
   return {
     name: family.name,
-    type: `{ readonly ${name}: ${type}; readonly versions?: readonly number[] }`,
-    value: `{ ${name}: ${value}, versions: [${versions.map(({ number }) => number).join(", ")}] }`,
+    type: `{ readonly ${name}: ${type}; readonly versions?: readonly number[]${reword ? `; readonly ${reword.name}?: ${reword.type}` : ""} }`,
+    value: `{ ${name}: ${value}, versions: [${versions}]${reword ? `, ${reword.name}: ${reword.value}` : ""} }`,
+  };
+}
+
+/** Lets a worker answer in the version of its piece, which a server with older code reads. One version leaves no choice. */
+function rewordMember(work: Family, { versions, all }: Model): Member | undefined {
+  const result = all.families.find(({ name }) => name === "workResult")?.typeName;
+  if (result === undefined || versions.length === 1) return undefined;
+  const lines = [
+    `const given = decode${result}(result);`,
+    `const asked = decode${work.typeName}(piece).version;`,
+    "if (asked >= given.version) return undefined;",
+    `const frame = encode${result}(given.message, asked);`,
+    `return { frame, readBack: encode${result}(decode${result}(frame).message, given.version) };`,
+  ];
+  return {
+    name: "answerInVersionOf",
+    type: "(piece: Uint8Array, result: Uint8Array) => { readonly frame: Uint8Array; readonly readBack: Uint8Array } | undefined",
+    value: `(piece, result) => {\n${indented(lines, "      ")}\n    }`,
   };
 }
 

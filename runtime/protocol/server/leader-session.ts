@@ -47,6 +47,14 @@ export class LeaderSession {
     this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: Math.min(wanted + more, COUNT_MAX) });
   }
 
+  /** Takes the oldest pieces that wait at that point of the log, up to this number, and leaves no demand behind. */
+  sweep(capability: string, count: number): void {
+    for (let rest = count; rest > 0; rest -= COUNT_MAX) {
+      this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: Math.min(rest, COUNT_MAX) });
+    }
+    this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: 0 });
+  }
+
   close(): void {
     const sessionId = this.#sessionId;
     if (sessionId !== undefined) this.#output.propose({ type: "CloseSession", sessionId, reason: "ClientShutdown" });

@@ -2,11 +2,11 @@ import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated
 import type { RunningAttempt, TableEffect } from "../replicated/table-effect.ts";
 import { lineOf } from "../replicated/work-lines.ts";
 import type { Piece } from "../replicated/work-piece.ts";
-import { takesNotices } from "../shared/negotiation.ts";
+import { askedWorkVersions, takesNotices } from "../shared/negotiation.ts";
 import { cancelNotice, readsIn, recallNotice } from "../shared/work-notices.ts";
 import { LeaderSession, leaderOwner } from "./leader-session.ts";
 import type { LiveSession } from "./live-session.ts";
-import { type ParkedGroup, ParkedWork } from "./parked-work.ts";
+import { type ParkedGroup, ParkedWork, type Unanswered } from "./parked-work.ts";
 import type { ServerEndpointOptions } from "./server-events.ts";
 import { type DeliveryParts, type WorkContent, WorkDelivery } from "./work-delivery.ts";
 import { WorkGrace } from "./work-grace.ts";
@@ -30,7 +30,9 @@ export interface WorkParts extends DeliveryParts {
  * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose place the
  *   handler of a cancelled piece still has (`recallNotice`).
  * - What a gateway has taken and has not got, the leader returns itself (`LeaderSession`).
- * - A piece that came back unread is taken out of the queue until a worker can read it (`ParkedWork`).
+ * - A piece that came back unread is taken out of the queue until a worker can read it (`ParkedWork`). So is one whose
+ *   result has a version that the service cannot read. The pieces behind it are taken in growing numbers (`Backlog`), because
+ *   each one that passes the worker costs two entries.
  * - No time limit passes while one of these records is on its way, or while a worker may be returning from an outage
  *   (`WorkGrace`).
  *
@@ -53,6 +55,7 @@ export class LeaderWork {
   readonly #lingering = new Map<SessionId, Map<WorkId, number>>();
   /** How many pieces of each capability have come back unread, and are not asked for yet. */
   readonly #unread = new Map<string, number>();
+  readonly #backlogs = new Map<string, Backlog>();
   /** When the leader's session ends if it has nothing to do, or is replaced after a failure. */
   #ownDueAt: number | undefined;
   #hasOwnFailed = false;
@@ -95,6 +98,7 @@ export class LeaderWork {
 
   stop(): void {
     for (const all of [this.#attempts, this.#troubles, this.#unconfirmed, this.#untold, this.#unread]) all.clear();
+    this.#backlogs.clear();
     this.#parked.clear();
     this.#own.forget();
     this.#ownDueAt = undefined;
@@ -148,12 +152,7 @@ export class LeaderWork {
 
   deadline(now: number): void {
     this.#delivery.deadline(now);
-    for (let workId = this.#parked.takeDue(now); workId !== undefined; workId = this.#parked.takeDue(now)) {
-      const trouble = this.#troubles.get(workId);
-      // Workers without names may have been replaced by newer ones.
-      if (trouble !== undefined) trouble.unnamedRead = undefined;
-      this.#handBack(this.#attempts.get(workId) as Followed, now);
-    }
+    this.#releaseDue(now);
     if (this.#ownDueAt === undefined || now < this.#ownDueAt) return;
     this.#ownDueAt = undefined;
     if (this.#hasOwnFailed) this.#replaceOwn(now);
@@ -198,9 +197,8 @@ export class LeaderWork {
       return;
     }
     const followed = this.#follow(attempt, session.sessionId, "unsent");
-    const trouble = this.#troubles.get(workId);
-    if (this.owns(session.sessionId) && trouble?.isUnread === true) {
-      this.#park(followed, trouble, now);
+    if (this.owns(session.sessionId) && this.#isUnread(attempt)) {
+      this.#park(followed, this.#troubleOf(workId), now);
       return;
     }
     if (piece?.stage === "Taken") this.#awaitConfirmation(followed);
@@ -314,16 +312,40 @@ export class LeaderWork {
     followed.isReported = true;
     this.#stopAwaiting(followed);
     if (outcome.type === "Done") {
+      if (session.isGateway) this.#noteDone(attempt);
       const result = this.#wording.result(outcome.result);
-      return result === outcome.result ? report : { ...report, outcome: { type: "Done", result } };
+      if (result === outcome.result) return report;
+      if (result !== undefined) return { ...report, outcome: { type: "Done", result } };
+      this.#couldNotAnswer(session, followed);
     }
     if (outcome.type === "Failed") {
       const isRecall = outcome.problem.endsWith(recallNotice);
       if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
       followed.isRecalled = true;
     }
-    if (this.#troubles.get(workId)?.isUnread === true) this.#noteUnread(attempt);
+    if (this.#troubles.get(workId)?.isUnread === true) this.#noteUnread(session, attempt);
     return { ...report, outcome: { type: "Returned" } };
+  }
+
+  /** Notes a result in a version that the service cannot read. The worker is not to do the piece again and again. */
+  #couldNotAnswer({ sessionId, isGateway }: LiveSession, followed: Followed): void {
+    const { sessions, service } = this.#parts.table;
+    const trouble = this.#troubleOf(followed.attempt.workId);
+    followed.isRecalled = true;
+    // Such a worker answers in the version of its piece, and may have got it before a way back.
+    const mayAdapt = isGateway || askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
+    if (mayAdapt && trouble.isAskedAgain !== true) {
+      trouble.isAskedAgain = true;
+      return;
+    }
+    const { version } = service;
+    const before = trouble.unanswered?.version === version ? trouble.unanswered.by : [];
+    trouble.unanswered = { version, by: [...before.filter((other) => sessions.has(other)), sessionId] };
+    trouble.isUnread = true;
+  }
+
+  #cannotAnswer(sessionId: SessionId, unanswered: Unanswered | undefined): boolean {
+    return unanswered?.version === this.#parts.table.service.version && unanswered.by.includes(sessionId);
   }
 
   /** Learns from a failure what its worker reads. Returns false if the worker has decoded the piece. */
@@ -385,7 +407,7 @@ export class LeaderWork {
     }
     if (isTaken && state === "unsent") {
       this.#handBack(followed, now);
-      if (wording === undefined) this.#noteUnread(attempt);
+      if (wording === undefined) this.#noteUnread(session, attempt);
       return overNotice(attempt);
     }
     if (isTaken && !hasNotices) return { ...attempt, payload: wording?.payload ?? attempt.payload, timeout };
@@ -439,7 +461,9 @@ export class LeaderWork {
   }
 
   #wordingFor(session: LiveSession, attempt: RunningAttempt): Wording | undefined {
-    return this.#wording.for(session, attempt, this.#troubles.get(attempt.workId)?.unnamedRead);
+    const trouble = this.#troubles.get(attempt.workId);
+    if (this.#cannotAnswer(session.sessionId, trouble?.unanswered)) return undefined;
+    return this.#wording.for(session, attempt, trouble?.unnamedRead);
   }
 
   #tellCancelled(session: LiveSession, notice: WorkContent, now: number): void {
@@ -449,13 +473,68 @@ export class LeaderWork {
     this.#untold.set(session.sessionId, untold);
   }
 
-  #noteUnread({ capability }: RunningAttempt): void {
+  #noteUnread({ sessionId }: LiveSession, { workId, capability }: RunningAttempt): void {
     this.#unread.set(capability, (this.#unread.get(capability) ?? 0) + 1);
+    const read = this.#troubles.get(workId)?.unnamedRead;
+    const { parkedCount = 0, isMixed = false } = this.#backlogs.get(capability) ?? {};
+    // A worker that has refused a field of JSON has said nothing about other pieces.
+    const unnamedRead = read?.length === 0 ? undefined : read;
+    this.#backlogs.set(capability, { sessionId, unnamedRead, parkedCount, isMixed });
+  }
+
+  /** Notes a result from a gateway, which may show that only some of its workers are old. */
+  #noteDone(attempt: RunningAttempt): void {
+    const backlog = this.#backlogs.get(attempt.capability);
+    if (backlog?.unnamedRead !== undefined) backlog.isMixed ||= this.#wouldComeBack(attempt, backlog.unnamedRead);
+  }
+
+  /** Whether a piece that the leader has taken has come back unread, or would. */
+  #isUnread(attempt: RunningAttempt): boolean {
+    if (this.#troubles.get(attempt.workId)?.isUnread === true) return true;
+    const backlog = this.#backlogs.get(attempt.capability);
+    const unnamedRead = backlog?.isMixed === true ? undefined : backlog?.unnamedRead;
+    if (!this.#wouldComeBack(attempt, unnamedRead)) return false;
+    this.#troubleOf(attempt.workId).unnamedRead = unnamedRead;
+    return true;
+  }
+
+  /** Whether the worker that was the last to return a piece of this capability unread would return this one. */
+  #wouldComeBack(attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): boolean {
+    const backlog = this.#backlogs.get(attempt.capability);
+    const session = backlog && this.#parts.sessionOf(backlog.sessionId);
+    if (session?.connection === undefined) return false;
+    if (this.#cannotAnswer(session.sessionId, this.#troubles.get(attempt.workId)?.unanswered)) return true;
+    return this.#wording.for(session, attempt, unnamedRead) === undefined;
+  }
+
+  /** Returns the parked pieces whose time has come, and takes those again that would only pass the same worker. */
+  #releaseDue(now: number): void {
+    let again: Map<string, number> | undefined;
+    for (let workId = this.#parked.takeDue(now); workId !== undefined; workId = this.#parked.takeDue(now)) {
+      const followed = this.#attempts.get(workId) as Followed;
+      const { capability } = followed.attempt;
+      // Workers without names may have been replaced by newer ones.
+      this.#troubleOf(workId).unnamedRead = undefined;
+      Object.assign(this.#backlogs.get(capability) ?? {}, { unnamedRead: undefined, isMixed: false });
+      this.#handBack(followed, now);
+      if (!this.#wouldComeBack(followed.attempt, undefined)) continue;
+      again ??= new Map();
+      again.set(capability, (again.get(capability) ?? 0) + 1);
+    }
+    for (const [capability, count] of again ?? []) this.#own.sweep(capability, count);
   }
 
   #takeUnread(now: number): void {
     if (this.#unread.size === 0) return;
-    for (const [capability, count] of this.#unread) this.#own.take(capability, count);
+    const { work } = this.#parts.table.figures;
+    for (const [capability, count] of this.#unread) {
+      const backlog = this.#backlogs.get(capability) as Backlog;
+      const more = Math.min(SWEEP_GROWTH * backlog.parkedCount, SWEEP_MAX);
+      backlog.parkedCount = 0;
+      // Without a queue, the piece may have to pass idle workers first, so the demand must last.
+      if ((work.get(capability)?.waiting ?? 0) === 0) this.#own.take(capability, count);
+      else this.#own.sweep(capability, count + more);
+    }
     this.#unread.clear();
     this.#usedOwn(now);
   }
@@ -465,7 +544,12 @@ export class LeaderWork {
     const { attempt } = followed;
     const { workId, capability, endsAtUnixMs } = attempt;
     const versions = this.#wording.versionsOf(attempt);
-    if (trouble.parkings === 0) output.report({ type: "workUnreadable", workId, capability, versions });
+    const { unanswered } = trouble;
+    if (trouble.parkings === 0) {
+      output.report({ type: "workUnreadable", workId, capability, versions: unanswered ? [] : versions });
+    }
+    const backlog = this.#backlogs.get(capability);
+    if (backlog !== undefined) backlog.parkedCount += 1;
     // Only another try shows whether a worker without a name has been replaced.
     const retryMs =
       trouble.unnamedRead === undefined
@@ -476,11 +560,14 @@ export class LeaderWork {
     trouble.otherPolls = 0;
     trouble.isUnread = false;
     followed.state = "parked";
-    this.#parked.add(attempt, versions, now + Math.min(retryMs, restMs));
+    // Pieces that return at the same moment share their entries.
+    const stepMs = 2 ** Math.floor(Math.log2(Math.max(restMs / 8, 1)));
+    const renewAt = Math.floor((now + restMs) / stepMs) * stepMs;
+    this.#parked.add(attempt, { versions, unanswered }, Math.min(now + retryMs, renewAt));
   }
 
   /** How many of these pieces would reach a worker that reads them. */
-  #roomFor({ capability, versions, attempts }: ParkedGroup): number {
+  #roomFor({ capability, versions, unanswered, attempts }: ParkedGroup): number {
     const { table, sessionOf } = this.#parts;
     const [workId = 0] = attempts.keys();
     const line = lineOf(table.work.get(workId) as Piece);
@@ -490,7 +577,9 @@ export class LeaderWork {
       const session = sessionOf(sessionId);
       if (session?.connection === undefined || !worker.accepts(line)) continue;
       const known = this.#wording.knownVersions(session, capability);
-      const reads = known?.some((version) => versions.includes(version)) ?? !session.isGateway;
+      if (this.#cannotAnswer(sessionId, unanswered)) continue;
+      const reads =
+        versions.length === 0 || (known?.some((version) => versions.includes(version)) ?? !session.isGateway);
       // Only one poll of a gateway is known to read the piece.
       if (reads) room += session.isGateway ? 1 : (heldMax ?? held.size) - held.size;
     }
@@ -577,8 +666,22 @@ interface Trouble {
   otherPolls: number;
   /** What the workers without names read that have got it from a gateway. */
   unnamedRead?: readonly number[] | undefined;
+  /** Whether a worker has had the chance to give its result in another version. */
+  isAskedAgain?: boolean;
+  unanswered?: Unanswered;
   /** How often an attempt was late although its worker had a connection. */
   late?: { readonly attempt: number; readonly count: number };
+}
+
+/** What the leader expects of the queue of a capability, after a piece has come back unread. */
+interface Backlog {
+  /** The worker or gateway that has returned it. */
+  readonly sessionId: SessionId;
+  unnamedRead: readonly number[] | undefined;
+  /** Whether another worker of the gateway has done a piece that `unnamedRead` cannot say. */
+  isMixed: boolean;
+  /** How many pieces were parked since the leader last asked for some. */
+  parkedCount: number;
 }
 
 function overNotice({ workId, attempt, capability }: RunningAttempt): WorkContent {
@@ -608,5 +711,8 @@ const PARKED_PART = 0.9;
 const FIRST_RETRY_MS = 1_000;
 const RETRY_MAX_MS = 300_000;
 const OTHER_POLLS_MAX = 8;
+/** The leader takes this many pieces from the queue for each that it has just parked, and returns those that can be read. */
+const SWEEP_GROWTH = 4;
+const SWEEP_MAX = 4_096;
 /** The leader's session outlasts its last request by this time, in which a piece that it has asked for passes the idle workers. */
 const OWN_IDLE_MS = 1_000;

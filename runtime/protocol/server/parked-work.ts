@@ -1,4 +1,4 @@
-import type { WorkId } from "../../../generated/protocol/messages.ts";
+import type { SessionId, WorkId } from "../../../generated/protocol/messages.ts";
 import { Deadlines } from "../collections/deadlines.ts";
 import type { RunningAttempt } from "../replicated/table-effect.ts";
 
@@ -7,7 +7,14 @@ export interface ParkedGroup {
   readonly capability: string;
   /** The versions of the schema that say these pieces. */
   readonly versions: readonly number[];
+  readonly unanswered: Unanswered | undefined;
   readonly attempts: Map<WorkId, RunningAttempt>;
+}
+
+/** The workers that have done a piece, and whose results the service could not read while `version` was in force. */
+export interface Unanswered {
+  readonly version: number;
+  readonly by: readonly SessionId[];
 }
 
 /**
@@ -32,10 +39,14 @@ export class ParkedWork {
   }
 
   /** `releaseAt`: when the piece returns to the queue at the latest, in monotonic milliseconds. */
-  add(attempt: RunningAttempt, versions: readonly number[], releaseAt: number): void {
+  add(
+    attempt: RunningAttempt,
+    { versions, unanswered }: Pick<ParkedGroup, "versions" | "unanswered">,
+    releaseAt: number,
+  ): void {
     const { workId, capability } = attempt;
-    const name = `${versions} ${capability}`;
-    const group = this.#groups.get(name) ?? { capability, versions, attempts: new Map() };
+    const name = `${versions} ${unanswered?.version} ${unanswered?.by} ${capability}`;
+    const group = this.#groups.get(name) ?? { capability, versions, unanswered, attempts: new Map() };
     group.attempts.set(workId, attempt);
     this.#groups.set(name, group);
     this.#groupOf.set(workId, name);

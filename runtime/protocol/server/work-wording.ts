@@ -17,6 +17,12 @@ interface Schema {
   readonly definition: {
     readonly versions: readonly number[];
     readonly flows: readonly { readonly ask: string; readonly answersSince?: number }[];
+    readonly codecs: {
+      readonly workResult?: {
+        decode(frame: Uint8Array): { readonly version: number; readonly message: unknown };
+        encode(message: unknown, version: number): Uint8Array;
+      };
+    };
   };
   schemaVersionOf(version: number): number;
   reworded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
@@ -30,6 +36,8 @@ interface Schema {
  */
 export class WorkWording {
   readonly #table: SessionTable;
+  readonly #service: Schema | undefined;
+  /** The service, if it has a choice of versions. */
   readonly #schema: Schema | undefined;
   /** What workers read whose reports have shown it. */
   readonly #learned = new Map<SessionId, readonly number[]>();
@@ -38,9 +46,9 @@ export class WorkWording {
 
   constructor(table: SessionTable, machine: (StateMachine & Partial<Schema>) | undefined) {
     this.#table = table;
+    this.#service = typeof machine?.reworded === "function" ? (machine as Schema) : undefined;
     // With version 1 alone there is no choice, and no worker can be older.
-    const hasChoice = typeof machine?.reworded === "function" && machine.definition?.versions.at(-1) !== 1;
-    this.#schema = hasChoice ? (machine as Schema) : undefined;
+    this.#schema = this.#service?.definition.versions.at(-1) === 1 ? undefined : this.#service;
   }
 
   /**
@@ -90,11 +98,24 @@ export class WorkWording {
     return payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256) ? others : undefined;
   }
 
-  /** A worker's result in the version in force. The result of a newer worker would be refused after its work is done. */
-  result(bytes: Uint8Array): Uint8Array {
-    const version = this.#inForce.at(-1);
-    if (version === undefined || version === this.#schema?.definition.versions.at(-1)) return bytes;
-    return this.#schema?.reworded("workResult", bytes, version) ?? bytes;
+  /**
+   * A worker's result, at most in the version in force; `undefined` if it has a newer version and cannot be written so. Bytes
+   * that are wrong in another way stay as they are, and fail their attempt.
+   */
+  result(bytes: Uint8Array): Uint8Array | undefined {
+    const codec = this.#service?.definition.codecs.workResult;
+    if (this.#service === undefined || codec === undefined) return bytes;
+    const inForce = this.#service.schemaVersionOf(this.#table.service.version);
+    let isNewer = false;
+    try {
+      const { version, message } = codec.decode(bytes);
+      isNewer = version > inForce;
+      return isNewer ? codec.encode(message, inForce) : bytes;
+    } catch (error) {
+      const [, found, expected = ""] = WRONG_VERSION.exec(String(error)) ?? [];
+      const ahead = Number(found) - Math.max(...expected.split(", ").map(Number));
+      return isNewer || (ahead > 0 && ahead <= VERSIONS_AHEAD_MAX) ? undefined : bytes;
+    }
   }
 
   learn(sessionId: SessionId, versions: readonly number[]): void {
@@ -138,5 +159,7 @@ export class WorkWording {
 const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
 /** What the generated readers of JSON say about a field of a later version. */
 const UNKNOWN_FIELD = /\bis no field, (?:expected|there are none)/;
+/** A greater number in the place of the version is taken for wrong bytes, and not for a later release. */
+const VERSIONS_AHEAD_MAX = 8;
 /** The magic and the version of a frame are within these bytes. */
 const FRAME_HEAD_BYTES = 16;
