@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { openEtcdSource } from "../../runtime/server/inspection/etcd-source.ts";
@@ -88,9 +89,11 @@ describeWithEtcd("an endpoint that cannot be used", () => {
 
   test("is not named as the reason if the leader hands over", async () => {
     const { endpoints, links } = await stage();
-    const member = await startMember({ endpoints });
+    const member = await startMember({ endpoints, electionTimeoutMs: 1_000 });
     await leading(member);
     for (const link of links) link.proxy.set("refuse");
+    // This makes a request fail, long before the leader would give up by itself.
+    await Promise.race([member.engine.readBarrier().catch(() => {}), delay(300)]);
     await member.engine.handOver?.(0);
     await expect.poll(() => member.engine.leadership.role).toBe("follower");
     expect(problems(member)).not.toContain("no longer leads");
