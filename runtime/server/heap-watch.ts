@@ -1,4 +1,4 @@
-import { RAISE_HEAP } from "../protocol/replicated/limits.ts";
+import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { HeapBudget, type TableSizes } from "../protocol/server/heap-budget.ts";
@@ -63,10 +63,7 @@ export class HeapWatch {
       const collection = lastCollection();
       const verdict = guard.next(chunk.length, collection === seen ? undefined : collection?.liveBytes);
       seen = collection;
-      if (verdict === "refuse") {
-        const problem = `the stored state does not fit into Node's heap of ${Math.round(this.#limitBytes / 2 ** 20)} MiB`;
-        throw new EngineError("ERR_HEAP_TOO_SMALL", `${problem}: ${RAISE_HEAP}`);
-      }
+      if (verdict === "refuse") throw new EngineError("ERR_HEAP_TOO_SMALL", tooLargeFor(this.#limitBytes));
       if (verdict === "wait") waiting.push(new Uint8Array(chunk));
       else yield chunk;
     }

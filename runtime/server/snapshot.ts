@@ -167,6 +167,9 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
   try {
     await state.stateMachine.restore(chunks, { version });
   } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ERR_HEAP_TOO_SMALL") {
+      throw new EngineError(error.code, error.message);
+    }
     throw isUnreadable(error) ? unreadable(start.appliedIndex, error) : error;
   }
   // The state machine need not read to the end, but only the end shows whether the snapshot is complete.

@@ -1,6 +1,8 @@
 import { decodeTablesMessage, encodeTablesMessage } from "../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../generated/tables/messages.ts";
+import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { heapLimitBytes } from "../shell/heap-gauge.ts";
 import { Database } from "./database.ts";
 import type { ServiceDefinition } from "./definition.ts";
 import { bytesOf, type RowText, textOf } from "./row-text.ts";
@@ -19,6 +21,7 @@ export function viewOf({ stored, rewrittenUpTo, views }: Database): Iterable<Uin
 export async function restored(definition: ServiceDefinition, chunks: AsyncIterable<Uint8Array>): Promise<Database> {
   const database = new Database(definition);
   const tables = new Map(database.stored.map((table) => [table.definition.message, table]));
+  const heapBytesMax = heapLimitBytes() - LEAST_PROCESS_BYTES;
   for await (const chunk of chunks) {
     const message = decodedChunk(chunk);
     if (message.type === "Rewriting") {
@@ -31,6 +34,8 @@ export async function restored(definition: ServiceDefinition, chunks: AsyncItera
       if (table === undefined) throw new Error(`the definition has no table for the row ${stored.type}`);
       table.load(rowIn(stored), textOf(bytes));
     }
+    // The server watches the heap while chunks come, but the trees are built after the last one.
+    if (database.sums.heapBytes > heapBytesMax) throw new HeapTooSmallError(tooLargeFor(heapLimitBytes()));
   }
   for (const table of database.stored) {
     if (await table.finishLoading()) continue;
@@ -86,6 +91,9 @@ function decodedRow({ name, codecs }: ServiceDefinition, bytes: Uint8Array): { r
   }
 }
 
+/** No server needs less for its code. */
+const LEAST_PROCESS_BYTES = 8 * 2 ** 20;
+
 /** A chunk takes well under a millisecond to write, so commands go on between chunks. */
 const CHUNK_BYTES = 64 * 1024;
 
@@ -95,4 +103,8 @@ const LENGTH_BYTES = 3;
 /** The code tells a server that the snapshot is whole, and that this program does not fit it. */
 class UnreadableTablesError extends Error {
   readonly code = "ERR_STATE_MACHINE_VERSION";
+}
+
+class HeapTooSmallError extends Error {
+  readonly code = "ERR_HEAP_TOO_SMALL";
 }

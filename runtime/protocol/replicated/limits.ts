@@ -58,6 +58,11 @@ export const limits: SessionTableLimits = new SessionTableLimits();
 /** What an operator does when the heap is full. */
 export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
 
+/** Says why a snapshot is refused. */
+export function tooLargeFor(heapBytes: number): string {
+  return `the stored state does not fit into Node's heap of ${Math.round(heapBytes / MiB)} MiB: ${RAISE_HEAP}`;
+}
+
 /** The value that this member was given. The limits in force inherit from the member's own. */
 export function ownLimit(inForce: SessionTableLimits, name: keyof SessionTableLimits): number {
   return Reflect.get(Object.getPrototypeOf(inForce), name);
