@@ -66,6 +66,10 @@ export class Batcher {
     this.#options = options;
   }
 
+  get epoch(): number {
+    return this.#epoch;
+  }
+
   /**
    * Adds a record to the next batch. Returns false if the queue is over `limits.proposalQueueBytesMax`; the record then
    * fails at once. `now`: monotonic milliseconds.

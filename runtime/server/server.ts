@@ -199,8 +199,8 @@ export class Server implements AsyncDisposable {
   }
 
   #newLeaderLimits(reportRoom: ReportRoom, service: string | undefined): LeaderLimits {
-    const identity = { storeId: randomUUID(), service };
-    return new LeaderLimits(this.#state.table, this.#limitRules(reportRoom), identity, this.#clock.notes);
+    const naming = { service, epoch: () => this.#batcher.epoch };
+    return new LeaderLimits(this.#state.table, this.#limitRules(reportRoom), naming, this.#clock.notes);
   }
 
   /** What may change the limits of an entry. The last rule has the last word. */

@@ -156,7 +156,7 @@ export class MemberProcess extends SimulatedProcess {
     });
     const grace: LimitRule = (own) =>
       this.#endpoint.holdsDeadlines(this.nowMs) ? { ...own, deadlinesPerEntryMax: 0 } : own;
-    this.#limits = new LeaderLimits(this.table, [grace], { storeId: `store-${this.memberId}`, service: undefined });
+    this.#limits = new LeaderLimits(this.table, [grace], { service: undefined, epoch: () => 1 });
     this.#role = { role: "follower" };
     this.#waiting = [];
     this.#inFlight = undefined;

@@ -67,6 +67,12 @@ export class ServiceState {
     return state;
   }
 
+  /** @internal Takes the id that a snapshot has beside its limits, unless they have one. */
+  recoverIdentity(storeId: string): void {
+    if (this.#identity === undefined)
+      this.putLimitsInForce({ ...this.limits, ...identityValues({ storeId, service: undefined }) });
+  }
+
   /** Begins an entry. */
   begin(index: number, format: LogFormat, epoch: number | undefined): void {
     if (epoch !== undefined && epoch !== this.epochs.at(-1)?.epoch) {

@@ -22,6 +22,7 @@ import { PresentEntry } from "./present-entry.ts";
 import { type LogFormat, ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
 import type { ApplyContext, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
+import { identityRoute, storeIdIn } from "./store-identity.ts";
 import type { RunningAttempt, TableEffect } from "./table-effect.ts";
 import { TableView } from "./table-view.ts";
 import { TimerTable } from "./timer-table.ts";
@@ -270,10 +271,11 @@ export class SessionTable {
    * this moment, even if entries are applied before they are read.
    */
   snapshot(): TableView {
+    const { identity } = this.service;
     const view = new TableView(
       this.service.snapshot(this.#newestUnixMs),
       this.#sessions.values(),
-      [[...this.#work.snapshot()], this.#timers.view(), this.#keys.view()],
+      [identity ? [identityRoute(identity)] : [], [...this.#work.snapshot()], this.#timers.view(), this.#keys.view()],
       this.#viewClosed,
     );
     this.#views.add(view);
@@ -331,7 +333,9 @@ export class SessionTable {
       } else if (record.type === "Key") {
         this.#keys.add(record);
       } else if (record.type !== "Start" && record.type !== "State" && record.type !== "End") {
-        work.add(record);
+        const storeId = storeIdIn(record);
+        if (storeId === undefined) work.add(record);
+        else this.service.recoverIdentity(storeId);
       }
     };
     return { add, end: work.end };

@@ -1,8 +1,10 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { storeIn, storeNotice } from "../shared/work-notices.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 /** Says whose data a store has. Snapshots and backups carry it, so a restored or moved store has the same. */
 export interface StoreIdentity {
-  /** A random UUID, which the first leader has chosen. */
+  /** A UUID with 53 random bits, which the first leader has chosen. */
   readonly storeId: string;
   /** The `protocol` of the service's schema; `undefined` for a state machine without one. */
   readonly service: string | undefined;
@@ -24,6 +26,28 @@ export function identityIn(values: LimitValues | undefined): StoreIdentity | und
   const after = (prefix: string) => names.find((name) => name.startsWith(prefix))?.slice(prefix.length);
   const storeId = after(STORE);
   return storeId === undefined ? undefined : { storeId, service: after(SERVICE) };
+}
+
+/**
+ * The id for a store that has none, from the oldest epoch that it remembers, which is a random number of 53 bits. A leader of an
+ * earlier release drops the identity when it writes `Limits`, but keeps the epochs, so the next leader finds the same id again.
+ */
+export function storeIdOf(epoch: number): string {
+  const digits = epoch.toString(16).padStart(14, "0");
+  return `${digits.slice(6)}-${digits.slice(2, 6)}-80${digits.slice(0, 2)}-8000-000000000000`;
+}
+
+/**
+ * The id as a route that no work takes. Earlier releases copy it from snapshot to snapshot, so it is still there when the store
+ * has forgotten its first epoch.
+ */
+export function identityRoute({ storeId }: StoreIdentity): SnapshotRecord {
+  return { type: "Route", capability: storeNotice(storeId) };
+}
+
+/** The id in such a route; `undefined` for any other record. */
+export function storeIdIn(record: SnapshotRecord): string | undefined {
+  return record.type === "Route" ? storeIn(record.capability) : undefined;
 }
 
 /** The name of the schema of a state machine that `service()` has made, cut so that the log has room for it. */

@@ -1,13 +1,20 @@
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
 import { areSame, type LoggedValues, storableValues } from "../replicated/limits-in-force.ts";
 import type { SessionTable } from "../replicated/session-table.ts";
-import { identityValues, type StoreIdentity } from "../replicated/store-identity.ts";
+import { identityValues, storeIdOf } from "../replicated/store-identity.ts";
 import type { EntryClock } from "./entry-clock.ts";
 
 /** What the leader is about to propose. */
 export interface NextEntry {
   readonly records: readonly LogRecord[];
   readonly service: readonly ServiceRecord[] | undefined;
+}
+
+/** What a leader needs to give a store its identity. */
+export interface Naming {
+  readonly service: string | undefined;
+  /** The epoch of the next entry. */
+  epoch(): number;
 }
 
 /** Returns the limits for the next entry: those that it is given, or a changed copy. It must have no other effect. */
@@ -23,13 +30,13 @@ export type ClockNote = Pick<EntryClock, "note" | "isNoteDue">;
 export class LeaderLimits {
   readonly #table: SessionTable;
   readonly #rules: readonly LimitRule[];
-  readonly #own: StoreIdentity | undefined;
+  readonly #own: Naming | undefined;
   readonly #clock: ClockNote | undefined;
   /** The values of this leader's last record, which the table may not have applied yet. */
   #proposed: LoggedValues | undefined;
 
-  /** `rules`: the last one has the last word. `own`: the identity for a store that has none, and the name of the service. */
-  constructor(table: SessionTable, rules: readonly LimitRule[], own?: StoreIdentity, clock?: ClockNote) {
+  /** `rules`: the last one has the last word. Without `own`, a store gets no identity. */
+  constructor(table: SessionTable, rules: readonly LimitRule[], own?: Naming, clock?: ClockNote) {
     this.#table = table;
     this.#rules = rules;
     this.#own = own;
@@ -46,9 +53,9 @@ export class LeaderLimits {
   /** The values of the entry's record `Limits`; `undefined` if it needs none. */
   next(entry: NextEntry): Readonly<Record<string, number>> | undefined {
     const limits = this.of(entry);
-    const { identity } = this.#table.service;
+    const { identity, epochs } = this.#table.service;
     const service = this.#own?.service ?? identity?.service;
-    const storeId = identity?.storeId ?? this.#own?.storeId;
+    const storeId = identity?.storeId ?? (this.#own && storeIdOf(epochs[0]?.epoch ?? this.#own.epoch()));
     const isNamed = storeId === identity?.storeId && service === identity?.service;
     const isLogged = areSame(limits, this.#table.limits.logged) && areSame(limits, this.#proposed ?? limits);
     if (isNamed && isLogged && this.#clock?.isNoteDue !== true) return undefined;
