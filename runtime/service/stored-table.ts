@@ -77,6 +77,13 @@ export class StoredTable {
     this.#sums.heapBytes += rowBytes(text) + this.#loader.add(row, text);
   }
 
+  /** The heap that `load` would count for a row. */
+  heapOf(row: Row, text: RowText): number {
+    let bytes = rowBytes(text) + placeBytes(this.keyOf(row));
+    for (const { keys } of this.indexes.values()) bytes += placeBytes(keys.ofRow(row));
+    return bytes;
+  }
+
   /** Returns false if two rows have the same key. The table cannot be used then. */
   async finishLoading(): Promise<boolean> {
     const loader = this.#loader;

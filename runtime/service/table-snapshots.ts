@@ -3,10 +3,11 @@ import type { TablesMessage } from "../../generated/tables/messages.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
+import { inNextTurn } from "../shell/next-turn.ts";
 import { Database } from "./database.ts";
 import type { ServiceDefinition } from "./definition.ts";
 import { bytesOf, type RowText, textOf } from "./row-text.ts";
-import { rowIn } from "./stored-table.ts";
+import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
 
 /**
  * The chunks of the tables as they are now. A clone of a tree shares all nodes until one of them changes, so this call
@@ -21,21 +22,36 @@ export function viewOf({ stored, rewrittenUpTo, views }: Database): Iterable<Uin
 export async function restored(definition: ServiceDefinition, chunks: AsyncIterable<Uint8Array>): Promise<Database> {
   const database = new Database(definition);
   const tables = new Map(database.stored.map((table) => [table.definition.message, table]));
-  const heapBytesMax = heapLimitBytes() - LEAST_PROCESS_BYTES;
-  for await (const chunk of chunks) {
+  const read = (chunk: Uint8Array, take: (table: StoredTable, row: Row, text: RowText) => void) => {
     const message = decodedChunk(chunk);
-    if (message.type === "Rewriting") {
-      database.rewrittenUpTo = textOf(message.after);
-      continue;
-    }
-    for (const bytes of message.rows) {
+    if (message.type === "Rewriting") database.rewrittenUpTo = textOf(message.after);
+    for (const bytes of message.type === "Rows" ? message.rows : []) {
       const stored = decodedRow(definition, bytes);
       const table = tables.get(stored.type);
       if (table === undefined) throw new Error(`the definition has no table for the row ${stored.type}`);
-      table.load(rowIn(stored), textOf(bytes));
+      take(table, rowIn(stored), textOf(bytes));
     }
-    // The server watches the heap while chunks come, but the trees are built after the last one.
-    if (database.sums.heapBytes > heapBytesMax) throw new HeapTooSmallError(tooLargeFor(heapLimitBytes()));
+  };
+  const load = (chunk: Uint8Array) => read(chunk, (table, row, text) => table.load(row, text));
+  const limitBytes = heapLimitBytes();
+  // V8 may end the process long before the heap is full. So the last chunks wait outside it until all rows are counted.
+  const waiting: Uint8Array[] = [];
+  let waitingBytes = 0;
+  for await (const chunk of chunks) {
+    const takenBytes = LEAST_PROCESS_BYTES + database.sums.heapBytes;
+    if (takenBytes < limitBytes * SAFE_SHARE) {
+      load(chunk);
+      continue;
+    }
+    waiting.push(new Uint8Array(chunk));
+    read(chunk, (table, row, text) => {
+      waitingBytes += table.heapOf(row, text);
+    });
+    if (takenBytes + waitingBytes > limitBytes) throw new HeapTooSmallError(tooLargeFor(limitBytes));
+  }
+  for (const chunk of waiting) {
+    load(chunk);
+    await new Promise<void>((resolve) => inNextTurn(resolve));
   }
   for (const table of database.stored) {
     if (await table.finishLoading()) continue;
@@ -93,6 +109,7 @@ function decodedRow({ name, codecs }: ServiceDefinition, bytes: Uint8Array): { r
 
 /** No server needs less for its code. */
 const LEAST_PROCESS_BYTES = 8 * 2 ** 20;
+const SAFE_SHARE = 0.6;
 
 /** A chunk takes well under a millisecond to write, so commands go on between chunks. */
 const CHUNK_BYTES = 64 * 1024;
