@@ -18,6 +18,7 @@ const application = await Application.bootstrap({
   readme: "none",
   disableSources: true,
   excludeExternals: true,
+  excludeInternal: true,
   validation: { notExported: true, invalidLink: true },
 });
 

@@ -97,7 +97,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #isSaved = false;
   #closed: Promise<void> | undefined;
 
-  /** @internal Use `connect` instead. */
+  /** For hawser's own use. Use `connect` instead. */
   static async open<Codec extends ClientCodec>(options: CheckedConnectOptions): Promise<Client<Codec>> {
     options.signal?.throwIfAborted();
     const client = new Client<Codec>(options);
@@ -206,7 +206,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     return this.#watches.make(query, options) as AsyncIterable<never>;
   }
 
-  /** @internal Submits a command of a gateway, or its request about work. */
+  /** For hawser's own use. Submits a command of a gateway, or its request about work. */
   request(payload: Uint8Array, options: SubmitOptions, extras: CallExtras): Promise<Uint8Array> {
     return this.#calls.make("submit", payload, options, extras) as Promise<Uint8Array>;
   }

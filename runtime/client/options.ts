@@ -117,7 +117,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Time in milliseconds after which the call fails. Default: the client's `requestTimeoutMs`. */
   readonly timeoutMs?: number | undefined;
-  /** @internal The client that a gateway acts for. Servers accept it only from their gateways. */
+  /** For hawser's own use. The client that a gateway acts for. Servers accept it only from their gateways. */
   readonly caller?: string | undefined;
 }
 
@@ -135,7 +135,7 @@ export interface SubmitOptions extends CallOptions {
 export interface WatchOptions {
   /** Ends the watch. Its loop then throws `ERR_ABORTED`. */
   readonly signal?: AbortSignal | undefined;
-  /** @internal The client that a gateway acts for. */
+  /** For hawser's own use. The client that a gateway acts for. */
   readonly caller?: string | undefined;
 }
 

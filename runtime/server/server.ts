@@ -420,7 +420,7 @@ export class Server implements AsyncDisposable {
     return this.#clock.set(options, () => this.#commit([]));
   }
 
-  /** @internal Lets the HTTP API of this member, and those of the others, act for their callers. */
+  /** For hawser's own use. Lets the HTTP API of this member, and those of the others, act for their callers. */
   openGateway(): GatewayRoute {
     return this.#door.open();
   }

@@ -293,7 +293,7 @@ export class SessionTable {
   }
 
   /**
-   * Like `restore`, for records that arrive one by one. Millions of keys or pieces of work take several times their memory
+   * @internal Like `restore`, for records that arrive one by one. Millions of keys or pieces of work take several times their memory
    * as records, so a member must not collect them first.
    */
   restoring(appliedIndex: number): Restoring<SnapshotRecord> {

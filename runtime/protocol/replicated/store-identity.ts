@@ -4,7 +4,7 @@ import type { StateMachine } from "./state-machine.ts";
 
 /** Says whose data a store has. Snapshots and backups carry it, so a restored or moved store has the same. */
 export interface StoreIdentity {
-  /** A UUID with 53 random bits, which the first leader has chosen. */
+  /** A UUID with 48 random bits, which the first leader has chosen. */
   readonly storeId: string;
   /** The `protocol` of the service's schema; `undefined` for a state machine without one. */
   readonly service: string | undefined;
@@ -29,7 +29,7 @@ export function identityIn(values: LimitValues | undefined): StoreIdentity | und
 }
 
 /**
- * The id for a store that has none, from the oldest epoch that it remembers, which is a random number of 53 bits. A leader of an
+ * The id for a store that has none, from the oldest epoch that it remembers, which is a random number of 48 bits. A leader of an
  * earlier release drops the identity when it writes `Limits`, but keeps the epochs, so the next leader finds the same id again.
  */
 export function storeIdOf(epoch: number): string {
