@@ -41,6 +41,8 @@ export class WorkWording {
   readonly #schema: Schema | undefined;
   /** What workers read whose reports have shown it. */
   readonly #learned = new Map<SessionId, readonly number[]>();
+  /** Whether each version says a piece that has come back. A parked piece is looked at before each of its time limits. */
+  readonly #tried = new WeakMap<Uint8Array, boolean[]>();
   /** What each gateway has said about its polls, by capability. */
   readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
 
@@ -80,7 +82,7 @@ export class WorkWording {
 
   /** The versions up to the one in force that say a piece without loss. */
   versionsOf({ payload }: RunningAttempt): readonly number[] {
-    return this.#inForce.filter((version) => this.#schema?.reworded("work", payload, version) !== undefined);
+    return this.#inForce.filter((version) => this.#says(payload, version));
   }
 
   /**
@@ -145,8 +147,16 @@ export class WorkWording {
     return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
   }
 
+  #says(payload: Uint8Array, version: number): boolean {
+    const tried = this.#tried.get(payload) ?? [];
+    this.#tried.set(payload, tried);
+    tried[version] ??= this.#schema?.reworded("work", payload, version) !== undefined;
+    return tried[version];
+  }
+
   #first(attempt: RunningAttempt, versions: readonly number[]): Wording | undefined {
     for (const version of versions) {
+      if (this.#tried.get(attempt.payload)?.[version] === false) continue;
       const payload = this.#schema?.reworded("work", attempt.payload, version);
       if (payload !== undefined) return { payload, version };
     }
