@@ -64,7 +64,7 @@ describeWithEtcd("an endpoint that answers for another cluster of etcd", () => {
     await member.engine.stop();
     await replace(links.slice(2), "a copy");
     for (const link of links.slice(0, 2)) link.proxy.set("refuse");
-    change({ etcdStartTimeoutMs: 1_500 });
+    change({ etcdStartTimeoutMs: 4_000 });
     const error = await rejectionOf(startMember({ endpoints }));
     expect(error).toMatchObject({ code: "ERR_STORE_UNAVAILABLE" });
     expect(error.message).toContain("was copied from another cluster");

@@ -49,6 +49,8 @@ export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
     if (statuses.length === 0) throw errors.find(isFinal) ?? new NobodyAnswers(errors);
     for (const { endpoint, status } of statuses) assertVersion(endpoint, status);
     client.cluster.id = clusterOf(answers);
+    // Otherwise every other attempt would fail at a silent endpoint, and the last one decides what the error says.
+    client.turnToBest(answers);
     if (check.firstPayload !== undefined) await createStore(check);
     await testGuard(client, prefix);
     const home = await homeOf(check);
