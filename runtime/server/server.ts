@@ -381,6 +381,8 @@ export class Server implements AsyncDisposable {
     const { engine, onReport } = this.#options;
     const term = this.#termAsLeader();
     await engine.readBarrier();
+    // Only the first entry puts the code's version in force.
+    if (this.appliedIndex === 0 && this.#state.versions.oldestVersion > 1) await this.#commit([]);
     let backupIndex = 0;
     yield* spooled((write) =>
       this.#applier.snapshots.copy(async (chunks, index) => {

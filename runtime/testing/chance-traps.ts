@@ -37,11 +37,31 @@ export function withoutChance<Result>(run: () => Result, skewMs: number): Result
       derived as DateConstructor,
     );
   }
+  function apply(): string {
+    note("Date()", CLOCK_ADVICE, apply);
+    return new RealDate(realNow.call(RealDate) + skewMs).toString();
+  }
+  const formats = Intl.DateTimeFormat.prototype;
+  const realParts = formats.formatToParts;
+  const realFormat = Reflect.getOwnPropertyDescriptor(formats, "format")?.get as () => typeof formats.format;
+  const timeOf = (date: Date | number | undefined, trap: (date: never) => unknown) => {
+    if (date === undefined) note("Intl.DateTimeFormat without a date", CLOCK_ADVICE, trap);
+    return date ?? realNow.call(RealDate) + skewMs;
+  };
+  function formatToParts(this: Intl.DateTimeFormat, date?: Date | number): Intl.DateTimeFormatPart[] {
+    return realParts.call(this, timeOf(date, formatToParts));
+  }
+  function formatOf(this: Intl.DateTimeFormat): typeof formats.format {
+    const format = (date?: Date | number): string => realFormat.call(this)(timeOf(date, format));
+    return format;
+  }
   const undo = [
     replace(Math, "random", random),
     replace(RealDate, "now", now),
     replace(performance, "now", monotonic),
-    replace(globalThis, "Date", new Proxy(RealDate, { construct })),
+    replace(globalThis, "Date", new Proxy(RealDate, { construct, apply })),
+    replace(formats, "formatToParts", formatToParts),
+    redefine(formats, "format", { get: formatOf }),
   ];
   let result: Result;
   try {
@@ -55,10 +75,14 @@ export function withoutChance<Result>(run: () => Result, skewMs: number): Result
   return result;
 }
 
-/** Returns a function that puts the property back. */
 function replace(owner: object, name: string, value: unknown): () => void {
+  return redefine(owner, name, { value, writable: true });
+}
+
+/** Returns a function that puts the property back. */
+function redefine(owner: object, name: string, descriptor: PropertyDescriptor): () => void {
   const before = Reflect.getOwnPropertyDescriptor(owner, name);
-  Reflect.defineProperty(owner, name, { value, configurable: true, writable: true });
+  Reflect.defineProperty(owner, name, { ...descriptor, configurable: true });
   return () =>
     before === undefined ? Reflect.deleteProperty(owner, name) : Reflect.defineProperty(owner, name, before);
 }

@@ -1,4 +1,4 @@
-import { createServer, type StateMachine } from "hawser/server";
+import { createServer, type StateMachine, verifyBackup } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { replay, testMachine } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -200,6 +200,11 @@ test("rows that would grow beyond the limit refuse the version, until the limit 
   withLimits({ tablesBytesMax: 3 * 75 });
   await (await start(release(second))).stop();
   expect(await (await start(release(third))).counts()).toMatchObject({ invoices: 3 });
+});
+
+test("a new store of a later version has a backup before its first command", async () => {
+  const { server } = await newStore()(release(second));
+  expect(await verifyBackup(server.backup())).toMatchObject({ version: 2 });
 });
 
 describe("the way back", () => {
