@@ -10,13 +10,17 @@ import { ProposalQueue } from "./proposal-queue.ts";
 
 /** Options of `Batcher`. */
 export interface BatcherOptions {
-  readonly engine: Pick<ConsensusEngine, "propose">;
+  readonly engine: Pick<ConsensusEngine, "propose"> & Partial<Pick<ConsensusEngine, "readBarrier">>;
   /** Returns the time of the next entry, in milliseconds since the Unix epoch. */
   readonly unixMs: () => number;
   /** Returns the head of the next entry, which has these records of the service and of sessions. */
   readonly head: (service: readonly ServiceRecord[] | undefined, records: readonly LogRecord[]) => EntryHead;
+  /** Whether the leader keeps deadlines from passing, for the reports of workers that return from an outage. */
+  readonly holdsDeadlines?: (() => boolean) | undefined;
   /** Divides a batch into entries. Default: it is one entry. */
-  readonly entriesOf?: ((records: readonly LogRecord[]) => readonly (readonly LogRecord[])[]) | undefined;
+  readonly entriesOf?:
+    | ((records: readonly LogRecord[], isHeld: boolean) => readonly (readonly LogRecord[])[])
+    | undefined;
   /**
    * Called for each record whose proposal failed, with the engine's error. After some errors the record may still be in
    * the log.
@@ -187,10 +191,14 @@ export class Batcher {
       this.#wantsWake = false;
       this.#loneSessionId = records.length === 1 && first && isOneCommand(first) ? first.sessionId : undefined;
       const leadership = this.#leadership;
-      const entries = this.#options.entriesOf?.(records) ?? [records];
+      const isHeld = this.#options.holdsDeadlines?.() === true;
+      const entries = this.#options.entriesOf?.(records, isHeld) ?? [records];
       let committed = 0;
       try {
-        for (; committed < entries.length && leadership === this.#leadership; committed++) {
+        for (; committed < entries.length; committed++) {
+          // Whether a timer is due shows only in a state that has the entries before this one.
+          if (isHeld) await this.#options.engine.readBarrier?.();
+          if (leadership !== this.#leadership) break;
           await this.#propose(entries[committed] as readonly LogRecord[], first === undefined ? WAKE : undefined);
         }
         if (first !== undefined) this.#options.committed?.((performance.now() - since) / 1e3);

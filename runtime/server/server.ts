@@ -9,7 +9,7 @@ import { migratorOf } from "../protocol/replicated/migrator.ts";
 import { SessionTable } from "../protocol/replicated/session-table.ts";
 import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
 import { LeaderLimits, type LimitRule } from "../protocol/server/limit-rules.ts";
-import { ReportRoom } from "../protocol/server/report-room.ts";
+import { ReportRoom, reportsApart } from "../protocol/server/report-room.ts";
 import { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import type { ProposalFailure, ServerEffect, ServerEvent } from "../protocol/server/server-events.ts";
 import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
@@ -173,21 +173,7 @@ export class Server implements AsyncDisposable {
       isStorageFull: () => this.#figures.isStorageFull === true,
     });
     this.#loading = new LoadWatch(this.#options.onReport);
-    this.#batcher = new Batcher({
-      engine: this.#options.engine,
-      unixMs: this.#clock.next,
-      head: (service, records) => this.#releases.head(service, records),
-      entriesOf: (records) => reportRoom.entriesOf(records, () => leaderLimits.of({ records, service: undefined })),
-      failed: (record, error) => {
-        this.#reportCommitFailure(error);
-        this.#step({ type: "proposalFailed", record, failure: failureOf(error) });
-      },
-      wakeFailed: (error) => {
-        this.#reportCommitFailure(error);
-        this.#step({ type: "wakeFailed" });
-      },
-      committed: this.#telemetry?.committed,
-    });
+    this.#batcher = this.#newBatcher(reportRoom, leaderLimits);
     this.#watchTurns = new WatchTurns({
       isDue: () => this.#endpoint.hasWatchesToServe,
       serve: () => this.#step({ type: "watchTurn" }),
@@ -198,6 +184,28 @@ export class Server implements AsyncDisposable {
     this.#alarm = new Alarm((asOf) => this.#step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
   }
 
+  #newBatcher(reportRoom: ReportRoom, leaderLimits: LeaderLimits): Batcher {
+    return new Batcher({
+      engine: this.#options.engine,
+      unixMs: this.#clock.next,
+      head: (service, records) => this.#releases.head(service, records),
+      holdsDeadlines: () => this.#endpoint.holdsDeadlines(performance.now()),
+      entriesOf: (records, isHeld) =>
+        isHeld
+          ? reportsApart(records)
+          : reportRoom.entriesOf(records, () => leaderLimits.of({ records, service: undefined })),
+      failed: (record, error) => {
+        this.#reportCommitFailure(error);
+        this.#step({ type: "proposalFailed", record, failure: failureOf(error) });
+      },
+      wakeFailed: (error) => {
+        this.#reportCommitFailure(error);
+        this.#step({ type: "wakeFailed" });
+      },
+      committed: this.#telemetry?.committed,
+    });
+  }
+
   #newLeaderLimits(reportRoom: ReportRoom, service: string | undefined): LeaderLimits {
     const naming = { service, epoch: () => this.#batcher.epoch };
     return new LeaderLimits(this.#state.table, this.#limitRules(reportRoom), naming, this.#clock.notes);
@@ -206,8 +214,8 @@ export class Server implements AsyncDisposable {
   /** What may change the limits of an entry. The last rule has the last word. */
   #limitRules(reportRoom: ReportRoom): readonly LimitRule[] {
     const { table, stateMachine } = this.#state;
-    const grace: LimitRule = (own) =>
-      this.#endpoint.holdsDeadlines(performance.now()) ? { ...own, deadlinesPerEntryMax: 0 } : own;
+    const grace: LimitRule = (own, { records }) =>
+      this.#endpoint.holdsDeadlines(performance.now(), records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
     const { share, cap } = this.#heap.budget;
     return [grace, share, roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule, cap];
   }

@@ -154,8 +154,8 @@ export class MemberProcess extends SimulatedProcess {
       isGateway: (_, capabilities) => "gateway" in capabilities,
       newSessionId: () => `s${this.world.newId()}`,
     });
-    const grace: LimitRule = (own) =>
-      this.#endpoint.holdsDeadlines(this.nowMs) ? { ...own, deadlinesPerEntryMax: 0 } : own;
+    const grace: LimitRule = (own, { records }) =>
+      this.#endpoint.holdsDeadlines(this.nowMs, records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
     this.#limits = new LeaderLimits(this.table, [grace], { service: undefined, epoch: () => 1 });
     this.#role = { role: "follower" };
     this.#waiting = [];

@@ -177,6 +177,11 @@ export class SessionTable {
     };
   }
 
+  /** @internal */
+  get nextTimerUnixMs(): number | undefined {
+    return this.#timers.nextUnixMs;
+  }
+
   /** @internal What counts against the limits on work and timers. */
   get usage(): Readonly<Record<"workCount" | "workBytes" | "timerBytes" | "timerHeapBytes" | "keys", number>> {
     const { bytes: timerBytes, heapBytes: timerHeapBytes } = this.#timers;

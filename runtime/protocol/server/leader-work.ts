@@ -122,6 +122,11 @@ export class LeaderWork {
     return false;
   }
 
+  get hasDueTimer(): boolean {
+    const { table, entryUnixMs } = this.#parts;
+    return (table.nextTimerUnixMs ?? Number.POSITIVE_INFINITY) <= entryUnixMs();
+  }
+
   /** Like `holdsDeadlines`, when a deadline has come. Overdue attempts that no worker has got are handed back. */
   delaysDeadlines(now: number): boolean {
     if (!this.holdsDeadlines(now, false)) return false;

@@ -68,7 +68,7 @@ export class ServerEndpointLimits {
   readonly clockStopMaxMs: number = 1_826 * 86_400_000;
   /**
    * How long at least a time limit of work waits for its worker after an outage, and at most for a report on its way into the
-   * log. Workers find a new leader within this time. Timers wait too while such an attempt is overdue.
+   * log. Workers find a new leader within this time. Timers wait too, until a command comes.
    */
   readonly workGraceMinMs: number = 5_000;
   /** The same after a long outage, after which a worker returns later. This outlasts a client's `backoffMaxMs`. */

@@ -22,20 +22,10 @@ export class ReportRoom {
   readonly rule: LimitRule = (limits, { records }) =>
     records.some(isReport) && !records.some(isCommand) ? (this.#raised(limits) ?? limits) : limits;
 
-  /** Divides a batch into entries. The records of a session keep their order. `limitsOf` gives the limits for commands. */
+  /** Divides a batch into entries. `limitsOf` gives the limits for commands. */
   entriesOf(records: readonly LogRecord[], limitsOf: () => LoggedValues): readonly (readonly LogRecord[])[] {
     if (!records.some(isReport) || !records.some(isCommand) || this.#raised(limitsOf()) === undefined) return [records];
-    // Entries with reports have even positions, and entries with commands odd ones.
-    const entries: LogRecord[][] = [];
-    const positions = new Map<string, number>();
-    for (const record of records) {
-      let position = positions.get(record.sessionId) ?? 0;
-      if (position % 2 === 0 ? isCommand(record) : isReport(record)) position += 1;
-      positions.set(record.sessionId, position);
-      entries[position] ??= [];
-      entries[position]?.push(record);
-    }
-    return entries.filter((entry) => entry.length > 0);
+    return reportsApart(records);
   }
 
   /** The limits for reports; `undefined` if no limit is near. */
@@ -56,6 +46,22 @@ export class ReportRoom {
     }
     return raised;
   }
+}
+
+/** Divides a batch into entries that have either reports or commands. The records of a session keep their order. */
+export function reportsApart(records: readonly LogRecord[]): readonly (readonly LogRecord[])[] {
+  if (!records.some(isReport)) return [records];
+  // Entries with reports have even positions, and entries with commands odd ones.
+  const entries: LogRecord[][] = [];
+  const positions = new Map<string, number>();
+  for (const record of records) {
+    let position = positions.get(record.sessionId) ?? 0;
+    if (position % 2 === 0 ? isCommand(record) : isReport(record)) position += 1;
+    positions.set(record.sessionId, position);
+    entries[position] ??= [];
+    entries[position]?.push(record);
+  }
+  return entries.filter((entry) => entry.length > 0);
 }
 
 function isReport({ type }: LogRecord): boolean {

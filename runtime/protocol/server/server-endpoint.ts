@@ -160,10 +160,14 @@ export class ServerEndpoint {
 
   /**
    * Whether an entry that is proposed now must let no deadline pass, because an attempt at work is overdue through no fault of
-   * its worker. Such an entry needs the limit `deadlinesPerEntryMax: 0`. `now`: monotonic milliseconds.
+   * its worker. Such an entry needs the limit `deadlinesPerEntryMax: 0`. No command may see a timer that is overdue, so an entry
+   * with commands is held only while no timer is due. `now`: monotonic milliseconds.
+   *
+   * @internal
    */
-  holdsDeadlines(now: number): boolean {
-    return this.#role?.role === "leader" && this.#work.holdsDeadlines(now, this.#alarm.stalledMs(now) > 0);
+  holdsDeadlines(now: number, records: readonly LogRecord[] = []): boolean {
+    if (this.#role?.role !== "leader" || !this.#work.holdsDeadlines(now, this.#alarm.stalledMs(now) > 0)) return false;
+    return !records.some(({ type }) => type === "Commands") || !this.#work.hasDueTimer;
   }
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
@@ -474,7 +478,7 @@ export class ServerEndpoint {
         // Until the first proposal is settled, the client must not be told that its session continues. The log
         // puts this second proposal after the first one in any case.
         session.endInDoubt = undefined;
-        this.#output.propose(endInDoubt);
+        this.#output.propose(this.#repeatedEnd(session, endInDoubt));
         continue;
       }
       this.#leaseEnded(session);
@@ -483,6 +487,15 @@ export class ServerEndpoint {
     this.#work.deadline(this.#now);
     this.#watches.deadline(this.#now);
     this.#alarm.deadline(this.#now);
+  }
+
+  /** A worker may have been given pieces while its expiry was in doubt. */
+  #repeatedEnd(session: LiveSession, end: LogRecord): LogRecord {
+    const { sessionId } = session;
+    const isCertain =
+      end.type === "ExpireSession" && this.#table.sessions.get(sessionId)?.activeIndex === end.unlessActiveAfter;
+    const closes = isCertain && session.proposalCount === 0 && this.#work.hasGotNothing(session);
+    return closes ? { type: "CloseSession", sessionId, reason: "ClientShutdown" } : end;
   }
 
   #leaseEnded(session: LiveSession): void {

@@ -24,6 +24,8 @@ export class Chances {
   #last = { epoch: 0, atUnixMs: 0 };
   /** The time of the last entry of an earlier leader. The present one began no earlier. */
   #outageUnixMs = 0;
+  /** The time of the first timer after each entry. */
+  readonly #timersAfter = new Map<number, number | undefined>();
 
   constructor(table: SessionTable, world: World) {
     this.#table = table;
@@ -43,6 +45,7 @@ export class Chances {
     const { index, epoch = 0, proposedAt: atUnixMs, records } = entry;
     if (epoch !== this.#last.epoch) this.#outageUnixMs = this.#last.atUnixMs;
     this.#last = { epoch, atUnixMs };
+    this.#timersAfter.set(index, this.#table.nextTimerUnixMs);
     for (const effect of effects) {
       if (effect.type === "assigned") {
         const { workId, endsAtUnixMs } = effect.attempt;
@@ -64,7 +67,7 @@ export class Chances {
     }
   }
 
-  #lost(workId: number, { index }: AppliedEntry): void {
+  #lost(workId: number, { index, records }: AppliedEntry): void {
     const begun = this.#begun.get(workId);
     const { epoch, atUnixMs } = this.#last;
     // An attempt can begin and end in one entry, and a row of excuses has an end.
@@ -75,13 +78,17 @@ export class Chances {
     )
       return;
     const isOverdue = atUnixMs >= begun.endsAtUnixMs;
+    const proposedAfter = this.#world.consensus.log[index - 1]?.proposedAfter ?? 0;
+    const hasDueTimer = (this.#timersAfter.get(proposedAfter) ?? Number.POSITIVE_INFINITY) <= atUnixMs;
+    // A command must not see an overdue timer, so all deadlines pass before it.
+    if (isOverdue && hasDueTimer && records.some(({ type }) => type === "Commands")) return;
     if (begun.epoch !== epoch) {
       // The time of entries may run at half speed, and may not have moved since the attempt began.
       const isTooEarly = atUnixMs - this.#outageUnixMs < limits.workGraceMinMs / 2;
       check(!(begun.isTaken && isOverdue && isTooEarly && begun.atUnixMs < this.#outageUnixMs), "chance", () => {
         return `the time limit of work ${workId} ends ${atUnixMs - this.#outageUnixMs} ms after a change of leaders`;
       });
-    } else if (begun.index <= (this.#world.consensus.log[index - 1]?.proposedAfter ?? 0)) {
+    } else if (begun.index <= proposedAfter) {
       // A leader that applies slowly may propose an entry before it knows of the attempt.
       check(begun.isTold || !(begun.isTaken || (begun.isAlone && !isOverdue)), "chance", () => {
         return `an attempt at work ${workId} counts, and its leader has never sent it: ${JSON.stringify(begun)}`;
