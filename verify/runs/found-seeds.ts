@@ -9,4 +9,6 @@ export const foundSeeds: readonly Step[] = [
   "HAWSER_SEED=2 npm run verify -- conformance --only codecs --random 50",
   // An expiry that was proposed again counted an attempt that the worker had been given meanwhile, and never got.
   "npm run verify -- simulate --seed 403 --seeds 1",
+  // The check of sessions blamed the server when the client in Scala ended at a forgotten answer.
+  "npm run verify -- simulate --seed 24711573 --seeds 1",
 ];

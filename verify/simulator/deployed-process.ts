@@ -148,7 +148,9 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
   #ended(reason: string): void {
     this.world.count(`deployed client ended: ${reason}`);
     const isAlive = this.#sessionId !== undefined && this.world.truth.isLiving(this.#sessionId);
-    check(!isAlive || reason.startsWith("no member"), "session kept", () => {
+    // A server may forget an answer, and the client in Scala then ends by a fault of its own.
+    const isOwnEnd = reason.startsWith("no member") || reason === "ResponseEvicted";
+    check(!isAlive || isOwnEnd, "session kept", () => {
       return `${this.name}, a deployed client in ${this.#kind}, is told ${reason} while its session lives`;
     });
   }
