@@ -46,7 +46,7 @@ export interface Chain {
   readonly start: number;
   readonly end: number;
   readonly origin: "reader" | "segment" | "anywhere";
-  /** Those of the frames alone. */
+  /** The points of the chain's frames, without the points for where it begins and ends. */
   readonly points: number;
   readonly weak: number;
   readonly refused: number;
@@ -196,7 +196,7 @@ function emptyChain(place: number, origin: Chain["origin"]): Chain {
   return { start: place, end: place, origin, points: 0, weak: 0, refused: 0 };
 }
 
-/** Of two chains that meet, the one with more points goes on, or else the likelier beginning. */
+/** The search keeps one chain for each place. It prefers the chain with more points, and then the one with the likelier beginning. */
 function isBetter(chain: Chain, other: Chain): boolean {
   const ranks = { reader: 2, segment: 1, anywhere: 0 };
   const lead =

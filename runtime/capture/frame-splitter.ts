@@ -42,7 +42,7 @@ export class FrameSplitter implements StreamReceiver {
   #confirmedUpTo = 0;
   /** The frames before this offset do not show which side has sent them. */
   #surveyedUpTo = 0;
-  /** What is still to come of a frame that has a hole. */
+  /** The number of bytes that the splitter must still skip, because they belong to a frame that has lost a segment. */
   #unwanted = 0;
   #hasFrames = false;
   #isEncrypted = false;

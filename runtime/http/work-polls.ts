@@ -25,7 +25,7 @@ export class WorkPolls {
   readonly #reword: Reword;
   /** Oldest first. */
   readonly #polls = new Set<Poll>();
-  /** Those that have named their versions. */
+  /** The polls that have named the versions which their workers read. */
   readonly #named = new Set<Poll>();
   /** How many more pieces the cluster will send; `undefined` if that is not known. */
   #asked: number | undefined = 0;

@@ -34,7 +34,7 @@ export interface WorkParts extends DeliveryParts {
  *   result has a version that the service cannot read. The pieces behind it are taken in growing numbers (`Backlog`), because
  *   each one that passes the worker costs two entries.
  * - No time limit passes while one of these records is on its way, or while a worker may be returning from an outage
- *   (`WorkGrace`).
+ *   (`WorkGrace`), unless a command meets a due timer.
  *
  * None of this is replicated. A new leader takes every running attempt for one that its worker may have.
  */

@@ -7,7 +7,7 @@ import type { ServerEndpointLimits } from "./limits.ts";
  *
  * A time limit is replicated, and cannot be moved. So the leader lets no deadline pass while an attempt is overdue and
  * excused. That delays timers too, which is why every excuse is short, and why a row of excuses ends after
- * `limits.workGraceMaxMs`.
+ * `limits.workGraceMaxMs`. A command that meets a due timer ends the wait, because no command may see an overdue timer.
  *
  * Units: `now` is monotonic milliseconds, `unixMs` the time of entries.
  */

@@ -36,7 +36,7 @@ export class VersionChanges {
   #isPaused = false;
   /** The last error of the state machine's `versionChanged`. */
   #thrown: { readonly index: number | undefined; readonly error: unknown } | undefined;
-  /** Those who wait for the end of the rewriting. */
+  /** The calls of `rewritten` that wait until all rows are written anew. */
   #waiting: { resolve(): void; reject(error: Error): void }[] = [];
   #completion: { readonly version: number; readonly problems: Promise<readonly string[]> } | undefined;
 
