@@ -177,9 +177,10 @@ function ask(path: string): Promise<string> {
       said += bytes.toString();
     });
     socket.on("error", (error) => {
-      if (isConnected || isCode(error, "EAGAIN")) resolve("");
+      // The kernel resets a connection whose listener closes before accepting it, even after "connect".
+      if (isCode(error, "ECONNRESET")) resolve(loweredWord);
+      else if (isConnected || isCode(error, "EAGAIN")) resolve("");
       else if (isCode(error, "ECONNREFUSED") || isCode(error, "ENOENT")) resolve("dead");
-      else if (isCode(error, "ECONNRESET")) resolve(loweredWord);
       else reject(error);
     });
     socket.on("close", () => resolve(said.trim()));
