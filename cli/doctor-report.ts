@@ -1,5 +1,5 @@
-import type { Examination, LocatedFinding, Step } from "../runtime/doctor/index.ts";
 import type { CommandOutput } from "./command.ts";
+import type { Examination, LocatedFinding, Step } from "./doctor/index.ts";
 
 type Paint = CommandOutput["paint"];
 

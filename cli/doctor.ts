@@ -1,4 +1,3 @@
-import type { Examination, ExaminationOptions } from "../runtime/doctor/index.ts";
 import { limits as clientSessionLimits } from "../runtime/protocol/client/limits.ts";
 import { InvalidArgumentError } from "../runtime/protocol/shared/errors.ts";
 import type { CurveOptions } from "../runtime/security/curve-options.ts";
@@ -9,6 +8,7 @@ import type { KeyPair } from "../runtime/security/key-pair.ts";
 import { decodeZ85 } from "../runtime/security/z85.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
+import type { Examination, ExaminationOptions } from "./doctor/index.ts";
 import { conclusion, stepLine } from "./doctor-report.ts";
 
 export const doctorCommand: Command = discreet({
@@ -76,7 +76,7 @@ async function examineEndpoint(
   output: CommandOutput | undefined,
 ): Promise<Examination> {
   // The doctor needs generated code. It is imported here because the other commands must run without that code.
-  const { examine } = await import("../runtime/doctor/index.ts");
+  const { examine } = await import("./doctor/index.ts");
   let shownAddress: string | undefined;
   return await examine({
     ...options,

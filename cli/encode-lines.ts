@@ -1,6 +1,6 @@
-import { ByteQueue } from "../runtime/capture/byte-queue.ts";
 import { parseJson, WireError } from "../runtime/wire/index.ts";
 import { jsonSizeMax } from "../runtime/wire/json/limits.ts";
+import { ByteQueue } from "./capture/byte-queue.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "./command.ts";
 import type { FamilyCodec, FamilyCodecs } from "./family-codecs.ts";
 import type { InputFile } from "./input-file.ts";

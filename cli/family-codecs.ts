@@ -8,10 +8,10 @@ import type { SchemaDocument } from "../codegen/schema/document.ts";
 import { frameEnd } from "../codegen/stream/frame-ends.ts";
 import { checkedBits, type FrameMarker, frameMarker } from "../codegen/trial/frame-marker.ts";
 import { loadCodec } from "../codegen/trial/load-codec.ts";
-import type { Decoded } from "../runtime/capture/frame-format.ts";
 import * as wire from "../runtime/wire/index.ts";
 import { JsonWriter } from "../runtime/wire/json/json-writer.ts";
 import type { JsonUnionShape } from "../runtime/wire/json/shapes.ts";
+import type { Decoded } from "./capture/frame-format.ts";
 import { CommandError } from "./command.ts";
 import { ownFunctions } from "./own-functions.ts";
 

@@ -1,10 +1,10 @@
-import type { Side } from "../runtime/capture/capture-reader.ts";
-import type { Place } from "../runtime/capture/findings.ts";
-import type { Findings, FrameFormat, Framing } from "../runtime/capture/frame-format.ts";
-import type { StreamFormat } from "../runtime/capture/frame-start.ts";
-import { type OpenedInput, openInput, readInput } from "../runtime/capture/read-input.ts";
 import { type FrameEnd, frameMeasurer, lengthPrefix } from "../runtime/wire/index.ts";
 import { frameSizeMax } from "../runtime/wire/stream/limits.ts";
+import type { Side } from "./capture/capture-reader.ts";
+import type { Place } from "./capture/findings.ts";
+import type { Findings, FrameFormat, Framing } from "./capture/frame-format.ts";
+import type { StreamFormat } from "./capture/frame-start.ts";
+import { type OpenedInput, openInput, readInput } from "./capture/read-input.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
 import type { FamilyCodec, FamilyCodecs } from "./family-codecs.ts";
 import type { InputFile } from "./input-file.ts";

@@ -1,9 +1,9 @@
 import type { Difference } from "../codegen/trial/difference.ts";
 import { tryFrame } from "../codegen/trial/try-frame.ts";
-import type { Place } from "../runtime/capture/findings.ts";
-import { orWireError, type Reading } from "../runtime/capture/frame-format.ts";
-import type { OpenedInput } from "../runtime/capture/read-input.ts";
 import { WireError } from "../runtime/wire/index.ts";
+import type { Place } from "./capture/findings.ts";
+import { orWireError, type Reading } from "./capture/frame-format.ts";
+import type { OpenedInput } from "./capture/read-input.ts";
 import type { CommandOutput, ExitCode } from "./command.ts";
 import { type FamilyCodecs, typeOf } from "./family-codecs.ts";
 import { countText } from "./schema-file.ts";

@@ -22,6 +22,8 @@ const texts = new Map(sources.map((file) => [file, readFileSync(join(root, file)
 
 interface Layer {
   readonly folder: string;
+  /** Folders within it that are layers of their own. */
+  readonly except?: readonly string[];
   /** Folders of this project and packages that the layer may import. `node:` stands for all built-in modules. */
   readonly mayImport: readonly string[];
   readonly why: string;
@@ -161,7 +163,7 @@ const layers: readonly Layer[] = [
     why: "a server never loads what looks after it",
   },
   {
-    folder: "runtime/capture",
+    folder: "cli/capture",
     mayImport: ["runtime/wire", "generated", "node:"],
     why: "captures are read without a client or a server",
   },
@@ -206,7 +208,7 @@ const layers: readonly Layer[] = [
     why: "the standard server puts all parts together, and no part knows it",
   },
   {
-    folder: "runtime/doctor",
+    folder: "cli/doctor",
     mayImport: [
       "runtime/protocol",
       "runtime/security",
@@ -220,11 +222,10 @@ const layers: readonly Layer[] = [
   },
   {
     folder: "cli",
+    except: ["cli/capture", "cli/doctor"],
     mayImport: [
       "codegen",
       "esbuild",
-      "runtime/capture",
-      "runtime/doctor",
       "runtime/protocol/client/limits.ts",
       "runtime/protocol/replicated/store-identity.ts",
       "runtime/protocol/shared/errors.ts",
@@ -344,8 +345,9 @@ const impure =
   /\b(Date\.now|new Date\(\)|performance\.|Math\.random|setTimeout|setInterval|setImmediate|crypto|await)\b/;
 
 describe("layers", () => {
-  test.each(layers)("$folder", ({ folder, mayImport, why }) => {
-    const wrong = filesIn(folder).flatMap((file) =>
+  test.each(layers)("$folder", ({ folder, except = [], mayImport, why }) => {
+    const own = filesIn(folder).filter((file) => !except.some((inner) => isWithin(file, inner)));
+    const wrong = own.flatMap((file) =>
       imports(file)
         .filter((target) => !isWithin(target, folder) && !mayImport.some((allowed) => isWithin(target, allowed)))
         .map((target) => `${file} imports ${target}: ${why}`),

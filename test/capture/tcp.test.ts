@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { type CaptureLimits, captureLimits } from "../../runtime/capture/limits.ts";
+import { type CaptureLimits, captureLimits } from "../../cli/capture/limits.ts";
 import { type FileOptions, hex, ipv4, pcap, type Sent } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
 import { decoded, numbersOf, piecesOf, publish } from "./decoded.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { findingCodes } from "../../runtime/doctor/index.ts";
+import { findingCodes } from "../../cli/doctor/index.ts";
 
 /** Every finding of the doctor is explained, and a test causes it. */
 test("docs/errors.md explains every finding, and no other", () => {

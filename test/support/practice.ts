@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket, type Server as TcpServer } from "node:net";
 import { type ConsensusEngine, type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { type Examination, type ExaminationOptions, examine } from "../../runtime/doctor/index.ts";
+import { type Examination, type ExaminationOptions, examine } from "../../cli/doctor/index.ts";
 import type { Leadership } from "../../runtime/server/consensus.ts";
 import type { Listener } from "../../runtime/transport/transport.ts";
 import { zmtp } from "../../runtime/transport/zmtp/index.ts";

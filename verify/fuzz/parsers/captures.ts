@@ -1,8 +1,8 @@
 import { ok } from "node:assert";
-import type * as reader from "../../../runtime/capture/capture-reader.ts";
-import type { Findings } from "../../../runtime/capture/frame-format.ts";
-import type { StreamFormat } from "../../../runtime/capture/frame-start.ts";
-import { captureLimits } from "../../../runtime/capture/limits.ts";
+import type * as reader from "../../../cli/capture/capture-reader.ts";
+import type { Findings } from "../../../cli/capture/frame-format.ts";
+import type { StreamFormat } from "../../../cli/capture/frame-start.ts";
+import { captureLimits } from "../../../cli/capture/limits.ts";
 import { frameMeasurer, lengthPrefix, WireError } from "../../../runtime/wire/index.ts";
 import { hex, ipv4, ipv6, pcap, pcapng, transport } from "../../../test/support/make-capture.ts";
 import type { Parser } from "../parser-targets.ts";
@@ -40,7 +40,7 @@ const tagged = Buffer.concat([hex("020000000002 020000000001 8100 0007 86dd"), i
 /** Any file is read or refused, and no byte of a stream is in two frames. */
 const captureFile: Parser<typeof reader> = {
   name: "capture.file",
-  module: "runtime/capture/capture-reader.ts",
+  module: "cli/capture/capture-reader.ts",
   seeds: [pcap(segments), pcapng(fragments, { isNano: true }), pcap([tagged], { linkType: 1, isBigEndian: true })],
   dictionary: ["0a0d0d0a", "d4c3b2a1", "8847", "8864", "2c", "3c", "027e"].map(hex),
   run({ CaptureReader }, input) {

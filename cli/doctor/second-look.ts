@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { encodeGreeting } from "../transport/zmtp/greeting.ts";
-import { nullMechanism } from "../transport/zmtp/null-mechanism.ts";
+import { encodeGreeting } from "../../runtime/transport/zmtp/greeting.ts";
+import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
 import type { FindingCode, Outcome } from "./finding.ts";
 import {
   greetingBytes,

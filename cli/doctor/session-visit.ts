@@ -6,13 +6,13 @@ import type {
   SessionCreated,
   SessionRejected,
 } from "../../generated/protocol/messages.ts";
-import type { ClientEffect, ClientEvent } from "../protocol/client/client-events.ts";
-import { ClientSession } from "../protocol/client/client-session.ts";
-import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
-import { limits as sharedLimits } from "../protocol/shared/limits.ts";
-import { newestVersion } from "../protocol/shared/negotiation.ts";
-import { Alarm } from "../shell/alarm.ts";
-import { WireError } from "../wire/index.ts";
+import type { ClientEffect, ClientEvent } from "../../runtime/protocol/client/client-events.ts";
+import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
+import { limits as clientSessionLimits } from "../../runtime/protocol/client/limits.ts";
+import { limits as sharedLimits } from "../../runtime/protocol/shared/limits.ts";
+import { newestVersion } from "../../runtime/protocol/shared/negotiation.ts";
+import { Alarm } from "../../runtime/shell/alarm.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import type { ServerLink } from "./handshake.ts";
 
 /** The outcome of the request for a session. */

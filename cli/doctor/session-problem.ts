@@ -1,8 +1,8 @@
 import type { Member, SessionRejected } from "../../generated/protocol/messages.ts";
-import { newestVersion } from "../protocol/shared/negotiation.ts";
-import { visibleText } from "../protocol/shared/visible-text.ts";
-import { parseTcpAddress } from "../transport/address.ts";
-import { printable } from "../transport/zmtp/zmtp-error.ts";
+import { newestVersion } from "../../runtime/protocol/shared/negotiation.ts";
+import { visibleText } from "../../runtime/protocol/shared/visible-text.ts";
+import { parseTcpAddress } from "../../runtime/transport/address.ts";
+import { printable } from "../../runtime/transport/zmtp/zmtp-error.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import type { SessionAnswer } from "./session-visit.ts";
 

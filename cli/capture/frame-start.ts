@@ -1,4 +1,4 @@
-import { WireError } from "../wire/index.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import {
   type FrameFormat,
   type Framing,

@@ -1,6 +1,6 @@
 import * as headers from "../../generated/packet-headers/codec.ts";
 import type { Tcp } from "../../generated/packet-headers/messages.ts";
-import { WireError } from "../wire/index.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import type { CapturedPacket } from "./capture-file.ts";
 import type { Omissions, Route, Stamp } from "./findings.ts";
 import { IpFragments, unitBytes } from "./ip-fragments.ts";

@@ -1,4 +1,4 @@
-import { WireError } from "../wire/index.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import type { Omissions, Place } from "./findings.ts";
 
 /** The frames of one family. Its functions throw WireError. */

@@ -1,9 +1,9 @@
-import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
-import type { CurveOptions } from "../security/curve-options.ts";
-import { parseTcpAddress } from "../transport/address.ts";
-import { Curve } from "../transport/zmtp/curve/index.ts";
-import type { MechanismMaker } from "../transport/zmtp/mechanism.ts";
-import { nullMechanism } from "../transport/zmtp/null-mechanism.ts";
+import { limits as clientSessionLimits } from "../../runtime/protocol/client/limits.ts";
+import type { CurveOptions } from "../../runtime/security/curve-options.ts";
+import { parseTcpAddress } from "../../runtime/transport/address.ts";
+import { Curve } from "../../runtime/transport/zmtp/curve/index.ts";
+import type { MechanismMaker } from "../../runtime/transport/zmtp/mechanism.ts";
+import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
 import { clockOutcome } from "./clock.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import { type ServerLink, shakeHands } from "./handshake.ts";

@@ -1,6 +1,6 @@
 import { decodeGreetingMessage } from "../../generated/zmtp-greeting/codec.ts";
-import { printable } from "../transport/zmtp/zmtp-error.ts";
-import { WireError } from "../wire/index.ts";
+import { printable } from "../../runtime/transport/zmtp/zmtp-error.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import { type Finding, type Outcome, problem } from "./finding.ts";
 
 /** The progress of a handshake. */

@@ -1,4 +1,4 @@
-import { WireError } from "../wire/index.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import { type FrameFormat, isLikelier, isListed, type Reading, readAs } from "./frame-format.ts";
 import { FrameStart, type StreamFormat } from "./frame-start.ts";
 

@@ -29,7 +29,7 @@
  * the rest of a segment from an expected place. One frame from the reader's place may have begun in an earlier segment.
  */
 
-import { WireError } from "../wire/index.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import { type Decoded, type Framing, orWireError } from "./frame-format.ts";
 import type { StreamFormat } from "./frame-start.ts";
 import type { CaptureLimits } from "./limits.ts";

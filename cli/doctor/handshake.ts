@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
-import { limits as transportLimits } from "../transport/limits.ts";
-import type { ConnectionHandlers } from "../transport/transport.ts";
-import type { Mechanism, MechanismMaker } from "../transport/zmtp/mechanism.ts";
-import { ZmtpSocket } from "../transport/zmtp/socket.ts";
+import { limits as transportLimits } from "../../runtime/transport/limits.ts";
+import type { ConnectionHandlers } from "../../runtime/transport/transport.ts";
+import type { Mechanism, MechanismMaker } from "../../runtime/transport/zmtp/mechanism.ts";
+import { ZmtpSocket } from "../../runtime/transport/zmtp/socket.ts";
 import type { Outcome } from "./finding.ts";
 import { greetingBytes, type HandshakeProgress, handshakeProblem } from "./handshake-problem.ts";
 import type { StepTime } from "./step-time.ts";

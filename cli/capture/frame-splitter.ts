@@ -1,4 +1,4 @@
-import { WireError } from "../wire/index.ts";
+import { WireError } from "../../runtime/wire/index.ts";
 import { ByteQueue } from "./byte-queue.ts";
 import { bytesText, type Place, type Route, type Stamp } from "./findings.ts";
 import { type Findings, noteRival, type Reading } from "./frame-format.ts";
