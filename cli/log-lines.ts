@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../codegen/interpret/value.ts";
+import type { LogItem, LogRecord, SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { identityIn, identityValues } from "../runtime/protocol/replicated/store-identity.ts";
-import type { LogItem, LogRecord, SnapshotRecord } from "../runtime/server/inspection/index.ts";
 
 /** One line of `hawser log`: where a record stands, and what it says. */
 export interface LogLine {

@@ -119,11 +119,11 @@ async function payloadReader(
 // The readers need generated code. They are imported late, because the other commands must run without that code.
 
 async function* storeLines(store: SelectedStore, range: Range, read: PayloadReader): AsyncIterable<LogLine> {
-  const { openDirectorySource, readLog, readSnapshot } = await import("../runtime/server/inspection/index.ts");
+  const { openDirectorySource, readLog, readSnapshot } = await import("../runtime/engine/inspection/index.ts");
   const source =
     store.kind === "directory"
       ? await openDirectorySource(store.directory)
-      : await (await import("../runtime/server/inspection/etcd-source.ts")).openEtcdSource(store.options);
+      : await (await import("../runtime/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
   try {
     if (range !== "snapshot") {
       for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read);
@@ -157,7 +157,7 @@ async function* backupLines(path: string, read: PayloadReader): AsyncIterable<Lo
 
 /** Prints no faster than the reader reads, so that a long log needs no memory, and ends if the reader does. */
 async function printAll(lines: AsyncIterable<LogLine>, textOf: (line: LogLine) => string, output: CommandOutput) {
-  const { EngineError } = await import("../runtime/server/inspection/index.ts");
+  const { EngineError } = await import("../runtime/engine/inspection/index.ts");
   let waiting = 0;
   try {
     for await (const line of lines) {

@@ -1,8 +1,8 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
+import type { ConsensusEngine } from "../runtime/engine/consensus.ts";
 import { roughDuration } from "../runtime/protocol/shared/rough-duration.ts";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
-import type { ConsensusEngine } from "../runtime/server/consensus.ts";
 import { describeBackup, forPeople, Progress, sizeOf } from "./backup-progress.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
 import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "./store-options.ts";
@@ -135,10 +135,10 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
     throw usageError("a --snapshots-address with https:// needs --snapshots-cert and --snapshots-key");
   }
   if (store.kind === "directory") {
-    const { lmdbEngine } = await import("../runtime/server/lmdb/index.ts");
+    const { lmdbEngine } = await import("../runtime/engine/lmdb/index.ts");
     return lmdbEngine({ directory: store.directory });
   }
-  const { etcdEngine } = await import("../runtime/server/etcd/index.ts");
+  const { etcdEngine } = await import("../runtime/engine/etcd/index.ts");
   const tls = cert === undefined ? undefined : { cert, key };
   const snapshots = isOnDisk ? { directory, address, tls, inEtcd: false } : undefined;
   return etcdEngine({ ...store.options, memberId: member ?? "hawser-restore", snapshots });

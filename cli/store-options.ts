@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { EtcdEngineOptions } from "../runtime/server/etcd/options.ts";
+import type { EtcdEngineOptions } from "../runtime/engine/etcd/options.ts";
 import { CommandError } from "./command.ts";
 
 /** The options of the command line that select a store, for `parseOptions`. */

@@ -1,13 +1,13 @@
 import { type AdminLimits, limits as adminLimits } from "./admin/limits.ts";
 import { type ClientLimits, limits as clientLimits } from "./client/limits.ts";
+import { type EtcdLimits, limits as etcdLimits } from "./engine/etcd/limits.ts";
+import { type LmdbLimits, lmdbLimits } from "./engine/lmdb/limits.ts";
 import { type HttpLimits, limits as httpLimits } from "./http/limits.ts";
 import { type ClientSessionLimits, limits as clientSessionLimits } from "./protocol/client/limits.ts";
 import { type SessionTableLimits, limits as sessionTableLimits } from "./protocol/replicated/limits.ts";
 import { type ServerEndpointLimits, limits as serverEndpointLimits } from "./protocol/server/limits.ts";
 import { type SharedLimits, limits as sharedLimits } from "./protocol/shared/limits.ts";
-import { type EtcdLimits, limits as etcdLimits } from "./server/etcd/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
-import { type LmdbLimits, lmdbLimits } from "./server/lmdb/limits.ts";
 import { type TelemetryLimits, limits as telemetryLimits } from "./telemetry/limits.ts";
 import { type TransportLimits, limits as transportLimits } from "./transport/limits.ts";
 

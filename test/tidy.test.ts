@@ -133,8 +133,26 @@ const layers: readonly Layer[] = [
     why: "a client never loads a server",
   },
   {
+    folder: "runtime/engine",
+    mayImport: [
+      "runtime/protocol",
+      "runtime/security",
+      "runtime/server/access.ts",
+      "runtime/server/limits.ts",
+      "runtime/shell",
+      "runtime/transport",
+      "runtime/wire",
+      "generated",
+      "@grpc",
+      "lmdb",
+      "node:",
+    ],
+    why: "an engine stores and orders entries, and knows nothing of what they mean",
+  },
+  {
     folder: "runtime/server",
     mayImport: [
+      "runtime/engine",
       "runtime/limits.ts",
       "runtime/protocol",
       "runtime/security",
@@ -143,8 +161,6 @@ const layers: readonly Layer[] = [
       "runtime/transport",
       "runtime/wire",
       "generated",
-      "@grpc",
-      "lmdb",
       "node:",
     ],
     why: "a server never loads a client",
@@ -153,6 +169,7 @@ const layers: readonly Layer[] = [
     folder: "runtime/admin",
     mayImport: [
       "runtime/protocol",
+      "runtime/engine",
       "runtime/server",
       "runtime/shell",
       "runtime/telemetry",
@@ -177,6 +194,7 @@ const layers: readonly Layer[] = [
     mayImport: [
       "runtime/client/codec.ts",
       "runtime/protocol",
+      "runtime/engine",
       "runtime/server",
       "runtime/shell",
       "runtime/wire",
@@ -192,6 +210,7 @@ const layers: readonly Layer[] = [
       "runtime/client",
       "runtime/protocol",
       "runtime/security",
+      "runtime/engine",
       "runtime/server",
       "runtime/service",
       "runtime/shell",
@@ -231,6 +250,7 @@ const layers: readonly Layer[] = [
       "runtime/protocol/shared/errors.ts",
       "runtime/protocol/shared/rough-duration.ts",
       "runtime/security",
+      "runtime/engine",
       "runtime/server",
       "runtime/wire",
       "node:",
@@ -300,7 +320,7 @@ const confined: readonly { readonly name: string; readonly to: RegExp; readonly 
   },
   {
     name: "@grpc",
-    to: /^(runtime\/server\/etcd\/client\/|bench\/stores\/clients\/etcd|test\/|verify\/)/,
+    to: /^(runtime\/engine\/etcd\/client\/|bench\/stores\/clients\/etcd|test\/|verify\/)/,
     why: "one engine knows etcd",
   },
   {
@@ -318,7 +338,7 @@ const confined: readonly { readonly name: string; readonly to: RegExp; readonly 
     to: /^(cli\/project\/|examples\/tickets\/page-server|bench\/|test\/)/,
     why: "the command hawser generates without it",
   },
-  { name: "lmdb", to: /^(runtime\/server\/lmdb\/lmdb-|test\/|verify\/)/, why: "one engine knows LMDB" },
+  { name: "lmdb", to: /^(runtime\/engine\/lmdb\/lmdb-|test\/|verify\/)/, why: "one engine knows LMDB" },
   {
     name: "ws",
     to: /^(runtime\/transport\/websocket\/|bench\/|test\/|verify\/)/,
@@ -337,9 +357,9 @@ const pure = [
   "runtime/wire",
   "runtime/protocol",
   "generated",
-  "runtime/server/etcd/client/etcd-api.ts",
-  "runtime/server/etcd/member",
-  "runtime/server/etcd/store",
+  "runtime/engine/etcd/client/etcd-api.ts",
+  "runtime/engine/etcd/member",
+  "runtime/engine/etcd/store",
 ];
 const impure =
   /\b(Date\.now|new Date\(\)|performance\.|Math\.random|setTimeout|setInterval|setImmediate|crypto|await)\b/;

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
+import { EngineError, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
-import { EngineError, NotLeaderError, UnavailableError } from "../server/consensus.ts";
 import type { Server } from "../server/server.ts";
 import type { LeaderAnswer } from "./answers.ts";
 import { type Answer, HEADERS, json, messageOf, refusal } from "./http-answer.ts";

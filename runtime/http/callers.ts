@@ -5,7 +5,7 @@ import { accountKey } from "../protocol/server/client-accounts.ts";
 import { type ClientIdentity, ownerOf } from "../protocol/server/client-identity.ts";
 import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
-import { withTimeout } from "../server/with-timeout.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import { identify } from "../transport/websocket/admission.ts";
 import { closeCodes } from "../transport/websocket/subprotocol.ts";
 import { addressOf, isOriginAdmitted, type Visitor } from "../transport/websocket/visitor.ts";

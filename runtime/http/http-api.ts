@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { withTimeout } from "../server/with-timeout.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { Peer } from "./exchange.ts";
 import { assertProtected } from "./exposure.ts";
 import { exchangeByFetch } from "./fetch-exchange.ts";

@@ -1,4 +1,4 @@
-import { withTimeout } from "../server/with-timeout.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { Reply } from "./exchange.ts";
 import { limits } from "./limits.ts";
 import { noLeader, type Problem } from "./problem.ts";

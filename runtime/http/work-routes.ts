@@ -1,8 +1,8 @@
 import type { WorkOutcome } from "../../generated/protocol/messages.ts";
 import type { TakenPiece } from "../client/gateway.ts";
-import { withTimeout } from "../server/with-timeout.ts";
 import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
 import { ServiceMessages } from "../service/service-messages.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { Caller } from "./callers.ts";
 import type { ClusterLink } from "./cluster-link.ts";
 import type { Incoming, Reply } from "./exchange.ts";

@@ -1,6 +1,6 @@
+import type { ConsensusEngine } from "../engine/consensus.ts";
+import type { EtcdSnapshotOptions } from "../engine/etcd/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import type { ConsensusEngine } from "../server/consensus.ts";
-import type { EtcdSnapshotOptions } from "../server/etcd/options.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
@@ -13,7 +13,7 @@ export async function membershipOf(settings: Settings): Promise<Membership> {
   settings.require("etcd", CLUSTER_SETTINGS);
   const endpoints = settings.list("etcd");
   if (endpoints !== undefined) return memberOfCluster(settings, endpoints);
-  const { lmdbEngine } = await import("../server/lmdb/index.ts");
+  const { lmdbEngine } = await import("../engine/lmdb/index.ts");
   const engine = lmdbEngine({ directory: settings.text("data") ?? "", mustExist: settings.isOn("mustExist") });
   return { memberId: "node-1", address: settings.text("address") ?? "", engine };
 }
@@ -58,7 +58,7 @@ async function engineOnEtcd(
   endpoints: readonly string[],
   memberId: string,
 ): Promise<ConsensusEngine> {
-  const { etcdEngine } = await import("../server/etcd/index.ts");
+  const { etcdEngine } = await import("../engine/etcd/index.ts");
   settings.require("etcdPassword", ["etcdUser"]);
   settings.require("etcdKey", ["etcdCert"]);
   settings.require("etcdCert", ["etcdKey"]);

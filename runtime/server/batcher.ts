@@ -1,10 +1,10 @@
 import { randomInt } from "node:crypto";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
+import { type ConsensusEngine, type LogPosition, UnavailableError } from "../engine/consensus.ts";
 import { holdsCommands } from "../protocol/server/commands.ts";
 import type { EntryHead } from "../protocol/server/release-rules.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
-import { type ConsensusEngine, type LogPosition, UnavailableError } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import { ProposalQueue } from "./proposal-queue.ts";
 

@@ -1,9 +1,9 @@
+import type { Entry, SnapshotRef } from "../engine/consensus.ts";
+import { readLogEntry } from "../engine/log-reading.ts";
 import type { AppliedEntry, TableEffect } from "../protocol/replicated/session-table.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
-import type { Entry, SnapshotRef } from "./consensus.ts";
 import type { HeapWatch } from "./heap-watch.ts";
 import type { LoadWatch } from "./load-watch.ts";
-import { readLogEntry } from "./log-reading.ts";
 import type { CheckedServerOptions } from "./options.ts";
 import type { EntryGuard } from "./releases/entry-guard.ts";
 import type { NoteBoard } from "./releases/note-board.ts";

@@ -1,3 +1,4 @@
+import { EngineError, type SnapshotRef } from "../engine/consensus.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
@@ -6,7 +7,6 @@ import { limits, type ServerEndpointLimits } from "../protocol/server/limits.ts"
 import { LoadGuard } from "../protocol/server/load-guard.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "../shell/heap-gauge.ts";
-import { EngineError, type SnapshotRef } from "./consensus.ts";
 
 /**
  * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's

@@ -4,6 +4,22 @@
  */
 export type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 export type { Member } from "../../generated/protocol/messages.ts";
+export {
+  AmbiguousCommitError,
+  type Application,
+  type ConsensusEngine,
+  EngineError,
+  type EngineErrorCode,
+  type EngineFigures,
+  type Entry,
+  type Leadership,
+  type LoadProgress,
+  type LogPosition,
+  type MemberNotes,
+  NotLeaderError,
+  type SnapshotRef,
+  UnavailableError,
+} from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
 export type {
   ApplyContext,
@@ -78,22 +94,6 @@ export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup
 export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export type { TimeRepair } from "./backup/restored-time.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
-export {
-  AmbiguousCommitError,
-  type Application,
-  type ConsensusEngine,
-  EngineError,
-  type EngineErrorCode,
-  type EngineFigures,
-  type Entry,
-  type Leadership,
-  type LoadProgress,
-  type LogPosition,
-  type MemberNotes,
-  NotLeaderError,
-  type SnapshotRef,
-  UnavailableError,
-} from "./consensus.ts";
 export type { GatewayRoute } from "./gateway-door.ts";
 export type { ListeningPlace } from "./listening.ts";
 export type { ServerOptions } from "./options.ts";

@@ -1,7 +1,7 @@
+import type { LoadProgress, SnapshotRef } from "../engine/consensus.ts";
+import { nextTurn } from "../engine/entry-delivery.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
-import type { LoadProgress, SnapshotRef } from "./consensus.ts";
-import { nextTurn } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
 import type { Loading } from "./server-status.ts";
 

@@ -1,3 +1,4 @@
+import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { Member, MemberId, ProtocolVersion, ServerReport, StateMachine } from "../protocol/index.ts";
 import { needsFormat2, versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { limits as endpointLimits } from "../protocol/server/limits.ts";
@@ -23,7 +24,6 @@ import { resolveTransport, type TransportName } from "../transport/named.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type AdmissionOptions, type Authorize, checkAdmission, checkAuthorize } from "./access.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
-import type { ConsensusEngine } from "./consensus.ts";
 import { limits } from "./limits.ts";
 import type { ListeningPlace } from "./listening.ts";
 import { refusingEntries } from "./refused-entries.ts";

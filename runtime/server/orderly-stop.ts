@@ -1,13 +1,13 @@
 import type { MemberId } from "../protocol/index.ts";
 import type { ServerEvent } from "../protocol/server/server-events.ts";
 import { canAskToWait } from "../protocol/shared/versions.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { Batcher } from "./batcher.ts";
 import { limits } from "./limits.ts";
 import type { CheckedServerOptions } from "./options.ts";
 import type { NoteBoard } from "./releases/note-board.ts";
 import type { ReleaseLeader } from "./releases/release-leader.ts";
 import type { SnapshotTaker } from "./snapshot-taker.ts";
-import { withTimeout } from "./with-timeout.ts";
 
 /** What a stop needs of its server. */
 export interface StoppingServer {

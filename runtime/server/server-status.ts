@@ -1,6 +1,6 @@
+import type { Leadership, LoadProgress } from "../engine/consensus.ts";
 import type { Member, MemberId, StoreIdentity } from "../protocol/index.ts";
 import type { SessionStatus } from "../protocol/server/session-status.ts";
-import type { Leadership, LoadProgress } from "./consensus.ts";
 
 /** One session of a server, for operators. */
 export interface ServedSession extends SessionStatus {

@@ -1,3 +1,4 @@
+import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { EngineReport } from "../protocol/server/engine-report.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { ServerLoad } from "../protocol/server/server-load.ts";
@@ -6,7 +7,6 @@ import type { Traffic } from "../shell/traffic.ts";
 import type { AttributesOf } from "../telemetry/metrics.ts";
 import type { Observe, Recorder, Telemetry } from "../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../transport/transport.ts";
-import type { ConsensusEngine } from "./consensus.ts";
 import { RequestTracing } from "./request-tracing.ts";
 import type { ServerStatus } from "./server-status.ts";
 import { collectService } from "./service-figures.ts";

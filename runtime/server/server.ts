@@ -3,6 +3,14 @@ import { crc32 } from "node:zlib";
 import type { ServiceRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage } from "../../generated/protocol/messages.ts";
+import {
+  type Application,
+  type EngineFigures,
+  type Leadership,
+  NotLeaderError,
+  UnavailableError,
+} from "../engine/consensus.ts";
+import { lent } from "../engine/lent-memory.ts";
 import type { MemberId } from "../protocol/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
@@ -27,18 +35,10 @@ import { askHook, checkExposure } from "./access.ts";
 import { backupFrames } from "./backup/backup-file.ts";
 import { spooled } from "./backup/spool.ts";
 import { Batcher } from "./batcher.ts";
-import {
-  type Application,
-  type EngineFigures,
-  type Leadership,
-  NotLeaderError,
-  UnavailableError,
-} from "./consensus.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import { GatewayDoor, type GatewayRoute } from "./gateway-door.ts";
 import { HeapWatch } from "./heap-watch.ts";
-import { lent } from "./lent-memory.ts";
 import { limits } from "./limits.ts";
 import { listenAt } from "./listening.ts";
 import { LoadWatch } from "./load-watch.ts";

@@ -1,11 +1,11 @@
+import { type ConsensusEngine, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
-import { type ConsensusEngine, NotLeaderError, UnavailableError } from "./consensus.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import { EmptyStateError, refusingEmptyState } from "./empty-state.ts";
 import { limits } from "./limits.ts";
 import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
-import { withTimeout } from "./with-timeout.ts";
 
 /** Options of `SnapshotTaker`. */
 export interface SnapshotTakerOptions {

@@ -1,5 +1,7 @@
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
+import { EngineError, type SnapshotRef } from "../engine/consensus.ts";
+import { readSnapshotChunk } from "../engine/log-reading.ts";
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
@@ -10,9 +12,7 @@ import { identityIn } from "../protocol/replicated/store-identity.ts";
 import type { TableView } from "../protocol/replicated/table-view.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { isBytes, keptBytes } from "../protocol/shared/own-bytes.ts";
-import { EngineError, type SnapshotRef } from "./consensus.ts";
 import { limits } from "./limits.ts";
-import { readSnapshotChunk } from "./log-reading.ts";
 import { assertOwnService } from "./releases/own-service.ts";
 
 /** The two parts of the replicated state. */

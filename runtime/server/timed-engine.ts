@@ -1,5 +1,3 @@
-import type { MemberId } from "../protocol/index.ts";
-import type { Recorder } from "../telemetry/telemetry.ts";
 import type {
   Application,
   ConsensusEngine,
@@ -8,7 +6,9 @@ import type {
   Leadership,
   LogPosition,
   MemberNotes,
-} from "./consensus.ts";
+} from "../engine/consensus.ts";
+import type { MemberId } from "../protocol/index.ts";
+import type { Recorder } from "../telemetry/telemetry.ts";
 
 /** Records how long an engine's operations take, and whether they succeeded. */
 export interface EngineTimes {

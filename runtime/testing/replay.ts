@@ -1,6 +1,8 @@
 import { createReadStream } from "node:fs";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { BytesCodec, ClientCodec } from "../client/codec.ts";
+import { EngineError } from "../engine/consensus.ts";
+import { openDirectorySource, readLog } from "../engine/inspection/index.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
@@ -8,8 +10,6 @@ import { divergence, inability } from "../protocol/server/release-rules.ts";
 import { refusalOfStart } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { type BackupBytes, readBackup } from "../server/backup/backup-file.ts";
-import { EngineError } from "../server/consensus.ts";
-import { openDirectorySource, readLog } from "../server/inspection/index.ts";
 import { restoreSnapshot, viewOf } from "../server/snapshot.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { firstMember, Machine, type TestMachine, type TestMachineOptions, twinOf } from "./test-machine.ts";

@@ -1,6 +1,7 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
+import { readLogEntry } from "../engine/log-reading.ts";
 import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { TableEffect } from "../protocol/replicated/session-table.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
@@ -8,7 +9,6 @@ import { LeaderLimits } from "../protocol/server/limit-rules.ts";
 import { entryHead } from "../protocol/server/release-rules.ts";
 import { ReportRoom } from "../protocol/server/report-room.ts";
 import { type Refusal, refusalOfVersion, roomForMigration } from "../protocol/server/version-trial.ts";
-import { readLogEntry } from "../server/log-reading.ts";
 import { viewOf } from "../server/snapshot.ts";
 import { StateMachineFault } from "./fault.ts";
 import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";

@@ -1,8 +1,8 @@
+import { readSnapshotChunk } from "../engine/log-reading.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { type AppliedEntry, SessionTable, type TableEffect } from "../protocol/replicated/session-table.ts";
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { checkStateMachine } from "../server/check-state-machine.ts";
-import { readSnapshotChunk } from "../server/log-reading.ts";
 import { type ReplicatedState, restoreSnapshot, type StateView, snapshotChunks } from "../server/snapshot.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";

@@ -5,7 +5,7 @@ import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { checkRules, leaderOf, type StartedMember, startMember, startMembers } from "./etcd-members.ts";
 import { bytes, rejectionOf } from "./recorder.ts";
 
-// Tests the rules of the port (runtime/server/consensus.ts) that concern several members, by number, for the engine on
+// Tests the rules of the port (runtime/engine/consensus.ts) that concern several members, by number, for the engine on
 // etcd.
 
 describeWithEtcd("several members on one etcd", () => {

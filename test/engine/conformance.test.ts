@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import type { ConsensusEngine, LogPosition } from "../../runtime/engine/consensus.ts";
+import { etcdEngine } from "../../runtime/engine/etcd/index.ts";
+import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { memoryEngine } from "../../runtime/engine/memory.ts";
 import { limits } from "../../runtime/limits.ts";
-import type { ConsensusEngine, LogPosition } from "../../runtime/server/consensus.ts";
-import { etcdEngine } from "../../runtime/server/etcd/index.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
-import { memoryEngine } from "../../runtime/server/memory-engine.ts";
 import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
-// Tests the rules of the port (runtime/server/consensus.ts) by number for every engine with one member.
+// Tests the rules of the port (runtime/engine/consensus.ts) by number for every engine with one member.
 // cluster-conformance.test.ts tests the rules for several members.
 
 const cleanups: (() => Promise<void>)[] = [];

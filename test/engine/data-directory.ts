@@ -3,13 +3,13 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
+import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
+import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { LmdbStore } from "../../runtime/engine/lmdb/lmdb-store.ts";
+import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
+import { WriteAheadStore } from "../../runtime/engine/lmdb/write-ahead-store.ts";
+import { SingleMemberEngine } from "../../runtime/engine/single-member-engine.ts";
 import { limits } from "../../runtime/limits.ts";
-import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
-import { LmdbStore } from "../../runtime/server/lmdb/lmdb-store.ts";
-import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
-import { WriteAheadStore } from "../../runtime/server/lmdb/write-ahead-store.ts";
-import { SingleMemberEngine } from "../../runtime/server/single-member-engine.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
 /** A new directory that is removed after the test. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { EtcdEngineOptions, EtcdEngineReport } from "../../runtime/server/etcd/index.ts";
+import type { EtcdEngineOptions, EtcdEngineReport } from "../../runtime/engine/etcd/index.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { checkRules, leaderOf, leading, type StartedMember, startMember, startMembers } from "./etcd-members.ts";

@@ -8,19 +8,19 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
-import { limits } from "../../runtime/limits.ts";
-import { type CheckedSnapshotOptions, checkEtcdEngineOptions } from "../../runtime/server/etcd/options.ts";
+import { type CheckedSnapshotOptions, checkEtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
 import {
   fetchSnapshot,
   probeSnapshot,
   SnapshotExchange,
-} from "../../runtime/server/etcd/snapshots/snapshot-exchange.ts";
+} from "../../runtime/engine/etcd/snapshots/snapshot-exchange.ts";
 import {
   type FileObserver,
   isHoldersFault,
   SnapshotFiles,
-} from "../../runtime/server/etcd/snapshots/snapshot-files.ts";
-import type { SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
+} from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
+import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
+import { limits } from "../../runtime/limits.ts";
 import { Certificates } from "../support/certificates.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { TcpProxy } from "../support/proxy.ts";

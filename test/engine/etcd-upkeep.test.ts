@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import type { RequestFailure } from "../../runtime/engine/etcd/client/etcd-api.ts";
+import type { EtcdStatus } from "../../runtime/engine/etcd/client/etcd-client.ts";
+import { EtcdRequestError } from "../../runtime/engine/etcd/client/etcd-failure.ts";
+import { HistoryCompaction } from "../../runtime/engine/etcd/snapshots/history-compaction.ts";
+import { StorageUpkeep } from "../../runtime/engine/etcd/storage-upkeep.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
-import type { RequestFailure } from "../../runtime/server/etcd/client/etcd-api.ts";
-import type { EtcdStatus } from "../../runtime/server/etcd/client/etcd-client.ts";
-import { EtcdRequestError } from "../../runtime/server/etcd/client/etcd-failure.ts";
-import { HistoryCompaction } from "../../runtime/server/etcd/snapshots/history-compaction.ts";
-import { StorageUpkeep } from "../../runtime/server/etcd/storage-upkeep.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

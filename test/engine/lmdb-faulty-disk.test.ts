@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
-import { FlushPolicy } from "../../runtime/server/lmdb/flush-policy.ts";
+import { FlushPolicy } from "../../runtime/engine/lmdb/flush-policy.ts";
 import { makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { compiledLibrary, Holder } from "./holder.ts";
 

@@ -1,7 +1,7 @@
 import { chmodSync, chownSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
-import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
+import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import {
   copyOf,
   makeDirectory,

@@ -2,8 +2,8 @@ import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileS
 import { basename, join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, test } from "vitest";
-import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
-import { DirectoryDisk } from "../../runtime/server/lmdb/write-ahead-disk.ts";
+import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
 import {
   copyOf,
   interruptedDisk,

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { ConsensusEngine } from "../../runtime/server/consensus.ts";
-import { lmdbEngine } from "../../runtime/server/lmdb/index.ts";
-import { memoryEngine } from "../../runtime/server/memory-engine.ts";
+import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
+import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { memoryEngine } from "../../runtime/engine/memory.ts";
 import { makeDirectory } from "./data-directory.ts";
 import { bytes, Recorder } from "./recorder.ts";
 

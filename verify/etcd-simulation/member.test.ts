@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, test } from "vitest";
+import type { Transaction } from "../../runtime/engine/etcd/client/etcd-api.ts";
+import { Member } from "../../runtime/engine/etcd/member/member.ts";
+import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/engine/etcd/member/member-events.ts";
+import { encodeCopyRecord, encodeLogCut, type SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
+import { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/engine/etcd/store/store-transactions.ts";
+import { encodeEntry, encodeHead } from "../../runtime/engine/stored-records.ts";
 import { limits } from "../../runtime/limits.ts";
-import type { Transaction } from "../../runtime/server/etcd/client/etcd-api.ts";
-import { Member } from "../../runtime/server/etcd/member/member.ts";
-import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/server/etcd/member/member-events.ts";
-import { encodeCopyRecord, encodeLogCut, type SnapshotCopy } from "../../runtime/server/etcd/store/copy-records.ts";
-import { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
-import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store/store-transactions.ts";
-import { encodeEntry, encodeHead } from "../../runtime/server/stored-records.ts";
 import { ModelStore } from "./model-store.ts";
 
 /** Tests one member step by step, with a store that answers at once unless the test changes this. */

@@ -4,8 +4,8 @@ import type {
   RequestFailure,
   Transaction,
   TransactionResult,
-} from "../../runtime/server/etcd/client/etcd-api.ts";
-import { requestErrorOf } from "../../runtime/server/etcd/client/etcd-failure.ts";
+} from "../../runtime/engine/etcd/client/etcd-api.ts";
+import { requestErrorOf } from "../../runtime/engine/etcd/client/etcd-failure.ts";
 import type { Chance } from "../shared/chance.ts";
 import type { EventQueue } from "../shared/event-queue.ts";
 import { ModelStore } from "./model-store.ts";

@@ -1,8 +1,8 @@
-import type { Entry, Leadership } from "../../runtime/server/consensus.ts";
-import type { KeyValue } from "../../runtime/server/etcd/client/etcd-api.ts";
-import type { BarrierOutcome, ProposalOutcome } from "../../runtime/server/etcd/member/member-events.ts";
-import type { StoreKeys } from "../../runtime/server/etcd/store/store-keys.ts";
-import { decodeEntry } from "../../runtime/server/stored-records.ts";
+import type { Entry, Leadership } from "../../runtime/engine/consensus.ts";
+import type { KeyValue } from "../../runtime/engine/etcd/client/etcd-api.ts";
+import type { BarrierOutcome, ProposalOutcome } from "../../runtime/engine/etcd/member/member-events.ts";
+import type { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
+import { decodeEntry } from "../../runtime/engine/stored-records.ts";
 
 /** A simulated world has broken a rule of `ConsensusEngine`. */
 export class Violation extends Error {

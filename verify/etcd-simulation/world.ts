@@ -1,8 +1,8 @@
+import type { KeyValue } from "../../runtime/engine/etcd/client/etcd-api.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/engine/etcd/store/store-transactions.ts";
+import { decodeIdentity, encodeEntry } from "../../runtime/engine/stored-records.ts";
 import type { Limits } from "../../runtime/limits.ts";
 import { limits } from "../../runtime/limits.ts";
-import type { KeyValue } from "../../runtime/server/etcd/client/etcd-api.ts";
-import { StoreTransactions, snapshotOf } from "../../runtime/server/etcd/store/store-transactions.ts";
-import { decodeIdentity, encodeEntry } from "../../runtime/server/stored-records.ts";
 import { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";
 import { MemberDisks } from "./member-disks.ts";

@@ -31,7 +31,7 @@ export interface Proposal {
 
 /**
  * A replicated log without a consensus protocol: one list that all members share, and an oracle that chooses the
- * leader. It keeps the rules of `runtime/server/consensus.ts`, and uses every freedom that they leave. Proposals can
+ * leader. It keeps the rules of `runtime/engine/consensus.ts`, and uses every freedom that they leave. Proposals can
  * fail, or fail and be committed later. A new leader takes over some of its predecessor's open proposals. A former
  * leader learns late that it was replaced.
  */

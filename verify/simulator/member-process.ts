@@ -1,6 +1,7 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
+import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
@@ -15,7 +16,6 @@ import type {
   ServerEvent,
   ServerReport,
 } from "../../runtime/protocol/server/server-events.ts";
-import { readLogEntry } from "../../runtime/server/log-reading.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
 import type { SkewedClock } from "./clock.ts";

@@ -3,12 +3,12 @@ import { decodeBackupMessage, encodeBackupMessage, frameLength } from "../../../
 import type { BackupMessage } from "../../../generated/backup/messages.ts";
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { EngineError } from "../../engine/consensus.ts";
 import type { LogFormat } from "../../protocol/replicated/service-state.ts";
 import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { isBytes } from "../../protocol/shared/own-bytes.ts";
 import { WireError } from "../../wire/index.ts";
-import { EngineError } from "../consensus.ts";
 
 /** The bytes of a backup in pieces of any length, such as a stream from `createReadStream`. */
 export type BackupBytes = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { encodeLogMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
+import { readLogEntry } from "../../engine/log-reading.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, flag, withMethods } from "../../shell/check-options.ts";
-import { type ConsensusEngine, EngineError } from "../consensus.ts";
 import { limits } from "../limits.ts";
-import { readLogEntry } from "../log-reading.ts";
 import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
 import { restoredHead } from "./restored-head.ts";
 import { repaired, type TimeRepair, timeRepair } from "./restored-time.ts";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, open, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { UnavailableError } from "../consensus.ts";
+import { UnavailableError } from "../../engine/consensus.ts";
 
 /**
  * Yields the bytes that `fill` writes. They pass through a temporary file, so `fill` never waits for the reader, and the

@@ -1,9 +1,9 @@
+import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
 import type { MachineVersions } from "../../protocol/replicated/machine-versions.ts";
 import type { AppliedEntry, SessionTable } from "../../protocol/replicated/session-table.ts";
 import { identityIn } from "../../protocol/replicated/store-identity.ts";
 import { divergence, inability } from "../../protocol/server/release-rules.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
-import { type ConsensusEngine, EngineError } from "../consensus.ts";
 import type { NoteBoard } from "./note-board.ts";
 import { assertOwnService } from "./own-service.ts";
 

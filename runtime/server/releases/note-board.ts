@@ -1,10 +1,10 @@
 import { decodeStoreMessage, encodeStoreMessage } from "../../../generated/log/codec.ts";
 import type { MemberNote } from "../../../generated/log/messages.ts";
+import type { MemberNotes } from "../../engine/consensus.ts";
 import type { MemberId } from "../../protocol/index.ts";
 import type { MachineVersions } from "../../protocol/replicated/machine-versions.ts";
+import { withTimeout } from "../../shell/with-timeout.ts";
 import { WireError } from "../../wire/index.ts";
-import type { MemberNotes } from "../consensus.ts";
-import { withTimeout } from "../with-timeout.ts";
 
 /** What a member can run. */
 export type Abilities = Pick<MemberNote, "formatMax" | "oldestVersion" | "version">;

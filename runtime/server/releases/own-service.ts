@@ -1,5 +1,5 @@
+import { EngineError } from "../../engine/consensus.ts";
 import type { StoreIdentity } from "../../protocol/replicated/store-identity.ts";
-import { EngineError } from "../consensus.ts";
 
 /**
  * Throws if a store belongs to another service, whose rows this code might read as its own. `names`: the name of this

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { LogRecord, MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
+import { EngineError, NotLeaderError } from "../../engine/consensus.ts";
 import type { MemberId } from "../../protocol/index.ts";
 import { isVersion, needsFormat2 } from "../../protocol/replicated/machine-versions.ts";
 import type { LogFormat } from "../../protocol/replicated/service-state.ts";
@@ -8,7 +9,6 @@ import { type EntryHead, entryHead } from "../../protocol/server/release-rules.t
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { checkKeys, describe, duration, flag } from "../../shell/check-options.ts";
-import { EngineError, NotLeaderError } from "../consensus.ts";
 import { limits } from "../limits.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import type { ReplicatedState } from "../snapshot.ts";

@@ -1,4 +1,5 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import { EngineError, UnavailableError } from "../../engine/consensus.ts";
 import { type Migrator, migratorOf, type VersionChange } from "../../protocol/replicated/migrator.ts";
 import type { AppliedEntry, TableEffect } from "../../protocol/replicated/session-table.ts";
 import type { LeaderLimits } from "../../protocol/server/limit-rules.ts";
@@ -10,7 +11,6 @@ import {
   TRIAL_BEGINS,
 } from "../../protocol/server/version-trial.ts";
 import { textOfThrown } from "../../shell/harmless.ts";
-import { EngineError, UnavailableError } from "../consensus.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import type { ReplicatedState } from "../snapshot.ts";
 

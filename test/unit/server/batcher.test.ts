@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { decodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogRecord } from "../../../generated/log/messages.ts";
+import { type LogPosition, UnavailableError } from "../../../runtime/engine/consensus.ts";
 import { limits } from "../../../runtime/limits.ts";
 import { Batcher } from "../../../runtime/server/batcher.ts";
-import { type LogPosition, UnavailableError } from "../../../runtime/server/consensus.ts";
 
 test("what a leadership left behind goes nowhere, and nobody is told of it", async () => {
   const proposed: { readonly resolve: (at: LogPosition) => void; readonly reject: (error: Error) => void }[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { WriteAheadContent } from "../../../runtime/server/lmdb/write-ahead-content.ts";
+import { WriteAheadContent } from "../../../runtime/engine/lmdb/write-ahead-content.ts";
 
 // A sector has 512 bytes. The records lie across several of them, so that some begin or end close to a border.
 

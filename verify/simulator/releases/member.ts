@@ -1,8 +1,8 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { MemberNote } from "../../../generated/log/messages.ts";
+import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import type { SessionTableLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { type AppliedEntry, SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
-import { readLogEntry } from "../../../runtime/server/log-reading.ts";
 import { EntryGuard } from "../../../runtime/server/releases/entry-guard.ts";
 import { NoteBoard } from "../../../runtime/server/releases/note-board.ts";
 import { check } from "../violation.ts";

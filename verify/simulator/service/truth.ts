@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
+import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { SessionTable, type TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
-import { readLogEntry } from "../../../runtime/server/log-reading.ts";
 import { check } from "../violation.ts";
 import type { SessionTruth, World } from "../world.ts";
 import { Attempts } from "./attempts.ts";

@@ -1,5 +1,5 @@
+import { limits as serverLimits } from "../../../server/limits.ts";
 import { EngineError, type Entry, type Leadership, NotLeaderError, UnavailableError } from "../../consensus.ts";
-import { limits as serverLimits } from "../../limits.ts";
 import type { KeyValue, Transaction } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";

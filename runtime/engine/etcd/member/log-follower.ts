@@ -1,5 +1,5 @@
+import { limits as serverLimits } from "../../../server/limits.ts";
 import { EngineError, type Entry } from "../../consensus.ts";
-import { limits as serverLimits } from "../../limits.ts";
 import type { ClusterSnapshot } from "../../stored-records.ts";
 import type { KeyValue, RequestFailure, Transaction, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { limits } from "../server/limits.ts";
 import {
   AmbiguousCommitError,
   type Application,
@@ -14,7 +15,6 @@ import {
 } from "./consensus.ts";
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery, nextTurn } from "./entry-delivery.ts";
-import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { RoomForSnapshot } from "./room-for-snapshot.ts";
 
