@@ -40,7 +40,7 @@ interface LeaderAnswer {
 }
 
 /** An endpoint, and what it has said. */
-type Member = LeaderAnswer & { readonly endpoint: URL };
+type AskedMember = LeaderAnswer & { readonly endpoint: URL };
 
 type OperatorValues = { readonly [Name in keyof typeof operatorOptions]?: string | undefined };
 
@@ -82,7 +82,8 @@ export async function findLeader(command: string, urls: readonly string[], value
         post,
       };
     }
-    const namesOther = ({ leader }: Member) => leader !== null && !members.some(({ memberId }) => memberId === leader);
+    const namesOther = ({ leader }: AskedMember) =>
+      leader !== null && !members.some(({ memberId }) => memberId === leader);
     const lacksLeader = members.length === endpoints.length && members.every(namesOther);
     if (members.length === 0 || lacksLeader || performance.now() >= endsAt) {
       const problems = outcomes.map((outcome) => (typeof outcome === "string" ? outcome : roleOf(outcome))).join("; ");
@@ -98,10 +99,10 @@ async function askAll(
   endpoints: readonly URL[],
   token: string,
   timeoutMs: number,
-): Promise<readonly (Member | string)[]> {
+): Promise<readonly (AskedMember | string)[]> {
   const stragglers = new AbortController();
   let timer: NodeJS.Timeout | undefined;
-  const outcomes = endpoints.map(async (endpoint): Promise<Member | string> => {
+  const outcomes = endpoints.map(async (endpoint): Promise<AskedMember | string> => {
     try {
       const body = await ask({ endpoint, token, timeoutMs, signal: stragglers.signal }, "GET", "api/leader");
       const answer = (await jsonOf(body, endpoint)) as Partial<LeaderAnswer>;
@@ -117,26 +118,26 @@ async function askAll(
 }
 
 /** A restored or moved store has the `storeId` of its original, so the id of the log decides where both have one. */
-function assertOneStore(members: readonly Member[]): void {
-  const differ = (one: Member, other: Member) =>
+function assertOneStore(members: readonly AskedMember[]): void {
+  const differ = (one: AskedMember, other: AskedMember) =>
     one.logId && other.logId
       ? one.logId !== other.logId
       : !!one.storeId && !!other.storeId && one.storeId !== other.storeId;
   for (const one of members) {
     const other = members.find((member) => differ(one, member));
     if (other === undefined) continue;
-    const named = (member: Member) => `${member.endpoint.origin} (${describeStore(member)})`;
+    const named = (member: AskedMember) => `${member.endpoint.origin} (${describeStore(member)})`;
     const isCopy = !!one.storeId && one.storeId === other.storeId;
     const kinship = isCopy ? ", of which one was restored or moved from the other" : "";
     throw new CommandError(`${named(one)} and ${named(other)} belong to two stores${kinship}: ${ONE_STORE}`);
   }
 }
 
-function leads({ phase, isLeader }: Member): boolean {
+function leads({ phase, isLeader }: AskedMember): boolean {
   return phase === "serving" && isLeader;
 }
 
-function roleOf({ memberId, endpoint, phase, isLeader, leader }: Member): string {
+function roleOf({ memberId, endpoint, phase, isLeader, leader }: AskedMember): string {
   const role = isLeader ? "leads" : leader === null ? "knows no leader" : `follows the leader ${leader}`;
   return `${memberId} at ${endpoint.origin} ${phase === "serving" ? role : `is ${phase}`}`;
 }

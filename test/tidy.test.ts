@@ -358,7 +358,7 @@ const pure = [
   "runtime/protocol",
   "generated",
   "runtime/engine/etcd/client/etcd-api.ts",
-  "runtime/engine/etcd/member",
+  "runtime/engine/etcd/core",
   "runtime/engine/etcd/store",
 ];
 const impure =

@@ -1,5 +1,5 @@
 import type { KeyValue, Transaction } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { ownRecord, usableCopies } from "../../runtime/engine/etcd/member/snapshot-search.ts";
+import { ownRecord, usableCopies } from "../../runtime/engine/etcd/core/snapshot-search.ts";
 import { decodeCopyRecord } from "../../runtime/engine/etcd/store/copy-records.ts";
 import type { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
 import {

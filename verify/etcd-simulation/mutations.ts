@@ -39,7 +39,7 @@ export const mutations: readonly Mutation[] = [
     doc: "another store is taken for this one",
     edits: [
       {
-        file: "member/known-store.ts",
+        file: "core/known-store.ts",
         original: "if (this.storeId !== undefined && view.storeId !== this.storeId) {",
         mutated: "if (this.storeId === '') {",
       },
@@ -50,7 +50,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what a new stream shows is believed before the store is looked at",
     edits: [
       {
-        file: "member/log-watch.ts",
+        file: "core/log-watch.ts",
         original: 'if (this.#state === "verified") {\n      this.#pass',
         mutated: "{\n      this.#pass",
       },
@@ -61,7 +61,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a watch is followed by one from the present on, and nothing loads what was missed",
     edits: [
       {
-        file: "member/log-follower.ts",
+        file: "core/log-follower.ts",
         original: "const goal: Goal = { index: view.head ?? 0,",
         mutated: "const goal: Goal = { index: this.#known.committedIndex,",
       },
@@ -72,12 +72,12 @@ export const mutations: readonly Mutation[] = [
     doc: "an entry that comes a second time is given to the application again",
     edits: [
       {
-        file: "member/log-follower.ts",
+        file: "core/log-follower.ts",
         original: "      if (entry.index <= this.#known.committedIndex) continue;\n",
         mutated: "",
       },
       {
-        file: "member/log-follower.ts",
+        file: "core/log-follower.ts",
         original: "index === undefined || index <= this.#known.committedIndex ? []",
         mutated: "index === undefined ? []",
       },
@@ -88,7 +88,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a read barrier joins the question that is under way",
     edits: [
       {
-        file: "member/read-barriers.ts",
+        file: "core/read-barriers.ts",
         original: "    this.#waiting.push({ barrierId, sinceMs: this.#output.now });",
         mutated:
           "    if (this.#asked !== undefined) (this.#asked as Barrier[]).push({ barrierId, sinceMs: this.#output.now });\n    else this.#waiting.push({ barrierId, sinceMs: this.#output.now });",
@@ -112,7 +112,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a read barrier is reached before the application has taken what it stands for",
     edits: [
       {
-        file: "member/read-barriers.ts",
+        file: "core/read-barriers.ts",
         original: "for (const barrierId of barrierIds) this.#confirmed.push({ barrierId, index });",
         mutated: "for (const barrierId of barrierIds) this.#confirmed.push({ barrierId, index: Math.min(index, 0) });",
       },
@@ -123,7 +123,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a member claims while its application is behind",
     edits: [
       {
-        file: "member/member.ts",
+        file: "core/etcd-core.ts",
         original: "this.#follower.isLive && appliedIndex === committedIndex;",
         mutated: "this.#follower.isLive && appliedIndex <= committedIndex;",
       },
@@ -145,7 +145,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what may have been written is proposed again, in whatever place comes next",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: "      if (isOver) this.#doubt(failure.message);\n",
         mutated:
           "      if (this.#options.isLeading(append.term)) {\n        this.#append = undefined;\n        this.#queue.unshift(append.proposal);\n        this.#options.barriers.refuse(append.barrierIds, this.#notLeader());\n      } else if (isOver) this.#doubt(failure.message);\n",
@@ -157,7 +157,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what may have been written is reported as refused",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: 'if (failure.outcome === "unknown") append.mayBeWritten = true;',
         mutated: "",
       },
@@ -168,7 +168,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an append that nobody knows about is reported as refused when its time is over",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: "if (isOver) this.#doubt(failure.message);",
         mutated: "if (isOver) this.#refuse(unavailable(failure));",
       },
@@ -179,7 +179,7 @@ export const mutations: readonly Mutation[] = [
     doc: "what etcd has written as it complained of its lack of space is reported as refused",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: "      append.complaint = failure;\n      this.#attempt(append);\n",
         mutated: "      this.#refuse(unavailable(failure));\n",
       },
@@ -200,7 +200,7 @@ export const mutations: readonly Mutation[] = [
     name: "start-without-end",
     seed: 622,
     doc: "a start waits for an etcd that is gone as long as it takes",
-    edits: [{ file: "member/start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
+    edits: [{ file: "core/start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
   },
   {
     name: "truncated-means-refused",
@@ -208,7 +208,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an empty place in a log that goes on behind it is taken for an entry that never was",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: "} else if (view.head !== append.head) {",
         mutated: "} else if (view.head !== append.head) {\n      this.#refuse(this.#notLeader());",
       },
@@ -220,7 +220,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an append is refused at the sight of a later term, whatever the log holds by then",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: "term > append.term && head <= append.head",
         mutated: "term > append.term",
       },
@@ -231,7 +231,7 @@ export const mutations: readonly Mutation[] = [
     doc: "an append is taken for committed when its place is taken by an entry of another term",
     edits: [
       {
-        file: "member/log-appender.ts",
+        file: "core/log-appender.ts",
         original: "if (entry.term === append.term) this.#commit(append);",
         mutated: "if (entry.term >= append.term) this.#commit(append);",
       },
@@ -242,12 +242,12 @@ export const mutations: readonly Mutation[] = [
     doc: "a leader does not step down when it sees a later term",
     edits: [
       {
-        file: "member/member.ts",
+        file: "core/etcd-core.ts",
         original: "if (leading !== undefined && leading.term < this.#known.term) this.#stepDown();",
         mutated: "if (leading !== undefined && leading.term < 0) this.#stepDown();",
       },
       {
-        file: "member/member.ts",
+        file: "core/etcd-core.ts",
         original: "if (leading !== undefined && entry.term > leading.term) this.#stepDown();",
         mutated: "",
       },
@@ -258,7 +258,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a snapshot is given to an application that is still at work on entries",
     edits: [
       {
-        file: "member/log-follower.ts",
+        file: "core/log-follower.ts",
         original: "if (state.isAsked || this.#known.appliedIndex < this.#known.committedIndex) return;",
         mutated: "if (state.isAsked) return;",
       },
@@ -268,7 +268,7 @@ export const mutations: readonly Mutation[] = [
     name: "own-successor",
     doc: "a leader that has handed over claims the leadership again",
     edits: [
-      { file: "member/member.ts", original: "    if (this.#handOver !== undefined) return false;\n", mutated: "" },
+      { file: "core/etcd-core.ts", original: "    if (this.#handOver !== undefined) return false;\n", mutated: "" },
     ],
   },
   {
@@ -276,7 +276,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a leader waits for a successor as long as it takes",
     edits: [
       {
-        file: "member/hand-over.ts",
+        file: "core/hand-over.ts",
         original: "this.#endsAtMs = output.now + timeoutMs;",
         mutated: "this.#endsAtMs = output.now + 1_000 * timeoutMs;",
       },
@@ -285,18 +285,18 @@ export const mutations: readonly Mutation[] = [
   {
     name: "one-copy-is-enough",
     doc: "entries are deleted that only one member has in a snapshot",
-    edits: [{ file: "member/log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
+    edits: [{ file: "core/log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
   },
   {
     name: "cut-to-the-newest",
     doc: "entries are deleted up to the newest snapshot, not the second newest",
     edits: [
       {
-        file: "member/log-cutter.ts",
+        file: "core/log-cutter.ts",
         original: "Math.min(last.record.index, formerIndex,",
         mutated: "Math.min(relied[0]?.record.index ?? 0, Number.POSITIVE_INFINITY,",
       },
-      { file: "member/log-cutter.ts", original: "usableCopies(copies, index)", mutated: "usableCopies(copies, 0)" },
+      { file: "core/log-cutter.ts", original: "usableCopies(copies, index)", mutated: "usableCopies(copies, 0)" },
     ],
   },
   {
@@ -304,7 +304,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the snapshot in etcd is given up before members have one",
     edits: [
       {
-        file: "member/log-cutter.ts",
+        file: "core/log-cutter.ts",
         original: "else if (goneIndex === 0) this.#cut(leading, view, [], 0);",
         mutated: "else this.#cut(leading, view, [], goneIndex);",
       },
@@ -315,7 +315,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a member that comes back with an empty disk leaves its promise",
     edits: [
       {
-        file: "member/snapshot-search.ts",
+        file: "core/snapshot-search.ts",
         original: "!own.record.isLost && !files.some(",
         mutated: "own.record.isLost && !files.some(",
       },
@@ -326,7 +326,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a file is loaded although etcd does not know it, such as one of another store",
     edits: [
       {
-        file: "member/snapshot-search.ts",
+        file: "core/snapshot-search.ts",
         original: "index >= goneIndex && copies.some((copy) => isCopyOf(copy, digest))",
         mutated: "index >= goneIndex && digest.length > 0",
       },
@@ -337,7 +337,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a snapshot that took long replaces a newer one, which was fetched meanwhile",
     edits: [
       {
-        file: "member/snapshot-keeper.ts",
+        file: "core/snapshot-keeper.ts",
         original: "if (isLate) this.#keep();",
         mutated: "if (isLate && file.index < 0) this.#keep();",
       },
@@ -359,7 +359,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the former file is deleted before the new one is promised",
     edits: [
       {
-        file: "member/snapshot-keeper.ts",
+        file: "core/snapshot-keeper.ts",
         original: "  #promise(next: Promised): void {\n",
         mutated:
           "  #promise(next: Promised): void {\n    this.#promised = next;\n    next.formerIndex = 0;\n    this.#keep();\n",
@@ -371,7 +371,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the log is cut on a record alone, whether its member answers or not",
     edits: [
       {
-        file: "member/log-cutter.ts",
+        file: "core/log-cutter.ts",
         original: "if (failure !== undefined) round.failures.set(memberId, failure);",
         mutated: "",
       },
@@ -382,7 +382,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the log is cut although no holder has read its file",
     edits: [
       {
-        file: "member/log-cutter.ts",
+        file: "core/log-cutter.ts",
         original: "this.#probe(round, relied, true,",
         mutated: "this.#probe(round, relied, false,",
       },
@@ -391,7 +391,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: "known-loss-still-promised",
     doc: "a running member that has found its file damaged leaves its promise",
-    edits: [{ file: "member/snapshot-keeper.ts", original: "    this.#isDoubted = true;\n", mutated: "" }],
+    edits: [{ file: "core/snapshot-keeper.ts", original: "    this.#isDoubted = true;\n", mutated: "" }],
   },
   {
     name: "fetch-replaces-digest",
@@ -409,7 +409,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a fetched snapshot replaces the digest of a newer one that is lost",
     edits: [
       {
-        file: "member/snapshot-keeper.ts",
+        file: "core/snapshot-keeper.ts",
         original: "const displaced = newer && { ...newer, isLost: true };",
         mutated: "const displaced = undefined;",
       },
@@ -421,7 +421,7 @@ export const mutations: readonly Mutation[] = [
     doc: "each attempt to fetch a snapshot gives the start its whole time again",
     edits: [
       {
-        file: "member/start-patience.ts",
+        file: "core/start-patience.ts",
         original: "this.#advancedAtMs ??= nowMs;",
         mutated: "this.#advancedAtMs = nowMs;",
       },
@@ -433,7 +433,7 @@ export const mutations: readonly Mutation[] = [
     doc: "a snapshot counts although no entry follows it",
     edits: [
       {
-        file: "member/member.ts",
+        file: "core/etcd-core.ts",
         original: "(event.needsEntry ? 1 : 0)",
         mutated: "0",
       },
@@ -444,7 +444,7 @@ export const mutations: readonly Mutation[] = [
     seed: 141,
     doc: "a member that could not apply an entry begins before it again, although another one has a snapshot with it",
     edits: [
-      { file: "member/snapshot-search.ts", original: "isOffered ? refusedIndex : 0", mutated: "isOffered ? 0 : 0" },
+      { file: "core/snapshot-search.ts", original: "isOffered ? refusedIndex : 0", mutated: "isOffered ? 0 : 0" },
     ],
   },
 ];

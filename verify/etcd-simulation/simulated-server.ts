@@ -1,8 +1,8 @@
 import type { Entry, Leadership } from "../../runtime/engine/consensus.ts";
 import type { Transaction, TransactionResult } from "../../runtime/engine/etcd/client/etcd-api.ts";
+import { EtcdCore } from "../../runtime/engine/etcd/core/etcd-core.ts";
+import type { EtcdEffect, EtcdEvent } from "../../runtime/engine/etcd/core/etcd-events.ts";
 import { limits } from "../../runtime/engine/etcd/limits.ts";
-import { Member } from "../../runtime/engine/etcd/member/member.ts";
-import type { MemberEffect, MemberEvent } from "../../runtime/engine/etcd/member/member-events.ts";
 import type { SnapshotCopy, SnapshotFile } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
 import { StoreTransactions, snapshotOf, viewOf } from "../../runtime/engine/etcd/store/store-transactions.ts";
@@ -18,7 +18,7 @@ export class SimulatedServer {
   readonly links: readonly Link[];
   readonly #world: ServerWorld;
   readonly processId: string;
-  readonly #member: Member;
+  readonly #core: EtcdCore;
   readonly #clockOffsetMs: number;
   readonly #snapshots: DiskSettings | undefined;
   #state: "running" | "paused" | "crashed" | "stopped" | "failed" = "running";
@@ -69,7 +69,7 @@ export class SimulatedServer {
     this.#clockOffsetMs = chance.between(0, 1e6);
     this.#callEndpoint = chance.below(links.length);
     this.#watchEndpoint = chance.below(links.length);
-    this.#member = new Member({
+    this.#core = new EtcdCore({
       memberId,
       hosts: () => HOSTS,
       prefix: PREFIX,
@@ -116,7 +116,7 @@ export class SimulatedServer {
   }
 
   get storeId(): string | undefined {
-    return this.#member.storeId;
+    return this.#core.storeId;
   }
 
   /** Proposes a payload: often a unique one, sometimes one that others may repeat. */
@@ -175,7 +175,7 @@ export class SimulatedServer {
   /** Lets another member lead, and stops some time after that. */
   handOver(): void {
     if (this.#state !== "running" || this.#isStopping || this.#handOver !== undefined) return;
-    const handOver = { term: this.#member.authority?.term, isOver: false };
+    const handOver = { term: this.#core.authority?.term, isOver: false };
     this.#handOver = handOver;
     this.#step({ type: "handOver", timeoutMs: HAND_OVER_MS });
     this.#after(HAND_OVER_MS + 1, () => {
@@ -227,7 +227,7 @@ export class SimulatedServer {
 
   /** Saves a snapshot of the applied state and truncates the log, like a leader. Sends one request after the other. */
   #saveInEtcd(): void {
-    const authority = this.#member.authority;
+    const authority = this.#core.authority;
     const index = this.appliedIndex;
     if (this.#isSavingSnapshot || authority === undefined || this.#state !== "running" || index === 0) return;
     this.#isSavingSnapshot = true;
@@ -285,11 +285,11 @@ export class SimulatedServer {
     });
   }
 
-  #step(event: MemberEvent): void {
+  #step(event: EtcdEvent): void {
     if (this.#state !== "running") return;
     const nowMs = this.#world.nowMs() + this.#clockOffsetMs;
-    for (const effect of this.#member.step(event, nowMs)) this.#perform(effect);
-    const deadlineMs = this.#member.nextDeadline;
+    for (const effect of this.#core.step(event, nowMs)) this.#perform(effect);
+    const deadlineMs = this.#core.nextDeadline;
     if (deadlineMs === undefined || !this.isAlive || this.#timerMs === deadlineMs) return;
     this.#timerMs = deadlineMs;
     this.#world.queue.push(Math.max(deadlineMs, nowMs) - this.#clockOffsetMs + ROUNDING_MS, () => {
@@ -299,7 +299,7 @@ export class SimulatedServer {
     });
   }
 
-  #perform(effect: MemberEffect): void {
+  #perform(effect: EtcdEffect): void {
     switch (effect.type) {
       case "call":
         if (this.#world.disks.checkCut(effect.transaction, this.#askedAtMs, this.#probed)) this.#probed.clear();
@@ -366,7 +366,7 @@ export class SimulatedServer {
     }
   }
 
-  #manage(effect: MemberEffect & { readonly type: "fetch" | "probe" | "keepFiles" | "snapshotWanted" }): void {
+  #manage(effect: EtcdEffect & { readonly type: "fetch" | "probe" | "keepFiles" | "snapshotWanted" }): void {
     const { chance, disks } = this.#world;
     switch (effect.type) {
       case "fetch":

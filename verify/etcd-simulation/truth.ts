@@ -1,6 +1,6 @@
 import type { Entry, Leadership } from "../../runtime/engine/consensus.ts";
 import type { KeyValue } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import type { BarrierOutcome, ProposalOutcome } from "../../runtime/engine/etcd/member/member-events.ts";
+import type { BarrierOutcome, ProposalOutcome } from "../../runtime/engine/etcd/core/etcd-events.ts";
 import type { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
 import { decodeEntry } from "../../runtime/engine/stored-records.ts";
 

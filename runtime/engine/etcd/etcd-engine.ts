@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Member as Host, MemberId } from "../../protocol/index.ts";
+import type { Member, MemberId } from "../../protocol/index.ts";
 import type { EngineReport } from "../../protocol/server/engine-report.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { Alarm } from "../../shell/alarm.ts";
@@ -23,10 +23,10 @@ import type { ClusterSnapshot } from "../stored-records.ts";
 import { EtcdClient } from "./client/etcd-client.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
 import type { EtcdWatch } from "./client/etcd-watch.ts";
+import { EtcdCore } from "./core/etcd-core.ts";
+import type { EtcdEffect, EtcdEvent } from "./core/etcd-events.ts";
 import { EndpointSurvey } from "./endpoint-survey.ts";
 import { limits } from "./limits.ts";
-import { Member } from "./member/member.ts";
-import type { MemberEffect, MemberEvent } from "./member/member-events.ts";
 import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options.ts";
 import { PendingAnswers } from "./pending-answers.ts";
 import { HistoryCompaction } from "./snapshots/history-compaction.ts";
@@ -43,7 +43,7 @@ import { type CheckedStore, checkStore } from "./store-check.ts";
 import { storedNotes } from "./stored-notes.ts";
 
 /**
- * One member of a cluster whose log is in etcd. `Member` makes every decision; this class handles the connections, one
+ * One member of a cluster whose log is in etcd. `EtcdCore` makes every decision; this class handles the connections, one
  * timer, the promises, and the application.
  *
  * - States: new → starting → running → stopped or failed. The engine never returns to an earlier state.
@@ -71,13 +71,13 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #proposals: PendingAnswers<LogPosition> = new PendingAnswers();
   readonly #barriers: PendingAnswers<{ readonly index: number }> = new PendingAnswers();
   readonly #watches: Map<number, EtcdWatch> = new Map();
-  readonly #events: MemberEvent[] = [];
+  readonly #events: EtcdEvent[] = [];
   /** The snapshots on this member's disk, if it keeps them there. */
   #own: OwnSnapshots | undefined;
   /** Whether snapshots belong into etcd, as far as is known. */
   #isInEtcd: boolean;
   #state: "new" | "starting" | "running" | "stopped" | "failed" = "new";
-  #member: Member | undefined;
+  #core: EtcdCore | undefined;
   #application: Application | undefined;
   #leadership: Leadership = { role: "follower" };
   #started: { resolve(): void; reject(error: Error): void } | undefined;
@@ -107,7 +107,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
     this.#requests = new PatientRequests(this.#client, this.#ending.signal);
     const { storageQuotaBytes, snapshots, memberId } = options;
-    const storeId = () => this.#member?.storeId;
+    const storeId = () => this.#core?.storeId;
     this.notes = storedNotes({ requests: this.#requests, transactions: this.#transactions, memberId, storeId });
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
@@ -116,7 +116,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#compaction = compaction;
     this.#snapshotWriter = new SnapshotWriter(this.#requests, this.#transactions, compaction);
     const isLeading = () => this.#leadership.role === "leader";
-    const lacksCopies = () => this.#member?.lackOfCopies !== undefined;
+    const lacksCopies = () => this.#core?.lackOfCopies !== undefined;
     this.#storageUpkeep = new StorageUpkeep({
       client,
       compaction,
@@ -142,7 +142,7 @@ export class EtcdEngine implements ConsensusEngine {
 
   /** A copy by etcd's own tools has the id of its store, so the cluster counts too. */
   get logId(): string | undefined {
-    const storeId = this.#member?.storeId;
+    const storeId = this.#core?.storeId;
     return storeId && `${storeId}/${this.#client.cluster.id}`;
   }
 
@@ -151,11 +151,11 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   get leaderHeardAt(): number | undefined {
-    return this.#member?.leaderSignAtMs;
+    return this.#core?.leaderSignAtMs;
   }
 
   figures(): EngineFigures {
-    const member = this.#member;
+    const member = this.#core;
     return {
       storageBytes: this.#storageUpkeep.storageBytes,
       storageQuotaBytes: this.#options.storageQuotaBytes,
@@ -225,7 +225,7 @@ export class EtcdEngine implements ConsensusEngine {
   async standAside(index: number): Promise<void> {
     this.#wrongIndex = index;
     this.#step({ type: "standAside" });
-    await this.#own?.disown(this.#member?.storeId ?? "", index).catch((error: unknown) => this.#reportCleanup(error));
+    await this.#own?.disown(this.#core?.storeId ?? "", index).catch((error: unknown) => this.#reportCleanup(error));
   }
 
   stop(): Promise<void> {
@@ -248,7 +248,7 @@ export class EtcdEngine implements ConsensusEngine {
       const refusedIndex = snapshots && (await this.#application?.refusedIndex?.().catch(() => 0));
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
       this.#survey.start(checked.statuses);
-      this.#member = new Member({
+      this.#core = new EtcdCore({
         memberId,
         hosts: () => this.#application?.members?.() ?? NOBODY,
         prefix,
@@ -282,14 +282,14 @@ export class EtcdEngine implements ConsensusEngine {
           "still runs, stop this server and correct its endpoints",
       );
     }
-    const write = this.#transactions.writeHome(this.#member?.storeId ?? "", this.#client.cluster.id ?? 0);
+    const write = this.#transactions.writeHome(this.#core?.storeId ?? "", this.#client.cluster.id ?? 0);
     await this.#client.transact(write, limits.etcdAttemptTimeoutMs).catch(ignoreHandledElsewhere);
   }
 
   async #shutDown(): Promise<void> {
     this.#ending.abort();
     if (this.#state === "new") this.#state = "stopped";
-    if (this.#member !== undefined && this.#isAlive()) {
+    if (this.#core !== undefined && this.#isAlive()) {
       const stopped = new Promise<void>((resolve) => {
         this.#stopped = resolve;
       });
@@ -315,8 +315,8 @@ export class EtcdEngine implements ConsensusEngine {
 
   // ---------------------------------------------------------------- events in
 
-  #step(event: MemberEvent): void {
-    const member = this.#member;
+  #step(event: EtcdEvent): void {
+    const member = this.#core;
     if (member === undefined || !this.#isAlive()) return;
     this.#events.push(event);
     if (this.#isStepping) return;
@@ -349,7 +349,7 @@ export class EtcdEngine implements ConsensusEngine {
 
   // ---------------------------------------------------------------- effects out
 
-  #perform(effect: MemberEffect): void {
+  #perform(effect: EtcdEffect): void {
     switch (effect.type) {
       case "call":
         this.#call(effect);
@@ -427,7 +427,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#application?.onLeadership(leadership);
   }
 
-  #call({ callId, transaction, timeoutMs }: MemberEffect & { readonly type: "call" }): void {
+  #call({ callId, transaction, timeoutMs }: EtcdEffect & { readonly type: "call" }): void {
     this.#client.transact(transaction, timeoutMs).then(
       (result) => {
         this.#callFailure = undefined;
@@ -477,7 +477,7 @@ export class EtcdEngine implements ConsensusEngine {
 
   async #restoreFromEtcd(snapshot: ClusterSnapshot): Promise<void> {
     const progressed = (doneBytes: number) => this.#application?.onProgress?.({ step: "fetching", doneBytes });
-    const storeId = this.#member?.storeId ?? "";
+    const storeId = this.#core?.storeId ?? "";
     const read = await readSnapshot(this.#requests, this.#transactions, storeId, snapshot, progressed);
     if (read.type === "whole") await this.#give(read.snapshot);
     else this.#step({ type: "restoreFailed", failure: read.failure });
@@ -492,7 +492,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#step({ type: "restored" });
   }
 
-  #changeState(effect: MemberEffect & { readonly type: "started" | "fatal" | "stopped" }): void {
+  #changeState(effect: EtcdEffect & { readonly type: "started" | "fatal" | "stopped" }): void {
     const wasStarting = this.#state === "starting";
     switch (effect.type) {
       case "started":
@@ -532,14 +532,14 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   /** Performs the member's effects on snapshots and on etcd's history. Rejects if something cannot be deleted. */
-  #manage(effect: MemberEffect & { readonly type: ManagedType }): Promise<void> | undefined {
+  #manage(effect: EtcdEffect & { readonly type: ManagedType }): Promise<void> | undefined {
     switch (effect.type) {
       case "fetch":
         return this.#own?.fetch(effect);
       case "probe":
         return this.#own?.probe(effect);
       case "keepFiles":
-        return this.#own?.keep(this.#member?.storeId ?? "", effect.digests);
+        return this.#own?.keep(this.#core?.storeId ?? "", effect.digests);
       case "compact":
         return this.#compaction.compact(effect.revision);
       case "snapshotWanted":
@@ -550,7 +550,7 @@ export class EtcdEngine implements ConsensusEngine {
 
   /** Stores a snapshot on this member's disk, and in etcd too if it belongs there. */
   async #writeOwn(own: OwnSnapshots, index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const storeId = this.#member?.storeId ?? "";
+    const storeId = this.#core?.storeId ?? "";
     const needsEntry = this.#application?.snapshotNeedsEntry?.() ?? true;
     const watched = each(chunks, () => this.#assertSaving());
     const file = await own.write(storeId, index, watched, needsEntry);
@@ -567,7 +567,7 @@ export class EtcdEngine implements ConsensusEngine {
   /** Waits for the record in etcd, without which no start loads the snapshot. The server may stop directly after it. */
   async #promised(index: number): Promise<void> {
     const endsAtMs = performance.now() + limits.etcdSettleTimeoutMs;
-    while ((this.#member?.promisedIndex ?? 0) < index) {
+    while ((this.#core?.promisedIndex ?? 0) < index) {
       this.#assertSaving();
       if (performance.now() >= endsAtMs) {
         throw new UnavailableError(
@@ -581,7 +581,7 @@ export class EtcdEngine implements ConsensusEngine {
   async #writeSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const collected = await collectChunks(chunks, () => this.#assertLeading());
     this.#assertLeading();
-    const authority = this.#member?.authority;
+    const authority = this.#core?.authority;
     if (authority === undefined) throw new NotLeaderError();
     const written = await this.#snapshotWriter.write(authority, index, collected);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
@@ -628,12 +628,12 @@ export class EtcdEngine implements ConsensusEngine {
     if (this.#leadership.role !== "leader") throw new NotLeaderError(this.#leadership.leader);
   }
 
-  /** The reason for refusing a request without asking `Member`. */
+  /** The reason for refusing a request without asking `EtcdCore`. */
   #refusal(): Error | undefined {
     if (this.#state === "stopped") return new UnavailableError("the engine was stopped");
     if (this.#state === "failed") return new UnavailableError("the engine has failed; onFatal or start said why");
     if (this.#stopping !== undefined) return new UnavailableError("the engine is stopping");
-    return this.#member === undefined ? new NotLeaderError() : undefined;
+    return this.#core === undefined ? new NotLeaderError() : undefined;
   }
 }
 
@@ -653,7 +653,7 @@ const PROMISE_POLL_MS = 5;
 /** Under load every entry postpones the deadline a little, which is not worth a new timer. */
 const POSTPONEMENT_MIN_MS = 50;
 
-const NOBODY: readonly Host[] = [];
+const NOBODY: readonly Member[] = [];
 
 function replacedCluster(endpoints: readonly string[]): EngineError {
   const problem = `most endpoints answer for another cluster of etcd than at this member's start: ${endpoints.join(", ")}`;

@@ -1,4 +1,4 @@
-/** Stores promises by number, because `Member` identifies its answers by number. */
+/** Stores promises by number, because `EtcdCore` identifies its answers by number. */
 export class PendingAnswers<Value> {
   readonly #pending: Map<number, { resolve(value: Value): void; reject(error: Error): void }> = new Map();
   #lastId = 0;

@@ -24,7 +24,7 @@ export interface StoreCheck {
 
 /** The results of the check. */
 export interface CheckedStore {
-  /** The value for `MemberOptions.barrier`. */
+  /** The value for `EtcdCoreOptions.barrier`. */
   readonly barrier: "write" | "read";
   readonly statuses: readonly EndpointStatus[];
   /** The cluster of etcd in which a member last started on this store. */

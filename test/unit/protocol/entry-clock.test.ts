@@ -9,7 +9,7 @@ const YEAR_MS = 365 * DAY_MS;
 const NOON = 1_767_268_800_000;
 
 /** A member that starts at noon. Its methods take and give times relative to the right one. */
-class Member {
+class Timekeeper {
   readonly reports: ClockReport[] = [];
   readonly clock: EntryClock;
   readonly #table: { newestUnixMs: number; service: { limits: Readonly<Record<string, number>> } };
@@ -57,7 +57,7 @@ class Member {
 }
 
 test("entries have the time of the wall clock, also after a small step forward or a long pause", () => {
-  const member = new Member();
+  const member = new Timekeeper();
   expect(member.propose()).toBe(0);
   member.errorMs = limits.clockStepMaxMs;
   expect(member.propose()).toBe(limits.clockStepMaxMs);
@@ -66,7 +66,7 @@ test("entries have the time of the wall clock, also after a small step forward o
 });
 
 test("a small step back halves the speed until the clock has caught up", () => {
-  const member = new Member();
+  const member = new Timekeeper();
   member.propose();
   member.errorMs = -4_000;
   const errors = [2_000, 6_000, 1_000].map((ms) => {
@@ -77,7 +77,7 @@ test("a small step back halves the speed until the clock has caught up", () => {
 });
 
 test.each([25 * HOUR_MS, -25 * HOUR_MS, 10 * YEAR_MS, -50 * YEAR_MS])("a step of %i ms leaves no trace", (stepMs) => {
-  const member = new Member();
+  const member = new Timekeeper();
   member.propose();
   member.errorMs = stepMs;
   member.wait(DAY_MS);
@@ -88,7 +88,7 @@ test.each([25 * HOUR_MS, -25 * HOUR_MS, 10 * YEAR_MS, -50 * YEAR_MS])("a step of
 });
 
 test.each([1, -1])("a lasting step of %i hour is made up in ten hours", (hours) => {
-  const member = new Member();
+  const member = new Timekeeper();
   member.propose();
   member.errorMs = hours * HOUR_MS;
   for (let second = 0; second < 5 * 3_600; second++) member.wait(1_000);
@@ -99,7 +99,7 @@ test.each([1, -1])("a lasting step of %i hour is made up in ten hours", (hours) 
 });
 
 test("an operator makes the time follow a lasting step", () => {
-  const member = new Member({ errorMs: -DAY_MS, newestMs: -DAY_MS });
+  const member = new Timekeeper({ errorMs: -DAY_MS, newestMs: -DAY_MS });
   member.errorMs = 0;
   expect(member.propose()).toBe(-DAY_MS);
   member.clock.set(member.wall, member.now);
@@ -107,7 +107,7 @@ test("an operator makes the time follow a lasting step", () => {
 });
 
 test("a log that is years ahead goes on at full speed, until an operator sets it back", () => {
-  const member = new Member({ newestMs: 10 * YEAR_MS });
+  const member = new Timekeeper({ newestMs: 10 * YEAR_MS });
   member.wait(HOUR_MS);
   expect(member.propose()).toBe(10 * YEAR_MS);
   expect(member.reports).toEqual([{ type: "clockDiffers", cause: "start", aheadMs: 10 * YEAR_MS }]);
@@ -118,14 +118,14 @@ test("a log that is years ahead goes on at full speed, until an operator sets it
 });
 
 test.each([3 * DAY_MS, 2 * YEAR_MS])("a start follows a stop of %i ms, and says so", (skippedMs) => {
-  const member = new Member({ newestMs: -skippedMs });
+  const member = new Timekeeper({ newestMs: -skippedMs });
   expect([member.propose(), member.reports]).toEqual([0, [{ type: "timeSkipped", skippedMs }]]);
 });
 
 test.each([10 * YEAR_MS, -50 * YEAR_MS])(
   "a start that is %i ms off goes on from the log, until NTP comes",
   (errorMs) => {
-    const member = new Member({ errorMs, newestMs: -60_000 });
+    const member = new Timekeeper({ errorMs, newestMs: -60_000 });
     member.wait(5_000);
     expect(member.propose()).toBe(-60_000);
     expect(member.reports).toEqual([{ type: "clockDiffers", cause: "start", aheadMs: -60_000 - errorMs }]);
@@ -142,7 +142,7 @@ test.each([
   [10 * YEAR_MS, YEAR_MS],
 ])("after a start that is %i ms off, a step to %i ms is not taken for the correction", (errorMs, laterMs) => {
   for (const hasServed of [true, false]) {
-    const member = new Member({ errorMs });
+    const member = new Timekeeper({ errorMs });
     if (hasServed) member.propose();
     member.wait(15_000);
     member.errorMs = laterMs;
@@ -156,18 +156,18 @@ test.each([
   ["is still wrong, and has lost an hour", 3 * DAY_MS - HOUR_MS, -60_000],
   ["was corrected", 0, 0],
 ])("a start goes by the leader's note of a step if the clock %s", (_name, errorMs, expectedMs) => {
-  const leader = new Member();
+  const leader = new Timekeeper();
   expect([leader.clock.isNoteDue, leader.clock.note]).toEqual([false, {}]);
   leader.errorMs = 3 * DAY_MS;
   leader.propose();
   expect(leader.clock.isNoteDue).toBe(true);
-  const member = new Member({ errorMs, newestMs: -60_000, note: leader.clock.note });
+  const member = new Timekeeper({ errorMs, newestMs: -60_000, note: leader.clock.note });
   expect([member.propose(), member.clock.isNoteDue]).toEqual([expectedMs, errorMs !== 3 * DAY_MS]);
   expect(member.reports.map(({ type }) => type)).toEqual(errorMs === 0 ? [] : ["clockDiffers"]);
 });
 
 test("a clock that is corrected before the first entry replaces that of the start", () => {
-  const member = new Member({ errorMs: YEAR_MS });
+  const member = new Timekeeper({ errorMs: YEAR_MS });
   member.wait(5_000);
   member.errorMs = 0;
   expect([member.propose(), member.clock.aheadMs]).toEqual([0, undefined]);
@@ -176,7 +176,7 @@ test("a clock that is corrected before the first entry replaces that of the star
 test.each([HOUR_MS, YEAR_MS, -YEAR_MS])(
   "a step of %i ms on a follower stays out of the log when it leads",
   (stepMs) => {
-    const member = new Member({ leads: false });
+    const member = new Timekeeper({ leads: false });
     member.follow(0);
     member.errorMs = stepMs;
     member.wait(DAY_MS);
@@ -186,7 +186,7 @@ test.each([HOUR_MS, YEAR_MS, -YEAR_MS])(
 );
 
 test.each([HOUR_MS, YEAR_MS, -YEAR_MS])("a member that starts %i ms off learns the time from entries", (errorMs) => {
-  const member = new Member({ errorMs, leads: false });
+  const member = new Timekeeper({ errorMs, leads: false });
   member.wait(60_000);
   member.follow(-5);
   member.lead();
@@ -194,7 +194,7 @@ test.each([HOUR_MS, YEAR_MS, -YEAR_MS])("a member that starts %i ms off learns t
 });
 
 test("entries that a follower gets an hour late do not hold its time back", () => {
-  const member = new Member({ leads: false });
+  const member = new Timekeeper({ leads: false });
   member.wait(2 * HOUR_MS);
   member.follow(-HOUR_MS);
   member.lead();
@@ -202,7 +202,7 @@ test("entries that a follower gets an hour late do not hold its time back", () =
 });
 
 test.each(["follow", "install"] as const)("a follower with a wrong clock does not undo a repair (%s)", (way) => {
-  const member = new Member({ errorMs: DAY_MS, newestMs: DAY_MS, leads: false });
+  const member = new Timekeeper({ errorMs: DAY_MS, newestMs: DAY_MS, leads: false });
   member.wait(2 * DAY_MS);
   member.follow(DAY_MS);
   member[way](0);
@@ -215,7 +215,7 @@ test("whatever large steps the clock makes, a leader's time passes within a tent
   const moves = fc.array(fc.tuple(error, fc.integer({ min: 0, max: HOUR_MS })));
   fc.assert(
     fc.property(moves, (steps) => {
-      const member = new Member();
+      const member = new Timekeeper();
       let before = member.propose();
       for (const [minutes, waitMs] of steps) {
         member.errorMs = minutes * 60_000;

@@ -1,7 +1,7 @@
 import type { LoadProgress } from "../../consensus.ts";
 import { unusableDirectory } from "../../data-directory.ts";
+import type { DiskEvent, EtcdEffect, MemberSnapshots } from "../core/etcd-events.ts";
 import { limits } from "../limits.ts";
-import type { DiskEvent, MemberEffect, MemberSnapshots } from "../member/member-events.ts";
 import type { CheckedSnapshotOptions } from "../options.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { fetchSnapshot, probeSnapshot, SnapshotExchange } from "./snapshot-exchange.ts";
@@ -73,7 +73,7 @@ export class OwnSnapshots {
     }
   }
 
-  /** What `Member` knows about them. */
+  /** What `EtcdCore` knows about them. */
   get known(): MemberSnapshots {
     return { place: this.#exchange.place, files: this.#files.all, inEtcd: this.#options.inEtcd };
   }
@@ -124,7 +124,7 @@ export class OwnSnapshots {
   }
 
   /** Copies another member's snapshot, and tells the member the outcome. */
-  async fetch({ copy, promised = "" }: MemberEffect & { readonly type: "fetch" }): Promise<void> {
+  async fetch({ copy, promised = "" }: EtcdEffect & { readonly type: "fetch" }): Promise<void> {
     const owner = this.#owner;
     try {
       await this.#files.makeRoom(promised);
@@ -140,7 +140,7 @@ export class OwnSnapshots {
   }
 
   /** Asks a holder for its snapshot, and tells the member the outcome. */
-  async probe({ probeId, copy, isThorough }: MemberEffect & { readonly type: "probe" }): Promise<void> {
+  async probe({ probeId, copy, isThorough }: EtcdEffect & { readonly type: "probe" }): Promise<void> {
     const failure = await probeSnapshot(copy, isThorough, this.#owner.signal).then(() => undefined, messageOf);
     this.#owner.step({ type: "probed", probeId, failure });
   }

@@ -293,7 +293,7 @@ export class StoreTransactions {
 
   /**
    * Asks whether the term still lasts, and how long the log is. The last result holds the length. `kind`: see
-   * `MemberOptions.barrier`.
+   * `EtcdCoreOptions.barrier`.
    */
   barrier(guard: readonly Compare[], kind: "write" | "read"): Transaction {
     const head: Operation = { type: "range", key: this.keys.head };

@@ -12,21 +12,21 @@ import {
   type StoreView,
   viewOf,
 } from "../store/store-transactions.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LogWatch } from "./log-watch.ts";
-import type { MemberOutput } from "./member-output.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
 import { type FoundWay, SnapshotFinder } from "./snapshot-finder.ts";
 import { type Need, StartPatience } from "./start-patience.ts";
 
 /** Options of `LogFollower`. */
 export interface LogFollowerOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   /** Creates the identity for a new store. */
   readonly newStoreId: () => string;
-  /** See `MemberOptions`. */
+  /** See `EtcdCoreOptions`. */
   readonly mustExist: boolean;
   readonly refusedIndex: number;
   /** Handles a view of the store. Throws if it is a view of another store. */
@@ -59,7 +59,7 @@ export interface LogFollowerOptions {
  */
 export class LogFollower {
   readonly #options: LogFollowerOptions;
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   readonly #known: KnownStore;
   readonly #watch: LogWatch;
   readonly #finder: SnapshotFinder | undefined;

@@ -1,12 +1,12 @@
 import type { KeyValue, RequestFailure } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import { type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import type { MemberOutput } from "./member-output.ts";
 
 /** Options of `LogWatch`. */
 export interface LogWatchOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   /** Handles a view of the store. Throws if it is a view of another store. */
@@ -31,7 +31,7 @@ export interface LogWatchOptions {
  */
 export class LogWatch {
   readonly #options: LogWatchOptions;
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   #state: "off" | "opening" | "verifying" | "verified" = "off";
   #watchId = 0;
   #heardAtMs = 0;

@@ -10,13 +10,13 @@ import {
   type StoreView,
   viewOf,
 } from "../store/store-transactions.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import type { MemberOutput } from "./member-output.ts";
 import { type HeldCopy, usableCopies } from "./snapshot-search.ts";
 
 /** Options of `LogCutter`. */
 export interface LogCutterOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   /** See `MemberSnapshots`. */

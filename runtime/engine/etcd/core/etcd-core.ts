@@ -5,15 +5,15 @@ import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { StoreKeys } from "../store/store-keys.ts";
 import { type Leading, leaderOf, StoreTransactions, type StoreView } from "../store/store-transactions.ts";
+import type { DiskEvent, EtcdCoreOptions, EtcdEffect, EtcdEvent } from "./etcd-events.ts";
+import { EtcdOutput } from "./etcd-output.ts";
 import { HandOver } from "./hand-over.ts";
 import { type KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LeaderElection } from "./leader-election.ts";
 import { LogAppender } from "./log-appender.ts";
 import { type Lack, LogCutter } from "./log-cutter.ts";
 import { heldBytesOf, LogFollower } from "./log-follower.ts";
-import type { DiskEvent, MemberEffect, MemberEvent, MemberOptions } from "./member-events.ts";
 import { MemberName } from "./member-name.ts";
-import { MemberOutput } from "./member-output.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import { ServiceHosts } from "./service-hosts.ts";
 import { SnapshotKeeper } from "./snapshot-keeper.ts";
@@ -35,9 +35,9 @@ import { SnapshotKeeper } from "./snapshot-keeper.ts";
  * term; (4) a member becomes a follower before it receives an entry of a later term; (5) every proposal and barrier is
  * settled once.
  */
-export class Member {
-  readonly #options: MemberOptions;
-  readonly #output: MemberOutput;
+export class EtcdCore {
+  readonly #options: EtcdCoreOptions;
+  readonly #output: EtcdOutput;
   readonly #known: KnownStore = new KnownStore();
   readonly #transactions: StoreTransactions;
   readonly #follower: LogFollower;
@@ -53,10 +53,10 @@ export class Member {
   #leadership: Leadership = { role: "follower" };
   #state: "new" | "running" | "stopping" | "resigning" | "stopped" | "failed" = "new";
 
-  constructor(options: MemberOptions) {
+  constructor(options: EtcdCoreOptions) {
     this.#options = options;
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
-    this.#output = new MemberOutput(Math.min(limits.etcdAttemptTimeoutMs, options.electionTimeoutMs / 2));
+    this.#output = new EtcdOutput(Math.min(limits.etcdAttemptTimeoutMs, options.electionTimeoutMs / 2));
     const viewed = (view: StoreView, mark: KnowledgeMark) => this.#viewed(view, mark);
     const confirmed = (sentAtMs: number, isWrite: boolean) => this.#election.confirmed(sentAtMs, isWrite);
     this.#hosts = new ServiceHosts(options.prefix, options.hosts);
@@ -160,7 +160,7 @@ export class Member {
   }
 
   /** Handles one event and returns the resulting effects, in order. `nowMs`: monotonic milliseconds. */
-  step(event: MemberEvent, nowMs: number): readonly MemberEffect[] {
+  step(event: EtcdEvent, nowMs: number): readonly EtcdEffect[] {
     this.#output.now = nowMs;
     try {
       this.#handle(event);
@@ -171,7 +171,7 @@ export class Member {
     return this.#output.take();
   }
 
-  #handle(event: MemberEvent): void {
+  #handle(event: EtcdEvent): void {
     if (event.type === "propose") {
       this.#propose(event.proposalId, event.payload);
     } else if (event.type === "readBarrier") {
@@ -181,7 +181,7 @@ export class Member {
     }
   }
 
-  #handleWhileRunning(event: Exclude<MemberEvent, { readonly type: "propose" | "readBarrier" }>): void {
+  #handleWhileRunning(event: Exclude<EtcdEvent, { readonly type: "propose" | "readBarrier" }>): void {
     switch (event.type) {
       case "start":
         this.#state = "running";

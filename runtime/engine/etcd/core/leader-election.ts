@@ -7,13 +7,13 @@ import {
   type StoreView,
   viewOf,
 } from "../store/store-transactions.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import type { MemberOutput } from "./member-output.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
 
 /** Options of `LeaderElection`. */
 export interface LeaderElectionOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly memberId: string;
@@ -47,7 +47,7 @@ export interface LeaderElectionOptions {
  */
 export class LeaderElection {
   readonly #options: LeaderElectionOptions;
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   readonly #known: KnownStore;
   #role: Role = { type: "following" };
   /** A random number for each wait, so that members do not keep claiming at the same time. */

@@ -1,12 +1,12 @@
 import type { LeaderClaim } from "../../stored-records.ts";
 import type { KeyValue } from "../client/etcd-api.ts";
 import { leaderOf, type StoreTransactions } from "../store/store-transactions.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnownStore } from "./known-store.ts";
-import type { MemberOutput } from "./member-output.ts";
 
 /** Options of `MemberName`. */
 export interface MemberNameOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly memberId: string;
@@ -25,7 +25,7 @@ export interface MemberNameOptions {
  */
 export class MemberName {
   readonly #options: MemberNameOptions;
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   /** Identifies this process, just as `claim` identifies a claim of the leadership. */
   readonly #process: LeaderClaim;
   #isTaken = false;

@@ -1,4 +1,4 @@
-import type { Member as Host } from "../../../protocol/index.ts";
+import type { Member } from "../../../protocol/index.ts";
 import type {
   AmbiguousCommitError,
   Entry,
@@ -12,7 +12,7 @@ import type { RequestFailure, Transaction, TransactionResult, WatchEvent } from 
 import type { CopyPlace, SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 
 /** An event that the shell reports to a member. Events with an id that the member no longer waits for are ignored. */
-export type MemberEvent =
+export type EtcdEvent =
   /** Starts the member: it opens or creates the store and loads its contents. Comes once, before every other event. */
   | { readonly type: "start" }
   /**
@@ -91,7 +91,7 @@ export type DiskEvent =
  * An action that the shell performs for a member. The shell performs all effects of a step, in this order, before the
  * next step.
  */
-export type MemberEffect =
+export type EtcdEffect =
   /**
    * Send this transaction once, to the present endpoint for calls, and report the outcome within `timeoutMs`. The shell
    * must not repeat it.
@@ -175,12 +175,12 @@ export type BarrierOutcome =
   | { readonly type: "reached"; readonly index: number }
   | { readonly type: "rejected"; readonly error: NotLeaderError | UnavailableError };
 
-/** Options of `Member`. Times are in milliseconds. */
-export interface MemberOptions {
+/** Options of `EtcdCore`. Times are in milliseconds. */
+export interface EtcdCoreOptions {
   /** The member's name, unique in its cluster. Clients see it as the leader's name. */
   readonly memberId: string;
   /** Returns the addresses at which clients reach the service's members; empty if unknown. */
-  readonly hosts: () => readonly Host[];
+  readonly hosts: () => readonly Member[];
   /** The prefix of every key, which lets several clusters share an etcd. */
   readonly prefix: string;
   /** A member claims the leadership if it sees no sign of a leader for this time, or up to half as long again. */

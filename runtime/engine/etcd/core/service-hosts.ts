@@ -1,5 +1,5 @@
 import { decodeServerMessage, encodeServerMessage } from "../../../../generated/protocol/codec.ts";
-import type { Member as Host } from "../../../protocol/index.ts";
+import type { Member } from "../../../protocol/index.ts";
 import { visibleText } from "../../../protocol/shared/visible-text.ts";
 import { EngineError } from "../../consensus.ts";
 import type { KeyValue } from "../client/etcd-api.ts";
@@ -15,14 +15,14 @@ import type { KeyValue } from "../client/etcd-api.ts";
  */
 export class ServiceHosts {
   readonly #prefix: string;
-  readonly #own: () => readonly Host[];
+  readonly #own: () => readonly Member[];
   #revision = 0;
   #stored: Uint8Array = NOTHING;
   /** This member's list in its stored form, encoded again when the list changes. */
-  #record: { readonly hosts: readonly Host[]; readonly bytes: Uint8Array } = { hosts: [], bytes: NOTHING };
+  #record: { readonly hosts: readonly Member[]; readonly bytes: Uint8Array } = { hosts: [], bytes: NOTHING };
   #isOwnService = false;
 
-  constructor(prefix: string, own: () => readonly Host[]) {
+  constructor(prefix: string, own: () => readonly Member[]) {
     this.#prefix = prefix;
     this.#own = own;
   }
@@ -67,7 +67,7 @@ export class ServiceHosts {
     return !own.some(({ memberId }) => memberId === lastLeader);
   }
 
-  #refusal(found: readonly Host[]): EngineError {
+  #refusal(found: readonly Member[]): EngineError {
     const named = found.slice(0, NAMED_MAX).map(({ memberId, address }) => visibleText(`${memberId} at ${address}`));
     const more = found.length > NAMED_MAX ? ` and ${found.length - NAMED_MAX} more` : "";
     const problem = `the prefix ${this.#prefix} in etcd belongs to another service, with the members ${named.join(", ")}${more}`;
@@ -81,13 +81,13 @@ export class ServiceHosts {
  * the same name and address shows that the service is the same. After a stop a service may start again with new
  * addresses for all members.
  */
-function isSameService(own: readonly Host[], found: readonly Host[], isLed: boolean): boolean {
+function isSameService(own: readonly Member[], found: readonly Member[], isLed: boolean): boolean {
   return own.some(({ memberId, address }) =>
     found.some((other) => other.memberId === memberId && (other.address === address || !isLed)),
   );
 }
 
-function encode(hosts: readonly Host[]): Uint8Array {
+function encode(hosts: readonly Member[]): Uint8Array {
   return encodeServerMessage({ type: "ClusterChanged", members: hosts }, FORMAT);
 }
 
@@ -95,7 +95,7 @@ function encode(hosts: readonly Host[]): Uint8Array {
  * Returns an empty list if the bytes cannot be read. A newer hawser may use another format, which must not keep a
  * member from its own service.
  */
-function decode(bytes: Uint8Array): readonly Host[] {
+function decode(bytes: Uint8Array): readonly Member[] {
   try {
     const { message } = decodeServerMessage(bytes);
     return message.type === "ClusterChanged" ? message.members : [];

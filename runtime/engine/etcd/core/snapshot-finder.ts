@@ -2,17 +2,17 @@ import type { RequestFailure, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { copiesOf, type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
+import type { EtcdOutput, Reply } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import type { MemberOutput, Reply } from "./member-output.ts";
 import { type Way, wayToState } from "./snapshot-search.ts";
 
 /** Options of `SnapshotFinder`. */
 export interface SnapshotFinderOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly memberId: string;
-  /** See `MemberOptions`. */
+  /** See `EtcdCoreOptions`. */
   readonly refusedIndex: number;
   /** The snapshots on this member's disk, by digest. */
   readonly files: ReadonlyMap<string, SnapshotFile>;

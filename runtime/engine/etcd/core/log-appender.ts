@@ -10,15 +10,15 @@ import {
   viewOf,
 } from "../store/store-transactions.ts";
 import { unavailable } from "../store/unavailable.ts";
+import type { ProposalOutcome } from "./etcd-events.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { heldBytesOf } from "./log-follower.ts";
-import type { ProposalOutcome } from "./member-events.ts";
-import type { MemberOutput } from "./member-output.ts";
 import type { ReadBarriers } from "./read-barriers.ts";
 
 /** Options of `LogAppender`. */
 export interface LogAppenderOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly barriers: ReadBarriers;
@@ -56,7 +56,7 @@ export interface LogAppenderOptions {
  */
 export class LogAppender {
   readonly #options: LogAppenderOptions;
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   readonly #known: KnownStore;
   readonly #queue: Proposal[] = [];
   #heldBytes = 0;

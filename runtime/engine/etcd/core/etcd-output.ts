@@ -1,6 +1,6 @@
 import type { RequestFailure, Transaction, TransactionResult } from "../client/etcd-api.ts";
 import type { SnapshotCopy } from "../store/copy-records.ts";
-import type { MemberEffect, MemberEvent } from "./member-events.ts";
+import type { EtcdEffect, EtcdEvent } from "./etcd-events.ts";
 
 /** The outcome of a call. */
 export type Reply =
@@ -8,14 +8,14 @@ export type Reply =
   | { readonly type: "failed"; readonly failure: RequestFailure };
 
 /** Shared by the parts of a member: the time of the step, its effects, and the calls without an answer. */
-export class MemberOutput {
+export class EtcdOutput {
   /** The time of the present step, in monotonic milliseconds. */
   now = 0;
   /** Time limit for one attempt. */
   readonly attemptTimeoutMs: number;
   /** When etcd last refused a write for want of space; `undefined` if it has taken one since. */
   fullAtMs: number | undefined;
-  #effects: MemberEffect[] = [];
+  #effects: EtcdEffect[] = [];
   readonly #calls = new Map<number, Call>();
   readonly #probes = new Map<number, (failure: string | undefined) => void>();
   #lastCallId = 0;
@@ -26,12 +26,12 @@ export class MemberOutput {
     this.attemptTimeoutMs = attemptTimeoutMs;
   }
 
-  push(effect: MemberEffect): void {
+  push(effect: EtcdEffect): void {
     this.#effects.push(effect);
   }
 
   /** Returns the effects of the step and removes them here. */
-  take(): readonly MemberEffect[] {
+  take(): readonly EtcdEffect[] {
     const effects = this.#effects;
     this.#effects = [];
     return effects;
@@ -64,7 +64,7 @@ export class MemberOutput {
   }
 
   /** Passes the outcome of a call to the part that made it. */
-  replied(event: MemberEvent & { readonly type: "answered" | "failed" }): void {
+  replied(event: EtcdEvent & { readonly type: "answered" | "failed" }): void {
     const call = this.#calls.get(event.callId);
     if (call === undefined) return;
     this.#calls.delete(event.callId);

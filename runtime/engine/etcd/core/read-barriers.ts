@@ -9,12 +9,12 @@ import {
   viewOf,
 } from "../store/store-transactions.ts";
 import { unavailable } from "../store/unavailable.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import type { MemberOutput } from "./member-output.ts";
 
 /** Options of `ReadBarriers`. */
 export interface ReadBarriersOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly kind: "write" | "read";
@@ -33,7 +33,7 @@ export interface ReadBarriersOptions {
  */
 export class ReadBarriers {
   readonly #options: ReadBarriersOptions;
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   readonly #known: KnownStore;
   #waiting: Barrier[] = [];
   #asked: readonly Barrier[] | undefined;

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Transaction } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { Member } from "../../runtime/engine/etcd/member/member.ts";
-import type { MemberEffect, MemberEvent, MemberSnapshots } from "../../runtime/engine/etcd/member/member-events.ts";
+import { EtcdCore } from "../../runtime/engine/etcd/core/etcd-core.ts";
+import type { EtcdEffect, EtcdEvent, MemberSnapshots } from "../../runtime/engine/etcd/core/etcd-events.ts";
 import { encodeCopyRecord, encodeLogCut, type SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
 import { StoreTransactions, snapshotOf } from "../../runtime/engine/etcd/store/store-transactions.ts";
@@ -12,11 +12,11 @@ import { ModelStore } from "./model-store.ts";
 /** Tests one member step by step, with a store that answers at once unless the test changes this. */
 class Scene {
   store: ModelStore = new ModelStore(() => {});
-  readonly effects: MemberEffect[] = [];
+  readonly effects: EtcdEffect[] = [];
   readonly calls: { readonly callId: number; readonly transaction: Transaction }[] = [];
   answers = true;
   nowMs = 0;
-  readonly member: Member;
+  readonly member: EtcdCore;
   #watchId = 0;
   #position = 0;
 
@@ -24,10 +24,10 @@ class Scene {
   /** Runs before a transaction takes effect. */
   beforeAnswer: (transaction: Transaction) => void = () => {};
   /** Returns why a holder does not confirm its snapshot. */
-  probe: (effect: MemberEffect & { readonly type: "probe" }) => string | undefined = () => undefined;
+  probe: (effect: EtcdEffect & { readonly type: "probe" }) => string | undefined = () => undefined;
 
   constructor(memberId = "alice", chance = 0.5, snapshots?: MemberSnapshots) {
-    this.member = new Member({
+    this.member = new EtcdCore({
       memberId,
       hosts: () => this.hosts,
       prefix: "",
@@ -39,7 +39,7 @@ class Scene {
     });
   }
 
-  step(event: MemberEvent): void {
+  step(event: EtcdEvent): void {
     for (const effect of this.member.step(event, this.nowMs)) {
       this.effects.push(effect);
       if (effect.type === "call") this.calls.push(effect);
@@ -112,8 +112,8 @@ class Scene {
     this.store.transact({ compare: [], success: [{ type: "put", key, value }], failure: [] });
   }
 
-  of<Type extends MemberEffect["type"]>(type: Type): readonly (MemberEffect & { readonly type: Type })[] {
-    return this.effects.filter((effect): effect is MemberEffect & { readonly type: Type } => effect.type === type);
+  of<Type extends EtcdEffect["type"]>(type: Type): readonly (EtcdEffect & { readonly type: Type })[] {
+    return this.effects.filter((effect): effect is EtcdEffect & { readonly type: Type } => effect.type === type);
   }
 }
 

@@ -8,13 +8,13 @@ import {
   type StoreView,
   viewOf,
 } from "../store/store-transactions.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import type { MemberOutput } from "./member-output.ts";
 import { correctionOf, ownRecord } from "./snapshot-search.ts";
 
 /** Options of `SnapshotKeeper`. */
 export interface SnapshotKeeperOptions {
-  readonly output: MemberOutput;
+  readonly output: EtcdOutput;
   readonly known: KnownStore;
   readonly transactions: StoreTransactions;
   readonly memberId: string;

@@ -1,13 +1,13 @@
 import type { Transaction } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
-import type { MemberOutput } from "./member-output.ts";
+import type { EtcdOutput } from "./etcd-output.ts";
 
 /**
  * The last part of a leader's work: it resigns, and waits until the watch shows its successor. The server can then tell
  * its clients where to go. The wait has a time limit, because the other members may be down.
  */
 export class HandOver {
-  readonly #output: MemberOutput;
+  readonly #output: EtcdOutput;
   readonly #endsAtMs: number;
   /** Whether this is the only member of its service. */
   readonly #isAlone: boolean;
@@ -16,7 +16,7 @@ export class HandOver {
   /** A resignation that got no answer, and when it is sent again. */
   #retry: { readonly resignation: Transaction; readonly atMs: number } | undefined;
 
-  constructor(output: MemberOutput, timeoutMs: number, isAlone: boolean) {
+  constructor(output: EtcdOutput, timeoutMs: number, isAlone: boolean) {
     this.#output = output;
     this.#endsAtMs = output.now + timeoutMs;
     this.#isAlone = isAlone;
