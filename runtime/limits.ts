@@ -4,7 +4,7 @@ import { type EtcdLimits, limits as etcdLimits } from "./engine/etcd/limits.ts";
 import { type LmdbLimits, lmdbLimits } from "./engine/lmdb/limits.ts";
 import { type HttpLimits, limits as httpLimits } from "./http/limits.ts";
 import { type ClientSessionLimits, limits as clientSessionLimits } from "./protocol/client/limits.ts";
-import { type SessionTableLimits, limits as sessionTableLimits } from "./protocol/replicated/limits.ts";
+import { type ReplicatedLimits, limits as replicatedLimits } from "./protocol/replicated/limits.ts";
 import { type ServerEndpointLimits, limits as serverEndpointLimits } from "./protocol/server/limits.ts";
 import { type SharedLimits, limits as sharedLimits } from "./protocol/shared/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
@@ -24,7 +24,7 @@ export interface Limits
     LmdbLimits,
     ServerEndpointLimits,
     ServerLimits,
-    SessionTableLimits,
+    ReplicatedLimits,
     SharedLimits,
     TelemetryLimits,
     TransportLimits {}
@@ -44,7 +44,7 @@ export const limits: Limits = Object.create(Object.prototype, {
       lmdbLimits,
       serverEndpointLimits,
       serverLimits,
-      sessionTableLimits,
+      replicatedLimits,
       sharedLimits,
       telemetryLimits,
       transportLimits,

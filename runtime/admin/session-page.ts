@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { limits as sessionTableLimits } from "../protocol/replicated/limits.ts";
+import { limits as replicatedLimits } from "../protocol/replicated/limits.ts";
 import { reservedPrefix } from "../protocol/shared/negotiation.ts";
 import type { ServedSession } from "../server/server-status.ts";
 import type { SessionRow, SessionState, SessionsAnswer, SortKey } from "./answers.ts";
@@ -130,7 +130,7 @@ function rowOf(session: ServedSession, filter: string): SessionRow {
 }
 
 function isFull({ serverRequestsPending }: ServedSession): boolean {
-  return serverRequestsPending >= sessionTableLimits.serverRequestsPendingMax;
+  return serverRequestsPending >= replicatedLimits.serverRequestsPendingMax;
 }
 
 function stateOf({ sessionTimeoutMs, leaseLeftMs, connected }: ServedSession): SessionState {

@@ -1,6 +1,6 @@
 import { decodeLogMessage, decodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotChunk } from "../../generated/log/messages.ts";
-import type { AppliedEntry } from "../protocol/replicated/session-table.ts";
+import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import { WireError } from "../wire/index.ts";
 import { EngineError, type Entry } from "./consensus.ts";
 import { lent } from "./lent-memory.ts";

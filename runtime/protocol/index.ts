@@ -32,18 +32,23 @@ export type { ClientSessionLimits } from "./client/limits.ts";
 export type { SavedSession } from "./client/request-id-reserve.ts";
 export type { EntryChanges } from "./replicated/entry-changes.ts";
 export type { CachedResponse, KeptResponses } from "./replicated/kept-responses.ts";
-export type { SessionTableLimits } from "./replicated/limits.ts";
+export type { ReplicatedLimits as SessionTableLimits } from "./replicated/limits.ts";
 export type { OutcomeChecks } from "./replicated/outcome-checks.ts";
 export type { Crc32 } from "./replicated/outcome-digest.ts";
+export {
+  type AppliedEntry,
+  ReplicatedState as SessionTable,
+  type StateEffect as TableEffect,
+  type StateFigures as TableFigures,
+} from "./replicated/replicated-state.ts";
 export type { LogFormat, ServiceState } from "./replicated/service-state.ts";
 export type { CommandState, PendingServerRequest, Session, SessionOrigin } from "./replicated/session.ts";
-export { type AppliedEntry, SessionTable, type TableEffect, type TableFigures } from "./replicated/session-table.ts";
+export type { AttemptEnded, RunningAttempt } from "./replicated/state-effect.ts";
 export type * from "./replicated/state-machine.ts";
 export type { WorkId } from "./replicated/state-machine.ts";
 export type { StateMachineReport } from "./replicated/state-machine-report.ts";
+export type { StateView as TableView } from "./replicated/state-view.ts";
 export type { StoreIdentity } from "./replicated/store-identity.ts";
-export type { AttemptEnded, RunningAttempt } from "./replicated/table-effect.ts";
-export type { TableView } from "./replicated/table-view.ts";
 export type { WorkCounts } from "./replicated/work-queue.ts";
 export type * from "./server/authorization.ts";
 export type { ClientIdentity } from "./server/client-identity.ts";

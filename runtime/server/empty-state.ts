@@ -1,4 +1,4 @@
-import type { StateView } from "./snapshot.ts";
+import type { SnapshotView } from "./snapshot.ts";
 
 /** The state machine has returned no byte of state, so its `snapshot` may not be written yet. */
 export class EmptyStateError extends Error {
@@ -8,7 +8,7 @@ export class EmptyStateError extends Error {
 }
 
 /** The same view, which throws `EmptyStateError` at its end if the state machine has returned no byte. */
-export function refusingEmptyState(view: StateView): StateView {
+export function refusingEmptyState(view: SnapshotView): SnapshotView {
   const { application } = view;
   return { ...view, application: Symbol.iterator in application ? checked(application) : checkedLater(application) };
 }

@@ -1,6 +1,6 @@
 import type { Entry, SnapshotRef } from "../engine/consensus.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
-import type { AppliedEntry, TableEffect } from "../protocol/replicated/session-table.ts";
+import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { HeapWatch } from "./heap-watch.ts";
 import type { LoadWatch } from "./load-watch.ts";
@@ -11,13 +11,13 @@ import type { ReleaseLeader } from "./releases/release-leader.ts";
 import type { VersionChanges } from "./releases/version-changes.ts";
 import type { RequestTracing } from "./request-tracing.ts";
 import type { ServerStatus } from "./server-status.ts";
-import { type ReplicatedState, restoreSnapshot } from "./snapshot.ts";
+import { type MemberState, restoreSnapshot } from "./snapshot.ts";
 import { SnapshotTaker } from "./snapshot-taker.ts";
 
 /** What `EntryApplier` needs of its server. */
 export interface ApplyingServer {
   readonly options: CheckedServerOptions;
-  readonly state: ReplicatedState;
+  readonly state: MemberState;
   readonly guard: EntryGuard;
   readonly notes: NoteBoard;
   readonly releases: ReleaseLeader;
@@ -29,7 +29,7 @@ export interface ApplyingServer {
   /** Tries to add an entry to the log. */
   addEntry(): void;
   /** Called with the effects of each entry. */
-  applied(effects: readonly TableEffect[]): void;
+  applied(effects: readonly StateEffect[]): void;
   /** Called once, when the state says that the service has moved. */
   retired(): void;
 }
@@ -90,7 +90,7 @@ export class EntryApplier {
       this.#server.phase() === "stopped" ? snapshot : loading.watching(heap.guarding(snapshot)),
     );
     heap.changed();
-    this.#indexBase = state.table.appliedIndex - snapshot.index;
+    this.#indexBase = state.replicated.appliedIndex - snapshot.index;
     this.#isRestoring = false;
     this.snapshots.restored();
     this.#noteRetirement();
@@ -111,7 +111,7 @@ export class EntryApplier {
     if (refusal !== undefined) return refusal;
     const tracing = server.tracing();
     tracing?.applying(index, records);
-    const effects = server.state.table.applyEntry(entry);
+    const effects = server.state.replicated.applyEntry(entry);
     server.heap.changed();
     if (isStarting) server.loading.advanced({ step: "replaying" });
     else server.loading.ended();
@@ -136,13 +136,13 @@ export class EntryApplier {
   }
 
   #noteRetirement(): void {
-    if (this.#isRetired || !this.#server.state.table.service.isRetired) return;
+    if (this.#isRetired || !this.#server.state.replicated.service.isRetired) return;
     this.#isRetired = true;
     this.#server.options.onReport({ type: "retired" });
     this.#server.retired();
   }
 
-  #refused(index: number, effects: readonly TableEffect[]): void {
+  #refused(index: number, effects: readonly StateEffect[]): void {
     const { onReport, engine } = this.#server.options;
     onReport(entryRefused(index, effects));
     this.#refusedIndex = index;
@@ -167,7 +167,7 @@ function isRollCall({ format, service }: AppliedEntry): boolean {
 /** Reports of errors that the state machine threw for earlier commands. */
 const PAST: ReadonlySet<string> = new Set(["requestRefused", "stateMachineError"]);
 
-function entryRefused(index: number, effects: readonly TableEffect[]): ServerReport {
+function entryRefused(index: number, effects: readonly StateEffect[]): ServerReport {
   const sessionIdsOf = (type: "created" | "ended") =>
     effects.flatMap((effect) => (effect.type === type ? [effect.sessionId] : []));
   return { type: "entryRefused", index, created: sessionIdsOf("created"), ended: sessionIdsOf("ended") };

@@ -1,6 +1,6 @@
 import { EngineError, type SnapshotRef } from "../engine/consensus.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
-import type { SessionTable } from "../protocol/replicated/session-table.ts";
+import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { HeapBudget, type TableSizes } from "../protocol/server/heap-budget.ts";
 import { limits, type ServerEndpointLimits } from "../protocol/server/limits.ts";
@@ -17,15 +17,15 @@ export class HeapWatch {
   /** The limits of the process, with less room for watches and sessions if the heap is small. */
   readonly endpointLimits: ServerEndpointLimits;
   readonly #limitBytes = heapLimitBytes();
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #machine: StateMachine & { tableSizes?(): TableSizes | undefined };
   readonly #onReport: (report: ServerReport) => void;
   #collection: Collection | undefined = lastCollection();
   /** The share of its room at which the heap is reported next. */
   #reportAt = FIRST_REPORT_AT;
 
-  constructor(table: SessionTable, machine: StateMachine, onReport: (report: ServerReport) => void) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, machine: StateMachine, onReport: (report: ServerReport) => void) {
+    this.#replicated = replicated;
     this.#machine = machine;
     this.#onReport = onReport;
     this.budget = new HeapBudget(this.#limitBytes);
@@ -75,7 +75,7 @@ export class HeapWatch {
     const liveBytes = collection === this.#collection ? undefined : collection?.liveBytes;
     this.#collection = collection;
     const tables = typeof this.#machine.tableSizes === "function" ? this.#machine.tableSizes() : undefined;
-    const { timerBytes, timerHeapBytes, workCount: pieces, keys } = this.#table.usage;
+    const { timerBytes, timerHeapBytes, workCount: pieces, keys } = this.#replicated.usage;
     this.budget.update({ tables, timerBytes, timerHeapBytes, pieces, keys }, liveBytes);
   }
 }

@@ -14,7 +14,7 @@ import { lent } from "../engine/lent-memory.ts";
 import type { MemberId } from "../protocol/index.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
-import { SessionTable } from "../protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
 import { LeaderLimits, type LimitRule } from "../protocol/server/limit-rules.ts";
 import { ReportRoom, reportsApart } from "../protocol/server/report-room.ts";
@@ -52,7 +52,7 @@ import { isLedByStranger, type ServedSession, type ServerStatus } from "./server
 import { type MeasuredServer, ServerTelemetry } from "./server-telemetry.ts";
 import { ServiceClock, type SetTimeOptions, type TimeSet } from "./service-clock.ts";
 import { ServiceMonitor, type ServiceStatus } from "./service-status.ts";
-import type { ReplicatedState } from "./snapshot.ts";
+import type { MemberState } from "./snapshot.ts";
 import { WatchTurns } from "./watch-turns.ts";
 
 /**
@@ -75,10 +75,10 @@ export function createServer(options: ServerOptions): Server {
   return new Server(checkServerOptions(options));
 }
 
-/** One running member of a cluster. It connects `ServerEndpoint` and `SessionTable` with a transport and an engine. */
+/** One running member of a cluster. It connects `ServerEndpoint` and `ReplicatedState` with a transport and an engine. */
 export class Server implements AsyncDisposable {
   readonly #options: CheckedServerOptions;
-  readonly #state: ReplicatedState;
+  readonly #state: MemberState;
   readonly #endpoint: ServerEndpoint;
   readonly #monitor: ServiceMonitor;
   readonly #clock: ServiceClock;
@@ -125,20 +125,27 @@ export class Server implements AsyncDisposable {
     this.#door = new GatewayDoor(
       this.#options,
       () => this.#members,
-      () => table.service.isRetired,
+      () => replicated.service.isRetired,
     );
-    const table = new SessionTable(options.stateMachine, undefined, crc32, randomInt(2 ** 32));
+    const replicated = new ReplicatedState(options.stateMachine, undefined, crc32, randomInt(2 ** 32));
     const versions = versionsOf(options.stateMachine);
     const service = serviceNameOf(options.stateMachine);
     const serviceNames = service === undefined ? [] : [service, ...options.otherServiceNames];
-    this.#state = { table, stateMachine: options.stateMachine, versions, serviceNames };
-    this.#heap = new HeapWatch(table, options.stateMachine, this.#options.onReport);
-    this.#monitor = new ServiceMonitor(table, this.#options.stateMachine, this.#heap.budget);
+    this.#state = { replicated, stateMachine: options.stateMachine, versions, serviceNames };
+    this.#heap = new HeapWatch(replicated, options.stateMachine, this.#options.onReport);
+    this.#monitor = new ServiceMonitor(replicated, this.#options.stateMachine, this.#heap.budget);
     this.#notes = new NoteBoard(options.engine.notes, options.logFormatMax, versions);
     const hasPeers = () => this.#notes.isShared && this.#members.length !== 1;
-    this.#guard = new EntryGuard({ ...this.#options, table, versions, serviceNames, notes: this.#notes, hasPeers });
-    this.#clock = new ServiceClock(table, this.#options.onReport);
-    const reportRoom = new ReportRoom(table, migratorOf(options.stateMachine));
+    this.#guard = new EntryGuard({
+      ...this.#options,
+      replicated,
+      versions,
+      serviceNames,
+      notes: this.#notes,
+      hasPeers,
+    });
+    this.#clock = new ServiceClock(replicated, this.#options.onReport);
+    const reportRoom = new ReportRoom(replicated, migratorOf(options.stateMachine));
     const leaderLimits = this.#newLeaderLimits(reportRoom, service);
     const leading = {
       options: this.#options,
@@ -161,7 +168,7 @@ export class Server implements AsyncDisposable {
     });
     this.#endpoint = new ServerEndpoint({
       ...options,
-      table,
+      table: replicated,
       limits: this.#heap.endpointLimits,
       authorizes: options.authorize !== undefined,
       isGateway: (client) => this.#door.admits(client),
@@ -208,16 +215,16 @@ export class Server implements AsyncDisposable {
 
   #newLeaderLimits(reportRoom: ReportRoom, service: string | undefined): LeaderLimits {
     const naming = { service, epoch: () => this.#batcher.epoch };
-    return new LeaderLimits(this.#state.table, this.#limitRules(reportRoom), naming, this.#clock.notes);
+    return new LeaderLimits(this.#state.replicated, this.#limitRules(reportRoom), naming, this.#clock.notes);
   }
 
   /** What may change the limits of an entry. The last rule has the last word. */
   #limitRules(reportRoom: ReportRoom): readonly LimitRule[] {
-    const { table, stateMachine } = this.#state;
+    const { replicated, stateMachine } = this.#state;
     const grace: LimitRule = (own, { records }) =>
       this.#endpoint.holdsDeadlines(performance.now(), records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
     const { share, cap } = this.#heap.budget;
-    return [grace, share, roomForMigration(table, migratorOf(stateMachine)), reportRoom.rule, cap];
+    return [grace, share, roomForMigration(replicated, migratorOf(stateMachine)), reportRoom.rule, cap];
   }
 
   #newApplier(): EntryApplier {
@@ -239,7 +246,7 @@ export class Server implements AsyncDisposable {
         this.#commitFailure = undefined;
         this.#clock.applied();
         const now = performance.now();
-        if (this.#state.table.changes.hasCalls) this.#watchTurns.applied(now);
+        if (this.#state.replicated.changes.hasCalls) this.#watchTurns.applied(now);
         this.#step({ type: "applied", effects }, now);
       },
       retired: () => {
@@ -268,7 +275,7 @@ export class Server implements AsyncDisposable {
 
   /** Number of the cluster's sessions, as far as this member has applied the log. */
   get sessionCount(): number {
-    return this.#state.table.sessions.size;
+    return this.#state.replicated.sessions.size;
   }
 
   /**
@@ -296,7 +303,7 @@ export class Server implements AsyncDisposable {
     const figures = this.#figures;
     const loading = this.#loading.status;
     const commitProblem = this.#commitProblem(figures);
-    const { version, format, isRetired, identity } = this.#state.table.service;
+    const { version, format, isRetired, identity } = this.#state.replicated.service;
     const { divergedIndex } = this.#guard;
     const timeAheadMs = this.#clock.aheadMs;
     return {
@@ -310,7 +317,7 @@ export class Server implements AsyncDisposable {
       ...(figures.lacksSnapshot === true && { lacksSnapshot: true }),
       ...(commitProblem && { commitProblem }),
       version,
-      ...(this.#state.table.isRewriting && { isRewriting: true }),
+      ...(this.#state.replicated.isRewriting && { isRewriting: true }),
       newestVersion: this.#state.versions.version,
       ...(identity && { identity: { ...identity } }),
       ...(engine.logId !== undefined && { logId: engine.logId }),
@@ -340,7 +347,7 @@ export class Server implements AsyncDisposable {
 
   /** Index of the last log entry that this member has applied. */
   get appliedIndex(): number {
-    return this.#state.table.appliedIndex;
+    return this.#state.replicated.appliedIndex;
   }
 
   /** Resolves when the server has stopped. Rejects with the reason if it stopped because of an error. */
@@ -416,7 +423,7 @@ export class Server implements AsyncDisposable {
     if (this.#options.logFormatMax === 1)
       throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
     return {
-      index: this.#state.table.service.isRetired ? this.appliedIndex : await this.#commit([{ type: "Retire" }]),
+      index: this.#state.replicated.service.isRetired ? this.appliedIndex : await this.#commit([{ type: "Retire" }]),
     };
   }
 
@@ -471,7 +478,7 @@ export class Server implements AsyncDisposable {
       this.#telemetry?.attach();
       this.#checkExposure();
       await this.#options.engine.start(this.#application());
-      const unfit = this.#state.table.service.isRetired ? undefined : this.#changes.checkStart();
+      const unfit = this.#state.replicated.service.isRetired ? undefined : this.#changes.checkStart();
       if (unfit !== undefined) this.#fail(unfit);
       // The leader of a cluster may wait for members that are started after it.
       if (!this.#notes.isShared) await this.#preparing;
@@ -679,7 +686,7 @@ export class Server implements AsyncDisposable {
         if (isTaken) this.#options.onReport({ type: "nameTaken" });
       },
       members: () => this.#members,
-      snapshotNeedsEntry: () => this.#state.table.service.format === 1,
+      snapshotNeedsEntry: () => this.#state.replicated.service.format === 1,
       refusedIndex: async () => {
         const note = (await this.#notes.read()).get(this.#options.memberId);
         // A new member prefers any snapshot to the first entry, which in a restored store only stands for a snapshot.
@@ -700,7 +707,7 @@ export class Server implements AsyncDisposable {
     this.#releases.rest();
     const work = leadership.role === "leader" && this.#stopping === undefined ? this.#prepare() : undefined;
     const announce = (isReady: boolean) => {
-      const isHidden = leadership.role === "leader" && (!isReady || this.#state.table.service.isRetired);
+      const isHidden = leadership.role === "leader" && (!isReady || this.#state.replicated.service.isRetired);
       this.#step({ type: "leadership", leadership: isHidden ? { role: "follower" } : leadership });
     };
     announce(work === undefined);

@@ -1,5 +1,5 @@
 import { uptime } from "node:os";
-import type { SessionTable } from "../protocol/replicated/session-table.ts";
+import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import { type ClockReport, EntryClock } from "../protocol/server/entry-clock.ts";
 import type { ClockNote } from "../protocol/server/limit-rules.ts";
 import { limits } from "../protocol/server/limits.ts";
@@ -22,7 +22,7 @@ export interface TimeSet {
 
 /** Gives `EntryClock` the clocks of this machine. */
 export class ServiceClock {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #report: (report: ClockReport) => void;
   readonly #clock: EntryClock;
   #timer: NodeJS.Timeout | undefined;
@@ -33,11 +33,11 @@ export class ServiceClock {
   #wallLeadMs = Date.now() - performance.now();
   #uptimeLeadMs = uptimeLeadMs();
 
-  constructor(table: SessionTable, onReport: (report: ClockReport) => void) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, onReport: (report: ClockReport) => void) {
+    this.#replicated = replicated;
     // The clock is read in the middle of steps, which the application must not interrupt.
     this.#report = (report) => inMicrotask(() => onReport(report));
-    this.#clock = new EntryClock({ table, limits, report: this.#report }, performance.now());
+    this.#clock = new EntryClock({ replicated, limits, report: this.#report }, performance.now());
   }
 
   /** The time that an entry would get now. */
@@ -84,7 +84,7 @@ export class ServiceClock {
     const force = flag("force", options.force);
     const movedMs = 0 - (this.aheadMs ?? 0);
     const effect =
-      Math.abs(movedMs) > limits.clockCatchUpMaxMs ? effectOfMove(movedMs, this.#table.figures) : undefined;
+      Math.abs(movedMs) > limits.clockCatchUpMaxMs ? effectOfMove(movedMs, this.#replicated.figures) : undefined;
     if (effect !== undefined && !force) {
       const wall = new Date(Date.now()).toISOString();
       throw new InvalidArgumentError(`${effect}. The leader's clock says ${wall}: if that is right, repeat with force`);
@@ -97,7 +97,7 @@ export class ServiceClock {
 
   async #look(addEntry: () => Promise<unknown>): Promise<void> {
     this.read();
-    const { format, isRetired } = this.#table.service;
+    const { format, isRetired } = this.#replicated.service;
     if (!this.#clock.isNoteDue || this.#isNoting || format === 1 || isRetired) return;
     this.#isNoting = true;
     // After a failure the next look tries again.

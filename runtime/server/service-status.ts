@@ -1,4 +1,4 @@
-import type { SessionTable } from "../protocol/replicated/session-table.ts";
+import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 import type { HeapBudget } from "../protocol/server/heap-budget.ts";
@@ -47,14 +47,14 @@ export interface FailedAttempt {
 
 /** Makes the status of a service, and remembers the failed attempts for it. */
 export class ServiceMonitor {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #machine: StateMachine & { tableMemory?(): ServiceStatus["tables"] };
   readonly #heap: HeapBudget;
   #failures: readonly FailedAttempt[] = [];
 
-  constructor(table: SessionTable, machine: StateMachine, heap: HeapBudget) {
+  constructor(replicated: ReplicatedState, machine: StateMachine, heap: HeapBudget) {
     this.#heap = heap;
-    this.#table = table;
+    this.#replicated = replicated;
     this.#machine = machine;
   }
 
@@ -68,7 +68,7 @@ export class ServiceMonitor {
   }
 
   status(watches: WatchLoad): ServiceStatus {
-    const { figures, nextDeadlineUnixMs } = this.#table;
+    const { figures, nextDeadlineUnixMs } = this.#replicated;
     const work = Array.from(figures.work, ([capability, { delayed, waiting, running }]) => {
       return { capability, delayed, waiting, running };
     });

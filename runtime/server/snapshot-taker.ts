@@ -5,12 +5,12 @@ import { inNextTurn } from "../shell/next-turn.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { EmptyStateError, refusingEmptyState } from "./empty-state.ts";
 import { limits } from "./limits.ts";
-import { type ReplicatedState, type StateView, snapshotChunks, viewOf } from "./snapshot.ts";
+import { type MemberState, type SnapshotView, snapshotChunks, viewOf } from "./snapshot.ts";
 
 /** Options of `SnapshotTaker`. */
 export interface SnapshotTakerOptions {
   readonly engine: Pick<ConsensusEngine, "saveSnapshot">;
-  readonly state: ReplicatedState;
+  readonly state: MemberState;
   /** Number of entries, and bytes of entries, after which a snapshot is due. */
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
@@ -71,14 +71,14 @@ export class SnapshotTaker {
   applied(byteLength: number): void {
     this.#entries += 1;
     this.#bytes += byteLength;
-    this.#changedIndex = this.#options.state.table.appliedIndex;
+    this.#changedIndex = this.#options.state.replicated.appliedIndex;
   }
 
   /** Begins to count again, because the present state is that of a snapshot. */
   restored(): void {
     this.#entries = 0;
     this.#bytes = 0;
-    this.#savedIndex = this.#options.state.table.appliedIndex;
+    this.#savedIndex = this.#options.state.replicated.appliedIndex;
   }
 
   /** Whether the next snapshot is due. */
@@ -111,7 +111,7 @@ export class SnapshotTaker {
       return;
     }
     this.#isRequested = false;
-    if (state.table.appliedIndex === 0 || !maySave()) return;
+    if (state.replicated.appliedIndex === 0 || !maySave()) return;
     this.#requestDueAt = now + SHORT_MS;
     void this.take();
   }
@@ -123,7 +123,7 @@ export class SnapshotTaker {
   async save(index: number = this.#changedIndex): Promise<number> {
     while (this.#running !== undefined) await this.#running;
     // No snapshot can contain more than was applied.
-    if (Math.min(index, this.#options.state.table.appliedIndex) <= this.#savedIndex) return this.#savedIndex;
+    if (Math.min(index, this.#options.state.replicated.appliedIndex) <= this.#savedIndex) return this.#savedIndex;
     if (this.#isStopped || !this.#options.maySave())
       throw new UnavailableError("this member cannot store a snapshot now");
     const failure = await this.take();
@@ -149,20 +149,20 @@ export class SnapshotTaker {
     while (this.#running !== undefined) await this.#running;
     if (this.#isStopped || !this.#options.maySave())
       throw new UnavailableError("this member cannot copy its state now");
-    const failure = await this.#run((chunks) => store(chunks, this.#options.state.table.appliedIndex));
+    const failure = await this.#run((chunks) => store(chunks, this.#options.state.replicated.appliedIndex));
     if (failure !== undefined) throw failure.error;
   }
 
   /** Stores the present state. A failure is reported, and returned. Call this only while no snapshot is under way. */
   async take(): Promise<Failure | undefined> {
     const { engine, state, indexBase, addEntry, onReport } = this.#options;
-    const index = state.table.appliedIndex;
+    const index = state.replicated.appliedIndex;
     const began = performance.now();
     this.#entries = 0;
     this.#bytes = 0;
     // A snapshot in format 1 does not hold the time of its last entry. One more entry does, so the next leader's time cannot
     // begin earlier.
-    const isTimeless = state.table.service.format === 1;
+    const isTimeless = state.replicated.service.format === 1;
     const failure = await this.#run(async (chunks) => {
       try {
         await engine.saveSnapshot(index - indexBase(), isTimeless ? followedBy(chunks, addEntry) : chunks);
@@ -187,7 +187,7 @@ export class SnapshotTaker {
 
   /** Passes the chunks of the present state to `store`, and holds entries back for as long as the state machine needs it. */
   #run(store: (chunks: AsyncIterable<Uint8Array>) => Promise<void>): Promise<Failure | undefined> {
-    let view: StateView;
+    let view: SnapshotView;
     try {
       view = viewOf(this.#options.state);
       if (this.#isLeaving && this.#options.distrustsEmptyState === true) view = refusingEmptyState(view);
@@ -228,7 +228,7 @@ export class SnapshotTaker {
   }
 
   /** Passes the chunks of the state on. `read` is called when the state machine has returned all of them. */
-  async *#chunks(view: StateView, read: () => void): AsyncGenerator<Uint8Array> {
+  async *#chunks(view: SnapshotView, read: () => void): AsyncGenerator<Uint8Array> {
     const chunks = snapshotChunks(view);
     let aheadBytesMax = view.isStable ? 0 : limits.snapshotAheadBytesMax;
     const ahead: Uint8Array[] = [];

@@ -5,19 +5,19 @@ import { readSnapshotChunk } from "../engine/log-reading.ts";
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
+import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import type { LogFormat } from "../protocol/replicated/service-state.ts";
-import type { SessionTable } from "../protocol/replicated/session-table.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import type { StateView } from "../protocol/replicated/state-view.ts";
 import { identityIn } from "../protocol/replicated/store-identity.ts";
-import type { TableView } from "../protocol/replicated/table-view.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { isBytes, keptBytes } from "../protocol/shared/own-bytes.ts";
 import { limits } from "./limits.ts";
 import { assertOwnService } from "./releases/own-service.ts";
 
 /** The two parts of the replicated state. */
-export interface ReplicatedState {
-  readonly table: SessionTable;
+export interface MemberState {
+  readonly replicated: ReplicatedState;
   readonly stateMachine: StateMachine;
   /** The versions that the state machine had when the server was created. */
   readonly versions: MachineVersions;
@@ -26,10 +26,10 @@ export interface ReplicatedState {
 }
 
 /** The replicated state at one moment. */
-export interface StateView {
+export interface SnapshotView {
   readonly appliedIndex: number;
   readonly format: LogFormat;
-  readonly sessions: TableView;
+  readonly sessions: StateView;
   /** The chunks of the application's state. */
   readonly application: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Whether entries may be applied while the view is read. */
@@ -37,15 +37,15 @@ export interface StateView {
 }
 
 /** Takes a view of the present state. It is stable if the state machine has the method `snapshotView`. */
-export function viewOf({ table, stateMachine, versions }: ReplicatedState): StateView {
+export function viewOf({ replicated, stateMachine, versions }: MemberState): SnapshotView {
   const isStable = stateMachine.snapshotView !== undefined;
-  const { version, format } = table.service;
+  const { version, format } = replicated.service;
   if (version < versions.oldestVersion) {
     throw new Error(`version ${version} is still in force, and this state machine can no longer write its snapshots`);
   }
   const application = stateMachine.snapshotView?.({ version }) ?? stateMachine.snapshot({ version });
   refusePromise(application, isStable ? "snapshotView" : "snapshot");
-  return { appliedIndex: table.appliedIndex, format, sessions: table.snapshot(), application, isStable };
+  return { appliedIndex: replicated.appliedIndex, format, sessions: replicated.snapshot(), application, isStable };
 }
 
 /**
@@ -57,7 +57,7 @@ export async function* snapshotChunks({
   format,
   sessions,
   application,
-}: StateView): AsyncGenerator<Uint8Array> {
+}: SnapshotView): AsyncGenerator<Uint8Array> {
   const packer = new RecordPacker({ type: "Start", appliedIndex }, format);
   for (const record of sessions) {
     const full = packer.add(record);
@@ -122,7 +122,7 @@ function stateRecord(chunk: Uint8Array): SnapshotRecord {
 }
 
 /** Replaces the whole state by that of a snapshot. Rejects with `ERR_STORE_CORRUPT` if records are missing. */
-export async function restoreSnapshot(state: ReplicatedState, snapshot: SnapshotRef): Promise<void> {
+export async function restoreSnapshot(state: MemberState, snapshot: SnapshotRef): Promise<void> {
   const records = new StoredRecords(snapshot);
   try {
     await restoreRecords(state, snapshot, records);
@@ -131,7 +131,7 @@ export async function restoreSnapshot(state: ReplicatedState, snapshot: Snapshot
   }
 }
 
-async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, records: StoredRecords): Promise<void> {
+async function restoreRecords(state: MemberState, snapshot: SnapshotRef, records: StoredRecords): Promise<void> {
   const start = await records.next();
   if (start?.type !== "Start") throw corrupt(snapshot, "it has no start");
   let record = await records.next();
@@ -146,14 +146,14 @@ async function restoreRecords(state: ReplicatedState, snapshot: SnapshotRef, rec
     );
   }
   migratorOf(state.stateMachine)?.forgetRows();
-  const table = state.table.restoring(start.appliedIndex);
+  const restoring = state.replicated.restoring(start.appliedIndex);
   let recordCount = 0;
   while (record !== undefined && record.type !== "State" && record.type !== "End") {
     recordCount += 1;
-    table.add(record);
+    restoring.add(record);
     record = records.present() ?? (await records.next());
   }
-  table.end();
+  restoring.end();
 
   async function* stateChunks(): AsyncGenerator<Uint8Array> {
     while (record?.type === "State") {

@@ -1,4 +1,4 @@
-import { ownLimit, RAISE_HEAP, type SessionTableLimits } from "../protocol/replicated/limits.ts";
+import { ownLimit, RAISE_HEAP, type ReplicatedLimits } from "../protocol/replicated/limits.ts";
 import { type RowSums, weightOf } from "./row-sums.ts";
 import type { RowText } from "./row-text.ts";
 
@@ -22,7 +22,7 @@ export class TrialRoom {
   }
 
   /** Throws if the heap has no room for so many more bytes of rows. */
-  check(limits: SessionTableLimits, bytes: number): void {
+  check(limits: ReplicatedLimits, bytes: number): void {
     // A change of version gets twice the usual limit, unless the heap is too small for that.
     if (limits.tablesBytesMax >= 2 * ownLimit(limits, "tablesBytesMax")) return;
     const extraBytes = this.#replacedBytes + bytes;
@@ -34,7 +34,7 @@ export class TrialRoom {
   }
 
   /** The room is meant for a handler that reads rows and writes copies of them, so reading alone takes half. */
-  checkRange(limits: SessionTableLimits, texts: readonly RowText[]): void {
+  checkRange(limits: ReplicatedLimits, texts: readonly RowText[]): void {
     this.check(limits, texts.reduce((sum, text) => sum + weightOf(text), 0) / 2);
   }
 

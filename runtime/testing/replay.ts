@@ -4,7 +4,7 @@ import type { BytesCodec, ClientCodec } from "../client/codec.ts";
 import { EngineError } from "../engine/consensus.ts";
 import { openDirectorySource, readLog } from "../engine/inspection/index.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
-import type { AppliedEntry } from "../protocol/replicated/session-table.ts";
+import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { divergence, inability } from "../protocol/server/release-rules.ts";
 import { refusalOfStart } from "../protocol/server/version-trial.ts";
@@ -56,18 +56,18 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
   const twin = twinOf(member, make, options);
   const replayed =
     backup === undefined ? await loadDirectory(member, text("directory", directory)) : await loadBackup(member, backup);
-  const { table, versions } = member;
+  const { replicated, versions } = member;
   // A final backup is made to be served again.
-  table.service.isRetired = false;
-  const first = table.service.version < versions.oldestVersion ? versions.version : table.service.version;
-  const migrator = first === table.service.version ? migratorOf(member.stateMachine) : undefined;
+  replicated.service.isRetired = false;
+  const first = replicated.service.version < versions.oldestVersion ? versions.version : replicated.service.version;
+  const migrator = first === replicated.service.version ? migratorOf(member.stateMachine) : undefined;
   // The entry changes the format, and leaves a version that the code can no longer run, as a leader does.
   const refusal =
-    (migrator && refusalOfStart(migrator, table, Date.now())) ??
-    (await new Machine(member, undefined, table.newestUnixMs, options).change(first, false));
+    (migrator && refusalOfStart(migrator, replicated, Date.now())) ??
+    (await new Machine(member, undefined, replicated.newestUnixMs, options).change(first, false));
   if (refusal !== undefined) throw new EngineError("ERR_STATE_MACHINE_VERSION", refusal.text, { cause: refusal.cause });
   await twin?.restart(await snapshotOf(viewOf(member)));
-  const machine = new Machine<Codec>(member, twin, table.newestUnixMs, options);
+  const machine = new Machine<Codec>(member, twin, replicated.newestUnixMs, options);
   return Object.assign(machine, { replayed });
 }
 
@@ -88,13 +88,13 @@ async function loadBackup(member: TestMember, backup: string | BackupBytes): Pro
 }
 
 async function loadDirectory(member: TestMember, directory: string): Promise<Replayed> {
-  const { table } = member;
+  const { replicated } = member;
   const source = await openDirectorySource(directory);
   try {
     const { snapshot } = source;
     if (snapshot?.chunks !== undefined)
       await restoreSnapshot(member, { index: snapshot.index, chunks: snapshot.chunks() });
-    const snapshotIndex = table.appliedIndex;
+    const snapshotIndex = replicated.appliedIndex;
     let uncomparedIndex = snapshotIndex;
     for await (const item of readLog(source, snapshotIndex + 1, Number.POSITIVE_INFINITY)) {
       if (item.type === "gone") {
@@ -103,17 +103,17 @@ async function loadDirectory(member: TestMember, directory: string): Promise<Rep
       }
       refuseIfWrong(member, item.entry, directory);
       member.apply(item.entry);
-      if (table.service.format === 1) uncomparedIndex = item.entry.index;
+      if (replicated.service.format === 1) uncomparedIndex = item.entry.index;
     }
-    const comparedEntries = Math.max(0, table.service.checks.checkedIndex - uncomparedIndex);
-    return { snapshotIndex, entries: table.appliedIndex - snapshotIndex, comparedEntries };
+    const comparedEntries = Math.max(0, replicated.service.checks.checkedIndex - uncomparedIndex);
+    return { snapshotIndex, entries: replicated.appliedIndex - snapshotIndex, comparedEntries };
   } finally {
     await source.close();
   }
 }
 
-function refuseIfWrong({ table, versions }: TestMember, entry: AppliedEntry, directory: string): void {
-  const index = divergence(table, entry);
+function refuseIfWrong({ replicated, versions }: TestMember, entry: AppliedEntry, directory: string): void {
+  const index = divergence(replicated, entry);
   if (index !== undefined) {
     throw new EngineError(
       "ERR_DIVERGED",
@@ -121,7 +121,7 @@ function refuseIfWrong({ table, versions }: TestMember, entry: AppliedEntry, dir
         `To see the entry, run: hawser log ${directory} --from ${index} --to ${index}`,
     );
   }
-  const objection = inability(table, entry, versions);
+  const objection = inability(replicated, entry, versions);
   if (objection?.type === "restoring")
     throw new EngineError("ERR_RESTORE_UNFINISHED", "a restore into this store has not finished");
   if (objection === undefined) return;

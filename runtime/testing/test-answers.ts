@@ -1,5 +1,5 @@
 import { refusedError } from "../protocol/client/call-errors.ts";
-import type { RunningAttempt, TableEffect } from "../protocol/replicated/table-effect.ts";
+import type { RunningAttempt, StateEffect } from "../protocol/replicated/state-effect.ts";
 import { RequestError } from "../protocol/shared/errors.ts";
 import { refusalOf } from "../protocol/shared/refusal.ts";
 import { textOf } from "./test-member.ts";
@@ -13,7 +13,7 @@ export interface Answer {
 }
 
 /** Finds the answer to a request among the effects of its entry. There is none if the session had ended. */
-export function answerTo(effects: readonly TableEffect[], sessionId: string, requestId: number): Answer | undefined {
+export function answerTo(effects: readonly StateEffect[], sessionId: string, requestId: number): Answer | undefined {
   // Each request of a test has a record of its own, so no effect answers two of them.
   const position = effects.findIndex((effect) => {
     if (effect.type === "respond") return effect.sessionId === sessionId && effect.firstRequestId === requestId;

@@ -3,7 +3,7 @@ import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
 import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
-import type { TableEffect } from "../protocol/replicated/session-table.ts";
+import type { StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
 import { LeaderLimits } from "../protocol/server/limit-rules.ts";
 import { entryHead } from "../protocol/server/release-rules.ts";
@@ -30,15 +30,18 @@ export class TestLog {
   #nowUnixMs: number;
   #lastStep: Promise<unknown> = Promise.resolve();
   /** The entry that has not begun, and that further records join. */
-  #open: { readonly records: LogRecord[]; readonly effects: Promise<readonly TableEffect[]> } | undefined;
+  #open: { readonly records: LogRecord[]; readonly effects: Promise<readonly StateEffect[]> } | undefined;
   /** After a fault the members may differ, so every later step would only show its consequences. */
   #fault: unknown;
 
   constructor(member: TestMember, twin: Twin | undefined, nowUnixMs: number) {
     this.member = member;
     const migrator = migratorOf(member.stateMachine);
-    const reportRoom = new ReportRoom(member.table, migrator);
-    this.#limits = new LeaderLimits(member.table, [roomForMigration(member.table, migrator), reportRoom.rule]);
+    const reportRoom = new ReportRoom(member.replicated, migrator);
+    this.#limits = new LeaderLimits(member.replicated, [
+      roomForMigration(member.replicated, migrator),
+      reportRoom.rule,
+    ]);
     this.#twin = twin;
     this.#nowUnixMs = nowUnixMs;
   }
@@ -54,7 +57,7 @@ export class TestLog {
   }
 
   /** Adds records to the next entry, which takes all that come before the test awaits anything. */
-  propose(...records: readonly LogRecord[]): Promise<readonly TableEffect[]> {
+  propose(...records: readonly LogRecord[]): Promise<readonly StateEffect[]> {
     if (this.#open === undefined) {
       const all: LogRecord[] = [];
       const effects = this.#step(() => {
@@ -94,12 +97,12 @@ export class TestLog {
   /** Moves the clock, with one entry at each deadline on the way. */
   advance(ms: number): Promise<void> {
     return this.#step(async () => {
-      const { table } = this.member;
+      const { replicated } = this.member;
       const endUnixMs = this.#nowUnixMs + ms;
       for (
-        let next = table.nextDeadlineUnixMs;
+        let next = replicated.nextDeadlineUnixMs;
         next !== undefined && next <= endUnixMs;
-        next = table.nextDeadlineUnixMs
+        next = replicated.nextDeadlineUnixMs
       ) {
         this.#nowUnixMs = Math.max(this.#nowUnixMs, next);
         await this.#commit([], [{ type: "Wake" }]);
@@ -126,25 +129,25 @@ export class TestLog {
   }
 
   async #change(change: VersionChange): Promise<Refusal | undefined> {
-    const { table, stateMachine } = this.member;
-    const isChange = table.appliedIndex > 0 && table.service.version !== change.to;
+    const { replicated, stateMachine } = this.member;
+    const isChange = replicated.appliedIndex > 0 && replicated.service.version !== change.to;
     const trial = isChange ? await migratorOf(stateMachine)?.beginTrial(change) : undefined;
-    const refusal = trial && refusalOfVersion(trial, { table, limits: this.#limits }, change.to, this.#nowUnixMs);
+    const refusal = trial && refusalOfVersion(trial, { replicated, limits: this.#limits }, change.to, this.#nowUnixMs);
     if (refusal === undefined) await this.#commit([], [{ type: "Version", version: change.to }]);
     return refusal;
   }
 
-  async #commit(own: readonly LogRecord[], ownService?: readonly ServiceRecord[]): Promise<readonly TableEffect[]> {
-    const { table, versions } = this.member;
+  async #commit(own: readonly LogRecord[], ownService?: readonly ServiceRecord[]): Promise<readonly StateEffect[]> {
+    const { replicated, versions } = this.member;
     const acknowledgements = [...this.#listeners.keys()].flatMap((sessionId): LogRecord[] => {
-      const requestId = table.sessions.get(sessionId)?.outbox.at(-1)?.requestId;
+      const requestId = replicated.sessions.get(sessionId)?.outbox.at(-1)?.requestId;
       return requestId === undefined ? [] : [{ type: "AckServerRequest", sessionId, requestId }];
     });
     const records = [...acknowledgements, ...own];
     const limitsOf = () => this.#limits.next({ records, service: ownService });
-    const { check, service } = entryHead(table, versions, 2, ownService, limitsOf);
+    const { check, service } = entryHead(replicated, versions, 2, ownService, limitsOf);
     const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: this.#nowUnixMs, records, check, service }, 2);
-    const index = table.appliedIndex + 1;
+    const index = replicated.appliedIndex + 1;
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
     const effects = this.#twin === undefined ? this.member.apply(read()) : await this.#twin.apply(read);
     throwMistake(effects);
@@ -153,7 +156,7 @@ export class TestLog {
   }
 
   #inform(listener: Listener): void {
-    const session = this.member.table.sessions.get(listener.sessionId);
+    const session = this.member.replicated.sessions.get(listener.sessionId);
     if (session === undefined) this.#listeners.delete(listener.sessionId);
     else listener.entryApplied(session.outbox.map(({ payload }) => payload));
   }
@@ -164,7 +167,7 @@ async function* asynchronous(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8
 }
 
 /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
-function throwMistake(effects: readonly TableEffect[]): void {
+function throwMistake(effects: readonly StateEffect[]): void {
   for (const effect of effects) {
     if (effect.type !== "stateMachineError" || effect.call === "apply") continue;
     const { call, event, error } = effect;

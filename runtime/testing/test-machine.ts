@@ -1,6 +1,6 @@
 import { type BytesCodec, type ClientCodec, checkCodec } from "../client/codec.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
-import type { TableFigures } from "../protocol/replicated/session-table.ts";
+import type { StateFigures } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { Refusal } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -48,7 +48,7 @@ export interface TestMachine<Codec extends ClientCodec = BytesCodec> {
   /** The time of the next entry, in milliseconds since the Unix epoch. Only `advance` moves it. */
   readonly nowUnixMs: number;
   /** The numbers of timers, idempotency keys and pieces of work. */
-  readonly figures: TableFigures;
+  readonly figures: StateFigures;
   /** Begins a session. */
   session(options?: TestSessionOptions): Promise<TestSession<Codec>>;
   /** Moves the clock. Timers fire on the way, each at its own time, and delays and time limits of work end. */
@@ -116,8 +116,8 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
     return this.#log.nowUnixMs;
   }
 
-  get figures(): TableFigures {
-    const { figures } = this.#log.member.table;
+  get figures(): StateFigures {
+    const { figures } = this.#log.member.replicated;
     return { ...figures, work: new Map([...figures.work].map(([capability, counts]) => [capability, { ...counts }])) };
   }
 
@@ -170,7 +170,7 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
     const { oldestVersion, version: newest } = this.#log.member.versions;
     if (Number.isInteger(version) && version >= least && version <= newest) return;
     const advice =
-      version < least && this.#log.member.table.appliedIndex === 0
+      version < least && this.#log.member.replicated.appliedIndex === 0
         ? "; to begin with data of an older one, give rows"
         : "";
     throw new InvalidArgumentError(

@@ -1,9 +1,9 @@
 import { readSnapshotChunk } from "../engine/log-reading.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
-import { type AppliedEntry, SessionTable, type TableEffect } from "../protocol/replicated/session-table.ts";
+import { type AppliedEntry, ReplicatedState, type StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { checkStateMachine } from "../server/check-state-machine.ts";
-import { type ReplicatedState, restoreSnapshot, type StateView, snapshotChunks } from "../server/snapshot.ts";
+import { type MemberState, restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshot.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
 
@@ -22,24 +22,24 @@ export interface TestSnapshot {
   readonly state: readonly string[];
 }
 
-/** One instance of the state machine, under the same session table as in a server. */
-export class TestMember implements ReplicatedState {
+/** One instance of the state machine, under the same replicated state as in a server. */
+export class TestMember implements MemberState {
   readonly stateMachine: StateMachine;
-  readonly table: SessionTable;
-  readonly versions: ReplicatedState["versions"];
+  readonly replicated: ReplicatedState;
+  readonly versions: MemberState["versions"];
   readonly #skewMs: number;
 
   /** `skewMs`: how far this member's clock is ahead. */
   constructor(stateMachine: StateMachine, skewMs = 0) {
     checkStateMachine("the state machine", stateMachine);
     this.stateMachine = stateMachine;
-    this.table = new SessionTable(stateMachine);
+    this.replicated = new ReplicatedState(stateMachine);
     this.versions = versionsOf(stateMachine);
     this.#skewMs = skewMs;
   }
 
-  apply(entry: AppliedEntry): readonly TableEffect[] {
-    return withoutChance(() => this.table.applyEntry(entry), this.#skewMs);
+  apply(entry: AppliedEntry): readonly StateEffect[] {
+    return withoutChance(() => this.replicated.applyEntry(entry), this.#skewMs);
   }
 
   query(payload: Uint8Array, session: SessionInfo): QueryRun {
@@ -47,7 +47,7 @@ export class TestMember implements ReplicatedState {
     const dependOn = (topic: string, range?: KeyRange) => void dependencies.push({ ...range, topic });
     return withoutChance(() => {
       try {
-        return { answer: this.table.query(new Uint8Array(payload), { session, dependOn }), dependencies };
+        return { answer: this.replicated.query(new Uint8Array(payload), { session, dependOn }), dependencies };
       } catch (error) {
         return { error, dependencies };
       }
@@ -67,7 +67,7 @@ export class TestMember implements ReplicatedState {
 }
 
 /** Reads a view to its end. */
-export async function snapshotOf(view: StateView): Promise<TestSnapshot> {
+export async function snapshotOf(view: SnapshotView): Promise<TestSnapshot> {
   const index = view.appliedIndex;
   const chunks: Uint8Array[] = [];
   const state: string[] = [];

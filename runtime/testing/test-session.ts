@@ -13,8 +13,8 @@ import {
   type ResultOf,
   type ServerRequestOf,
 } from "../client/codec.ts";
+import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
-import type { RunningAttempt } from "../protocol/replicated/table-effect.ts";
 import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
 import { limits } from "../protocol/shared/limits.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
@@ -77,14 +77,14 @@ export class Session {
   }
 
   entryApplied(payloads: readonly Uint8Array[]): void {
-    const { table } = this.#log.member;
+    const { replicated } = this.#log.member;
     for (const payload of payloads) {
       const bytes = new Uint8Array(payload);
       this.serverRequests.push(
         this.#codec.serverRequest === undefined ? bytes : this.#codec.serverRequest.decode(bytes),
       );
     }
-    for (const watch of this.#watches) watch.entryApplied(table.changes);
+    for (const watch of this.#watches) watch.entryApplied(replicated.changes);
   }
 
   async submit(command: unknown, options: { readonly idempotencyKey?: string | undefined } = {}): Promise<unknown> {
@@ -179,7 +179,7 @@ export class Session {
   }
 
   get #info(): SessionInfo {
-    const session = this.#log.member.table.sessions.get(this.sessionId);
+    const session = this.#log.member.replicated.sessions.get(this.sessionId);
     if (session === undefined) throw ended();
     return session.info;
   }

@@ -1,6 +1,6 @@
 import type { WorkOutcome } from "../../generated/log/messages.ts";
 import { type ClientCodec, type Decoded, encoded } from "../client/codec.ts";
-import type { RunningAttempt } from "../protocol/replicated/table-effect.ts";
+import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 
 /** The pieces of work of a capability. If the codec's part `work` decodes messages, the capabilities are their types. */
 export type PieceOf<Codec extends ClientCodec, Capability> =

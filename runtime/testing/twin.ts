@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import type { ClientCodec } from "../client/codec.ts";
-import type { AppliedEntry, TableEffect } from "../protocol/replicated/session-table.ts";
+import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshot.ts";
@@ -29,11 +29,11 @@ export class Twin {
   }
 
   /** Applies an entry on both members, and returns the effects of the first. Each gets bytes of its own from `read`. */
-  async apply(read: () => AppliedEntry): Promise<readonly TableEffect[]> {
+  async apply(read: () => AppliedEntry): Promise<readonly StateEffect[]> {
     const first = this.#first;
     const before = this.#snapshot;
     const entry = read();
-    const hasDeadline = (first.table.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) <= entry.proposedAt;
+    const hasDeadline = (first.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) <= entry.proposedAt;
     const view = before !== undefined && first.stateMachine.snapshotView !== undefined ? viewOf(first) : undefined;
     const effects = first.apply(entry);
     this.#compareOutcomes(effects, this.#twin.apply(read()));
@@ -81,7 +81,7 @@ export class Twin {
     );
   }
 
-  #compareOutcomes(own: readonly TableEffect[], twins: readonly TableEffect[]): void {
+  #compareOutcomes(own: readonly StateEffect[], twins: readonly StateEffect[]): void {
     const [ours, theirs] = [answersOf(own), answersOf(twins)];
     const key = (answer: Uint8Array | string | undefined) =>
       typeof answer === "object" ? textOfBytes(answer) : answer;
@@ -92,7 +92,7 @@ export class Twin {
       );
       throw new StateMachineFault(`a command gives ${shown[0]}, and on a restarted member ${shown[1]}: ${DIFFERS}`);
     }
-    const [first, twin] = [this.#first, this.#twin].map(({ table }) => table.service.checks.unchecked.at(-1));
+    const [first, twin] = [this.#first, this.#twin].map(({ replicated }) => replicated.service.checks.unchecked.at(-1));
     if (first?.digest === twin?.digest) return;
     throw new StateMachineFault(`a restarted member makes other server requests, work, timers or rows: ${DIFFERS}`);
   }
@@ -107,13 +107,13 @@ export class Twin {
 }
 
 /** The result or the reason for the refusal of each command. */
-function answersOf(effects: readonly TableEffect[]): readonly (Uint8Array | string)[] {
+function answersOf(effects: readonly StateEffect[]): readonly (Uint8Array | string)[] {
   return effects.flatMap<Uint8Array | string>((effect) =>
     effect.type === "respond" ? effect.results : effect.type === "refused" ? [effect.detail] : [],
   );
 }
 
-function isRefusal(effect: TableEffect): boolean {
+function isRefusal(effect: StateEffect): boolean {
   if (effect.type === "stateMachineError") return effect.call === "apply";
   return effect.type === "refused" || effect.type === "requestRefused" || effect.type === "acknowledged";
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogRecord, WorkOutcome } from "../../generated/log/messages.ts";
-import type { AppliedEntry, TableEffect } from "../../runtime/protocol/replicated/session-table.ts";
+import type { AppliedEntry, StateEffect } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { tries } from "../support/effort.ts";
 import { answersOf, done, ScriptedTable, type Step, session } from "../support/scripted-table.ts";
 import { anySeed } from "../support/seed.ts";
@@ -26,7 +26,7 @@ class World {
   #timers = new Map<string, number>();
   readonly #keys = new Map<string, { command: string; result: string; until: number }>();
   readonly #pieces = new Map<number, ModelPiece>();
-  #view: { records: ReturnType<ScriptedTable["table"]["snapshot"]>; bytes: Uint8Array } | undefined;
+  #view: { records: ReturnType<ScriptedTable["replicated"]["snapshot"]>; bytes: Uint8Array } | undefined;
 
   constructor(seed: number) {
     this.#random = seededRandom(seed);
@@ -40,10 +40,10 @@ class World {
       record === undefined
         ? stage.next([], [this.#below(20) === 0 ? { type: "EndSessions", idGap: 5 } : { type: "Wake" }])
         : stage.next([record]);
-    const owner = record && stage.table.sessions.get(record.sessionId)?.owner;
-    const effects = stage.table.applyEntry(entry);
+    const owner = record && stage.replicated.sessions.get(record.sessionId)?.owner;
+    const effects = stage.replicated.applyEntry(entry);
     const news = stage.news();
-    expect([twin.table.applyEntry(entry), twin.news()]).toEqual([effects, news]);
+    expect([twin.replicated.applyEntry(entry), twin.news()]).toEqual([effects, news]);
     this.#checkTimers(entry, news);
     this.#checkEnds(effects, news);
     if (record?.type === "Commands") this.#command(record, record.caller ?? owner ?? "", effects);
@@ -53,13 +53,13 @@ class World {
     if (this.#below(4) === 0) twin.restart();
     if (this.#below(5) > 0) return;
     if (this.#view !== undefined) expect(Buffer.compare(stage.snapshot(this.#view.records), this.#view.bytes)).toBe(0);
-    this.#view = { records: stage.table.snapshot(), bytes };
+    this.#view = { records: stage.replicated.snapshot(), bytes };
   }
 
   #record(): LogRecord | undefined {
     const { stage } = this;
     const sessionId = `s${this.#below(5)}`;
-    const known = stage.table.sessions.get(sessionId);
+    const known = stage.replicated.sessions.get(sessionId);
     if (known === undefined) {
       const capabilities = CAPABILITIES.filter(() => this.#below(3) > 0);
       return session(sessionId, capabilities, this.#pick([undefined, 1, 3, 3]), this.#pick([undefined, "user ann"]));
@@ -75,7 +75,7 @@ class World {
     }
     if (kind < 14) {
       const { workId = this.#workId(), attempt = 1 + this.#below(2) } =
-        this.#pick([...stage.table.attemptsOf(sessionId), undefined]) ?? {};
+        this.#pick([...stage.replicated.attemptsOf(sessionId), undefined]) ?? {};
       const outcome = this.#pick<WorkOutcome>([
         done(),
         done("bad"),
@@ -128,7 +128,7 @@ class World {
   }
 
   /** Attempts end in the order of their numbers, and a piece ends in exactly one call of the state machine. */
-  #checkEnds(effects: readonly TableEffect[], news: readonly string[]): void {
+  #checkEnds(effects: readonly StateEffect[], news: readonly string[]): void {
     const ends: string[] = [];
     for (const effect of effects) {
       if (effect.type !== "attemptEnded") continue;
@@ -146,7 +146,7 @@ class World {
     expect(news.filter((line) => !line.startsWith("fired"))).toEqual(ends);
   }
 
-  #command({ payloads, key }: LogRecord & { type: "Commands" }, owner: string, effects: readonly TableEffect[]): void {
+  #command({ payloads, key }: LogRecord & { type: "Commands" }, owner: string, effects: readonly StateEffect[]): void {
     const { now } = this.stage;
     const command = Buffer.from(payloads[0] ?? []).toString();
     const [result = ""] = answersOf(effects);
@@ -179,29 +179,29 @@ class World {
     }
   }
 
-  #checkWork(effects: readonly TableEffect[]): void {
-    const { table, now } = this.stage;
-    const records = [...table.snapshot()];
+  #checkWork(effects: readonly StateEffect[]): void {
+    const { replicated, now } = this.stage;
+    const records = [...replicated.snapshot()];
     const pieces = records.filter((record) => record.type === "Work");
     expect(pieces.filter(({ attempts }) => attempts).map(({ workId }) => workId)).toEqual([...this.#pieces.keys()]);
-    expect(table.figures.timers).toBe(this.#timers.size);
-    const counted = [...table.figures.work.values()].reduce(
+    expect(replicated.figures.timers).toBe(this.#timers.size);
+    const counted = [...replicated.figures.work.values()].reduce(
       (sum, each) => sum + each.delayed + each.waiting + each.running,
       0,
     );
     expect(counted).toBe(pieces.length);
     const untils = [...pieces.flatMap(({ attempts }) => attempts?.until ?? []), ...this.#timers.values()];
-    expect(table.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY).toBe(Math.min(...untils));
+    expect(replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY).toBe(Math.min(...untils));
     for (const [workId, { failures, notBefore }] of this.#pieces) {
-      const running = table.attempt(workId);
+      const running = replicated.attempt(workId);
       if (running !== undefined) expect([running.attempt, now >= notBefore]).toEqual([failures + 1, true]);
     }
-    for (const { sessionId, capabilities } of table.sessions.values()) {
+    for (const { sessionId, capabilities } of replicated.sessions.values()) {
       const workMax = Number(capabilities["zraft-work-max"] ?? Number.NaN);
       if (Number.isNaN(workMax)) continue;
       const held = pieces.filter(({ holder, attempts }) => holder === sessionId && attempts?.stage !== "Taken");
       expect(held.length).toBeLessThanOrEqual(workMax);
-      if (held.length === workMax || table.isSilentWorker(sessionId)) continue;
+      if (held.length === workMax || replicated.isSilentWorker(sessionId)) continue;
       // A worker with room leaves only suspects waiting, and only while it holds one.
       const hasSuspect = held.some(({ attempts }) => attempts?.lost);
       const left = pieces.filter(

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
 import { limits } from "../../runtime/limits.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { CommandContext, StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 import { tries } from "../support/effort.ts";
 
@@ -36,7 +36,7 @@ type WorkRecord = SnapshotRecord & { readonly type: "Work" };
 
 /** Two members that apply the same log. The second one begins with a snapshot of the first. */
 class Cluster {
-  #tables = [new SessionTable(new Foreman(), lowered)];
+  #tables = [new ReplicatedState(new Foreman(), lowered)];
   #index = 0;
   #requests = 0;
   created = 0;
@@ -45,28 +45,28 @@ class Cluster {
     this.append({ type: "CreateSession", sessionId: "boss", nonce: 1n, capabilities: { boss: "1" } });
   }
 
-  get table(): SessionTable {
-    const [table] = this.#tables;
-    if (table === undefined) throw new Error("there is a first member");
-    return table;
+  get replicated(): ReplicatedState {
+    const [replicated] = this.#tables;
+    if (replicated === undefined) throw new Error("there is a first member");
+    return replicated;
   }
 
   get work(): readonly WorkRecord[] {
-    return [...this.table.snapshot()].filter((record) => record.type === "Work");
+    return [...this.replicated.snapshot()].filter((record) => record.type === "Work");
   }
 
   get workers(): readonly string[] {
-    return [...this.table.sessions.keys()].filter((sessionId) => sessionId !== "boss");
+    return [...this.replicated.sessions.keys()].filter((sessionId) => sessionId !== "boss");
   }
 
   append(record: LogRecord): string {
     this.#index += 1;
     const before = new Map(this.work.map(({ workId, holder }) => [workId, holder]));
-    const said = this.#tables.map((table) =>
-      JSON.stringify(table.applyEntry({ index: this.#index, proposedAt: this.#index, records: [record] })),
+    const said = this.#tables.map((replicated) =>
+      JSON.stringify(replicated.applyEntry({ index: this.#index, proposedAt: this.#index, records: [record] })),
     );
     expect(new Set(said).size).toBe(1);
-    const [first, ...others] = this.#tables.map((table) => [...table.snapshot()]);
+    const [first, ...others] = this.#tables.map((replicated) => [...replicated.snapshot()]);
     for (const other of others) expect(other).toEqual(first);
     this.#check(before);
     return said[0] ?? "";
@@ -82,23 +82,23 @@ class Cluster {
 
   /** Acknowledges everything that was sent to the session. */
   acknowledge(sessionId: string): void {
-    const requestId = this.table.sessions.get(sessionId)?.lastServerRequestId ?? 0;
+    const requestId = this.replicated.sessions.get(sessionId)?.lastServerRequestId ?? 0;
     this.append({ type: "AckServerRequest", sessionId, requestId });
   }
 
   restoreSecond(): void {
-    const copy = new SessionTable(new Foreman(), lowered);
-    copy.restore(this.table.appliedIndex, [...this.table.snapshot()]);
-    this.#tables = [this.table, copy];
+    const copy = new ReplicatedState(new Foreman(), lowered);
+    copy.restore(this.replicated.appliedIndex, [...this.replicated.snapshot()]);
+    this.#tables = [this.replicated, copy];
   }
 
   #check(before: ReadonlyMap<number, string | undefined>): void {
     const capable = (capability: string) =>
-      [...this.table.sessions.values()].filter((session) => capability in session.capabilities);
+      [...this.replicated.sessions.values()].filter((session) => capability in session.capabilities);
     const held = new Map<string, number>();
     for (const { capability, holder, workId } of this.work) {
       if (holder === undefined) continue;
-      const session = this.table.sessions.get(holder);
+      const session = this.replicated.sessions.get(holder);
       expect(session?.capabilities).toHaveProperty(capability);
       held.set(`${capability} ${holder}`, (held.get(`${capability} ${holder}`) ?? 0) + 1);
       const told = session?.outbox.map(({ payload }) => Buffer.from(payload).toString());

@@ -5,8 +5,12 @@ import {
   encodeSnapshotMessage,
 } from "../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord, WorkOutcome } from "../../generated/log/messages.ts";
-import type { SessionTableLimits } from "../../runtime/protocol/replicated/limits.ts";
-import { type AppliedEntry, SessionTable, type TableEffect } from "../../runtime/protocol/replicated/session-table.ts";
+import type { ReplicatedLimits } from "../../runtime/protocol/replicated/limits.ts";
+import {
+  type AppliedEntry,
+  ReplicatedState,
+  type StateEffect,
+} from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { ApplyContext, StateMachine, WorkOptions } from "../../runtime/protocol/replicated/state-machine.ts";
 
 /** One thing that a command of the scripted state machine does. */
@@ -20,20 +24,20 @@ export type Step =
 type Numbered<Type> = LogRecord & { readonly type: Type };
 
 /**
- * A session table whose commands are lists of steps, and which notes each event of its state machine as a line. A command's
+ * A replicated state whose commands are lists of steps, and which notes each event of its state machine as a line. A command's
  * result is its id, its owner and what its steps have returned. Entries and snapshots pass through their codecs.
  */
 export class ScriptedTable {
   /** The events since the last call of `news`. */
   #events: string[] = [];
-  readonly limits: Partial<SessionTableLimits>;
+  readonly limits: Partial<ReplicatedLimits>;
   readonly machine: StateMachine;
-  table: SessionTable;
+  replicated: ReplicatedState;
   now = 1_000;
   format: 1 | 2 = 2;
   #lastRequestId = 0;
 
-  constructor(limits: Partial<SessionTableLimits> = {}, hooks: Partial<StateMachine> = {}) {
+  constructor(limits: Partial<ReplicatedLimits> = {}, hooks: Partial<StateMachine> = {}) {
     this.limits = limits;
     this.machine = {
       apply: (command, context) => {
@@ -51,7 +55,7 @@ export class ScriptedTable {
       workFailed: (_payload, problem, { workId }) => void this.#events.push(`failed ${workId}: ${problem}`),
       ...hooks,
     };
-    this.table = new SessionTable(this.machine, this.limits);
+    this.replicated = new ReplicatedState(this.machine, this.limits);
   }
 
   news(): readonly string[] {
@@ -62,19 +66,19 @@ export class ScriptedTable {
   next(records: readonly LogRecord[], service?: readonly ServiceRecord[]): AppliedEntry {
     const { format } = this;
     const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: this.now, records, service }, format);
-    return { ...decodeLogMessage(bytes).message, index: this.table.appliedIndex + 1, format };
+    return { ...decodeLogMessage(bytes).message, index: this.replicated.appliedIndex + 1, format };
   }
 
-  entry(...records: readonly LogRecord[]): readonly TableEffect[] {
-    return this.table.applyEntry(this.next(records));
+  entry(...records: readonly LogRecord[]): readonly StateEffect[] {
+    return this.replicated.applyEntry(this.next(records));
   }
 
-  service(record: ServiceRecord): readonly TableEffect[] {
-    return this.table.applyEntry(this.next([], [record]));
+  service(record: ServiceRecord): readonly StateEffect[] {
+    return this.replicated.applyEntry(this.next([], [record]));
   }
 
   /** Moves the clock, and writes the entry of an idle leader. */
-  wake(afterMs: number): readonly TableEffect[] {
+  wake(afterMs: number): readonly StateEffect[] {
     this.now += afterMs;
     return this.service({ type: "Wake" });
   }
@@ -107,16 +111,16 @@ export class ScriptedTable {
 
   /** The running attempts of a session, as `WORK/ATTEMPT`. */
   attemptsOf(sessionId: string): readonly string[] {
-    return this.table.attemptsOf(sessionId).map(({ workId, attempt }) => `${workId}/${attempt}`);
+    return this.replicated.attemptsOf(sessionId).map(({ workId, attempt }) => `${workId}/${attempt}`);
   }
 
   /** Replaces the table by one that has only the bytes of a snapshot. */
-  restart(snapshot: Uint8Array = this.snapshot(), index: number = this.table.appliedIndex): void {
-    this.table = new SessionTable(this.machine, this.limits);
-    this.table.restore(index, decodeSnapshotMessage(snapshot).message.records);
+  restart(snapshot: Uint8Array = this.snapshot(), index: number = this.replicated.appliedIndex): void {
+    this.replicated = new ReplicatedState(this.machine, this.limits);
+    this.replicated.restore(index, decodeSnapshotMessage(snapshot).message.records);
   }
 
-  snapshot(view: ReturnType<SessionTable["snapshot"]> = this.table.snapshot()): Uint8Array {
+  snapshot(view: ReturnType<ReplicatedState["snapshot"]> = this.replicated.snapshot()): Uint8Array {
     return encodeSnapshotMessage({ type: "SnapshotChunk", records: [...view] }, this.format);
   }
 
@@ -139,7 +143,7 @@ export function session(
 }
 
 /** The answer to each request: its result as text, the kind of its failure, or the reason for its refusal. */
-export function answersOf(effects: readonly TableEffect[]): readonly string[] {
+export function answersOf(effects: readonly StateEffect[]): readonly string[] {
   return effects.flatMap((effect) => {
     if (effect.type === "refused") return [effect.failure ?? effect.detail];
     if (effect.type === "evicted") return ["evicted"];

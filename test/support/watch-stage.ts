@@ -1,5 +1,5 @@
 import type { ClientMessage, ServerMessage } from "../../generated/protocol/messages.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { limits } from "../../runtime/protocol/server/limits.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEvent } from "../../runtime/protocol/server/server-events.ts";
@@ -8,7 +8,7 @@ import { Pinboard } from "./pinboard.ts";
 /** A leader whose proposals are committed at once. Connection N has the session `sN` of the owner `keyN`. */
 export class WatchStage {
   readonly machine: Pinboard = new Pinboard();
-  readonly table: SessionTable = new SessionTable(this.machine);
+  readonly replicated: ReplicatedState = new ReplicatedState(this.machine);
   readonly sending: Set<number> = new Set();
   readonly endpoint: ServerEndpoint;
   /** The watches that the clients believe in, by connection and id. */
@@ -19,7 +19,7 @@ export class WatchStage {
 
   constructor(connections: number) {
     this.endpoint = new ServerEndpoint({
-      table: this.table,
+      table: this.replicated,
       limits: { ...limits, watchUncheckedBytesMax: 0 },
       memberId: "a",
       members: [],
@@ -29,7 +29,7 @@ export class WatchStage {
       sessionTimeoutMaxMs: 1e9,
       resendAfterMs: 1e9,
       unixMs: () => this.#now,
-      newSessionId: () => `s${this.table.sessions.size}`,
+      newSessionId: () => `s${this.replicated.sessions.size}`,
       isSending: (connectionId) => this.sending.has(connectionId),
     });
     this.step({ type: "leadership", leadership: { role: "leader", term: 1 } });
@@ -96,8 +96,8 @@ export class WatchStage {
       if (effect.type === "read") this.#readId = effect.readId;
       if (effect.type === "send") this.#received(effect.connectionId, effect.message);
       if (effect.type !== "propose") continue;
-      const entry = { index: this.table.appliedIndex + 1, proposedAt: this.#now, records: [effect.record] };
-      this.step({ type: "applied", effects: this.table.applyEntry(entry) });
+      const entry = { index: this.replicated.appliedIndex + 1, proposedAt: this.#now, records: [effect.record] };
+      this.step({ type: "applied", effects: this.replicated.applyEntry(entry) });
     }
   }
 

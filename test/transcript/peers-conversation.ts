@@ -4,7 +4,7 @@ import type { ClientMessage, ServerMessage } from "../../generated/protocol/mess
 import { limits } from "../../runtime/limits.ts";
 import { Call } from "../../runtime/protocol/client/call.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect, ServerEvent } from "../../runtime/protocol/server/server-events.ts";
 import { type ClientKind, DeployedClient, type PeerEvent, RECONNECT_MS } from "../support/deployed-client.ts";
@@ -216,7 +216,7 @@ class StagedMember {
   readonly #stage: Stage;
   readonly #isDeployed: boolean;
   #manner: DeployedServerManner | undefined;
-  #table!: SessionTable;
+  #replicated!: ReplicatedState;
   #endpoint!: ServerEndpoint;
 
   constructor(stage: Stage, memberId: string, isDeployed: boolean) {
@@ -275,18 +275,18 @@ class StagedMember {
   }
 
   apply(): void {
-    while (this.isUp && this.#table.appliedIndex < this.#stage.log.length) {
-      const index = this.#table.appliedIndex + 1;
+    while (this.isUp && this.#replicated.appliedIndex < this.#stage.log.length) {
+      const index = this.#replicated.appliedIndex + 1;
       const records = this.#stage.log[index - 1] ?? [];
-      this.#step({ type: "applied", effects: this.#table.applyEntry({ index, proposedAt: 0, records }) });
+      this.#step({ type: "applied", effects: this.#replicated.applyEntry({ index, proposedAt: 0, records }) });
     }
   }
 
   #boot(): void {
     this.#manner = this.#isDeployed ? new DeployedServerManner() : undefined;
-    this.#table = new SessionTable(new Notebook());
+    this.#replicated = new ReplicatedState(new Notebook());
     this.#endpoint = new ServerEndpoint({
-      table: this.#table,
+      table: this.#replicated,
       memberId: this.memberId,
       members: [],
       protocolVersionMax: this.#isDeployed ? 1 : 2,

@@ -2,7 +2,7 @@ import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import { encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
 import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
 import { allowancesOf, type Rates } from "../../runtime/protocol/server/rates.ts";
@@ -71,11 +71,11 @@ export function serverConversation(): (command: string) => readonly string[] {
   let storeId: string | undefined;
   let clockErrorMs = 0;
   let machine: Notebook | Pinboard = new Notebook();
-  let table = new SessionTable(machine);
+  let replicated = new ReplicatedState(machine);
   let clock = newClock();
   const entryUnixMs = () => clock.next(now + clockErrorMs, now);
   let options: ServerEndpointOptions = {
-    table,
+    table: replicated,
     memberId: "node-1",
     members: parseMembers("node-1@tcp://one,node-2@tcp://two"),
     protocolVersionMax: 2,
@@ -94,7 +94,7 @@ export function serverConversation(): (command: string) => readonly string[] {
   let endpoint = new ServerEndpoint(options);
 
   function newClock(): EntryClock {
-    return new EntryClock({ table, limits, report() {} }, now);
+    return new EntryClock({ replicated, limits, report() {} }, now);
   }
 
   function step(event: ServerEvent): string[] {
@@ -114,11 +114,11 @@ export function serverConversation(): (command: string) => readonly string[] {
     const service: ServiceRecord[] = wantsWake && records.length === 0 ? [{ type: "Wake" }] : [];
     wantsWake = false;
     const isHeld = endpoint.holdsDeadlines(now);
-    if (format > 1 && (isHeld || table.service.limits !== undefined || storeId !== undefined)) {
+    if (format > 1 && (isHeld || replicated.service.limits !== undefined || storeId !== undefined)) {
       const identity = storeId === undefined ? {} : identityValues({ storeId, service: undefined });
       service.unshift({ type: "Limits", values: { ...identity, ...(isHeld && { deadlinesPerEntryMax: 0 }) } });
     }
-    const effects = table.applyEntry({ index, proposedAt: entryUnixMs(), records, format, service });
+    const effects = replicated.applyEntry({ index, proposedAt: entryUnixMs(), records, format, service });
     return [...(isHeld ? [`${formatInstant(now)} no deadline passes`] : []), ...step({ type: "applied", effects })];
   }
 
@@ -141,14 +141,14 @@ export function serverConversation(): (command: string) => readonly string[] {
     return lines;
   }
 
-  /** Another member takes over with the same table, restored from a snapshot. */
+  /** Another member takes over with the same state, restored from a snapshot. */
   function changeMember(memberId: string): void {
-    const sessions = [...table.snapshot()];
-    table = new SessionTable(machine);
+    const sessions = [...replicated.snapshot()];
+    replicated = new ReplicatedState(machine);
     clock = newClock();
     wantsWake = false;
-    table.restore(index, sessions);
-    options = { ...options, table, memberId };
+    replicated.restore(index, sessions);
+    options = { ...options, table: replicated, memberId };
     endpoint = new ServerEndpoint(options);
   }
 
@@ -194,9 +194,15 @@ export function serverConversation(): (command: string) => readonly string[] {
       case "pinboard":
         format = argument === "1" ? 1 : 2;
         machine = new Pinboard();
-        table = new SessionTable(machine);
+        replicated = new ReplicatedState(machine);
         clock = newClock();
-        options = { ...options, table, members: [], protocolVersionMax: 3, isGateway: (_, { gateway }) => !!gateway };
+        options = {
+          ...options,
+          table: replicated,
+          members: [],
+          protocolVersionMax: 3,
+          isGateway: (_, { gateway }) => !!gateway,
+        };
         endpoint = new ServerEndpoint(options);
         return [];
       case "store":

@@ -4,7 +4,7 @@ import * as keyValue from "../../examples/key-value/generated/codec.ts";
 import { KeyValueStore, storeCodec } from "../../examples/key-value/state-machine.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
 import { limits } from "../../runtime/limits.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 
 /** What the key-value example does when a session leaves more server requests unread than the cluster keeps for it. */
@@ -14,12 +14,12 @@ type Session = "reader" | "writer";
 
 /** A log with two sessions: one that rarely reads, and one that writes. */
 class Log {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   #index = 0;
   #requestId = 0;
 
   constructor(stateMachine: StateMachine) {
-    this.#table = new SessionTable(stateMachine, lowered);
+    this.#replicated = new ReplicatedState(stateMachine, lowered);
     this.#append({ type: "CreateSession", sessionId: "reader", nonce: 1n, capabilities: { reads: "rarely" } });
     this.#append({ type: "CreateSession", sessionId: "writer", nonce: 2n, capabilities: {} });
   }
@@ -32,18 +32,18 @@ class Log {
 
   /** The server requests that a session has not read yet. */
   unread(sessionId: Session): readonly Uint8Array[] {
-    return this.#table.sessions.get(sessionId)?.outbox.map(({ payload }) => payload) ?? [];
+    return this.#replicated.sessions.get(sessionId)?.outbox.map(({ payload }) => payload) ?? [];
   }
 
   /** The session reads everything. */
   read(sessionId: Session): void {
-    const requestId = this.#table.sessions.get(sessionId)?.outbox.at(-1)?.requestId ?? 0;
+    const requestId = this.#replicated.sessions.get(sessionId)?.outbox.at(-1)?.requestId ?? 0;
     this.#append({ type: "AckServerRequest", sessionId, requestId });
   }
 
   #append(record: LogRecord): void {
     this.#index += 1;
-    this.#table.applyEntry({ index: this.#index, proposedAt: 0, records: [record] });
+    this.#replicated.applyEntry({ index: this.#index, proposedAt: 0, records: [record] });
   }
 }
 

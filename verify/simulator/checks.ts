@@ -142,7 +142,7 @@ export class Checks implements MemberChecks {
   }
 
   #nothingLeft(member: MemberProcess, living: readonly string[]): void {
-    const sessions = [...member.table.sessions.values()];
+    const sessions = [...member.replicated.sessions.values()];
     check(sessions.map(({ sessionId }) => sessionId).join() === living.join(), "members agree", () => {
       return `${member.memberId} has the sessions ${sessions.map(({ sessionId }) => sessionId).join()}, the log ${living.join()}`;
     });
@@ -159,8 +159,8 @@ export class Checks implements MemberChecks {
   /** Checks that sessions only keep the answers that their clients may request again. */
   #bounded(member: MemberProcess): void {
     const { truth, consensus } = this.#world;
-    const isUpToDate = member.table.appliedIndex === consensus.committedIndex;
-    for (const { sessionId, outbox, responses } of member.table.sessions.values()) {
+    const isUpToDate = member.replicated.appliedIndex === consensus.committedIndex;
+    for (const { sessionId, outbox, responses } of member.replicated.sessions.values()) {
       const told = () =>
         `${member.memberId} keeps ${outbox.length} server requests and ${responses.size} answers of ${sessionId}`;
       check(

@@ -35,8 +35,8 @@ export class MemberClock {
   }
 
   booted(startIndex: number): void {
-    const { table, nowMs } = this.#member;
-    this.#clock = new EntryClock({ table, limits, report() {} }, nowMs);
+    const { replicated, nowMs } = this.#member;
+    this.#clock = new EntryClock({ replicated, limits, report() {} }, nowMs);
     this.#startIndex = startIndex;
     this.#isLoaded = false;
     // Nothing can show that the first entry of a log has a wrong time.
@@ -48,7 +48,7 @@ export class MemberClock {
   applied(): void {
     if (this.#isLoaded) this.#isMisled = false;
     this.#clock.applied(this.unixMs, this.#member.nowMs);
-    if (this.#member.table.appliedIndex >= this.#startIndex) this.#loaded();
+    if (this.#member.replicated.appliedIndex >= this.#startIndex) this.#loaded();
   }
 
   roleChanged(isLeader: boolean): void {

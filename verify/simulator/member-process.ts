@@ -4,7 +4,7 @@ import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { holdsCommands } from "../../runtime/protocol/server/commands.ts";
 import { LeaderLimits, type LimitRule } from "../../runtime/protocol/server/limit-rules.ts";
 import { divergence, entryHead } from "../../runtime/protocol/server/release-rules.ts";
@@ -37,7 +37,7 @@ export interface StoredSnapshot {
 }
 
 /**
- * A member of the simulated cluster: the real session table and endpoint, in a shell like that of `runtime/server`. It
+ * A member of the simulated cluster: the real replicated state and endpoint, in a shell like that of `runtime/server`. It
  * batches proposals, applies entries at its own pace, takes snapshots, and can crash and restart.
  */
 export class MemberProcess extends SimulatedProcess {
@@ -49,7 +49,7 @@ export class MemberProcess extends SimulatedProcess {
   readonly links: Map<number, Link> = new Map();
   stored: StoredSnapshot | undefined;
   application!: SimulatedApplication;
-  table!: SessionTable;
+  replicated!: ReplicatedState;
   #limits!: LeaderLimits;
   #endpoint!: ServerEndpoint;
   #rates: RateWatch | undefined;
@@ -92,7 +92,7 @@ export class MemberProcess extends SimulatedProcess {
   /** Whether the member has applied all committed entries, and has no pending work. */
   get isSettled(): boolean {
     const isIdle = this.#waiting.length === 0 && this.#inFlight === undefined;
-    return this.isUp && isIdle && this.table.appliedIndex === this.world.consensus.committedIndex;
+    return this.isUp && isIdle && this.replicated.appliedIndex === this.world.consensus.committedIndex;
   }
 
   get watchCount(): number {
@@ -124,7 +124,7 @@ export class MemberProcess extends SimulatedProcess {
 
   /** Gives a follower that is behind the snapshot of another member. Returns false if this would change nothing. */
   install(snapshot: StoredSnapshot): boolean {
-    const isBehind = snapshot.index > this.table.appliedIndex && snapshot.index <= this.#fenceIndex;
+    const isBehind = snapshot.index > this.replicated.appliedIndex && snapshot.index <= this.#fenceIndex;
     if (!isBehind || this.#role.role === "leader" || this.#isApplying) return false;
     this.#load(snapshot, () => this.learn(snapshot.index));
     return true;
@@ -132,12 +132,12 @@ export class MemberProcess extends SimulatedProcess {
 
   #boot(): void {
     this.application = this.world.newApplication();
-    this.table = new SessionTable(this.application.machine);
+    this.replicated = new ReplicatedState(this.application.machine);
     const { profile, members } = this.world;
     this.#rates = profile.access === undefined ? undefined : new RateWatch(profile.access);
     this.#manner = profile.hasDeployedMembers ? new DeployedServerManner() : undefined;
     this.#endpoint = new ServerEndpoint({
-      table: this.table,
+      table: this.replicated,
       memberId: this.memberId,
       members: this.world.addresses,
       protocolVersionMax: this.versionMax,
@@ -156,7 +156,7 @@ export class MemberProcess extends SimulatedProcess {
     });
     const grace: LimitRule = (own, { records }) =>
       this.#endpoint.holdsDeadlines(this.nowMs, records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
-    this.#limits = new LeaderLimits(this.table, [grace], { service: undefined, epoch: () => 1 });
+    this.#limits = new LeaderLimits(this.replicated, [grace], { service: undefined, epoch: () => 1 });
     this.#role = { role: "follower" };
     this.#waiting = [];
     this.#inFlight = undefined;
@@ -289,7 +289,7 @@ export class MemberProcess extends SimulatedProcess {
 
   #applyNext(): void {
     const { consensus, chance, profile, isCalm } = this.world;
-    while (!this.#isApplying && this.table.appliedIndex < Math.min(this.#knownIndex, this.#fenceIndex)) {
+    while (!this.#isApplying && this.replicated.appliedIndex < Math.min(this.#knownIndex, this.#fenceIndex)) {
       if (!isCalm && chance.happens(profile.applySlow)) {
         this.world.count("slow apply");
         this.#isApplying = true;
@@ -303,23 +303,23 @@ export class MemberProcess extends SimulatedProcess {
       this.#apply();
     }
     const elected = this.#elected;
-    if (elected === undefined || this.table.appliedIndex < elected.index) return;
+    if (elected === undefined || this.replicated.appliedIndex < elected.index) return;
     this.#elected = undefined;
     if (consensus.term === elected.term) this.#lead({ role: "leader", term: elected.term });
   }
 
   #apply(): void {
-    const entry = this.world.consensus.log[this.table.appliedIndex];
+    const entry = this.world.consensus.log[this.replicated.appliedIndex];
     if (entry === undefined) return;
     const { index } = entry;
     const decoded = readLogEntry({ index, term: this.#term, payload: entry.bytes });
-    const differing = divergence(this.table, decoded);
+    const differing = divergence(this.replicated, decoded);
     check(
       differing === undefined,
       "equal outcomes pass",
       () => `${this.memberId} finds a difference in entry ${differing}`,
     );
-    const effects = this.table.applyEntry(decoded);
+    const effects = this.replicated.applyEntry(decoded);
     this.world.checks.applied(this, index);
     this.wallClock.applied();
     this.#step({ type: "applied", effects });
@@ -346,10 +346,10 @@ export class MemberProcess extends SimulatedProcess {
   #save(): void {
     if (this.#isSaving) return;
     this.#isSaving = true;
-    const { appliedIndex: index } = this.table;
-    const { format } = this.table.service;
+    const { appliedIndex: index } = this.replicated;
+    const { format } = this.replicated.service;
     const application = this.application.view();
-    const view = this.table.snapshot();
+    const view = this.replicated.snapshot();
     const records: SnapshotRecord[] = [];
     const write = () => {
       for (let next = view.next(); next.done !== true; next = view.next()) {
@@ -365,7 +365,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #load({ index, sessions, application }: StoredSnapshot, then?: () => void): void {
-    this.table.restore(index, decodeSnapshotMessage(sessions).message.records);
+    this.replicated.restore(index, decodeSnapshotMessage(sessions).message.records);
     this.#knownIndex = Math.max(this.#knownIndex, index);
     this.world.afterPromise(this.application.load(application), () => {
       this.world.checks.loaded(this, index);
@@ -445,7 +445,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #wakeSoon(): void {
-    const earlyMs = (this.table.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) - this.wallClock.read();
+    const earlyMs = (this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) - this.wallClock.read();
     check(earlyMs <= 0, "no ticks", () => `${this.memberId} wants an entry ${earlyMs} ms before the next deadline`);
     this.#wantsWake = true;
     this.after(0, () => this.#proposeNext());
@@ -487,10 +487,10 @@ export class MemberProcess extends SimulatedProcess {
     const proposedAt = this.wallClock.next();
     const firstFormat = this.world.profile.format2From === 1 ? 2 : 1;
     const service = records.length === 0 ? ([{ type: "Wake" }] as const) : this.#upgrade();
-    const head = entryHead(this.table, versionsOf({}), firstFormat, service, () =>
+    const head = entryHead(this.replicated, versionsOf({}), firstFormat, service, () =>
       this.#limits.next({ records, service }),
     );
-    const proposedAfter = this.table.appliedIndex;
+    const proposedAfter = this.replicated.appliedIndex;
     this.#inFlight = { member: this, incarnation, term, proposedAt, proposedAfter, records, head, state: "open" };
     this.world.consensus.propose(this.#inFlight);
   }
@@ -498,7 +498,7 @@ export class MemberProcess extends SimulatedProcess {
   /** The record that changes the format of the log or the version of the application, if it is time for one. */
   #upgrade(): readonly ServiceRecord[] | undefined {
     const { format2From, version2From = Number.POSITIVE_INFINITY } = this.world.profile;
-    const { service, appliedIndex } = this.table;
+    const { service, appliedIndex } = this.replicated;
     if (service.format === 1 && format2From > 1 && appliedIndex + 1 >= format2From) {
       return [{ type: "Version", version: 1 }];
     }
@@ -519,7 +519,7 @@ export class MemberProcess extends SimulatedProcess {
     if (isSlow) this.world.count("read barrier slow");
     this.after(chance.around(isSlow ? 1_500 : profile.commitMs), () => {
       if (!isGranted || isFailed) this.#step({ type: "readFailed", readId });
-      else if (this.table.appliedIndex >= index) this.#step({ type: "readReady", readId });
+      else if (this.replicated.appliedIndex >= index) this.#step({ type: "readReady", readId });
       else this.#barriers.push({ readId, index });
     });
   }

@@ -32,7 +32,7 @@ export interface SessionFate {
 }
 
 /**
- * The meaning of the committed log: a second implementation that is simple and forgets nothing. The real session table
+ * The meaning of the committed log: a second implementation that is simple and forgets nothing. The real replicated state
  * is compared with it after each entry, and so are all messages to clients.
  */
 export class Truth {

@@ -1,5 +1,5 @@
 import type { LogRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
-import type { AppliedEntry } from "../../protocol/replicated/session-table.ts";
+import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
 import { readLogEntry, readSnapshotChunk } from "../log-reading.ts";
 import type { LogSource } from "./log-source.ts";
 

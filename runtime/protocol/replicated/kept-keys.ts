@@ -3,7 +3,7 @@ import { continuedCrc32 } from "../../wire/index.ts";
 import { KeyIndex } from "./key-index.ts";
 import { KeyOrder } from "./key-order.ts";
 import { type KeyAddress, type KeyRecord, KeyRecords, ScopedName } from "./key-records.ts";
-import type { SessionTableLimits } from "./limits.ts";
+import type { ReplicatedLimits } from "./limits.ts";
 import type { Crc32 } from "./outcome-digest.ts";
 import { userOf } from "./session.ts";
 
@@ -22,14 +22,14 @@ export class KeptKeys {
   #order = new KeyOrder(this.#records);
   #index: KeyIndex;
   readonly #hashSeed: number;
-  readonly #limits: SessionTableLimits;
+  readonly #limits: ReplicatedLimits;
   readonly #crc32: Crc32;
   #bytes = 0;
   readonly #bytesByOwner = new Map<string, number>();
   /** The key that was looked up last. A command looks for its key and then adds it, and converts it only once. */
   readonly #sought = { owner: "", name: undefined as string | undefined, scoped: new ScopedName(), hash: 0 };
 
-  constructor(limits: SessionTableLimits, crc32: Crc32 = continuedCrc32, hashSeed = 0) {
+  constructor(limits: ReplicatedLimits, crc32: Crc32 = continuedCrc32, hashSeed = 0) {
     this.#index = new KeyIndex(this.#records, hashSeed);
     this.#hashSeed = hashSeed;
     this.#limits = limits;

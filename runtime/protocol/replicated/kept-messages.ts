@@ -5,7 +5,7 @@ import type { KeyMarks, ServiceState } from "./service-state.ts";
 import type { TimerTable } from "./timer-table.ts";
 import type { WorkQueue } from "./work-queue.ts";
 
-/** The parts of the session table that keep messages of the service's schema. */
+/** The parts of the replicated state that keep messages of the service's schema. */
 export interface KeepingParts {
   readonly work: WorkQueue;
   readonly timers: TimerTable;

@@ -1,6 +1,6 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
-import type { SessionTableLimits } from "./limits.ts";
+import type { ReplicatedLimits } from "./limits.ts";
 
 /** The stored answer to a command: its result, the mere fact that it was applied, or the reason for its refusal. */
 export interface CachedResponse {
@@ -11,7 +11,7 @@ export interface CachedResponse {
   readonly result: Uint8Array | undefined;
   /** The reason for the refusal; `undefined` if the command was applied. */
   readonly refusal: string | undefined;
-  /** Set if the table has refused the request, and not the state machine. `refusal` is empty then. */
+  /** Set if the replicated state has refused the request, and not the state machine. `refusal` is empty then. */
   readonly failure?: Failure | undefined;
   /** Set if the result was kept under an idempotency key: the entry that applied the key's first command. */
   readonly firstIndex?: number | undefined;
@@ -41,9 +41,9 @@ export class KeptResponses {
   #highestId: RequestId = -1;
   /** Number of leading answers whose results were already dropped. */
   #forgotten = 0;
-  readonly #limits: SessionTableLimits;
+  readonly #limits: ReplicatedLimits;
 
-  constructor(limits: SessionTableLimits) {
+  constructor(limits: ReplicatedLimits) {
     this.#limits = limits;
   }
 

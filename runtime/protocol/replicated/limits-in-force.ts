@@ -1,8 +1,8 @@
-import { limits as processLimits, type SessionTableLimits } from "./limits.ts";
+import { limits as processLimits, type ReplicatedLimits } from "./limits.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { ApplyContext } from "./state-machine.ts";
 
-type Name = Exclude<keyof SessionTableLimits, "cachedResponseBytesMax" | "serverRequestsPendingMax" | "workHeldMax">;
+type Name = Exclude<keyof ReplicatedLimits, "cachedResponseBytesMax" | "serverRequestsPendingMax" | "workHeldMax">;
 
 /** The limits that the log carries. */
 export type LoggedValues = Readonly<Record<Name, number>>;
@@ -14,11 +14,11 @@ export type LoggedValues = Readonly<Record<Name, number>>;
  */
 export class LoggedLimits {
   /** The limits for the entry that is being applied. */
-  readonly inForce: SessionTableLimits;
-  readonly #own: SessionTableLimits;
+  readonly inForce: ReplicatedLimits;
+  readonly #own: ReplicatedLimits;
   readonly #service: Pick<ServiceState, "limits">;
 
-  constructor(own: SessionTableLimits, service: Pick<ServiceState, "format" | "limits">) {
+  constructor(own: ReplicatedLimits, service: Pick<ServiceState, "format" | "limits">) {
     const getter = (name: Name) => ({ get: () => (service.format === 1 ? own[name] : this.#logged(name)) });
     this.#own = own;
     this.#service = service;
@@ -41,7 +41,7 @@ export class LoggedLimits {
     return areSame(own, this.logged) ? undefined : own;
   }
 
-  /** A table with limits of its own, and not those of the process, begins with them. */
+  /** A state with limits of its own, and not those of the process, begins with them. */
   #logged(name: Name): number {
     return this.#service.limits?.[name] ?? (this.#own === processLimits ? FIRST_VALUES : this.#own)[name];
   }
@@ -49,11 +49,11 @@ export class LoggedLimits {
 
 /** The part of a context that only `service()` reads. */
 export interface WithLimits {
-  readonly limits: SessionTableLimits;
+  readonly limits: ReplicatedLimits;
 }
 
 /** The limits in force during a call. A context that a test has made itself gets those of the process. */
-export function limitsOf(context: ApplyContext & Partial<WithLimits>): SessionTableLimits {
+export function limitsOf(context: ApplyContext & Partial<WithLimits>): ReplicatedLimits {
   return context.limits ?? processLimits;
 }
 

@@ -1,5 +1,5 @@
 /** Limits of the replicated state. All members of a cluster must have the same, except for those in `LoggedLimits`. */
-export class SessionTableLimits {
+export class ReplicatedLimits {
   /**
    * Bytes of the results stored for one session. Beyond this limit the oldest results are dropped, but their commands
    * are still applied only once.
@@ -53,7 +53,7 @@ const KiB = 1024;
 const MiB = 1024 * KiB;
 const GiB = 1024 * MiB;
 
-export const limits: SessionTableLimits = new SessionTableLimits();
+export const limits: ReplicatedLimits = new ReplicatedLimits();
 
 /** What an operator does when the heap is full. */
 export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
@@ -64,24 +64,24 @@ export function tooLargeFor(heapBytes: number): string {
 }
 
 /** The value that this member was given. The limits in force inherit from the member's own. */
-export function ownLimit(inForce: SessionTableLimits, name: keyof SessionTableLimits): number {
+export function ownLimit(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): number {
   return Reflect.get(Object.getPrototypeOf(inForce), name);
 }
 
 /** Whether the leader has lowered a limit, as it does for its heap. */
-export function isLowered(inForce: SessionTableLimits, name: keyof SessionTableLimits): boolean {
+export function isLowered(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): boolean {
   return inForce[name] < ownLimit(inForce, name);
 }
 
 /** Says how to get more room than a limit gives. Members may word this differently, because no digest has the reason for a refusal. */
-export function moreRoom(inForce: SessionTableLimits, name: keyof SessionTableLimits): string {
+export function moreRoom(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): string {
   if (!isLowered(inForce, name)) return `raise limits.${name} (${inForce[name]})`;
   const cause = `the heap has lowered limits.${name} to ${inForce[name]}, and one log entry gets only a part of its free room`;
   return `add less in one command, or ${RAISE_HEAP}, because ${cause}`;
 }
 
 /** The error of a call that has reached a limit. It has no class of its own, because replicated outcomes depend on the class. */
-export function limitError(name: keyof SessionTableLimits, message: string): RangeError {
+export function limitError(name: keyof ReplicatedLimits, message: string): RangeError {
   const error = new RangeError(message);
   reached.set(error, name);
   return error;
@@ -95,6 +95,6 @@ export function limitReachedBy(error: unknown): string | undefined {
 const reached = new WeakMap<Error, string>();
 
 /** Fills in the missing limits. A complete object is kept, so that later changes to it take effect. */
-export function withDefaults(given: Partial<SessionTableLimits>): SessionTableLimits {
-  return Object.keys(limits).every((name) => name in given) ? (given as SessionTableLimits) : { ...limits, ...given };
+export function withDefaults(given: Partial<ReplicatedLimits>): ReplicatedLimits {
+  return Object.keys(limits).every((name) => name in given) ? (given as ReplicatedLimits) : { ...limits, ...given };
 }

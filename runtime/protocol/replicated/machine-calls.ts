@@ -9,7 +9,7 @@ import { type ChangedParts, StagedChanges } from "./staged-changes.ts";
 import type { ApplyContext, CommandContext, SessionInfo, StateMachine, Timers, Work } from "./state-machine.ts";
 import { planOf } from "./work-piece.ts";
 
-/** What `MachineCalls` needs from the session table. */
+/** What `MachineCalls` needs from the replicated state. */
 export interface CallParts extends ChangedParts {
   readonly machine: StateMachine;
   readonly service: ServiceState;

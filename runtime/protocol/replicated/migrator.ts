@@ -2,7 +2,7 @@ import type { KeyRecord } from "./key-records.ts";
 import type { ApplyContext, StateMachine, WorkId } from "./state-machine.ts";
 
 /**
- * Carries what is stored from one version of a schema to another. The session table keeps work, timers and the results of
+ * Carries what is stored from one version of a schema to another. The replicated state keeps work, timers and the results of
  * idempotency keys as bytes, and only a state machine that `service()` has made knows what they mean.
  */
 export interface Migrator {
@@ -14,7 +14,7 @@ export interface Migrator {
   leftBehind(version: number): Promise<readonly string[]>;
   /** Begins the trial of a change. Most rows are looked at here, while the service goes on. */
   beginTrial(change: VersionChange): Promise<VersionTrial>;
-  /** How the table's own messages follow a change; `undefined` if both versions have the same schema. */
+  /** How the replicated state's own messages follow a change; `undefined` if both versions have the same schema. */
   rewording(from: number, to: number): Rewording | undefined;
   /**
    * The answer for a command whose idempotency key was first used with other bytes, if these were the same command in
@@ -38,7 +38,7 @@ export interface VersionTrial {
   finish(stage: TrialStage): readonly string[];
 }
 
-/** What the session table gives a trial. */
+/** What the replicated state gives a trial. */
 export interface TrialStage {
   readonly from: number;
   /** Whether the change before this one is still writing rows anew. */
@@ -50,7 +50,7 @@ export interface TrialStage {
   readonly tablesBytesMax: number;
 }
 
-/** What the session table keeps in the words of the service's schema. */
+/** What the replicated state keeps in the words of the service's schema. */
 export interface KeptMessages {
   work(): Iterable<{ readonly workId: WorkId; readonly capability: string; readonly payload: Uint8Array }>;
   timerNames(): Iterable<string>;
@@ -71,7 +71,7 @@ export interface RewordedResult {
   readonly neededVersion: number;
 }
 
-/** The first command of an idempotency key. The table has only a fingerprint of its bytes. */
+/** The first command of an idempotency key. The replicated state has only a fingerprint of its bytes. */
 export interface FirstCommand {
   /** `undefined` if the command was applied without a result that could be kept. */
   readonly result: Uint8Array | undefined;

@@ -19,7 +19,7 @@ import type { WorkQueue } from "./work-queue.ts";
 /** A record whose requests have ids in the session's sequence of commands. */
 type NumberedRecord = LogRecord & { readonly type: "Commands" | "FinishWork" | "TakeWork" };
 
-/** What `NumberedRequests` needs from the session table. */
+/** What `NumberedRequests` needs from the replicated state. */
 export interface RequestParts {
   readonly machine: StateMachine;
   readonly entry: PresentEntry;

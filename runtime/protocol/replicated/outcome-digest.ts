@@ -1,8 +1,8 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { continuedCrc32 } from "../../wire/index.ts";
+import type { AttemptEnded } from "./state-effect.ts";
 import type { WorkId } from "./state-machine.ts";
-import type { AttemptEnded } from "./table-effect.ts";
 import type { WorkPlan } from "./work-piece.ts";
 
 /** Continues a CRC-32 with more bytes. It is never called with none. */

@@ -1,8 +1,8 @@
-import type { TableEffect } from "./table-effect.ts";
+import type { StateEffect } from "./state-effect.ts";
 
-/** The log entry that is being applied, or was applied last. The parts of a session table share it. */
+/** The log entry that is being applied, or was applied last. The parts of a replicated state share it. */
 export class PresentEntry {
   index = 0;
   atUnixMs = 0;
-  effects: TableEffect[] = [];
+  effects: StateEffect[] = [];
 }

@@ -4,8 +4,8 @@ import { refusalOf } from "../shared/refusal.ts";
 import type { CachedResponse } from "./kept-responses.ts";
 import { ResultMemory } from "./result-memory.ts";
 import type { CommandState, Session } from "./session.ts";
+import type { StateEffect } from "./state-effect.ts";
 import { reportOfThrown } from "./state-machine-report.ts";
-import type { TableEffect } from "./table-effect.ts";
 
 /**
  * The answers to commands of one session that are applied together: the answers to store, and the effects that inform
@@ -16,7 +16,7 @@ export class RunAnswers {
   readonly kept: CachedResponse[] = [];
   readonly #session: Session;
   readonly #index: number;
-  readonly #effects: TableEffect[];
+  readonly #effects: StateEffect[];
   readonly #endRequestId: RequestId;
   readonly #memory = new ResultMemory();
   /** Results of consecutive commands, which clients receive together. */
@@ -28,7 +28,7 @@ export class RunAnswers {
   #effectCount = 0;
 
   /** `index`: the log entry that holds the commands. `endRequestId`: the id after the last of them. */
-  constructor(session: Session, index: number, effects: TableEffect[], endRequestId: RequestId) {
+  constructor(session: Session, index: number, effects: StateEffect[], endRequestId: RequestId) {
     this.#session = session;
     this.#index = index;
     this.#effects = effects;
@@ -62,7 +62,7 @@ export class RunAnswers {
     this.#effects.push({ type: "evicted", sessionId, requestId });
   }
 
-  /** Notes that the table has refused a request without the state machine. */
+  /** Notes that the replicated state has refused a request without the state machine. */
   failed(requestId: RequestId, failure: Failure): void {
     this.kept.push({ requestId, index: this.#index, result: undefined, refusal: "", failure });
     this.repeated(requestId, { state: "refused", detail: "", failure });

@@ -1,7 +1,7 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { Capabilities, Nonce, RequestId, SessionId, Timestamp } from "../../../generated/protocol/messages.ts";
 import { type CachedResponse, KeptResponses } from "./kept-responses.ts";
-import { limits, type SessionTableLimits } from "./limits.ts";
+import { limits, type ReplicatedLimits } from "./limits.ts";
 import type { SessionInfo } from "./state-machine.ts";
 
 /** A server request that the client has not acknowledged yet. */
@@ -52,9 +52,9 @@ export class Session {
   #responses: KeptResponses | undefined;
   #outbox: PendingServerRequest[] = [];
   #info: SessionInfo | undefined;
-  readonly #limits: SessionTableLimits;
+  readonly #limits: ReplicatedLimits;
 
-  constructor(origin: SessionOrigin, limits: SessionTableLimits) {
+  constructor(origin: SessionOrigin, limits: ReplicatedLimits) {
     this.#limits = limits;
     this.sessionId = origin.sessionId;
     this.nonce = origin.nonce;

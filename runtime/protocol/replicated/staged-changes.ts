@@ -1,6 +1,6 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOfPayload } from "./application-bytes.ts";
-import { limitError, moreRoom, type SessionTableLimits } from "./limits.ts";
+import { limitError, moreRoom, type ReplicatedLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { Session } from "./session.ts";
@@ -9,7 +9,7 @@ import { checkTimerName, firingTime, type TimerTable, timerBytes } from "./timer
 import { checkStorableCapability, type WorkPlan } from "./work-piece.ts";
 import type { SendWork, WorkQueue } from "./work-queue.ts";
 
-/** The parts of the session table that a call of the state machine changes. */
+/** The parts of the replicated state that a call of the state machine changes. */
 export interface ChangedParts {
   readonly sessions: ReadonlyMap<SessionId, Session>;
   readonly entry: PresentEntry;
@@ -17,7 +17,7 @@ export interface ChangedParts {
   readonly timers: TimerTable;
   readonly send: SendWork;
   readonly digest: OutcomeDigest;
-  readonly limits: SessionTableLimits;
+  readonly limits: ReplicatedLimits;
 }
 
 type Change =

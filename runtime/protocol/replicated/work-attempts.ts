@@ -2,14 +2,14 @@ import type { EndReason, LogRecord, WorkPolicy } from "../../../generated/log/me
 import type { MachineEvents } from "./machine-events.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
+import type { AttemptEnded } from "./state-effect.ts";
 import type { SessionInfo } from "./state-machine.ts";
-import type { AttemptEnded } from "./table-effect.ts";
 import { type Piece, pauseAfter } from "./work-piece.ts";
 import type { WorkQueue } from "./work-queue.ts";
 
 type Report = LogRecord & { readonly type: "FinishWork" };
 
-/** What `WorkAttempts` needs from the session table. */
+/** What `WorkAttempts` needs from the replicated state. */
 export interface AttemptParts {
   readonly entry: PresentEntry;
   readonly work: WorkQueue;

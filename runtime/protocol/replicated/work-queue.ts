@@ -3,8 +3,8 @@ import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import { Schedule } from "./schedule.ts";
+import type { RunningAttempt } from "./state-effect.ts";
 import type { SessionInfo, WorkId } from "./state-machine.ts";
-import type { RunningAttempt } from "./table-effect.ts";
 import { checkCapability, type Piece, type WorkPlan } from "./work-piece.ts";
 import { type RouteParts, type RouteRecord, WorkRoutes } from "./work-routes.ts";
 import type { Worker } from "./workers.ts";
@@ -12,7 +12,7 @@ import type { Worker } from "./workers.ts";
 /** Stores a server request for a session. Returns false if the session does not exist or has no room for it. */
 export type SendWork = (sessionId: SessionId, payload: Uint8Array) => boolean;
 
-/** What `WorkQueue` needs from the session table. */
+/** What `WorkQueue` needs from the replicated state. */
 export interface QueueParts extends RouteParts {
   readonly entry: PresentEntry;
   readonly send: SendWork;

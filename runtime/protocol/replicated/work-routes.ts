@@ -1,6 +1,6 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
-import type { SessionTableLimits } from "./limits.ts";
+import type { ReplicatedLimits } from "./limits.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { SessionInfo, WorkId } from "./state-machine.ts";
@@ -9,7 +9,7 @@ import type { Piece } from "./work-piece.ts";
 import { WorkTurns } from "./work-turns.ts";
 import { Worker, Workload } from "./workers.ts";
 
-/** What `WorkRoutes` needs from the session table. */
+/** What `WorkRoutes` needs from the replicated state. */
 export interface RouteParts {
   /**
    * Every session, oldest first. A session must be present before `sessionCreated` is called, and absent when
@@ -18,7 +18,7 @@ export interface RouteParts {
   readonly sessions: ReadonlyMap<SessionId, SessionInfo>;
   readonly service: Pick<ServiceState, "format">;
   readonly entry: Pick<PresentEntry, "index">;
-  readonly limits: SessionTableLimits;
+  readonly limits: ReplicatedLimits;
 }
 
 /** A piece with options that has left its line or its holder. */

@@ -1,10 +1,10 @@
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { ServerOutput } from "./server-output.ts";
 
 /** The parts of the endpoint that the alarm uses. */
 export interface AlarmParts {
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   readonly entryUnixMs: () => number;
   readonly output: ServerOutput;
   readonly limits: ServerEndpointLimits;
@@ -19,7 +19,7 @@ export interface AlarmParts {
  */
 export class DeadlineAlarm {
   readonly #isDelayed: (now: number) => boolean;
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #entryUnixMs: () => number;
   readonly #output: ServerOutput;
   readonly #limits: ServerEndpointLimits;
@@ -32,9 +32,9 @@ export class DeadlineAlarm {
   /** Whether a deadline has come that must not pass yet. */
   #isWaiting = false;
 
-  constructor({ table, entryUnixMs, output, limits }: AlarmParts, isDelayed: (now: number) => boolean) {
+  constructor({ replicated, entryUnixMs, output, limits }: AlarmParts, isDelayed: (now: number) => boolean) {
     this.#isDelayed = isDelayed;
-    this.#table = table;
+    this.#replicated = replicated;
     this.#entryUnixMs = entryUnixMs;
     this.#output = output;
     this.#limits = limits;
@@ -62,10 +62,10 @@ export class DeadlineAlarm {
     this.#askedUnixMs = undefined;
   }
 
-  /** Notes that the table has applied an entry. */
+  /** Notes that the replicated state has applied an entry. */
   applied(now: number): void {
     if (!this.#isOn) return;
-    const { nextDeadlineUnixMs, newestUnixMs } = this.#table;
+    const { nextDeadlineUnixMs, newestUnixMs } = this.#replicated;
     const asked = this.#askedUnixMs;
     if (asked === undefined) {
       if (nextDeadlineUnixMs !== this.#dueUnixMs || this.#isWaiting) this.#look(now);
@@ -87,7 +87,7 @@ export class DeadlineAlarm {
   }
 
   #look(now: number): void {
-    this.#dueUnixMs = this.#table.nextDeadlineUnixMs;
+    this.#dueUnixMs = this.#replicated.nextDeadlineUnixMs;
     this.#lookAt = undefined;
     this.#askedUnixMs = undefined;
     this.#isWaiting = false;

@@ -1,5 +1,5 @@
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { ServiceState } from "../replicated/service-state.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 
 /** What a member reports about its wall clock and the service's time. */
@@ -21,7 +21,7 @@ export type ClockCause = "step" | "start" | "entries";
 
 /** What `EntryClock` needs of its member. */
 export interface EntryClockOptions {
-  readonly table: Pick<SessionTable, "newestUnixMs"> & { readonly service: Pick<ServiceState, "limits"> };
+  readonly replicated: Pick<ReplicatedState, "newestUnixMs"> & { readonly service: Pick<ServiceState, "limits"> };
   readonly limits: Pick<ServerEndpointLimits, "clockStepMaxMs" | "clockCatchUpMaxMs" | "clockStopMaxMs">;
   readonly report: (report: ClockReport) => void;
 }
@@ -84,13 +84,13 @@ export class EntryClock {
   }
 
   get #notedLeadMs(): number {
-    return this.#options.table.service.limits?.[CLOCK_AHEAD] ?? 0;
+    return this.#options.replicated.service.limits?.[CLOCK_AHEAD] ?? 0;
   }
 
-  /** Notes that the table has all entries which were committed when the member opened its store. */
+  /** Notes that the replicated state has all entries which were committed when the member opened its store. */
   loaded(wallUnixMs: number, now: number): void {
     if (this.#unixMs !== undefined) return;
-    this.#newestUnixMs = this.#options.table.newestUnixMs;
+    this.#newestUnixMs = this.#options.replicated.newestUnixMs;
     this.#isUnused = this.#newestUnixMs > 0;
     this.#begin(wallUnixMs, now);
   }
@@ -98,18 +98,18 @@ export class EntryClock {
   /** Notes this member's role. A leader has applied all entries of other leaders. */
   roleChanged(isLeader: boolean, wallUnixMs: number, now: number): void {
     if (isLeader) this.loaded(wallUnixMs, now);
-    // A snapshot may have replaced the table.
-    if (isLeader && this.#options.table.newestUnixMs !== this.#newestUnixMs) this.applied(wallUnixMs, now);
+    // A snapshot may have replaced the replicated state.
+    if (isLeader && this.#options.replicated.newestUnixMs !== this.#newestUnixMs) this.applied(wallUnixMs, now);
     this.#isLeader = isLeader;
   }
 
   /**
-   * Notes that the table has applied an entry. A follower takes its time if its own is certainly wrong or in doubt. The
+   * Notes that the replicated state has applied an entry. A follower takes its time if its own is certainly wrong or in doubt. The
    * entry may have been long on its way, but it was not in the log when this member opened its store.
    */
   applied(wallUnixMs: number, now: number): void {
     const before = this.#newestUnixMs;
-    const { newestUnixMs } = this.#options.table;
+    const { newestUnixMs } = this.#options.replicated;
     this.#newestUnixMs = newestUnixMs;
     if (this.#isLeader || this.#unixMs === undefined) return;
     const unixMs = this.next(wallUnixMs, now);
@@ -127,7 +127,7 @@ export class EntryClock {
 
   /** The time that an entry would get now. */
   read(wallUnixMs: number, now: number): number {
-    if (this.#unixMs === undefined) return Math.max(Math.floor(wallUnixMs), this.#options.table.newestUnixMs);
+    if (this.#unixMs === undefined) return Math.max(Math.floor(wallUnixMs), this.#options.replicated.newestUnixMs);
     const passedMs = Math.max(0, now - this.#readAt);
     const stepMs = wallUnixMs - (this.#unixMs - this.#aheadMs + passedMs);
     // Many machines start with a wrong clock, and correct it soon. Only a move back is safe, because it expires nothing.

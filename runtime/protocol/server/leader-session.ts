@@ -1,7 +1,7 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
-import type { RunningAttempt } from "../replicated/table-effect.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
+import type { RunningAttempt } from "../replicated/state-effect.ts";
 import { reservedPrefix } from "../shared/negotiation.ts";
 import type { ServerOutput } from "./server-output.ts";
 
@@ -12,14 +12,14 @@ import type { ServerOutput } from "./server-output.ts";
  * It begins with its first request. One that a leader leaves behind expires like any other.
  */
 export class LeaderSession {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #output: ServerOutput;
   readonly #newSessionId: () => SessionId;
   #sessionId: SessionId | undefined;
   #lastRequestId: RequestId = 0;
 
-  constructor(table: SessionTable, output: ServerOutput, newSessionId: () => SessionId) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, output: ServerOutput, newSessionId: () => SessionId) {
+    this.#replicated = replicated;
     this.#output = output;
     this.#newSessionId = newSessionId;
   }
@@ -28,10 +28,10 @@ export class LeaderSession {
     return this.#sessionId;
   }
 
-  /** Whether the table has applied all requests. */
+  /** Whether the replicated state has applied all requests. */
   get isSettled(): boolean {
     if (this.#sessionId === undefined) return true;
-    return (this.#table.sessions.get(this.#sessionId)?.lowestPendingRequestId ?? 0) >= this.#lastRequestId;
+    return (this.#replicated.sessions.get(this.#sessionId)?.lowestPendingRequestId ?? 0) >= this.#lastRequestId;
   }
 
   /** Ends an attempt that a gateway has taken, without counting it. */
@@ -42,7 +42,7 @@ export class LeaderSession {
 
   /** Asks for more pieces of a capability. */
   take(capability: string, more: number): void {
-    const load = this.#sessionId === undefined ? undefined : this.#table.work.routes.loadOf(this.#sessionId);
+    const load = this.#sessionId === undefined ? undefined : this.#replicated.work.routes.loadOf(this.#sessionId);
     const wanted = [...(load?.demands ?? [])].find((demand) => demand.capability === capability)?.wanted ?? 0;
     this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: Math.min(wanted + more, COUNT_MAX) });
   }

@@ -1,5 +1,5 @@
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated/protocol/messages.ts";
-import type { RunningAttempt, TableEffect } from "../replicated/table-effect.ts";
+import type { RunningAttempt, StateEffect } from "../replicated/state-effect.ts";
 import { lineOf } from "../replicated/work-lines.ts";
 import type { Piece } from "../replicated/work-piece.ts";
 import { askedWorkVersions, takesNotices } from "../shared/negotiation.ts";
@@ -24,7 +24,7 @@ export interface WorkParts extends DeliveryParts {
 /**
  * Brings attempts to their workers, and sees to it that an attempt counts only if it had a chance.
  *
- * Theory of operation. The table assigns work without knowing connections, outages or versions of the schema, and counts every
+ * Theory of operation. The replicated state assigns work without knowing connections, outages or versions of the schema, and counts every
  * attempt that is not returned. The leader knows these things, and acts with the records that any member applies:
  *
  * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose place the
@@ -62,12 +62,12 @@ export class LeaderWork {
   #isApplying = false;
 
   constructor(parts: WorkParts) {
-    const { table, output, limits, options } = parts;
+    const { replicated, output, limits, options } = parts;
     this.#parts = parts;
     this.#delivery = new WorkDelivery(parts);
-    this.#grace = new WorkGrace(table, limits);
-    this.#wording = new WorkWording(table, options.stateMachine);
-    this.#own = new LeaderSession(table, output, options.newSessionId);
+    this.#grace = new WorkGrace(replicated, limits);
+    this.#wording = new WorkWording(replicated, options.stateMachine);
+    this.#own = new LeaderSession(replicated, output, options.newSessionId);
   }
 
   get nextDeadline(): number | undefined {
@@ -87,11 +87,11 @@ export class LeaderWork {
 
   /** Begins a leadership. The pieces that earlier leaders have parked return to the queue. */
   start(now: number): void {
-    const { table, entryUnixMs } = this.#parts;
+    const { replicated, entryUnixMs } = this.#parts;
     this.#grace.began(now, entryUnixMs());
-    for (const { sessionId, owner } of table.sessions.values()) {
+    for (const { sessionId, owner } of replicated.sessions.values()) {
       if (owner !== leaderOwner) continue;
-      for (const attempt of table.attemptsOf(sessionId))
+      for (const attempt of replicated.attemptsOf(sessionId))
         this.#handBack(this.#follow(attempt, sessionId, "unsent"), now);
     }
   }
@@ -109,12 +109,12 @@ export class LeaderWork {
 
   /** Whether no deadline may pass in an entry that is proposed now. `hasStalled`: a standstill ends that no step has noted yet. */
   holdsDeadlines(now: number, hasStalled: boolean): boolean {
-    const { table, entryUnixMs } = this.#parts;
-    const { nextDeadlineUnixMs } = table;
+    const { replicated, entryUnixMs } = this.#parts;
+    const { nextDeadlineUnixMs } = replicated;
     if (nextDeadlineUnixMs === undefined) return false;
     const unixMs = entryUnixMs();
     if (unixMs < nextDeadlineUnixMs || this.#grace.isUsedUp(now)) return false;
-    for (const attempt of table.work.overdue(unixMs)) {
+    for (const attempt of replicated.work.overdue(unixMs)) {
       const followed = this.#attempts.get(attempt.workId);
       if (hasStalled || this.#grace.covers(attempt, followed?.state === "unsent", now)) return true;
       if (followed !== undefined && this.#isExcused(followed, now, unixMs)) return true;
@@ -123,16 +123,16 @@ export class LeaderWork {
   }
 
   get hasDueTimer(): boolean {
-    const { table, entryUnixMs } = this.#parts;
-    return (table.nextTimerUnixMs ?? Number.POSITIVE_INFINITY) <= entryUnixMs();
+    const { replicated, entryUnixMs } = this.#parts;
+    return (replicated.nextTimerUnixMs ?? Number.POSITIVE_INFINITY) <= entryUnixMs();
   }
 
   /** Like `holdsDeadlines`, when a deadline has come. Overdue attempts that no worker has got are handed back. */
   delaysDeadlines(now: number): boolean {
     if (!this.holdsDeadlines(now, false)) return false;
     this.#grace.waits(now);
-    const { table, entryUnixMs } = this.#parts;
-    for (const attempt of table.work.overdue(entryUnixMs())) {
+    const { replicated, entryUnixMs } = this.#parts;
+    for (const attempt of replicated.work.overdue(entryUnixMs())) {
       const followed = this.#attempts.get(attempt.workId);
       if (followed === undefined) continue;
       const isLost = this.#isUnconfirmed(followed) && !this.#grace.covers(attempt, false, now);
@@ -168,18 +168,18 @@ export class LeaderWork {
   // ---------------------------------------------------------------- entries
 
   /** Notes the attempts that an entry has ended. Call this before `assigned`, because a cancel frees the place for the next piece. */
-  applying(effects: readonly TableEffect[], now: number): void {
-    const { table, sessionOf, heard } = this.#parts;
+  applying(effects: readonly StateEffect[], now: number): void {
+    const { replicated, sessionOf, heard } = this.#parts;
     this.#grace.applied();
     this.#isApplying = true;
     let mentioned: ReadonlySet<WorkId> | undefined;
-    for (const { workId, attempt, heldBy } of table.work.routes.withdrawnIn(table.appliedIndex)) {
+    for (const { workId, attempt, heldBy } of replicated.work.routes.withdrawnIn(replicated.appliedIndex)) {
       const followed = this.#attempts.get(workId);
       if (followed !== undefined) this.#unfollow(followed, now);
-      const isGone = table.work.get(workId) === undefined;
+      const isGone = replicated.work.get(workId) === undefined;
       if (isGone) this.#troubles.delete(workId);
       const session = heldBy === undefined ? undefined : sessionOf(heldBy);
-      if (session === undefined || !table.sessions.has(session.sessionId)) continue;
+      if (session === undefined || !replicated.sessions.has(session.sessionId)) continue;
       if (followed?.isRecalled === true && !this.#isFull(session)) heard(session);
       if (!isGone || followed?.state === "unsent" || followed?.isReported === true) continue;
       mentioned ??= mentionedIn(effects);
@@ -191,10 +191,10 @@ export class LeaderWork {
 
   /** Sends an attempt that has just begun. */
   assigned(session: LiveSession, attempt: RunningAttempt, now: number): void {
-    const { table } = this.#parts;
+    const { replicated } = this.#parts;
     const { workId, endsAtUnixMs } = attempt;
-    const piece = table.work.get(workId);
-    const running = table.attempt(workId);
+    const piece = replicated.work.get(workId);
+    const running = replicated.attempt(workId);
     const isRunning = running?.attempt === attempt.attempt && running.endsAtUnixMs === endsAtUnixMs;
     const isOwn = piece?.holder === session.sessionId || piece?.holder === undefined;
     if (!isRunning || !isOwn || this.#attempts.has(workId)) {
@@ -234,7 +234,7 @@ export class LeaderWork {
     const untold = this.#untold.get(sessionId) ?? [];
     this.#untold.delete(sessionId);
     for (const notice of untold) this.#tellCancelled(session, notice, now);
-    for (const attempt of this.#parts.table.attemptsOf(sessionId)) {
+    for (const attempt of this.#parts.replicated.attemptsOf(sessionId)) {
       const followed = this.#attempts.get(attempt.workId) ?? this.#follow(attempt, sessionId, "inherited");
       if (followed.state === "returning") continue;
       this.#delivery.add(session, (at) => this.#contentOf(session, followed, false, at), now);
@@ -258,7 +258,7 @@ export class LeaderWork {
 
   /** Whether a worker holds attempts, and has got none of them. */
   hasGotNothing({ sessionId }: LiveSession): boolean {
-    const attempts = this.#parts.table.attemptsOf(sessionId);
+    const attempts = this.#parts.replicated.attemptsOf(sessionId);
     const isUnsent = ({ workId }: RunningAttempt) => this.#attempts.get(workId)?.state === "unsent";
     return attempts.length > 0 && attempts.every(isUnsent);
   }
@@ -305,11 +305,11 @@ export class LeaderWork {
   }
 
   #reported(session: LiveSession, report: FinishWork, now: number): FinishWork {
-    const { table, limits } = this.#parts;
+    const { replicated, limits } = this.#parts;
     const { workId, outcome } = report;
     this.#lingering.get(session.sessionId)?.delete(workId);
-    const attempt = table.attempt(workId);
-    const piece = table.work.get(workId);
+    const attempt = replicated.attempt(workId);
+    const piece = replicated.work.get(workId);
     const mayEnd = piece?.stage === "Taken" ? session.isGateway : piece?.holder === session.sessionId;
     if (attempt?.attempt !== report.attempt || !mayEnd) return report;
     const followed = this.#attempts.get(workId) ?? this.#follow(attempt, session.sessionId, "inherited");
@@ -334,7 +334,7 @@ export class LeaderWork {
 
   /** Notes a result in a version that the service cannot read. The worker is not to do the piece again and again. */
   #couldNotAnswer({ sessionId, isGateway }: LiveSession, followed: Followed): void {
-    const { sessions, service } = this.#parts.table;
+    const { sessions, service } = this.#parts.replicated;
     const trouble = this.#troubleOf(followed.attempt.workId);
     followed.isRecalled = true;
     // Such a worker answers in the version of its piece, and may have got it before a way back.
@@ -350,7 +350,7 @@ export class LeaderWork {
   }
 
   #cannotAnswer(sessionId: SessionId, unanswered: Unanswered | undefined): boolean {
-    return unanswered?.version === this.#parts.table.service.version && unanswered.by.includes(sessionId);
+    return unanswered?.version === this.#parts.replicated.service.version && unanswered.by.includes(sessionId);
   }
 
   /** Learns from a failure what its worker reads. Returns false if the worker has decoded the piece. */
@@ -381,7 +381,7 @@ export class LeaderWork {
 
   #idlePolls(capability: string): number {
     let count = 0;
-    for (const { load, wanted = 0 } of this.#parts.table.work.routes.takersOf(capability)) {
+    for (const { load, wanted = 0 } of this.#parts.replicated.work.routes.takersOf(capability)) {
       if (!this.owns(load.sessionId)) count += wanted;
     }
     return Math.min(count, OTHER_POLLS_MAX);
@@ -389,15 +389,15 @@ export class LeaderWork {
 
   /** What a session gets for an attempt. `isNew`: the attempt has not waited for a connection. */
   #contentOf(session: LiveSession, followed: Followed, isNew: boolean, now: number): WorkContent | undefined {
-    const { table, entryUnixMs, limits } = this.#parts;
+    const { replicated, entryUnixMs, limits } = this.#parts;
     const { attempt, state } = followed;
     const { workId, capability } = attempt;
     if (this.#attempts.get(workId) !== followed || state === "returning") {
       // A gateway counts the pieces that it has asked for, and would wait for this one for ever.
       return session.isGateway ? overNotice(attempt) : undefined;
     }
-    const isTaken = table.work.get(workId)?.stage === "Taken";
-    const hasNotices = isTaken && takesNotices(table.sessions.get(session.sessionId)?.capabilities ?? {});
+    const isTaken = replicated.work.get(workId)?.stage === "Taken";
+    const hasNotices = isTaken && takesNotices(replicated.sessions.get(session.sessionId)?.capabilities ?? {});
     const timeout = Math.min(Math.max(0, Math.floor(attempt.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
     const wording = this.#wordingFor(session, attempt);
     if (wording === undefined) this.#troubleOf(workId).isUnread = true;
@@ -437,10 +437,10 @@ export class LeaderWork {
   #isFull({ sessionId }: LiveSession): boolean {
     const lingering = this.#lingering.get(sessionId);
     if (lingering === undefined || lingering.size === 0) return false;
-    const { table, entryUnixMs } = this.#parts;
+    const { replicated, entryUnixMs } = this.#parts;
     const unixMs = entryUnixMs();
     for (const [workId, endsAtUnixMs] of lingering) if (endsAtUnixMs <= unixMs) lingering.delete(workId);
-    const { held = [], heldMax = 0 } = table.work.routes.loadOf(sessionId) ?? {};
+    const { held = [], heldMax = 0 } = replicated.work.routes.loadOf(sessionId) ?? {};
     let busy = lingering.size;
     for (const { workId } of held) if ((this.#attempts.get(workId)?.state ?? "unsent") !== "unsent") busy += 1;
     return lingering.size > 0 && busy >= heldMax;
@@ -448,7 +448,7 @@ export class LeaderWork {
 
   /** Whether an attempt has lost so much of its time that a worker who has not begun it should return it. */
   #isLate({ attempt, state }: Followed, restMs: number, isNew: boolean, now: number): boolean {
-    const timeoutMs = this.#parts.table.work.get(attempt.workId)?.policy?.timeoutMs ?? 0;
+    const timeoutMs = this.#parts.replicated.work.get(attempt.workId)?.policy?.timeoutMs ?? 0;
     if (restMs > 0 && timeoutMs - restMs <= Math.max(timeoutMs * LATE_PART, LATE_MIN_MS)) return false;
     // A piece that kills its worker must reach its time limit, although the worker continues its session each time.
     if (state === "sent") return this.#grace.covers(attempt, false, now);
@@ -461,8 +461,8 @@ export class LeaderWork {
   }
 
   #isNew({ sessionId }: LiveSession): boolean {
-    const { table } = this.#parts;
-    return table.sessions.get(sessionId)?.sessionIndex === table.appliedIndex;
+    const { replicated } = this.#parts;
+    return replicated.sessions.get(sessionId)?.sessionIndex === replicated.appliedIndex;
   }
 
   #wordingFor(session: LiveSession, attempt: RunningAttempt): Wording | undefined {
@@ -531,7 +531,7 @@ export class LeaderWork {
 
   #takeUnread(now: number): void {
     if (this.#unread.size === 0) return;
-    const { work } = this.#parts.table.figures;
+    const { work } = this.#parts.replicated.figures;
     for (const [capability, count] of this.#unread) {
       const backlog = this.#backlogs.get(capability) as Backlog;
       const more = Math.min(SWEEP_GROWTH * backlog.parkedCount, SWEEP_MAX);
@@ -573,11 +573,11 @@ export class LeaderWork {
 
   /** How many of these pieces would reach a worker that reads them. */
   #roomFor({ capability, versions, unanswered, attempts }: ParkedGroup): number {
-    const { table, sessionOf } = this.#parts;
+    const { replicated, sessionOf } = this.#parts;
     const [workId = 0] = attempts.keys();
-    const line = lineOf(table.work.get(workId) as Piece);
+    const line = lineOf(replicated.work.get(workId) as Piece);
     let room = 0;
-    for (const worker of table.work.routes.takersOf(capability)) {
+    for (const worker of replicated.work.routes.takersOf(capability)) {
       const { sessionId, heldMax, held } = worker.load;
       const session = sessionOf(sessionId);
       if (session?.connection === undefined || !worker.accepts(line)) continue;
@@ -694,7 +694,7 @@ function overNotice({ workId, attempt, capability }: RunningAttempt): WorkConten
 }
 
 /** The pieces whose attempts an entry has begun, or has ended otherwise than by a cancel. */
-function mentionedIn(effects: readonly TableEffect[]): ReadonlySet<WorkId> {
+function mentionedIn(effects: readonly StateEffect[]): ReadonlySet<WorkId> {
   const workIds = new Set<WorkId>();
   for (const effect of effects) {
     if (effect.type === "assigned") workIds.add(effect.attempt.workId);

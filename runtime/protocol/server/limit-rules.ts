@@ -1,6 +1,6 @@
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
 import { areSame, type LoggedValues, storableValues } from "../replicated/limits-in-force.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { identityValues, storeIdOf } from "../replicated/store-identity.ts";
 import type { EntryClock } from "./entry-clock.ts";
 
@@ -28,16 +28,16 @@ export type ClockNote = Pick<EntryClock, "note" | "isNoteDue">;
  * member obeys the record `Limits`, also one of an earlier release, so a rule needs no new format of the log.
  */
 export class LeaderLimits {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #rules: readonly LimitRule[];
   readonly #own: Naming | undefined;
   readonly #clock: ClockNote | undefined;
-  /** The values of this leader's last record, which the table may not have applied yet. */
+  /** The values of this leader's last record, which the replicated state may not have applied yet. */
   #proposed: LoggedValues | undefined;
 
   /** `rules`: the last one has the last word. Without `own`, a store gets no identity. */
-  constructor(table: SessionTable, rules: readonly LimitRule[], own?: Naming, clock?: ClockNote) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, rules: readonly LimitRule[], own?: Naming, clock?: ClockNote) {
+    this.#replicated = replicated;
     this.#rules = rules;
     this.#own = own;
     this.#clock = clock;
@@ -45,7 +45,7 @@ export class LeaderLimits {
 
   /** The limits that this entry would get. */
   of(entry: NextEntry): LoggedValues {
-    let limits = this.#table.limits.own;
+    let limits = this.#replicated.limits.own;
     for (const rule of this.#rules) limits = rule(limits, entry);
     return storableValues(limits);
   }
@@ -53,11 +53,11 @@ export class LeaderLimits {
   /** The values of the entry's record `Limits`; `undefined` if it needs none. */
   next(entry: NextEntry): Readonly<Record<string, number>> | undefined {
     const limits = this.of(entry);
-    const { identity, epochs } = this.#table.service;
+    const { identity, epochs } = this.#replicated.service;
     const service = this.#own?.service ?? identity?.service;
     const storeId = identity?.storeId ?? (this.#own && storeIdOf(epochs[0]?.epoch ?? this.#own.epoch()));
     const isNamed = storeId === identity?.storeId && service === identity?.service;
-    const isLogged = areSame(limits, this.#table.limits.logged) && areSame(limits, this.#proposed ?? limits);
+    const isLogged = areSame(limits, this.#replicated.limits.logged) && areSame(limits, this.#proposed ?? limits);
     if (isNamed && isLogged && this.#clock?.isNoteDue !== true) return undefined;
     this.#proposed = limits;
     return { ...limits, ...this.#clock?.note, ...(storeId !== undefined && identityValues({ storeId, service })) };

@@ -56,7 +56,7 @@ export class LiveSessions {
     this.#output = output;
   }
 
-  /** Every session of the table, while this member leads. Empty otherwise. */
+  /** Every session of the replicated state, while this member leads. Empty otherwise. */
   get all(): ReadonlyMap<SessionId, LiveSession> {
     return this.#sessions;
   }

@@ -1,6 +1,6 @@
 import type { QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { Session } from "../replicated/session.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
 import type { KeyRange, QueryContext, SessionInfo } from "../replicated/state-machine.ts";
 import { reportOfThrown } from "../replicated/state-machine-report.ts";
 import { legible, refusalOf } from "../shared/refusal.ts";
@@ -24,18 +24,18 @@ export interface QueryRun {
 
 /** Runs a query, and reports an error that the state machine throws. */
 export function runQuery(
-  table: SessionTable,
+  replicated: ReplicatedState,
   output: ServerOutput,
   payload: Uint8Array,
   { sessionId, caller }: Asker,
   dependenciesMax: number,
 ): QueryRun {
-  const session = table.sessions.get(sessionId);
+  const session = replicated.sessions.get(sessionId);
   if (session === undefined) return { outcome: { type: "SessionExpired" }, isPrivate: true, dependencies: [] };
   const reading: Reading = { isPrivate: false, dependencies: [], count: 0 };
   let outcome: QueryRun["outcome"];
   try {
-    outcome = table.query(payload, new NotingContext(session, caller, reading, dependenciesMax));
+    outcome = replicated.query(payload, new NotingContext(session, caller, reading, dependenciesMax));
   } catch (thrown) {
     const error = legible(thrown);
     output.report(reportOfThrown("query", sessionId, undefined, error));

@@ -1,7 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
+import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
-import type { AppliedEntry, SessionTable } from "../replicated/session-table.ts";
 
 /** What an entry has besides its time and the records of sessions. */
 export type EntryHead = Pick<AppliedEntry, "check" | "service"> & { readonly format: LogFormat };
@@ -14,19 +14,19 @@ export type Objection = { readonly type: "version"; readonly version: number } |
  * only in format 2, so they change the format of the log. The leader's limits come first, so that the others have them.
  */
 export function entryHead(
-  table: SessionTable,
+  replicated: ReplicatedState,
   versions: MachineVersions,
   firstFormat: LogFormat,
   service: readonly ServiceRecord[] | undefined,
-  limitsOf: () => Readonly<Record<string, number>> | undefined = () => table.wantedLimits,
+  limitsOf: () => Readonly<Record<string, number>> | undefined = () => replicated.wantedLimits,
 ): EntryHead {
-  const head = headWithoutLimits(table, versions, firstFormat, service);
+  const head = headWithoutLimits(replicated, versions, firstFormat, service);
   const values = head.format === 1 ? undefined : limitsOf();
   return values === undefined ? head : { ...head, service: [{ type: "Limits", values }, ...(head.service ?? [])] };
 }
 
 function headWithoutLimits(
-  { service: state, appliedIndex }: SessionTable,
+  { service: state, appliedIndex }: ReplicatedState,
   versions: MachineVersions,
   firstFormat: LogFormat,
   service: readonly ServiceRecord[] | undefined,
@@ -37,8 +37,12 @@ function headWithoutLimits(
 }
 
 /** Says why a member with these versions cannot run an entry, whatever the entry's check says. */
-export function inability(table: SessionTable, entry: AppliedEntry, own: MachineVersions): Objection | undefined {
-  let inForce = table.service.version;
+export function inability(
+  replicated: ReplicatedState,
+  entry: AppliedEntry,
+  own: MachineVersions,
+): Objection | undefined {
+  let inForce = replicated.service.version;
   let callsMachine = entry.records.length > 0;
   if (entry.service !== undefined) {
     for (const record of entry.service) {
@@ -46,7 +50,7 @@ export function inability(table: SessionTable, entry: AppliedEntry, own: Machine
       if (record.type === "EndSessions" || record.type === "Wake") callsMachine = true;
       if (record.type !== "Version") continue;
       // A change calls `versionChanged` in the new version, unless it begins the log.
-      callsMachine ||= record.version !== inForce && table.appliedIndex > 0;
+      callsMachine ||= record.version !== inForce && replicated.appliedIndex > 0;
       inForce = record.version;
     }
   }
@@ -56,6 +60,6 @@ export function inability(table: SessionTable, entry: AppliedEntry, own: Machine
 }
 
 /** Says which earlier entry this member has decided otherwise than the leader, by the check of `entry`. */
-export function divergence(table: SessionTable, { check }: AppliedEntry): number | undefined {
-  return check && table.service.checks.firstDifference(check);
+export function divergence(replicated: ReplicatedState, { check }: AppliedEntry): number | undefined {
+  return check && replicated.service.checks.firstDifference(check);
 }

@@ -1,7 +1,7 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { LoggedValues } from "../replicated/limits-in-force.ts";
 import type { Migrator } from "../replicated/migrator.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import type { LimitRule } from "./limit-rules.ts";
 
@@ -11,11 +11,11 @@ import type { LimitRule } from "./limit-rules.ts";
  * in which that limit is higher. Commands never get this room.
  */
 export class ReportRoom {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #migrator: Migrator | undefined;
 
-  constructor(table: SessionTable, migrator: Migrator | undefined) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, migrator: Migrator | undefined) {
+    this.#replicated = replicated;
     this.#migrator = migrator;
   }
 
@@ -30,7 +30,7 @@ export class ReportRoom {
 
   /** The limits for reports; `undefined` if no limit is near. */
   #raised(limits: LoggedValues): LoggedValues | undefined {
-    const { workCount, workBytes, timerBytes } = this.#table.usage;
+    const { workCount, workBytes, timerBytes } = this.#replicated.usage;
     const bytesMin = sharedLimits.payloadBytesMax;
     let raised: LoggedValues | undefined;
     for (const [name, used, reserve] of [

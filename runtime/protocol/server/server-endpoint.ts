@@ -1,7 +1,7 @@
 import type { EndReason, LogRecord } from "../../../generated/log/messages.ts";
 import type { ClientMessage, MemberId } from "../../../generated/protocol/messages.ts";
-import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
-import type { AttemptEnded } from "../replicated/table-effect.ts";
+import type { ReplicatedState, StateEffect } from "../replicated/replicated-state.ts";
+import type { AttemptEnded } from "../replicated/state-effect.ts";
 import { canAskToWait } from "../shared/versions.ts";
 import { ClientAccounts, type Excess } from "./client-accounts.ts";
 import { holdsCommands, isRequest } from "./commands.ts";
@@ -38,7 +38,7 @@ import { Watches } from "./watches/watches.ts";
  * started yet, clients of version 1 wait for a moment (`HeldMessages`). The leader gives each connection at most one
  * session, and each session at most one connection (`ServerHandshakes`). It proposes a client's request as a log record
  * and answers only when the record has been applied, in `SessionRequests.applied`. Nothing else answers a new command,
- * so "answered" means "committed". If the table already knows the command, the stored answer is repeated.
+ * so "answered" means "committed". If the replicated state already knows the command, the stored answer is repeated.
  *
  * A lease is the time for which the leader waits for a sign of life. Leases are not replicated. A new leader gives
  * every session a full lease. So does a leader that stood still, or that was too busy to read what clients sent. When a
@@ -55,13 +55,13 @@ import { Watches } from "./watches/watches.ts";
  * Deadlines of timers and work pass only in entries, so the leader asks for one when it is time (`DeadlineAlarm`).
  * `LeaderWork` sends attempts to their workers, and keeps those from counting that had no chance.
  *
- * Invariants: (1) attached connections and sessions correspond one to one; (2) every session of the table has exactly
+ * Invariants: (1) attached connections and sessions correspond one to one; (2) every session of the replicated state has exactly
  * one `LiveSession` while this member leads, and none while it follows; (3) an attached connection has one version,
  * which is that of the answer to its handshake. Only the next handshake may use another.
  */
 export class ServerEndpoint {
   readonly #memberId: MemberId;
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #accounts: ClientAccounts;
   readonly #limits: ServerEndpointLimits;
   readonly #output: ServerOutput;
@@ -81,16 +81,26 @@ export class ServerEndpoint {
   #now = 0;
 
   constructor(options: ServerEndpointOptions) {
-    const { memberId, table, isSending = () => false, entryUnixMs = options.unixMs } = options;
+    const { memberId, table: replicated, isSending = () => false, entryUnixMs = options.unixMs } = options;
     this.#memberId = memberId;
-    this.#table = table;
+    this.#replicated = replicated;
     this.#limits = options.limits ?? limits;
     this.#output = new ServerOutput(this.#limits);
     this.#reads = new PendingReads(this.#output);
     this.#held = new HeldMessages(this.#limits);
-    this.#delivery = new ServerRequestDelivery({ ...options, isSending, limits: this.#limits }, this.#output);
+    this.#delivery = new ServerRequestDelivery(
+      { ...options, replicated, isSending, limits: this.#limits },
+      this.#output,
+    );
     this.#accounts = new ClientAccounts(options.admission, this.#limits);
-    const basics = { limits: this.#limits, table, output: this.#output, reads: this.#reads, isSending, entryUnixMs };
+    const basics = {
+      limits: this.#limits,
+      replicated,
+      output: this.#output,
+      reads: this.#reads,
+      isSending,
+      entryUnixMs,
+    };
     this.#watches = new Watches(basics);
     this.#work = new LeaderWork({
       ...basics,
@@ -141,7 +151,7 @@ export class ServerEndpoint {
 
   /** Yields every session, oldest first, in the state that it has when it is taken. `now`: monotonic milliseconds. */
   sessions(now: number): Generator<SessionStatus, void, undefined> {
-    return sessionStatuses(this.#table, this.#live, this.#accounts, this.#reads.queriesBySession(), now);
+    return sessionStatuses(this.#replicated, this.#live, this.#accounts, this.#reads.queriesBySession(), now);
   }
 
   /** Counts of the server's answers. */
@@ -151,7 +161,7 @@ export class ServerEndpoint {
 
   /** The present load. Computing it takes time in proportion to the number of sessions. */
   load(): ServerLoad {
-    return serverLoad(this.#table, this.#live.all.values(), this.#reads.size);
+    return serverLoad(this.#replicated, this.#live.all.values(), this.#reads.size);
   }
 
   get watchLoad(): WatchLoad {
@@ -333,7 +343,7 @@ export class ServerEndpoint {
     return excess;
   }
 
-  #entryApplied(effects: readonly TableEffect[]): void {
+  #entryApplied(effects: readonly StateEffect[]): void {
     this.#handshakes.announceEpoch();
     const isLeader = this.#role?.role === "leader";
     if (isLeader) this.#work.applying(effects, this.#now);
@@ -343,7 +353,7 @@ export class ServerEndpoint {
     this.#alarm.applied(this.#now);
   }
 
-  #applied(effect: TableEffect): void {
+  #applied(effect: StateEffect): void {
     if (effect.type === "stateMachineError" || effect.type === "requestRefused") {
       this.#output.report(effect);
       return;
@@ -440,7 +450,7 @@ export class ServerEndpoint {
     if (leadership.role === "follower") {
       this.#output.report({ type: "following", leader: leadership.leader });
     } else {
-      for (const sessionId of this.#table.sessions.keys()) this.#handshakes.serve(sessionId, this.#now);
+      for (const sessionId of this.#replicated.sessions.keys()) this.#handshakes.serve(sessionId, this.#now);
       this.#output.report({ type: "leading", term: leadership.term });
       this.#work.start(this.#now);
       if (!this.#isLeaving) this.#alarm.start(this.#now);
@@ -493,7 +503,7 @@ export class ServerEndpoint {
   #repeatedEnd(session: LiveSession, end: LogRecord): LogRecord {
     const { sessionId } = session;
     const isCertain =
-      end.type === "ExpireSession" && this.#table.sessions.get(sessionId)?.activeIndex === end.unlessActiveAfter;
+      end.type === "ExpireSession" && this.#replicated.sessions.get(sessionId)?.activeIndex === end.unlessActiveAfter;
     const closes = isCertain && session.proposalCount === 0 && this.#work.hasGotNothing(session);
     return closes ? { type: "CloseSession", sessionId, reason: "ClientShutdown" } : end;
   }
@@ -506,7 +516,7 @@ export class ServerEndpoint {
       // Only this end of a session returns its pieces without counting their attempts.
       this.#requests.end(session, { type: "CloseSession", sessionId, reason: "ClientShutdown" });
     } else {
-      const unlessActiveAfter = this.#table.sessions.get(sessionId)?.activeIndex ?? 0;
+      const unlessActiveAfter = this.#replicated.sessions.get(sessionId)?.activeIndex ?? 0;
       this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });
     }
   }

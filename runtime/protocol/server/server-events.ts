@@ -9,7 +9,7 @@ import type {
   ServerMessage,
   SessionId,
 } from "../../../generated/protocol/messages.ts";
-import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
+import type { ReplicatedState, StateEffect } from "../replicated/replicated-state.ts";
 import type { SessionEndReason, StateMachine } from "../replicated/state-machine.ts";
 import type { StateMachineReport } from "../replicated/state-machine-report.ts";
 import type { FrameLengths, RequestHead } from "../shared/message-head.ts";
@@ -23,9 +23,9 @@ import type { Admission, RateName } from "./rates.ts";
 
 /** Options of `ServerEndpoint`. */
 export interface ServerEndpointOptions {
-  /** The replicated sessions of this member. The endpoint reads the table and never changes it. */
-  readonly table: SessionTable;
-  /** The table's state machine. If `service()` has made it, workers get their pieces in a version that they read. */
+  /** The replicated state of this member. The endpoint reads it and never changes it. */
+  readonly table: ReplicatedState;
+  /** The application's state machine. If `service()` has made it, workers get their pieces in a version that they read. */
   readonly stateMachine?: StateMachine | undefined;
   /** This member's name. */
   readonly memberId: MemberId;
@@ -117,8 +117,8 @@ export type ServerEvent =
   | { readonly type: "progressed"; readonly connectionId: ConnectionId }
   /** A frame has arrived that is not a message of the protocol. */
   | { readonly type: "malformed"; readonly connectionId: ConnectionId; readonly error: Error }
-  /** A log entry was applied to the session table. */
-  | { readonly type: "applied"; readonly effects: readonly TableEffect[] }
+  /** A log entry was applied to the replicated state. */
+  | { readonly type: "applied"; readonly effects: readonly StateEffect[] }
   /** This member's state is recent enough to answer the reads of `readId`. */
   | { readonly type: "readReady"; readonly readId: number }
   /** This member cannot answer the reads of `readId` with a linearizable result now. */

@@ -72,7 +72,7 @@ export class ServerHandshakes {
   readonly #output: ServerOutput;
   readonly #held: HeldMessages;
   #members: readonly Member[];
-  /** The table's epochs when clients were last told of them. */
+  /** The replicated state's epochs when clients were last told of them. */
   #epochs: History["epochs"] | undefined;
 
   constructor({ options, accounts, limits, live, delivery, work, reads, output, held }: HandshakeParts) {
@@ -223,8 +223,8 @@ export class ServerHandshakes {
 
   /** Continues after the read barrier for a session, or an entry that its client has seen, that was missing before it. */
   continueAfterRead({ recipient, sessionId, nonce, seen }: PendingRead & { type: "continue" }, now: number): void {
-    const { table, protocolVersionMax } = this.#options;
-    const { history } = table;
+    const { table: replicated, protocolVersionMax } = this.#options;
+    const { history } = replicated;
     const session = this.#live.all.get(sessionId);
     if (session !== undefined && (seen === undefined || hasReached(history, seen))) {
       this.#resume(recipient, { type: "ContinueSession", sessionId, nonce }, now);
@@ -256,7 +256,7 @@ export class ServerHandshakes {
     this.#begin(creation.recipient, session, creation.nonce, now);
   }
 
-  /** Begins to serve a session of the table. */
+  /** Begins to serve a session of the replicated state. */
   serve(sessionId: SessionId, now: number): LiveSession {
     const state = this.#options.table.sessions.get(sessionId);
     const session = this.#live.add(sessionId, state?.sessionTimeoutMs ?? this.#options.sessionTimeoutMs, now);
@@ -310,8 +310,8 @@ export class ServerHandshakes {
     const { connectionId, version } = recipient;
     const owner = ownerOf(this.#accounts.clientOf(connectionId));
     if (this.#createdBefore(recipient, { capabilities, owner }, nonce, now)) return;
-    const { table, protocolVersionMax } = this.#options;
-    const sessionCount = table.sessions.size + this.#live.connections.creatingCount;
+    const { table: replicated, protocolVersionMax } = this.#options;
+    const sessionCount = replicated.sessions.size + this.#live.connections.creatingCount;
     const refused = refusal({ capabilities, version }, sessionCount, protocolVersionMax, this.#limits);
     if (refused !== undefined) {
       this.#output.report({ type: "sessionRefused", reason: refused.problem });
@@ -513,14 +513,14 @@ export class ServerHandshakes {
     readonly serverTime: number;
     readonly history: History;
   } {
-    const { memberId: leaderId, unixMs, table } = this.#options;
+    const { memberId: leaderId, unixMs, table: replicated } = this.#options;
     const serverTime = Math.round(unixMs());
     return {
       sessionTimeout: Math.ceil(timeoutMs),
       members: this.#members,
       leaderId,
       serverTime,
-      history: table.history,
+      history: replicated.history,
     };
   }
 }

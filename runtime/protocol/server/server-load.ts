@@ -1,4 +1,4 @@
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { LiveSession } from "./live-session.ts";
 
 /** A server's present load. */
@@ -25,7 +25,7 @@ export interface WatchLoad {
 }
 
 /** Computes the load. This takes time in proportion to the number of sessions. */
-export function serverLoad(table: SessionTable, live: Iterable<LiveSession>, readsPending: number): ServerLoad {
+export function serverLoad(replicated: ReplicatedState, live: Iterable<LiveSession>, readsPending: number): ServerLoad {
   let connected = 0;
   let detached = 0;
   let ending = 0;
@@ -37,7 +37,7 @@ export function serverLoad(table: SessionTable, live: Iterable<LiveSession>, rea
     requestsPending += session.proposalCount;
   }
   let serverRequestsPending = 0;
-  for (const session of table.sessions.values()) serverRequestsPending += session.outbox.length;
+  for (const session of replicated.sessions.values()) serverRequestsPending += session.outbox.length;
   return {
     connected,
     detached,

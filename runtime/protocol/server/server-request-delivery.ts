@@ -1,7 +1,7 @@
 import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import { Deadlines } from "../collections/deadlines.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { PendingServerRequest } from "../replicated/session.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { LiveSession } from "./live-session.ts";
 import type { ConnectionId } from "./server-events.ts";
@@ -9,7 +9,7 @@ import type { ServerOutput } from "./server-output.ts";
 
 /** Options of `ServerRequestDelivery`. */
 export interface ServerRequestDeliveryOptions {
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   /** Time in milliseconds after which a server request without an acknowledgement is sent again. */
   readonly resendAfterMs: number;
   /** Whether long frames that were sent to this connection may not have reached its client yet. */
@@ -52,9 +52,9 @@ export class ServerRequestDelivery {
     return this.#queuedAcks.size > 0;
   }
 
-  /** Begins to serve a session, in the state that the table holds. */
+  /** Begins to serve a session, in the state that the replicated state holds. */
   begin(session: LiveSession): void {
-    const state = this.#options.table.sessions.get(session.sessionId);
+    const state = this.#options.replicated.sessions.get(session.sessionId);
     const first = state?.outbox[0];
     session.ackedRequestId = first === undefined ? (state?.lastServerRequestId ?? 0) : first.requestId - 1;
     session.sentRequestId = session.ackedRequestId;
@@ -73,7 +73,7 @@ export class ServerRequestDelivery {
   /** Sends requests that were not sent yet, as far as the limit of unacknowledged requests allows. */
   deliver(session: LiveSession, now: number): void {
     const { sessionId, connection } = session;
-    const outbox = this.#options.table.sessions.get(sessionId)?.outbox ?? [];
+    const outbox = this.#options.replicated.sessions.get(sessionId)?.outbox ?? [];
     const first = outbox[0]?.requestId ?? 0;
     const last = first + outbox.length - 1;
     if (connection === undefined || outbox.length === 0 || last <= session.ackedRequestId) {
@@ -83,7 +83,7 @@ export class ServerRequestDelivery {
     const until = lastToSend(outbox, session.ackedRequestId, this.#options.limits);
     let requestId = Math.max(session.sentRequestId + 1, first);
     if (requestId <= until) this.#redeliveries.set(sessionId, now + this.#options.resendAfterMs);
-    const logIndex = this.#options.table.appliedIndex;
+    const logIndex = this.#options.replicated.appliedIndex;
     for (; requestId <= until; requestId++) {
       const request = outbox[requestId - first];
       if (request !== undefined) this.#output.send(connection, { type: "ServerRequest", ...request, logIndex });
@@ -98,7 +98,7 @@ export class ServerRequestDelivery {
    */
   acknowledge(session: LiveSession, requestId: RequestId, now: number): void {
     // The client may have more requests than this leader has sent, because the previous leader sent them.
-    const lastId = this.#options.table.sessions.get(session.sessionId)?.lastServerRequestId ?? 0;
+    const lastId = this.#options.replicated.sessions.get(session.sessionId)?.lastServerRequestId ?? 0;
     if (requestId > lastId || requestId <= session.ackedRequestId) return;
     session.ackedRequestId = requestId;
     session.sentRequestId = Math.max(session.sentRequestId, requestId);
@@ -108,9 +108,9 @@ export class ServerRequestDelivery {
     this.deliver(session, now);
   }
 
-  /** Notes a sign of life. A worker that the table takes for dead needs a record in the log, and any one will do. */
+  /** Notes a sign of life. A worker that the replicated state takes for dead needs a record in the log, and any one will do. */
   heard(session: LiveSession): void {
-    const isOwed = session.proposedAckId === undefined && this.#options.table.isSilentWorker(session.sessionId);
+    const isOwed = session.proposedAckId === undefined && this.#options.replicated.isSilentWorker(session.sessionId);
     if (isOwed && !session.ending) this.#propose(session);
   }
 

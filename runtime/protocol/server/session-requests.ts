@@ -9,8 +9,8 @@ import type {
   RequestId,
   Watch,
 } from "../../../generated/protocol/messages.ts";
+import type { ReplicatedState, StateEffect } from "../replicated/replicated-state.ts";
 import type { Session } from "../replicated/session.ts";
-import type { SessionTable, TableEffect } from "../replicated/session-table.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import type { FrameLengths, RequestHead } from "../shared/message-head.ts";
 import { isBytes } from "../shared/own-bytes.ts";
@@ -65,7 +65,7 @@ export class SessionRequests {
   readonly #options: ServerEndpointOptions;
   readonly #watches: Watches;
   readonly #work: LeaderWork;
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #longAnswers: LongAnswers;
   readonly #live: LiveSessions;
   readonly #delivery: ServerRequestDelivery;
@@ -76,7 +76,7 @@ export class SessionRequests {
   constructor({ limits, options, watches, work, longAnswers, live, delivery, reads, output }: RequestParts) {
     this.#limits = limits;
     this.#options = options;
-    this.#table = options.table;
+    this.#replicated = options.table;
     this.#watches = watches;
     this.#work = work;
     this.#longAnswers = longAnswers;
@@ -141,7 +141,7 @@ export class SessionRequests {
   }
 
   /** Answers commands that were just applied. No other method answers a command for the first time. */
-  applied(session: LiveSession, effect: TableEffect & { type: "respond" | "refused" | "evicted" }): void {
+  applied(session: LiveSession, effect: StateEffect & { type: "respond" | "refused" | "evicted" }): void {
     if (effect.type === "respond") {
       this.#respond(session, effect);
       return;
@@ -180,7 +180,7 @@ export class SessionRequests {
     const connection = session?.connection;
     if (session === undefined || connection?.connectionId !== recipient.connectionId) return;
     if (this.#longAnswers.isUnderWay(session, query)) return;
-    const { outcome: result } = runQuery(this.#table, this.#output, payload, query, 0);
+    const { outcome: result } = runQuery(this.#replicated, this.#output, payload, query, 0);
     if (!isBytes(result)) {
       this.#output.tally.queries.refused += 1;
       if (canRefuseRequests(connection.version)) {
@@ -192,7 +192,12 @@ export class SessionRequests {
     }
     this.#output.tally.queries.answered += 1;
     this.#longAnswers.sent(session, query, result.length);
-    this.#output.send(connection, { type: "QueryResponse", correlationId, result, logIndex: this.#table.appliedIndex });
+    this.#output.send(connection, {
+      type: "QueryResponse",
+      correlationId,
+      result,
+      logIndex: this.#replicated.appliedIndex,
+    });
   }
 
   /** Answers a query whose read barrier failed. */
@@ -213,7 +218,7 @@ export class SessionRequests {
   #batch(recipient: Recipient, session: LiveSession, { items }: ClientBatch, now: number): void {
     this.#live.renew(session, now);
     const { connection } = session;
-    const state = this.#table.sessions.get(session.sessionId);
+    const state = this.#replicated.sessions.get(session.sessionId);
     for (const item of items) {
       // An earlier item may have detached the session from the connection.
       if (session.connection !== connection) return;
@@ -256,7 +261,7 @@ export class SessionRequests {
       case "ClientRequest":
       case "FinishWork":
       case "TakeWork":
-        this.#command(recipient, session, this.#table.sessions.get(sessionId), message, now);
+        this.#command(recipient, session, this.#replicated.sessions.get(sessionId), message, now);
         return;
       case "Query":
         this.#query(recipient, session, message);
@@ -323,7 +328,7 @@ export class SessionRequests {
     } else if (session.proposals.size >= this.#limits.sessionProposalsMax && !session.isGateway) {
       session.refused(requestId);
       this.#overloaded(recipient, message, "sessionProposalsMax");
-    } else if (!isPlain(message) && this.#table.service.format === 1) {
+    } else if (!isPlain(message) && this.#replicated.service.format === 1) {
       this.#lacksFormat(recipient, session, message);
     } else {
       session.proposals.add(requestId);
@@ -381,7 +386,7 @@ export class SessionRequests {
     else this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt, caller });
   }
 
-  #respond(session: LiveSession, effect: TableEffect & { type: "respond" }): void {
+  #respond(session: LiveSession, effect: StateEffect & { type: "respond" }): void {
     const { connection, proposals } = session;
     const { results, index, firstIndex } = effect;
     this.#output.tally.requests.applied += results.length;
@@ -464,7 +469,7 @@ export class SessionRequests {
   }
 }
 
-/** Why a command changed nothing: the state machine's text, or the table's own reason. */
+/** Why a command changed nothing: the state machine's text, or the replicated state's own reason. */
 interface Refusal {
   readonly detail: string;
   readonly failure?: Failure | undefined;

@@ -1,6 +1,6 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { Capabilities, SessionId } from "../../../generated/protocol/messages.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
 import type { LiveSessions } from "./live-sessions.ts";
 
@@ -42,13 +42,13 @@ export interface SessionStatus {
  * the event loop, sessions may begin or end in between. `now`: monotonic milliseconds.
  */
 export function* sessionStatuses(
-  table: SessionTable,
+  replicated: ReplicatedState,
   live: LiveSessions,
   accounts: ClientAccounts,
   queriesPending: ReadonlyMap<SessionId, number>,
   now: number,
 ): Generator<SessionStatus, void, undefined> {
-  for (const session of table.sessions.values()) {
+  for (const session of replicated.sessions.values()) {
     const { sessionId, capabilities, createdAtUnixMs, owner } = session;
     const served = live.all.get(sessionId);
     const connection = served?.connection;
@@ -65,7 +65,7 @@ export function* sessionStatuses(
       leaseLeftMs: Number.isFinite(leaseEndsAt) ? Math.max(0, leaseEndsAt - now) : undefined,
       requestsPending: (served?.proposalCount ?? 0) + (queriesPending.get(sessionId) ?? 0),
       serverRequestsPending: session.outbox.length,
-      workHeld: table.workHeldBy(session),
+      workHeld: replicated.workHeldBy(session),
     };
   }
 }

@@ -1,10 +1,10 @@
-import type { TableFigures } from "../replicated/session-table.ts";
+import type { StateFigures } from "../replicated/replicated-state.ts";
 import { roughDuration } from "../shared/rough-duration.ts";
 
 /** What it would do to the state, in words, if the service's time moved by `movedMs`; `undefined` if it does nothing. */
 export function effectOfMove(
   movedMs: number,
-  figures: Pick<TableFigures, "timers" | "keys" | "work">,
+  figures: Pick<StateFigures, "timers" | "keys" | "work">,
 ): string | undefined {
   const { timers, keys, work } = figures;
   let pieces = 0;

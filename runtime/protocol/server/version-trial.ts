@@ -1,6 +1,6 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { type Migrator, REWRITE_TIMER, type VersionTrial } from "../replicated/migrator.ts";
-import type { AppliedEntry, SessionTable } from "../replicated/session-table.ts";
+import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
 import type { LeaderLimits, LimitRule } from "./limit-rules.ts";
 
@@ -12,26 +12,32 @@ export interface Refusal {
 }
 
 /**
- * Ends the trial of a version on the table's present state. Once the record `Version` is in the log, the former code can
+ * Ends the trial of a version on the replicated state's present state. Once the record `Version` is in the log, the former code can
  * no longer start, so a leader proposes it only after this, and proposes nothing in between.
  */
 export function refusalOfVersion(
   trial: VersionTrial,
-  { table, limits }: { readonly table: SessionTable; readonly limits: LeaderLimits },
+  { replicated, limits }: { readonly replicated: ReplicatedState; readonly limits: LeaderLimits },
   version: number,
   atUnixMs: number,
 ): Refusal | undefined {
-  const from = table.service.version;
+  const from = replicated.service.version;
   const start = `version ${version} cannot begin, so version ${from} stays in force`;
-  const context = table.trialContext(
+  const context = replicated.trialContext(
     version,
     limits.of({ records: [], service: [{ type: "Version", version }] }),
     atUnixMs,
   );
-  const { tablesBytesMax } = table.limits.own;
+  const { tablesBytesMax } = replicated.limits.own;
   try {
-    const { isRewriting } = table;
-    const problems = trial.finish({ from, isRewriting, context, kept: table.keptMessages(atUnixMs), tablesBytesMax });
+    const { isRewriting } = replicated;
+    const problems = trial.finish({
+      from,
+      isRewriting,
+      context,
+      kept: replicated.keptMessages(atUnixMs),
+      tablesBytesMax,
+    });
     return problems.length === 0 ? undefined : { text: `${start}: ${problems.join(". Also, ")}` };
   } catch (error) {
     const { message, cause } = error as Error;
@@ -40,8 +46,12 @@ export function refusalOfVersion(
 }
 
 /** Says why code must not serve a store whose version stays as it is. */
-export function refusalOfStart(migrator: Migrator, table: SessionTable, nowUnixMs: number): Refusal | undefined {
-  const problems = migrator.unreadable(table.keptMessages(Math.max(nowUnixMs, table.newestUnixMs)));
+export function refusalOfStart(
+  migrator: Migrator,
+  replicated: ReplicatedState,
+  nowUnixMs: number,
+): Refusal | undefined {
+  const problems = migrator.unreadable(replicated.keptMessages(Math.max(nowUnixMs, replicated.newestUnixMs)));
   return problems.length === 0 ? undefined : { text: `this code would lose stored data: ${problems.join(". Also, ")}` };
 }
 
@@ -49,11 +59,11 @@ export function refusalOfStart(migrator: Migrator, table: SessionTable, nowUnixM
  * Doubles the room for rows during a change of version, because a removed table stands beside its copy until its rows are
  * deleted. The trial has shown that the tables fit the usual limit afterwards. The rewriting also needs room for its timer.
  */
-export function roomForMigration(table: SessionTable, migrator: Migrator | undefined): LimitRule {
+export function roomForMigration(replicated: ReplicatedState, migrator: Migrator | undefined): LimitRule {
   return (limits, { service }) => {
-    const isChange = table.appliedIndex > 0 && service?.some(({ type }) => type === "Version");
-    if (migrator === undefined || !(isChange || table.isRewriting)) return limits;
-    const timersBytesMax = Math.max(limits.timersBytesMax, table.usage.timerBytes + timerBytes(REWRITE_TIMER));
+    const isChange = replicated.appliedIndex > 0 && service?.some(({ type }) => type === "Version");
+    if (migrator === undefined || !(isChange || replicated.isRewriting)) return limits;
+    const timersBytesMax = Math.max(limits.timersBytesMax, replicated.usage.timerBytes + timerBytes(REWRITE_TIMER));
     return { ...limits, tablesBytesMax: 2 * limits.tablesBytesMax, timersBytesMax };
   };
 }
@@ -67,14 +77,14 @@ export const TRIAL_BEGINS: readonly ServiceRecord[] = [{ type: "RollCall" }, { t
 /** For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a trial. */
 export function pauseAfter(
   { service = [] }: AppliedEntry,
-  table: SessionTable,
+  replicated: ReplicatedState,
   migrator: Migrator,
   isPaused: boolean,
 ): number {
   const isTrial = service.filter(({ type }) => type === "RollCall").length === TRIAL_BEGINS.length;
   // The change itself takes as long as its trial, on every member.
   if (!isTrial && !(isPaused && service.some(({ type }) => type === "Version"))) return 0;
-  const items = table.figures.timers + table.figures.keys + table.usage.workCount;
+  const items = replicated.figures.timers + replicated.figures.keys + replicated.usage.workCount;
   return PAUSE_MIN_MS + migrator.rowBytes / ROW_BYTES_PER_MS + items / ITEMS_PER_MS;
 }
 

@@ -1,7 +1,7 @@
 import type { SessionId, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { Deadlines } from "../collections/deadlines.ts";
 import { Fifo } from "../collections/fifo.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { hasServices } from "../shared/versions.ts";
 import { storeNotice } from "../shared/work-notices.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
@@ -13,7 +13,7 @@ import type { ServerOutput } from "./server-output.ts";
 /** The parts of the endpoint that the delivery of work uses. */
 export interface DeliveryParts {
   readonly limits: ServerEndpointLimits;
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   readonly output: ServerOutput;
   readonly isSending: (connectionId: ConnectionId) => boolean;
 }
@@ -51,7 +51,7 @@ export class WorkDelivery {
     if (connection === undefined || !hasServices(connection.version)) return false;
     const line = this.#lines.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
     this.#lines.set(sessionId, line);
-    line.waiting.push({ work, logIndex: this.#parts.table.appliedIndex });
+    line.waiting.push({ work, logIndex: this.#parts.replicated.appliedIndex });
     if (line.waiting.size === 1) this.#send(line, now);
     return true;
   }
@@ -76,7 +76,7 @@ export class WorkDelivery {
   }
 
   #send(line: Line, now: number): void {
-    const { table, output, limits, isSending } = this.#parts;
+    const { replicated, output, limits, isSending } = this.#parts;
     const { session, waiting } = line;
     const { connection } = session;
     if (connection === undefined) return;
@@ -90,7 +90,7 @@ export class WorkDelivery {
       const content = first.work(now);
       if (content === undefined) continue;
       const { logIndex } = first;
-      const storeId = table.service.identity?.storeId;
+      const storeId = replicated.service.identity?.storeId;
       if (storeId !== undefined && storeId !== line.storeId) {
         line.storeId = storeId;
         output.send(connection, { ...STORE_NOTICE, capability: storeNotice(storeId), logIndex });

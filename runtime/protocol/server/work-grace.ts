@@ -1,5 +1,5 @@
-import type { SessionTable } from "../replicated/session-table.ts";
-import type { RunningAttempt } from "../replicated/table-effect.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
+import type { RunningAttempt } from "../replicated/state-effect.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { ServerEndpointLimits } from "./limits.ts";
  * Units: `now` is monotonic milliseconds, `unixMs` the time of entries.
  */
 export class WorkGrace {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #limits: ServerEndpointLimits;
   /** When this member began to lead. */
   #began = NEVER;
@@ -22,8 +22,8 @@ export class WorkGrace {
   /** Since when deadlines wait without a break. */
   #waitingSince: number | undefined;
 
-  constructor(table: SessionTable, limits: ServerEndpointLimits) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, limits: ServerEndpointLimits) {
+    this.#replicated = replicated;
     this.#limits = limits;
   }
 
@@ -44,7 +44,7 @@ export class WorkGrace {
   /** Whether an outage may have kept the worker from its attempt. `isUnsent`: the worker has not got it yet. */
   covers({ workId, endsAtUnixMs }: RunningAttempt, isUnsent: boolean, now: number): boolean {
     const { workGraceMinMs, workGraceMaxMs } = this.#limits;
-    const beganUnixMs = endsAtUnixMs - (this.#table.work.get(workId)?.policy?.timeoutMs ?? 0);
+    const beganUnixMs = endsAtUnixMs - (this.#replicated.work.get(workId)?.policy?.timeoutMs ?? 0);
     if (now < this.#stalled.now + this.#stallGraceMs && (isUnsent || beganUnixMs < this.#stalled.unixMs)) return true;
     // A new leader does not know how long there was none, but the worker's outage is no older than its attempt.
     const ageMs = this.#began.unixMs - beganUnixMs;
@@ -62,10 +62,10 @@ export class WorkGrace {
     this.#waitingSince ??= now;
   }
 
-  /** Notes that the table has applied an entry. */
+  /** Notes that the replicated state has applied an entry. */
   applied(): void {
     if (this.#waitingSince === undefined) return;
-    const { nextDeadlineUnixMs = Number.POSITIVE_INFINITY, newestUnixMs, limits } = this.#table;
+    const { nextDeadlineUnixMs = Number.POSITIVE_INFINITY, newestUnixMs, limits } = this.#replicated;
     if (nextDeadlineUnixMs > newestUnixMs || limits.inForce.deadlinesPerEntryMax > 0) this.#waitingSince = undefined;
   }
 }

@@ -1,7 +1,7 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
-import type { SessionTable } from "../replicated/session-table.ts";
+import type { ReplicatedState } from "../replicated/replicated-state.ts";
+import type { RunningAttempt } from "../replicated/state-effect.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
-import type { RunningAttempt } from "../replicated/table-effect.ts";
 import { askedWorkVersions } from "../shared/negotiation.ts";
 import type { PollVersions } from "../shared/work-notices.ts";
 import type { LiveSession } from "./live-session.ts";
@@ -35,7 +35,7 @@ interface Schema {
  * oldest, and the leader learns from its report if it could not decode that.
  */
 export class WorkWording {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #service: Schema | undefined;
   /** The service, if it has a choice of versions. */
   readonly #schema: Schema | undefined;
@@ -46,8 +46,8 @@ export class WorkWording {
   /** What each gateway has said about its polls, by capability. */
   readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
 
-  constructor(table: SessionTable, machine: (StateMachine & Partial<Schema>) | undefined) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, machine: (StateMachine & Partial<Schema>) | undefined) {
+    this.#replicated = replicated;
     this.#service = typeof machine?.reworded === "function" ? (machine as Schema) : undefined;
     // With version 1 alone there is no choice, and no worker can be older.
     this.#schema = this.#service?.definition.versions.at(-1) === 1 ? undefined : this.#service;
@@ -77,7 +77,9 @@ export class WorkWording {
   /** The versions that a worker reads, or that the polls of a gateway have named; `undefined` if nothing is known. */
   knownVersions({ sessionId, isGateway }: LiveSession, capability: string): readonly number[] | undefined {
     if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.named;
-    return this.#learned.get(sessionId) ?? askedWorkVersions(this.#table.sessions.get(sessionId)?.capabilities ?? {});
+    return (
+      this.#learned.get(sessionId) ?? askedWorkVersions(this.#replicated.sessions.get(sessionId)?.capabilities ?? {})
+    );
   }
 
   /** The versions up to the one in force that say a piece without loss. */
@@ -107,7 +109,7 @@ export class WorkWording {
   result(bytes: Uint8Array): Uint8Array | undefined {
     const codec = this.#service?.definition.codecs.workResult;
     if (this.#service === undefined || codec === undefined) return bytes;
-    const inForce = this.#service.schemaVersionOf(this.#table.service.version);
+    const inForce = this.#service.schemaVersionOf(this.#replicated.service.version);
     let isNewer = false;
     try {
       const { version, message } = codec.decode(bytes);
@@ -143,7 +145,7 @@ export class WorkWording {
 
   /** The versions up to the one in force, oldest first. */
   get #inForce(): readonly number[] {
-    const newest = this.#schema?.schemaVersionOf(this.#table.service.version) ?? 0;
+    const newest = this.#schema?.schemaVersionOf(this.#replicated.service.version) ?? 0;
     return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
   }
 

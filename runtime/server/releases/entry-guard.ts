@@ -1,6 +1,6 @@
 import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
 import type { MachineVersions } from "../../protocol/replicated/machine-versions.ts";
-import type { AppliedEntry, SessionTable } from "../../protocol/replicated/session-table.ts";
+import type { AppliedEntry, ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import { identityIn } from "../../protocol/replicated/store-identity.ts";
 import { divergence, inability } from "../../protocol/server/release-rules.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
@@ -9,7 +9,7 @@ import { assertOwnService } from "./own-service.ts";
 
 /** Options of `EntryGuard`. */
 export interface EntryGuardOptions {
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   readonly versions: MachineVersions;
   readonly notes: NoteBoard;
   readonly acceptDivergence: number | undefined;
@@ -54,7 +54,7 @@ export class EntryGuard {
    * engine counts. `isReplay`: whether the server is still starting.
    */
   check(entry: AppliedEntry, engineIndex: number, isReplay: boolean): Promise<never> | undefined {
-    const { table, versions, notes } = this.#options;
+    const { replicated, versions, notes } = this.#options;
     try {
       for (const record of entry.service ?? NONE) {
         if (record.type === "Limits") assertOwnService(identityIn(record.values), this.#options.serviceNames ?? NONE);
@@ -63,17 +63,17 @@ export class EntryGuard {
       // No note is posted, because a member of the other service may have this one's name.
       return Promise.reject(error);
     }
-    const differing = divergence(table, entry);
+    const differing = divergence(replicated, entry);
     const error =
       (differing === undefined ? undefined : this.#diverged(differing, entry, engineIndex, isReplay)) ??
       this.#unable(entry, versions);
     if (error === undefined) return undefined;
     notes.noteTrouble(engineIndex, this.#divergedIndex);
-    return Promise.all([notes.post(table.appliedIndex, true), this.#disowned]).then(() => Promise.reject(error));
+    return Promise.all([notes.post(replicated.appliedIndex, true), this.#disowned]).then(() => Promise.reject(error));
   }
 
   #diverged(index: number, entry: AppliedEntry, engineIndex: number, isReplay: boolean): EngineError | undefined {
-    const { table, versions, notes, acceptDivergence, onReport, hasPeers, engine } = this.#options;
+    const { replicated, versions, notes, acceptDivergence, onReport, hasPeers, engine } = this.#options;
     if (isReplay && (this.hasAccepted || acceptDivergence === index)) {
       if (!this.hasAccepted) onReport({ type: "divergenceAccepted", index });
       this.hasAccepted = true;
@@ -93,13 +93,13 @@ export class EntryGuard {
     if (versions.isDeclared) return divergedError(index);
     if (isFirst) {
       notes.noteTrouble(engineIndex, index);
-      void notes.post(table.appliedIndex);
+      void notes.post(replicated.appliedIndex);
     }
     return undefined;
   }
 
   #unable(entry: AppliedEntry, { oldestVersion, version }: MachineVersions): EngineError | undefined {
-    const objection = inability(this.#options.table, entry, this.#options.versions);
+    const objection = inability(this.#options.replicated, entry, this.#options.versions);
     if (objection === undefined) return undefined;
     if (objection.type === "restoring") {
       const advice = "restore again, or if the backup went onto the disk of one member, start that member first";

@@ -11,7 +11,7 @@ import { Alarm } from "../../shell/alarm.ts";
 import { checkKeys, describe, duration, flag } from "../../shell/check-options.ts";
 import { limits } from "../limits.ts";
 import type { CheckedServerOptions } from "../options.ts";
-import type { ReplicatedState } from "../snapshot.ts";
+import type { MemberState } from "../snapshot.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import type { NoteBoard } from "./note-board.ts";
 import { callRoll, canRun, type Roll } from "./roll-call.ts";
@@ -39,7 +39,7 @@ export interface Upgrade {
 /** What `ReleaseLeader` needs of its server. */
 export interface LedServer {
   readonly options: Pick<CheckedServerOptions, "engine" | "logFormatMax" | "onReport">;
-  readonly state: ReplicatedState;
+  readonly state: MemberState;
   readonly notes: NoteBoard;
   readonly guard: EntryGuard;
   readonly limits: LeaderLimits;
@@ -75,9 +75,9 @@ export class ReleaseLeader {
 
   /** The format of the next entry, and what it has besides the records of sessions. */
   head(service: readonly ServiceRecord[] | undefined, records: readonly LogRecord[]): EntryHead {
-    const { table, versions } = this.#server.state;
-    const firstFormat = table.appliedIndex === 0 ? this.#firstFormat : 1;
-    return entryHead(table, versions, firstFormat, service, () => this.#server.limits.next({ records, service }));
+    const { replicated, versions } = this.#server.state;
+    const firstFormat = replicated.appliedIndex === 0 ? this.#firstFormat : 1;
+    return entryHead(replicated, versions, firstFormat, service, () => this.#server.limits.next({ records, service }));
   }
 
   /** Members of a new cluster may still run a released hawser, unless the program needs format 2. They are asked first. */
@@ -96,13 +96,13 @@ export class ReleaseLeader {
 
   /** Notes that the server has loaded its store. */
   started(): void {
-    this.#isNewStore ||= this.#server.state.table.appliedIndex === 0;
+    this.#isNewStore ||= this.#server.state.replicated.appliedIndex === 0;
   }
 
   /** Called when this member begins to lead. If it returns a promise, no client may be served before it has resolved. */
   lead(): Promise<void> | undefined {
     const { options, state, notes, guard, changes } = this.#server;
-    const { service } = state.table;
+    const { service } = state.replicated;
     this.started();
     const leadership = {};
     this.#leadership = leadership;
@@ -134,16 +134,20 @@ export class ReleaseLeader {
 
   /** Notes that an entry was applied. If no other follows soon, an empty one carries its check. */
   applied(): void {
-    const { table } = this.#server.state;
-    if (this.#leadership === undefined || this.#idleSince !== undefined || table.service.checks.unchecked.length === 0)
+    const { replicated } = this.#server.state;
+    if (
+      this.#leadership === undefined ||
+      this.#idleSince !== undefined ||
+      replicated.service.checks.unchecked.length === 0
+    )
       return;
-    this.#idleSince = table.appliedIndex;
+    this.#idleSince = replicated.appliedIndex;
     this.#checkAlarm.set(performance.now() + limits.lastCheckAfterMs);
   }
 
   /** Resolves when checks cover all that this leader has answered. */
   async checkAll(): Promise<void> {
-    while (this.#server.state.table.service.checks.unchecked.length > 0) await this.#server.commit([]);
+    while (this.#server.state.replicated.service.checks.unchecked.length > 0) await this.#server.commit([]);
   }
 
   async upgrade(options: UpgradeOptions): Promise<Upgrade> {
@@ -174,8 +178,8 @@ export class ReleaseLeader {
 
   /** Whether the version in force is one that this code no longer has. */
   get #lacksVersion(): boolean {
-    const { table, versions } = this.#server.state;
-    return table.appliedIndex > 0 && table.service.version < versions.oldestVersion;
+    const { replicated, versions } = this.#server.state;
+    return replicated.appliedIndex > 0 && replicated.service.version < versions.oldestVersion;
   }
 
   /** A cluster tries again after a failed commit, because its store may be back soon. A start on one machine fails. */
@@ -193,11 +197,11 @@ export class ReleaseLeader {
   }
 
   async #leaveOldVersion(): Promise<void> {
-    const { table, versions } = this.#server.state;
+    const { replicated, versions } = this.#server.state;
     const version = versions.oldestVersion;
     // This leader cannot serve in the old version, so it does not wait long for members that are away: they are refused
     // if they return with old code. In format 1 a member is also silent if it runs a released hawser.
-    const mustAnswer = table.service.format === 1;
+    const mustAnswer = replicated.service.format === 1;
     const roll = await this.#callRoll(version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
     refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, version);
     await this.#putInForce(version, false);
@@ -206,7 +210,7 @@ export class ReleaseLeader {
 
   async #endSessionsIfOwed(): Promise<void> {
     const { state, guard } = this.#server;
-    const idGap = state.table.service.owedGap ?? (guard.hasAccepted ? ACCEPTED_ID_GAP : undefined);
+    const idGap = state.replicated.service.owedGap ?? (guard.hasAccepted ? ACCEPTED_ID_GAP : undefined);
     if (idGap === undefined) return;
     const index = await this.#server.commit([{ type: "EndSessions", idGap }]);
     // The snapshot replaces the entries that this code decides otherwise, so no member needs the option again.
@@ -218,13 +222,13 @@ export class ReleaseLeader {
     const { state, notes, commit } = this.#server;
     if (!notes.isShared) return { unable: [], silent: [] };
     // Format 1 has no record for a roll call, so there members answer every empty entry.
-    const call = () => commit(state.table.service.format === 1 ? [] : [{ type: "RollCall" }]);
+    const call = () => commit(state.replicated.service.format === 1 ? [] : [{ type: "RollCall" }]);
     return callRoll({ notes, memberIds: this.#server.memberIds(), version, timeoutMs, call });
   }
 
   async #putInForce(version: number, acceptsLoss: boolean): Promise<number> {
     const { options, state, changes } = this.#server;
-    const isBack = version < state.table.service.version;
+    const isBack = version < state.replicated.service.version;
     const index = await changes.begin({ to: version, acceptsLoss });
     options.onReport({ type: "versionChanged", index, version });
     // Older code can start only from a snapshot after the last entry of the newer version.
@@ -238,8 +242,8 @@ export class ReleaseLeader {
   }
 
   #writeLastCheck(): void {
-    const { table } = this.#server.state;
-    const isIdle = table.appliedIndex === this.#idleSince && table.service.checks.unchecked.length > 0;
+    const { replicated } = this.#server.state;
+    const isIdle = replicated.appliedIndex === this.#idleSince && replicated.service.checks.unchecked.length > 0;
     const again = () => {
       this.#idleSince = undefined;
       this.applied();
@@ -257,8 +261,8 @@ export class ReleaseLeader {
     const notes = await this.#server.notes.read().catch(() => new Map<MemberId, MemberNote>());
     if (this.#leadership === undefined) return;
     for (const [memberId, note] of notes) this.#heal(memberId, note);
-    const wantsFormat2 = this.#isNewStore && state.table.service.format === 1 && options.logFormatMax > 1;
-    const isAsking = wantsFormat2 && (state.table.appliedIndex > 0 || this.#firstFormat === 1);
+    const wantsFormat2 = this.#isNewStore && state.replicated.service.format === 1 && options.logFormatMax > 1;
+    const isAsking = wantsFormat2 && (state.replicated.appliedIndex > 0 || this.#firstFormat === 1);
     const isAble = (memberId: MemberId) => (notes.get(memberId)?.formatMax ?? 1) > 1;
     const memberIds = this.#server.memberIds();
     if (isAsking && memberIds.length > 0 && memberIds.every(isAble)) this.#beginFormat2();

@@ -1,7 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { EngineError, UnavailableError } from "../../engine/consensus.ts";
 import { type Migrator, migratorOf, type VersionChange } from "../../protocol/replicated/migrator.ts";
-import type { AppliedEntry, TableEffect } from "../../protocol/replicated/session-table.ts";
+import type { AppliedEntry, StateEffect } from "../../protocol/replicated/replicated-state.ts";
 import type { LeaderLimits } from "../../protocol/server/limit-rules.ts";
 import {
   pauseAfter,
@@ -12,12 +12,12 @@ import {
 } from "../../protocol/server/version-trial.ts";
 import { textOfThrown } from "../../shell/harmless.ts";
 import type { CheckedServerOptions } from "../options.ts";
-import type { ReplicatedState } from "../snapshot.ts";
+import type { MemberState } from "../snapshot.ts";
 
 /** What `VersionChanges` needs of its server. */
 export interface ChangingServer {
   readonly options: Pick<CheckedServerOptions, "engine" | "onReport">;
-  readonly state: ReplicatedState;
+  readonly state: MemberState;
   readonly limits: LeaderLimits;
   /** The time of the next entry. */
   unixMs(): number;
@@ -47,19 +47,19 @@ export class VersionChanges {
 
   /** The error for code that cannot read what the store keeps. Only the first call looks. */
   checkStart(): EngineError | undefined {
-    const { table, versions } = this.#server.state;
+    const { replicated, versions } = this.#server.state;
     // The trial of the change that must follow finds the same, and lets `versionChanged` mend it first.
-    if (this.#isChecked || table.service.version < versions.oldestVersion) return undefined;
+    if (this.#isChecked || replicated.service.version < versions.oldestVersion) return undefined;
     this.#isChecked = true;
-    const refusal = this.#migrator && refusalOfStart(this.#migrator, table, this.#server.unixMs());
+    const refusal = this.#migrator && refusalOfStart(this.#migrator, replicated, this.#server.unixMs());
     return refusal && errorOf(refusal);
   }
 
   /** Resolves with the entry at which the version begins. Rejects with `EngineError`, and changes nothing, if its trial fails. */
   async begin(change: VersionChange): Promise<number> {
     const { options, state, limits, unixMs, alone, commit } = this.#server;
-    const { table } = state;
-    const isChange = () => table.appliedIndex > 0 && table.service.version !== change.to;
+    const { replicated } = state;
+    const isChange = () => replicated.appliedIndex > 0 && replicated.service.version !== change.to;
     const propose = () => commit([{ type: "Version", version: change.to }]);
     if (this.#migrator === undefined) return propose();
     const trial = await this.#migrator.beginTrial(change);
@@ -70,7 +70,7 @@ export class VersionChanges {
       const announces = options.engine.expectPause !== undefined && options.engine.notes !== undefined;
       if (announces) await commit(TRIAL_BEGINS);
       try {
-        const refusal = refusalOfVersion(trial, { table, limits }, change.to, unixMs());
+        const refusal = refusalOfVersion(trial, { replicated, limits }, change.to, unixMs());
         if (refusal !== undefined) throw errorOf(refusal);
         return await propose();
       } finally {
@@ -82,7 +82,7 @@ export class VersionChanges {
 
   /** Resolves when the change at this entry is complete. Rejects with `EngineError` if a part of it has failed. */
   async complete(index: number): Promise<void> {
-    const { version } = this.#server.state.table.service;
+    const { version } = this.#server.state.replicated.service;
     const thrown = this.#thrown?.index === index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : await this.#problems();
     if (problems.length === 0) return;
@@ -97,36 +97,36 @@ export class VersionChanges {
 
   /** Reports what a new leader finds: a change that is under way or has left rows behind, and a version that waits. */
   led(): void {
-    const { table, versions } = this.#server.state;
-    const { version } = table.service;
+    const { replicated, versions } = this.#server.state;
+    const { version } = replicated.service;
     const { onReport } = this.#server.options;
-    if (table.appliedIndex === 0) return;
+    if (replicated.appliedIndex === 0) return;
     if (version < versions.version) onReport({ type: "upgradePending", version, newestVersion: versions.version });
-    if (table.isRewriting) this.watch();
+    if (replicated.isRewriting) this.watch();
     else void this.#migrator?.leftBehind(version).then((problems) => this.#reportIncomplete(version, problems));
   }
 
   /** Waits for the end of the rewriting, reports it once, and resolves with what it has left behind. */
   #problems(): Promise<readonly string[]> {
-    const { version } = this.#server.state.table.service;
+    const { version } = this.#server.state.replicated.service;
     if (this.#completion?.version !== version) this.#completion = { version, problems: this.#follow(version) };
     return this.#completion.problems;
   }
 
   /** Resolves when no rows are being written anew. */
   async rewritten(): Promise<void> {
-    if (this.#server.state.table.isRewriting)
+    if (this.#server.state.replicated.isRewriting)
       await new Promise<void>((resolve, reject) => this.#waiting.push({ resolve, reject }));
   }
 
   /** `isPast`: whether a start applies the entry again. */
-  applied(entry: AppliedEntry, effects: readonly TableEffect[], isPast: boolean): void {
+  applied(entry: AppliedEntry, effects: readonly StateEffect[], isPast: boolean): void {
     const { options, state } = this.#server;
-    if (this.#waiting.length > 0 && !state.table.isRewriting)
+    if (this.#waiting.length > 0 && !state.replicated.isRewriting)
       for (const { resolve } of this.#waiting.splice(0)) resolve();
     if (entry.service === undefined && !this.#isPaused) return;
     const pauseMs =
-      this.#migrator === undefined || isPast ? 0 : pauseAfter(entry, state.table, this.#migrator, this.#isPaused);
+      this.#migrator === undefined || isPast ? 0 : pauseAfter(entry, state.replicated, this.#migrator, this.#isPaused);
     if (pauseMs > 0 || this.#isPaused) options.engine.expectPause?.(pauseMs);
     this.#isPaused = pauseMs > 0;
     for (const effect of effects) {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type Limits, limits } from "../../../runtime/limits.ts";
-import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { readDecision } from "../../../runtime/protocol/server/authorization.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect } from "../../../runtime/protocol/server/server-events.ts";
@@ -78,7 +78,7 @@ describe("decisions that are not made yet", () => {
 
 function authorizingLeader(ownLimits?: Limits): ServerEndpoint {
   const endpoint = new ServerEndpoint({
-    table: new SessionTable(new Notebook()),
+    table: new ReplicatedState(new Notebook()),
     memberId: "node-1",
     members: [],
     protocolVersionMax: 2,

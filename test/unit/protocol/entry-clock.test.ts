@@ -12,14 +12,17 @@ const NOON = 1_767_268_800_000;
 class Timekeeper {
   readonly reports: ClockReport[] = [];
   readonly clock: EntryClock;
-  readonly #table: { newestUnixMs: number; service: { limits: Readonly<Record<string, number>> } };
+  readonly #replicated: { newestUnixMs: number; service: { limits: Readonly<Record<string, number>> } };
   errorMs: number;
   now = 0;
 
   constructor({ errorMs = 0, newestMs = -1_000, leads = true, note = {} } = {}) {
     this.errorMs = errorMs;
-    this.#table = { newestUnixMs: NOON + newestMs, service: { limits: note } };
-    this.clock = new EntryClock({ table: this.#table, limits, report: (report) => this.reports.push(report) }, 0);
+    this.#replicated = { newestUnixMs: NOON + newestMs, service: { limits: note } };
+    this.clock = new EntryClock(
+      { replicated: this.#replicated, limits, report: (report) => this.reports.push(report) },
+      0,
+    );
     this.clock.loaded(this.wall, 0);
     if (leads) this.lead();
   }
@@ -47,12 +50,12 @@ class Timekeeper {
   }
 
   follow(errorMs: number): void {
-    this.#table.newestUnixMs = NOON + this.now + errorMs;
+    this.#replicated.newestUnixMs = NOON + this.now + errorMs;
     this.clock.applied(this.wall, this.now);
   }
 
   install(errorMs: number): void {
-    this.#table.newestUnixMs = NOON + this.now + errorMs;
+    this.#replicated.newestUnixMs = NOON + this.now + errorMs;
   }
 }
 

@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
-import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect } from "../../../runtime/protocol/server/server-events.ts";
 import { Notebook } from "../../support/notebook.ts";
 
 /** A leader whose sessions all have the same lease from time 0 on. */
 class Leader {
-  readonly table: SessionTable = new SessionTable(new Notebook());
+  readonly replicated: ReplicatedState = new ReplicatedState(new Notebook());
   readonly #endpoint = new ServerEndpoint({
-    table: this.table,
+    table: this.replicated,
     memberId: "node-1",
     members: [],
     protocolVersionMax: 2,
@@ -29,7 +29,7 @@ class Leader {
     const records = Array.from({ length: sessions }, (_, position): LogRecord => {
       return { type: "CreateSession", sessionId: `s${position}`, nonce: BigInt(position), capabilities };
     });
-    this.table.applyEntry({ index: 0, proposedAt: 0, records });
+    this.replicated.applyEntry({ index: 0, proposedAt: 0, records });
     this.#endpoint.step({ type: "leadership", leadership: { role: "leader", term: 1 } }, 0);
   }
 
@@ -49,7 +49,7 @@ class Leader {
 
   apply(records: readonly LogRecord[]): void {
     this.#index += 1;
-    const effects = this.table.applyEntry({ index: this.#index, proposedAt: LEASE_MS, records });
+    const effects = this.replicated.applyEntry({ index: this.#index, proposedAt: LEASE_MS, records });
     this.#endpoint.step({ type: "applied", effects }, LEASE_MS);
   }
 
@@ -75,7 +75,7 @@ test("sessions whose leases end together end in parts, each as the one before it
   expect(next).toHaveLength(10);
 
   for (let due = [...first.slice(10), ...next]; due.length > 0; due = leader.expire()) leader.apply(due);
-  expect(leader.table.sessions.size).toBe(0);
+  expect(leader.replicated.sessions.size).toBe(0);
   expect(leader.nextDeadline).toBeUndefined();
 });
 
@@ -92,7 +92,7 @@ test("ends that came to nothing, or that nobody knows of, keep no other session 
   for (const record of doubted) again.fail(record, "ambiguous");
   expect(new Set(again.expire(LEASE_MS + limits.retryAfterMs))).toEqual(new Set(doubted));
   again.apply(doubted);
-  expect(again.table.sessions.size).toBe(0);
+  expect(again.replicated.sessions.size).toBe(0);
 });
 
 const LEASE_MS = 10_000;

@@ -75,11 +75,11 @@ test("at the limit old keys stay and new ones are refused, until others expire",
   const first = submit("ann1", "a");
   stage.now += 50;
   submit("ann1", "b");
-  expect([submit("ann1", "c"), submit("ann2", "a"), stage.table.figures.keys]).toEqual(["KeysFull", first, 2]);
+  expect([submit("ann1", "c"), submit("ann2", "a"), stage.replicated.figures.keys]).toEqual(["KeysFull", first, 2]);
   stage.now += 50;
   expect(submit("ann1", "c")).toContain("user ann");
   stage.wake(100);
-  expect(stage.table.figures).toMatchObject({ keys: 0, keyBytes: 0 });
+  expect(stage.replicated.figures).toMatchObject({ keys: 0, keyBytes: 0 });
 });
 
 test("a key that has expired gives no answer, even if it waits for its removal", () => {
@@ -98,7 +98,7 @@ test.each([
   (owner, percent) => {
     const { stage, keyed, submit } = opened({ idempotencyKeysBytesMax: 100_000 });
     stage.entry(...Array.from({ length: 600 }, (_, count) => keyed("gateway", `k${count}`, [], owner)));
-    expect(Math.round(stage.table.figures.keyBytes / 1_000)).toBe(percent);
+    expect(Math.round(stage.replicated.figures.keyBytes / 1_000)).toBe(percent);
     stage.restart();
     expect(submit("gateway", "next", [], owner)).toBe("KeysFull");
     expect(submit("gateway", "k0", [], owner)).not.toBe("KeysFull");

@@ -10,7 +10,7 @@ function opened() {
   onTestFinished(() => void Object.assign(limits, { timersBytesMax }));
   const stage = new ScriptedTable(limits);
   stage.entry(session("a"));
-  const service = () => entryHead(stage.table, versionsOf({}), 2, undefined).service;
+  const service = () => entryHead(stage.replicated, versionsOf({}), 2, undefined).service;
   const setTimer = (name: string) => stage.next([stage.command("a", [["set", name, 100]])], service());
   return { stage, service, setTimer };
 }
@@ -19,22 +19,22 @@ test("a member with a higher limit refuses what the leader has refused, after a 
   const { stage, service, setTimer } = opened();
   const refusal = [expect.stringContaining("there is no room for another timer")];
   Object.assign(limits, { timersBytesMax: 200 });
-  stage.table.applyEntry(setTimer("first"));
+  stage.replicated.applyEntry(setTimer("first"));
   expect(service()).toBeUndefined();
   const ofOldLeader = setTimer("second");
   Object.assign(limits, { timersBytesMax: Number.POSITIVE_INFINITY });
   stage.restart();
-  expect(answersOf(stage.table.applyEntry(ofOldLeader))).toEqual(refusal);
-  expect(answersOf(stage.table.applyEntry(setTimer("third")))).not.toEqual(refusal);
-  expect([service(), stage.table.figures.timers]).toEqual([undefined, 2]);
+  expect(answersOf(stage.replicated.applyEntry(ofOldLeader))).toEqual(refusal);
+  expect(answersOf(stage.replicated.applyEntry(setTimer("third")))).not.toEqual(refusal);
+  expect([service(), stage.replicated.figures.timers]).toEqual([undefined, 2]);
 });
 
 test("a leader with the defaults writes no limits, and a member with a lower one follows it", () => {
   const { stage, setTimer } = opened();
   const entry = setTimer("first");
   Object.assign(limits, { timersBytesMax: 1 });
-  stage.table.applyEntry(entry);
-  expect([entry.service, stage.table.figures.timers]).toEqual([undefined, 1]);
+  stage.replicated.applyEntry(entry);
+  expect([entry.service, stage.replicated.figures.timers]).toEqual([undefined, 1]);
 });
 
 test("limits do not begin format 2", () => {
@@ -44,6 +44,6 @@ test("limits do not begin format 2", () => {
   Object.assign(limits, { workPendingMax: 0 });
   stage.format = 1;
   stage.entry(session("a"), stage.command("a", [["add", "mail"]]));
-  expect(entryHead(stage.table, versionsOf({}), 1, undefined)).toEqual({ format: 1 });
-  expect(stage.table.figures.work.size).toBe(0);
+  expect(entryHead(stage.replicated, versionsOf({}), 1, undefined)).toEqual({ format: 1 });
+  expect(stage.replicated.figures.work.size).toBe(0);
 });

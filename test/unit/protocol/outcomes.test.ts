@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 import { OutcomeChecks } from "../../../runtime/protocol/replicated/outcome-checks.ts";
-import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -18,10 +18,10 @@ function tableOf(apply: (context: CommandContext) => Uint8Array, format: 1 | 2 =
     snapshot: () => [],
     restore: async () => {},
   };
-  const table = new SessionTable(machine, ownLimits);
+  const replicated = new ReplicatedState(machine, ownLimits);
   let requestId = 1;
   const entry = (...records: LogRecord[]) =>
-    table.applyEntry({ index: table.appliedIndex + 1, proposedAt: 5, records, format });
+    replicated.applyEntry({ index: replicated.appliedIndex + 1, proposedAt: 5, records, format });
   const submit = (count = 1) => {
     const payloads = Array.from({ length: count }, () => bytes(""));
     requestId += count;
@@ -34,8 +34,8 @@ function tableOf(apply: (context: CommandContext) => Uint8Array, format: 1 | 2 =
     });
   };
   entry(worker);
-  const outbox = () => table.sessions.get("w")?.outbox.map(({ payload }) => new TextDecoder().decode(payload));
-  return { table, entry, submit, outbox };
+  const outbox = () => replicated.sessions.get("w")?.outbox.map(({ payload }) => new TextDecoder().decode(payload));
+  return { replicated, entry, submit, outbox };
 }
 
 describe("a refused command", () => {
@@ -46,10 +46,10 @@ describe("a refused command", () => {
   };
 
   test("sends nothing and adds no work", () => {
-    const { table, submit, outbox } = tableOf(sendsAndRefuses);
+    const { replicated, submit, outbox } = tableOf(sendsAndRefuses);
     submit();
     expect(outbox()).toEqual([]);
-    expect([...table.snapshot()].map(({ type }) => type)).toEqual(["Service", "Session", "Response"]);
+    expect([...replicated.snapshot()].map(({ type }) => type)).toEqual(["Service", "Session", "Response"]);
   });
 
   test("keeps the rule by which it was answered in format 1", () => {
@@ -60,7 +60,7 @@ describe("a refused command", () => {
 
   test("completes no work", () => {
     const completed: boolean[] = [];
-    const { table, submit } = tableOf(({ work, requestId }) => {
+    const { replicated, submit } = tableOf(({ work, requestId }) => {
       if (requestId === 1) work.add("pay", () => bytes("charge"));
       else completed.push(work.complete(1), work.complete(1));
       if (requestId === 2) throw new Error("not yet");
@@ -68,7 +68,7 @@ describe("a refused command", () => {
     });
     submit(3);
     expect(completed).toEqual([true, false, true, false]);
-    expect([...table.snapshot()].filter(({ type }) => type === "Work")).toEqual([]);
+    expect([...replicated.snapshot()].filter(({ type }) => type === "Work")).toEqual([]);
   });
 });
 
@@ -124,7 +124,7 @@ test.each([
   const first = tableOf(apply, before);
   first.submit(3);
   const second = tableOf(apply, after);
-  second.table.restore(first.table.appliedIndex, [...first.table.snapshot()]);
+  second.replicated.restore(first.replicated.appliedIndex, [...first.replicated.snapshot()]);
   second.submit(6);
   expect(ids).toHaveLength(6);
   expect(ids).toEqual([...new Set(ids)].sort((a, b) => a - b));
@@ -132,9 +132,9 @@ test.each([
 
 describe("the digest of an entry", () => {
   const digestOf = (apply: (context: CommandContext) => Uint8Array) => {
-    const { table, submit } = tableOf(apply);
+    const { replicated, submit } = tableOf(apply);
     submit();
-    return table.service.checks.unchecked;
+    return replicated.service.checks.unchecked;
   };
 
   test("is the CRC-32 that the schema of the log describes", () => {
@@ -152,11 +152,11 @@ describe("the digest of an entry", () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(40), fc.nat(20_000)), { minLength: 1 }), (lengths) => {
         const results = lengths.map((length) => Buffer.alloc(length, length));
-        const { table, submit } = tableOf(({ requestId }) => results[requestId - 1] as Buffer);
+        const { replicated, submit } = tableOf(({ requestId }) => results[requestId - 1] as Buffer);
         submit(results.length);
         const head = (length: number) => Buffer.from(`01${length.toString(16).padStart(8, "0")}`, "hex");
         const digest = crc32(Buffer.concat(results.flatMap((result) => [head(result.length), result])));
-        expect(table.service.checks.unchecked).toEqual([{ index: 2, digest }]);
+        expect(replicated.service.checks.unchecked).toEqual([{ index: 2, digest }]);
       }),
     );
   });
@@ -170,12 +170,12 @@ describe("the digest of an entry", () => {
   });
 
   test("stays unchecked over a snapshot", () => {
-    const { table, submit } = tableOf(() => bytes("ok"));
+    const { replicated, submit } = tableOf(() => bytes("ok"));
     submit();
-    const restored = tableOf(() => bytes("")).table;
-    restored.restore(2, [...table.snapshot()]);
+    const restored = tableOf(() => bytes("")).replicated;
+    restored.restore(2, [...replicated.snapshot()]);
     expect(restored.service.checks.firstDifference({ index: 2, outcomes: [{ index: 2, digest: 1 }] })).toBe(2);
-    expect(restored.service.checks.firstDifference(table.service.checks.next(2))).toBeUndefined();
+    expect(restored.service.checks.firstDifference(replicated.service.checks.next(2))).toBeUndefined();
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ClientMessage } from "../../../generated/protocol/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
-import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect } from "../../../runtime/protocol/server/server-events.ts";
 import { Notebook } from "../../support/notebook.ts";
@@ -9,9 +9,9 @@ import { Notebook } from "../../support/notebook.ts";
 /** A leader with one session, on connection 1. */
 class Leader {
   readonly #version: 1 | 2 | 3;
-  readonly #table = new SessionTable(new Notebook());
+  readonly #replicated = new ReplicatedState(new Notebook());
   readonly #endpoint = new ServerEndpoint({
-    table: this.#table,
+    table: this.#replicated,
     memberId: "node-1",
     members: [],
     protocolVersionMax: 3,
@@ -28,7 +28,7 @@ class Leader {
     this.#endpoint.step({ type: "leadership", leadership: { role: "leader", term: 1 } }, 0);
     const [proposal] = this.receive({ type: "CreateSession", capabilities: { a: "1" }, nonce: 7n });
     if (proposal?.type !== "propose") throw new Error("a session is proposed");
-    const effects = this.#table.applyEntry({ index: 1, proposedAt: 0, records: [proposal.record] });
+    const effects = this.#replicated.applyEntry({ index: 1, proposedAt: 0, records: [proposal.record] });
     this.#endpoint.step({ type: "applied", effects }, 0);
   }
 

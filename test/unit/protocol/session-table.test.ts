@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
-import { SessionTable, type TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState, type StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 
 const nothing = new Uint8Array(0);
@@ -18,31 +18,31 @@ function machine(parts: Partial<StateMachine>): StateMachine {
 }
 
 class Log {
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   #index = 0;
 
   constructor(stateMachine: StateMachine) {
-    this.table = new SessionTable(stateMachine);
+    this.replicated = new ReplicatedState(stateMachine);
   }
 
   /** The same table, restored from its snapshot. */
   restart(stateMachine: StateMachine): Log {
     const log = new Log(stateMachine);
     log.#index = this.#index;
-    log.table.restore(this.table.appliedIndex, [...this.table.snapshot()]);
+    log.replicated.restore(this.replicated.appliedIndex, [...this.replicated.snapshot()]);
     return log;
   }
 
-  append(...records: LogRecord[]): readonly TableEffect[] {
+  append(...records: LogRecord[]): readonly StateEffect[] {
     this.#index += 1;
-    return this.table.applyEntry({ index: this.#index, proposedAt: 1_000 * this.#index, records });
+    return this.replicated.applyEntry({ index: this.#index, proposedAt: 1_000 * this.#index, records });
   }
 
-  create(sessionId: string): readonly TableEffect[] {
+  create(sessionId: string): readonly StateEffect[] {
     return this.append({ type: "CreateSession", sessionId, nonce: 1n, capabilities: { a: "1" } });
   }
 
-  command(requestId: number, lowestPendingRequestId = 1, payload = nothing): readonly TableEffect[] {
+  command(requestId: number, lowestPendingRequestId = 1, payload = nothing): readonly StateEffect[] {
     const ids = { firstRequestId: requestId, lowestPendingRequestId };
     return this.append({ type: "Commands", sessionId: "s1", ...ids, payloads: [payload] });
   }
@@ -111,7 +111,7 @@ describe("a refused command", () => {
     expect(log.command(1)).toEqual([{ type: "refused", sessionId: "s1", requestId: 1, detail: "no such key" }]);
     const restarted = log.restart(machine({}));
     expect(restarted.command(1)).toMatchObject([{ type: "refused", detail: "no such key" }]);
-    expect(restarted.table.sessions.get("s1")?.lookup(1)).toEqual({ state: "refused", detail: "no such key" });
+    expect(restarted.replicated.sessions.get("s1")?.lookup(1)).toEqual({ state: "refused", detail: "no such key" });
   });
 
   test.each([[undefined], [Object.create(null)], [Object.assign(new Error(), { message: 5 })], [{ message: "no" }]])(
@@ -214,7 +214,7 @@ describe("what must not be async", () => {
       { type: "created" },
       { type: "stateMachineError", call: "sessionCreated", index: 1, sessionId: "s1" },
     ]);
-    expect(() => log.table.query(nothing)).toThrow("must not be async");
+    expect(() => log.replicated.query(nothing)).toThrow("must not be async");
     log.command(1);
     expect(refused).toMatchObject([{ message: expect.stringContaining("must not be async") }]);
     await new Promise((resolve) => setImmediate(resolve));

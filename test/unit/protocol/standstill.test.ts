@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
-import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import { Notebook } from "../../support/notebook.ts";
 
 /** A leader with sessions of the given leases in milliseconds, whose clients are silent. */
 class Leader {
-  readonly #table = new SessionTable(new Notebook());
+  readonly #replicated = new ReplicatedState(new Notebook());
   readonly #endpoint = new ServerEndpoint({
-    table: this.#table,
+    table: this.#replicated,
     memberId: "node-1",
     members: [],
     protocolVersionMax: 2,
@@ -30,7 +30,7 @@ class Leader {
       const nonce = BigInt(sessionTimeout);
       return { type: "CreateSession", sessionId: `lease ${sessionTimeout}`, nonce, capabilities, sessionTimeout };
     });
-    this.#table.applyEntry({ index: 1, proposedAt: 0, records });
+    this.#replicated.applyEntry({ index: 1, proposedAt: 0, records });
     this.#endpoint.step({ type: "leadership", leadership: { role: "leader", term: 1 } }, 0);
   }
 
@@ -105,7 +105,7 @@ test("that some wait for a moment, again and again, keeps nobody's session", () 
 
 test("a server without sessions is left to sleep", () => {
   const endpoint = new ServerEndpoint({
-    table: new SessionTable(new Notebook()),
+    table: new ReplicatedState(new Notebook()),
     memberId: "node-1",
     members: [],
     protocolVersionMax: 2,

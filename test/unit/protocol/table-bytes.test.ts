@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import { SessionTable, type TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState, type StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 
 /** Lengths above and below the limit for cheap copies in V8. */
@@ -37,14 +37,14 @@ class Thrifty implements StateMachine {
   async restore(): Promise<void> {}
 }
 
-function tableOf(machine: StateMachine): SessionTable {
-  const table = new SessionTable(machine);
-  append(table, 1, { type: "CreateSession", sessionId: "s1", nonce: 1n, capabilities: { a: "1" } });
-  return table;
+function tableOf(machine: StateMachine): ReplicatedState {
+  const replicated = new ReplicatedState(machine);
+  append(replicated, 1, { type: "CreateSession", sessionId: "s1", nonce: 1n, capabilities: { a: "1" } });
+  return replicated;
 }
 
-function append(table: SessionTable, index: number, record: LogRecord): readonly TableEffect[] {
-  return table.applyEntry({ index, proposedAt: 0, records: [record] });
+function append(replicated: ReplicatedState, index: number, record: LogRecord): readonly StateEffect[] {
+  return replicated.applyEntry({ index, proposedAt: 0, records: [record] });
 }
 
 function commands(firstRequestId: number, count: number): LogRecord {
@@ -60,11 +60,11 @@ function numbersOf(list: readonly (Uint8Array | undefined)[], length: number): r
 describe.each(lengths)("a state machine that uses one buffer of %i bytes again and again", (length) => {
   test("has each result answered, and kept, as it was", () => {
     const machine = new Thrifty(length);
-    const table = tableOf(machine);
-    const answers = append(table, 2, commands(1, 5)).find(({ type }) => type === "respond");
-    append(table, 3, commands(6, 1));
+    const replicated = tableOf(machine);
+    const answers = append(replicated, 2, commands(1, 5)).find(({ type }) => type === "respond");
+    append(replicated, 3, commands(6, 1));
     machine.buffer.fill(99);
-    const kept = [...(table.sessions.get("s1")?.responses ?? [])].map(({ result }) => result);
+    const kept = [...(replicated.sessions.get("s1")?.responses ?? [])].map(({ result }) => result);
     expect(numbersOf(kept, length)).toEqual([3, 6, 9, 12, 15, 18]);
     if (answers?.type !== "respond") throw new Error("commands are answered");
     expect(numbersOf(answers.results, length)).toEqual([3, 6, 9, 12, 15]);
@@ -72,18 +72,18 @@ describe.each(lengths)("a state machine that uses one buffer of %i bytes again a
 
   test("has each server request and piece of work delivered as it was", () => {
     const machine = new Thrifty(length);
-    const table = tableOf(machine);
-    append(table, 2, commands(1, 3));
+    const replicated = tableOf(machine);
+    append(replicated, 2, commands(1, 3));
     structuredClone(machine.buffer, { transfer: [machine.buffer.buffer] });
-    const sent = table.sessions.get("s1")?.outbox.map(({ payload }) => payload) ?? [];
+    const sent = replicated.sessions.get("s1")?.outbox.map(({ payload }) => payload) ?? [];
     expect(numbersOf(sent, length)).toEqual([1, 2, 4, 5, 7, 8]);
-    const work = [...table.snapshot()].flatMap((record) => (record.type === "Work" ? [record.payload] : []));
+    const work = [...replicated.snapshot()].flatMap((record) => (record.type === "Work" ? [record.payload] : []));
     expect(numbersOf(work, length)).toEqual([2, 5, 8]);
   });
 
   test("has queries answered as they were", () => {
-    const table = tableOf(new Thrifty(length));
-    expect(numbersOf([table.query(Uint8Array.of(1)), table.query(Uint8Array.of(1))], length)).toEqual([1, 2]);
+    const replicated = tableOf(new Thrifty(length));
+    expect(numbersOf([replicated.query(Uint8Array.of(1)), replicated.query(Uint8Array.of(1))], length)).toEqual([1, 2]);
   });
 });
 
@@ -92,8 +92,8 @@ test("a result whose memory was transferred before is none, and harms nobody els
   const gone = new Uint8Array(100);
   structuredClone(gone, { transfer: [gone.buffer] });
   machine.apply = () => gone;
-  const table = tableOf(machine);
-  expect(append(table, 2, commands(1, 1))).toMatchObject([
+  const replicated = tableOf(machine);
+  expect(append(replicated, 2, commands(1, 1))).toMatchObject([
     { type: "stateMachineError", call: "apply", index: 2 },
     { type: "evicted", requestId: 1 },
   ]);
@@ -101,9 +101,9 @@ test("a result whose memory was transferred before is none, and harms nobody els
 
 test("a table that was restored does not need the memory of its snapshot", () => {
   const machine = new Thrifty(100);
-  const table = tableOf(machine);
-  append(table, 2, commands(1, 2));
-  const records = [...table.snapshot()];
+  const replicated = tableOf(machine);
+  append(replicated, 2, commands(1, 2));
+  const records = [...replicated.snapshot()];
   const restored = tableOf(new Thrifty(100));
   restored.restore(2, records);
   for (const record of records) {
@@ -121,9 +121,9 @@ test("a table that was restored does not need the memory of its snapshot", () =>
 });
 
 test("results that are kept alone have no more memory than they need", () => {
-  const table = tableOf(new Thrifty(200));
-  append(table, 2, commands(1, 1));
-  append(table, 3, commands(2, 10));
-  const memory = new Set([...(table.sessions.get("s1")?.responses ?? [])].map(({ result }) => result?.buffer));
+  const replicated = tableOf(new Thrifty(200));
+  append(replicated, 2, commands(1, 1));
+  append(replicated, 3, commands(2, 10));
+  const memory = new Set([...(replicated.sessions.get("s1")?.responses ?? [])].map(({ result }) => result?.buffer));
   expect([...memory].map((buffer) => buffer?.byteLength)).toEqual([200, 2_000]);
 });

@@ -13,11 +13,11 @@ test("timers fire once, never early, by time and then by name", () => {
   const { stage, submit } = opened();
   submit(["set", "b", 10], ["set", "c", 9.1], ["set", "a", 10], ["set", "z", 5], ["set", "z", 11]);
   stage.wake(9);
-  expect([stage.news(), stage.table.nextDeadlineUnixMs]).toEqual([[], 1_010]);
+  expect([stage.news(), stage.replicated.nextDeadlineUnixMs]).toEqual([[], 1_010]);
   stage.restart();
   stage.wake(100);
   stage.wake(100);
-  expect([stage.news(), stage.table.nextDeadlineUnixMs]).toEqual([
+  expect([stage.news(), stage.replicated.nextDeadlineUnixMs]).toEqual([
     ["fired a", "fired b", "fired c", "fired z"],
     undefined,
   ]);
@@ -37,7 +37,7 @@ test("a timer that sets itself for the past fires once in each entry", () => {
   stage.wake(0);
   expect(count).toBe(0);
   stage.wake(1_000);
-  expect([count, stage.table.nextDeadlineUnixMs]).toEqual([1, stage.now + 1]);
+  expect([count, stage.replicated.nextDeadlineUnixMs]).toEqual([1, stage.now + 1]);
 });
 
 test("a timer that an earlier one cancels in the same entry does not fire", () => {
@@ -55,7 +55,7 @@ test("an entry fires a limited number, and the deadline stays due for the rest",
   const { stage, submit } = opened({ deadlinesPerEntryMax: 2 });
   submit(["set", "a", 1], ["set", "b", 1], ["set", "c", 1]);
   stage.wake(5);
-  expect([stage.news().length, stage.table.nextDeadlineUnixMs]).toEqual([2, 1_001]);
+  expect([stage.news().length, stage.replicated.nextDeadlineUnixMs]).toEqual([2, 1_001]);
   stage.wake(0);
   expect(stage.news()).toEqual(["fired c"]);
 });
@@ -68,14 +68,18 @@ test("no timer fires in a roll call, or in a store that has moved", () => {
   stage.entry();
   stage.service({ type: "Retire" });
   stage.wake(1);
-  expect([stage.news(), stage.table.nextDeadlineUnixMs, stage.table.figures.timers]).toEqual([[], undefined, 1]);
+  expect([stage.news(), stage.replicated.nextDeadlineUnixMs, stage.replicated.figures.timers]).toEqual([
+    [],
+    undefined,
+    1,
+  ]);
 });
 
 test("an error in timerFired is reported, and the timer is gone", () => {
   const { stage, submit } = opened({}, { timerFired: async () => {} });
   submit(["set", "a", 1]);
   expect(stage.wake(1)).toMatchObject([{ type: "stateMachineError", event: "timerFired" }]);
-  expect(stage.table.figures).toMatchObject({ timers: 0, timerBytes: 0 });
+  expect(stage.replicated.figures).toMatchObject({ timers: 0, timerBytes: 0 });
 });
 
 test("the limit in bytes refuses new timers, but lets them be moved and exchanged", () => {
@@ -152,7 +156,7 @@ test("an entry's changes name its topics and keys", () => {
     },
   );
   submit();
-  expect(stage.table.changes).toEqual({
+  expect(stage.replicated.changes).toEqual({
     hasCalls: true,
     topics: new Map([
       ["a", new Set(["1", "2"])],
@@ -160,7 +164,7 @@ test("an entry's changes name its topics and keys", () => {
     ]),
   });
   stage.wake(1);
-  expect(stage.table.changes).toEqual({ hasCalls: false, topics: new Map() });
+  expect(stage.replicated.changes).toEqual({ hasCalls: false, topics: new Map() });
 });
 
 test("the digest has the bytes that the schema of the log describes", () => {
@@ -183,7 +187,7 @@ test("the digest has the bytes that the schema of the log describes", () => {
     return Buffer.concat([head, Buffer.from(typeof value === "string" ? value : "")]);
   };
   const expectDigest = (...parts: [number, number | string][]) =>
-    expect(stage.table.service.checks.unchecked.at(-1)?.digest).toBe(
+    expect(stage.replicated.service.checks.unchecked.at(-1)?.digest).toBe(
       crc32(Buffer.concat(parts.map((each) => part(...each)))),
     );
   const key = { name: "k", keptFor: 99 };

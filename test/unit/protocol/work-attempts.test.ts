@@ -20,7 +20,7 @@ class Stage extends ScriptedTable {
   }
 
   get pauseMs(): number {
-    return (this.table.nextDeadlineUnixMs ?? Number.NaN) - this.now;
+    return (this.replicated.nextDeadlineUnixMs ?? Number.NaN) - this.now;
   }
 }
 
@@ -36,7 +36,7 @@ test("a piece waits for its delay, pauses ever longer up to a limit, and fails o
   const pauses = [1, 2, 3, 4, 5].map((attempt) => {
     const { pauseMs } = stage;
     stage.wake(pauseMs - 1);
-    expect(stage.table.figures.work.get("a")).toEqual({ delayed: 1, waiting: 0, running: 0 });
+    expect(stage.replicated.figures.work.get("a")).toEqual({ delayed: 1, waiting: 0, running: 0 });
     stage.restart();
     expect(stage.wake(1)).toMatchObject([{ type: "assigned", attempt: { attempt, endsAtUnixMs: stage.now + 100 } }]);
     stage.finish("w", 1, attempt, FAILED);
@@ -44,7 +44,7 @@ test("a piece waits for its delay, pauses ever longer up to a limit, and fails o
   });
   stage.restart();
   expect([pauses, stage.news()]).toEqual([[7, 10, 20, 40, 50], ["failed 1: down"]]);
-  expect(stage.table.figures).toMatchObject({ workFailed: 1, work: new Map() });
+  expect(stage.replicated.figures).toMatchObject({ workFailed: 1, work: new Map() });
 });
 
 test.each([0, 10])(
@@ -111,7 +111,7 @@ test("a throw in workDone fails the attempt, and drops what the call has done", 
   );
   stage.add(1, { attemptsMax: 1 });
   stage.finish("w", 1, 1, done());
-  expect([stage.news(), stage.table.figures.timers]).toEqual([["failed 1: wrong amount"], 0]);
+  expect([stage.news(), stage.replicated.figures.timers]).toEqual([["failed 1: wrong amount"], 0]);
 });
 
 test("a worker's number of pieces covers all its capabilities, oldest piece first", () => {
@@ -133,30 +133,30 @@ test("a worker may take more than the default, and its number also holds for wor
       ["add", "a"],
     ]),
   );
-  expect(small.table.sessions.get("w")?.outbox).toHaveLength(1);
+  expect(small.replicated.sessions.get("w")?.outbox).toHaveLength(1);
 });
 
 test("a worker of an older version gets server requests, and ends a piece by a command", () => {
   const stage = new Stage();
   stage.entry(session("old", ["a"]));
   stage.add();
-  expect([stage.table.sessions.get("old")?.outbox.length, stage.attemptsOf("old")]).toEqual([1, []]);
+  expect([stage.replicated.sessions.get("old")?.outbox.length, stage.attemptsOf("old")]).toEqual([1, []]);
   expect(answersOf(stage.entry(stage.command("old", [["complete", 1]])))[0]).toMatch(/true]$/);
-  expect(stage.table.nextDeadlineUnixMs).toBeUndefined();
+  expect(stage.replicated.nextDeadlineUnixMs).toBeUndefined();
 });
 
 describe("a worker that dies", () => {
   test.each([2, 3, 5, 10])("of a piece with %i attempts takes no good piece with it", (attemptsMax) => {
     const stage = new Stage();
     stage.add(40, { ...POLICY, attemptsMax });
-    for (let life = 0; life < 100 && stage.table.figures.work.size > 0; life++) {
+    for (let life = 0; life < 100 && stage.replicated.figures.work.size > 0; life++) {
       const worker = `w${life}`;
       stage.now += 1e6;
       stage.entry(session(worker, ["a"], 16));
       for (
-        let held = stage.table.attemptsOf(worker);
+        let held = stage.replicated.attemptsOf(worker);
         held[0] && held.every(({ workId }) => workId !== 3);
-        held = stage.table.attemptsOf(worker)
+        held = stage.replicated.attemptsOf(worker)
       ) {
         stage.finish(worker, held[0].workId, held[0].attempt, done());
       }
@@ -183,7 +183,7 @@ describe("a worker that dies", () => {
     stage.add(2);
     for (let count = 0; count < 10; count++) stage.wake(100);
     stage.restart();
-    expect([stage.table.isSilentWorker("w"), stage.table.figures.work.get("a")?.waiting]).toEqual([true, 2]);
+    expect([stage.replicated.isSilentWorker("w"), stage.replicated.figures.work.get("a")?.waiting]).toEqual([true, 2]);
     expect([stage.finish("w", 1, 1, done()), stage.attemptsOf("w"), stage.news()]).toEqual([
       "AttemptOver",
       ["1/2"],
@@ -220,7 +220,7 @@ test("work that the end of a session adds does not go to that session", () => {
   );
   stage.entry(stage.take("w", "a", 1));
   stage.end("w");
-  expect([stage.news(), stage.table.figures.work.get("a")]).toEqual([[], { delayed: 0, waiting: 1, running: 0 }]);
+  expect([stage.news(), stage.replicated.figures.work.get("a")]).toEqual([[], { delayed: 0, waiting: 1, running: 0 }]);
 });
 
 test("neither a returned piece nor a worker that closes costs an attempt", () => {

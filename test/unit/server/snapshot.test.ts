@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
 import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
-import { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { type ReplicatedState, restoreSnapshot, snapshotChunks, viewOf } from "../../../runtime/server/snapshot.ts";
+import { type MemberState, restoreSnapshot, snapshotChunks, viewOf } from "../../../runtime/server/snapshot.ts";
 
 test("no chunk is longer than its bound, whatever sessions can do, but for one record that is", async () => {
   const state = replicatedState([
@@ -18,7 +18,7 @@ test("no chunk is longer than its bound, whatever sessions can do, but for one r
     capabilities: number % 3 === 0 ? { [`resize ${"x".repeat(10_000)}`]: "y".repeat(6_000) } : {},
     sessionTimeout: undefined,
   }));
-  state.table.applyEntry({ index: 1, proposedAt: 0, records });
+  state.replicated.applyEntry({ index: 1, proposedAt: 0, records });
 
   const chunks: Uint8Array[] = [];
   for await (const chunk of snapshotChunks(viewOf(state))) chunks.push(chunk);
@@ -33,14 +33,14 @@ test("no chunk is longer than its bound, whatever sessions can do, but for one r
       yield* chunks;
     })(),
   });
-  expect([...restored.table.sessions.keys()]).toEqual(records.map(({ sessionId }) => sessionId));
+  expect([...restored.replicated.sessions.keys()]).toEqual(records.map(({ sessionId }) => sessionId));
 });
 
 test("a view is stored as the same bytes as a snapshot without one", async () => {
   const chunks = Array.from({ length: 900 }, (_, length) => new Uint8Array(length).fill(length));
   const state = replicatedState(chunks);
   const viewed = { ...state, stateMachine: { ...state.stateMachine, snapshotView: () => chunks } };
-  const stored = async (from: ReplicatedState) => {
+  const stored = async (from: MemberState) => {
     const all: Uint8Array[] = [];
     for await (const chunk of snapshotChunks(viewOf(from))) all.push(chunk);
     return Buffer.concat(all);
@@ -50,7 +50,7 @@ test("a view is stored as the same bytes as a snapshot without one", async () =>
 });
 
 /** A replicated state whose application returns these chunks. */
-function replicatedState(chunks: readonly Uint8Array[]): ReplicatedState {
+function replicatedState(chunks: readonly Uint8Array[]): MemberState {
   const stateMachine: StateMachine = {
     apply: (command) => command,
     query: (query) => query,
@@ -59,5 +59,5 @@ function replicatedState(chunks: readonly Uint8Array[]): ReplicatedState {
       for await (const _ of given);
     },
   };
-  return { table: new SessionTable(stateMachine), stateMachine, versions: versionsOf(stateMachine) };
+  return { replicated: new ReplicatedState(stateMachine), stateMachine, versions: versionsOf(stateMachine) };
 }

@@ -1,6 +1,6 @@
 import { type PayloadCodec, type TypedStateMachine, typed } from "hawser/server";
 import { expect, test } from "vitest";
-import { SessionTable, type TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState, type StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
 
 /** Numbers as text. Negative ones cannot be encoded, and other texts cannot be decoded. */
 const number: PayloadCodec<number> = {
@@ -62,31 +62,31 @@ class Sum implements TypedStateMachine<NumberCodec> {
   }
 }
 
-function command(table: SessionTable, requestId: number, text: string): readonly TableEffect[] {
+function command(replicated: ReplicatedState, requestId: number, text: string): readonly StateEffect[] {
   const payloads = [Buffer.from(text)];
   const ids = { firstRequestId: requestId, lowestPendingRequestId: 1 };
   const record = { type: "Commands", sessionId: "s1", ...ids, payloads } as const;
-  return table.applyEntry({ index: requestId + 1, proposedAt: 0, records: [record] });
+  return replicated.applyEntry({ index: requestId + 1, proposedAt: 0, records: [record] });
 }
 
 function text(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString();
 }
 
-function tableOf(machine: Sum): SessionTable {
-  const table = new SessionTable(typed(codec, machine));
+function tableOf(machine: Sum): ReplicatedState {
+  const replicated = new ReplicatedState(typed(codec, machine));
   const record = { type: "CreateSession", sessionId: "s1", nonce: 1n, capabilities: { a: "1" } } as const;
-  table.applyEntry({ index: 1, proposedAt: 0, records: [record] });
-  return table;
+  replicated.applyEntry({ index: 1, proposedAt: 0, records: [record] });
+  return replicated;
 }
 
 test("a state machine gets and gives values where bytes travel", async () => {
   const machine = new Sum();
-  const table = tableOf(machine);
-  const [answer] = command(table, 1, "12");
+  const replicated = tableOf(machine);
+  const [answer] = command(replicated, 1, "12");
   expect(answer).toMatchObject({ type: "respond", results: [Uint8Array.from(Buffer.from("2"))] });
-  expect(table.sessions.get("s1")?.outbox.map(({ payload }) => text(payload))).toEqual(["12", "100"]);
-  expect(text(table.query(Buffer.from("5")))).toBe("17");
+  expect(replicated.sessions.get("s1")?.outbox.map(({ payload }) => text(payload))).toEqual(["12", "100"]);
+  expect(text(replicated.query(Buffer.from("5")))).toBe("17");
   expect(machine.heard).toEqual(["created"]);
 });
 
@@ -103,8 +103,8 @@ test("a snapshot goes through the codec, both ways", async () => {
 
 test("a command that cannot be decoded is refused, and changes nothing", () => {
   const machine = new Sum();
-  const table = tableOf(machine);
-  expect(command(table, 1, "x")).toMatchObject([
+  const replicated = tableOf(machine);
+  expect(command(replicated, 1, "x")).toMatchObject([
     { type: "stateMachineError" },
     { type: "refused", detail: "this is no number" },
   ]);
@@ -113,9 +113,11 @@ test("a command that cannot be decoded is refused, and changes nothing", () => {
 
 test("a result that cannot be encoded leaves the command applied, once, and nobody gets it", () => {
   const machine = new Sum();
-  const table = tableOf(machine);
+  const replicated = tableOf(machine);
   for (let times = 0; times < 2; times++) {
-    expect(command(table, 1, "3").find(({ type }) => type !== "stateMachineError")).toMatchObject({ type: "evicted" });
+    expect(command(replicated, 1, "3").find(({ type }) => type !== "stateMachineError")).toMatchObject({
+      type: "evicted",
+    });
   }
   expect(machine.sum).toBe(3);
 });

@@ -1,6 +1,6 @@
 import type { Mutation } from "../mutations.ts";
 
-const table = "replicated/session-table.ts";
+const replicated = "replicated/replicated-state.ts";
 const requests = "replicated/numbered-requests.ts";
 const state = "replicated/service-state.ts";
 const calls = "replicated/machine-calls.ts";
@@ -161,7 +161,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "migration-repeats-ids",
     seed: 23,
     doc: "a change of version right after a restore gets the ids of lost calls and work",
-    file: table,
+    file: replicated,
     original: "if (service.owedGap !== undefined) this.#skipIds(service.owedGap);",
     mutated: "",
   },
@@ -176,7 +176,7 @@ export const releaseMutations: readonly Mutation[] = [
   {
     name: "applied-after-retire",
     doc: "a store applies commands after its final backup",
-    file: table,
+    file: replicated,
     original: "if (!service.isRetired) {",
     mutated: "{",
   },

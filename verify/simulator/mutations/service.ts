@@ -1,6 +1,6 @@
 import type { Mutation } from "../mutations.ts";
 
-const table = "replicated/session-table.ts";
+const replicated = "replicated/replicated-state.ts";
 const attempts = "replicated/work-attempts.ts";
 const keys = "replicated/kept-keys.ts";
 const alarm = "server/deadline-alarm.ts";
@@ -73,7 +73,7 @@ const ofTimers: readonly Mutation[] = [
   {
     name: "timers-not-restored",
     doc: "a member that restarts has forgotten its timers, and so the next deadline",
-    file: table,
+    file: replicated,
     original: "this.#timers.set(record.name, record.at);",
     mutated: "",
   },
@@ -87,7 +87,7 @@ const ofTimers: readonly Mutation[] = [
   {
     name: "timers-by-own-clock",
     doc: "timers fire by the member's clock",
-    file: table,
+    file: replicated,
     original: "this.#timers.takeDue(atUnixMs)",
     mutated: "this.#timers.takeDue(Date.now())",
   },
@@ -217,7 +217,7 @@ const ofKeys: readonly Mutation[] = [
   {
     name: "keys-not-restored",
     doc: "a member that restarts has forgotten the idempotency keys",
-    file: table,
+    file: replicated,
     original: "this.#keys.add(record);",
     mutated: "",
   },

@@ -14,8 +14,8 @@ import type {
   ClientSessionOptions,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
+import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
-import { type AppliedEntry, SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect, ServerEvent } from "../../../runtime/protocol/server/server-events.ts";
@@ -35,7 +35,7 @@ export class CopiedStoreWorld {
   readonly #due: (() => void)[] = [];
   #log: AppliedEntry[] = [];
   #copy: readonly AppliedEntry[] = [];
-  #table!: SessionTable;
+  #replicated!: ReplicatedState;
   #server!: ServerEndpoint;
   #client!: ClientSession;
   #epoch = 0;
@@ -98,12 +98,12 @@ export class CopiedStoreWorld {
   #startServer(): void {
     this.#epoch = ++this.#lastId;
     // Each start after the first one goes through a snapshot.
-    const replayed = new SessionTable(messenger);
+    const replayed = new ReplicatedState(messenger);
     for (const entry of this.#log) replayed.applyEntry(entry);
-    this.#table = new SessionTable(messenger);
-    this.#table.restore(replayed.appliedIndex, [...replayed.snapshot()]);
+    this.#replicated = new ReplicatedState(messenger);
+    this.#replicated.restore(replayed.appliedIndex, [...replayed.snapshot()]);
     this.#server = new ServerEndpoint({
-      table: this.#table,
+      table: this.#replicated,
       memberId: "a",
       members,
       protocolVersionMax: 3,
@@ -132,7 +132,7 @@ export class CopiedStoreWorld {
     const entry = { index: this.#log.length + 1, proposedAt: 1, records: [record], format: this.#format, epoch };
     this.#observer.note(() => `entry ${entry.index} of epoch ${epoch}: ${record.type} ${record.sessionId}`);
     this.#log.push(entry);
-    this.#serve({ type: "applied", effects: this.#table.applyEntry(entry) });
+    this.#serve({ type: "applied", effects: this.#replicated.applyEntry(entry) });
   }
 
   #serve(event: ServerEvent): void {

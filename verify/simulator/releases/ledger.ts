@@ -168,7 +168,7 @@ export class Ledger implements StateMachine {
     this.#doings.outcomes.push(`work ${text}`);
   }
 
-  /** The table would take a violation for a refusal. */
+  /** The replicated state would take a violation for a refusal. */
   #noting(act: () => void): void {
     try {
       act();

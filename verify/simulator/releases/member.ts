@@ -1,8 +1,8 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { MemberNote } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
-import type { SessionTableLimits } from "../../../runtime/protocol/replicated/limits.ts";
-import { type AppliedEntry, SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
+import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { EntryGuard } from "../../../runtime/server/releases/entry-guard.ts";
 import { NoteBoard } from "../../../runtime/server/releases/note-board.ts";
 import { check } from "../violation.ts";
@@ -20,16 +20,16 @@ import {
 /** What a member needs of its world. */
 export interface Surroundings {
   readonly store: Store;
-  readonly limits: SessionTableLimits;
+  readonly limits: ReplicatedLimits;
   count(what: string): void;
   note(text: () => string): void;
 }
 
-/** One process of a member: the real session table and guard, with one release of the application. It checks every entry. */
+/** One process of a member: the real replicated state and guard, with one release of the application. It checks every entry. */
 export class Member {
   readonly memberId: string;
   readonly code: Code;
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   readonly guard: EntryGuard;
   readonly ledger: Ledger;
   isUp = true;
@@ -53,10 +53,10 @@ export class Member {
     this.code = code;
     this.#acceptDivergence = acceptDivergence;
     this.ledger = new Ledger(code);
-    this.table = new SessionTable(this.ledger, world.limits);
+    this.replicated = new ReplicatedState(this.ledger, world.limits);
     this.#notes = new TroubleNotes(undefined, code.formatMax, code);
     this.guard = new EntryGuard({
-      table: this.table,
+      replicated: this.replicated,
       versions: code,
       notes: this.#notes,
       acceptDivergence,
@@ -67,7 +67,7 @@ export class Member {
       this.isUp = false;
       return;
     }
-    this.table.restore(from.index, decodeSnapshotMessage(from.table).message.records);
+    this.replicated.restore(from.index, decodeSnapshotMessage(from.replicated).message.records);
     this.ledger.state = from.application;
     this.outcomes = from.outcomes;
     this.facts = from.facts;
@@ -76,8 +76,8 @@ export class Member {
 
   /** Applies entries up to this one, unless the member stops before. */
   applyUpTo(lastIndex: number, isReplay = false): void {
-    while (this.isUp && this.table.appliedIndex < lastIndex) {
-      const index = this.table.appliedIndex + 1;
+    while (this.isUp && this.replicated.appliedIndex < lastIndex) {
+      const index = this.replicated.appliedIndex + 1;
       const stored = this.#world.store.entry(index);
       if (stored === undefined) return;
       const entry = readLogEntry({ index, term: 1, payload: stored.bytes });
@@ -94,19 +94,19 @@ export class Member {
   /** Writes this member's note. */
   post(): void {
     const { abilities, trouble } = this.#notes;
-    const note = { type: "MemberNote", index: this.table.appliedIndex, isStopped: !this.isUp } as const;
+    const note = { type: "MemberNote", index: this.replicated.appliedIndex, isStopped: !this.isUp } as const;
     this.#world.store.notes.set(this.memberId, { ...note, ...abilities, ...trouble });
   }
 
   /** `undefined` if this code cannot write the snapshots of the version in force. */
   snapshot(): Snapshot | undefined {
-    const { table, outcomes, facts } = this;
-    if (table.service.version < this.code.oldestVersion || table.appliedIndex === 0) return undefined;
+    const { replicated, outcomes, facts } = this;
+    if (replicated.service.version < this.code.oldestVersion || replicated.appliedIndex === 0) return undefined;
     const chunk = encodeSnapshotMessage(
-      { type: "SnapshotChunk", records: [...table.snapshot()] },
-      table.service.format,
+      { type: "SnapshotChunk", records: [...replicated.snapshot()] },
+      replicated.service.format,
     );
-    return { index: table.appliedIndex, table: chunk, application: this.ledger.state, outcomes, facts };
+    return { index: replicated.appliedIndex, replicated: chunk, application: this.ledger.state, outcomes, facts };
   }
 
   /** Asks the real guard, and compares its answer with what the applications have seen. */
@@ -143,10 +143,13 @@ export class Member {
   }
 
   #apply(entry: AppliedEntry, { facts }: StoredEntry): void {
-    const { table } = this;
-    const sessions = [...table.sessions.values()].map((session) => ({ session, lastId: session.lastServerRequestId }));
+    const { replicated } = this;
+    const sessions = [...replicated.sessions.values()].map((session) => ({
+      session,
+      lastId: session.lastServerRequestId,
+    }));
     const doings = this.ledger.begin(facts);
-    table.applyEntry(entry);
+    replicated.applyEntry(entry);
     if (doings.violation !== undefined) throw doings.violation;
     this.facts = facts;
     if (doings.outcomes.length > 0) {
@@ -157,7 +160,7 @@ export class Member {
       this.#checkSends(entry.index, session.sessionId, added, doings);
     }
     if (entry.service?.some(({ type }) => type === "EndSessions") === true) {
-      check(table.sessions.size === 0, "sessions end", () => `${this.memberId} has sessions after their end`);
+      check(replicated.sessions.size === 0, "sessions end", () => `${this.memberId} has sessions after their end`);
     }
     this.#checkState();
     // In format 1 each empty entry is a roll call.
@@ -175,17 +178,17 @@ export class Member {
     });
   }
 
-  /** Checks the table after an entry or a snapshot. */
+  /** Checks the replicated state after an entry or a snapshot. */
   #checkState(): void {
-    const { table, facts, memberId } = this;
-    const { service, appliedIndex } = table;
+    const { replicated, facts, memberId } = this;
+    const { service, appliedIndex } = replicated;
     const at = `after entry ${appliedIndex}, ${memberId}`;
     check(service.version === facts.version && service.format === facts.format, "version in force", () => {
       return `${at} has version ${service.version} and format ${service.format}, the log ${facts.version} and ${facts.format}`;
     });
     check((service.owedGap !== undefined) === facts.owesEnd, "sessions end", () => `${at} is wrong about a restore`);
     check(service.isRetired === facts.isRetired, "retired", () => `${at} is wrong about the move`);
-    const workIds = [...table.snapshot()].flatMap((record) => (record.type === "Work" ? [record.workId] : []));
+    const workIds = [...replicated.snapshot()].flatMap((record) => (record.type === "Work" ? [record.workId] : []));
     const expected = this.ledger.state.workIds;
     check(
       workIds.join() === expected.join(),

@@ -4,7 +4,7 @@ import type { LogFormat } from "../../../runtime/protocol/replicated/service-sta
 import type { EntryHead } from "../../../runtime/protocol/server/release-rules.ts";
 import type { LedgerState } from "./ledger.ts";
 
-/** What holds at an entry. It is computed from the log alone, without the session table. */
+/** What holds at an entry. It is computed from the log alone, without the replicated state. */
 export interface Facts {
   readonly format: LogFormat;
   readonly version: number;
@@ -31,8 +31,8 @@ export interface StoredEntry {
 
 export interface Snapshot {
   readonly index: number;
-  /** A chunk with the records of the session table. */
-  readonly table: Uint8Array;
+  /** A chunk with the records of the replicated state. */
+  readonly replicated: Uint8Array;
   readonly application: LedgerState;
   readonly outcomes: Outcomes;
   readonly facts: Facts;

@@ -1,6 +1,6 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
-import { limits, type SessionTableLimits } from "../../../runtime/protocol/replicated/limits.ts";
+import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
 import { entryHead } from "../../../runtime/protocol/server/release-rules.ts";
 import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";
@@ -21,7 +21,7 @@ export type Observer = Pick<Surroundings, "count" | "note">;
  */
 export class ReleaseWorld implements Surroundings {
   store: Store = new Store();
-  readonly limits: SessionTableLimits;
+  readonly limits: ReplicatedLimits;
   readonly count: Observer["count"];
   readonly note: Observer["note"];
   readonly #chance: Chance;
@@ -97,11 +97,11 @@ export class ReleaseWorld implements Surroundings {
     this.#upgrade = undefined;
     this.#leader = leader;
     this.#applyAll(leader);
-    const { table, code, guard } = leader;
-    const lacksVersion = table.appliedIndex > 0 && table.service.version < code.oldestVersion;
+    const { replicated, code, guard } = leader;
+    const lacksVersion = replicated.appliedIndex > 0 && replicated.service.version < code.oldestVersion;
     if (lacksVersion) this.#commit({ type: "Version", version: code.oldestVersion });
-    const idGap = table.service.owedGap ?? (guard.hasAccepted ? GAP : undefined);
-    if (idGap === undefined || table.service.isRetired) return;
+    const idGap = replicated.service.owedGap ?? (guard.hasAccepted ? GAP : undefined);
+    if (idGap === undefined || replicated.service.isRetired) return;
     // A snapshot may come between a restore and the end of its sessions.
     if (this.#chance.happens(0.3) && !guard.hasAccepted) {
       this.#save(leader);
@@ -114,7 +114,7 @@ export class ReleaseWorld implements Surroundings {
 
   #serve(): void {
     const chance = this.#chance;
-    const sessions = [...(this.#leader?.table.sessions.values() ?? [])];
+    const sessions = [...(this.#leader?.replicated.sessions.values() ?? [])];
     const session = chance.pickIfAny(sessions);
     if (session === undefined || (sessions.length < 4 && chance.happens(0.2))) {
       const number = ++this.#lastNumber;
@@ -151,9 +151,9 @@ export class ReleaseWorld implements Surroundings {
   #propose(records: readonly LogRecord[], service?: readonly ServiceRecord[]): void {
     const leader = this.#leader;
     if (leader?.isUp !== true) return;
-    const { table, code, outcomes } = leader;
-    const head = entryHead(table, code, this.#firstFormat, service?.length === 0 ? undefined : service);
-    this.store.append(head, records, table.appliedIndex, outcomes);
+    const { replicated, code, outcomes } = leader;
+    const head = entryHead(replicated, code, this.#firstFormat, service?.length === 0 ? undefined : service);
+    this.store.append(head, records, replicated.appliedIndex, outcomes);
     const types = () => [...(head.service ?? []), ...records].map((record) => JSON.stringify(record, short));
     this.note(() => `entry ${this.store.lastIndex} of ${leader.memberId}, format ${head.format}: ${types().join(" ")}`);
     if (this.#chance.happens(0.6)) this.#applyAll(leader);
@@ -169,7 +169,7 @@ export class ReleaseWorld implements Surroundings {
     if (leader?.isUp !== true || leader.code.formatMax === 1) return;
     const version = this.#chance.wholeBetween(leader.code.oldestVersion, leader.code.version);
     this.#upgrade = { version, index: this.store.lastIndex + 1, able: new Set() };
-    this.#propose([], leader.table.service.format === 1 ? [] : [{ type: "RollCall" }]);
+    this.#propose([], leader.replicated.service.format === 1 ? [] : [{ type: "RollCall" }]);
   }
 
   /** Reads the notes, and puts the version in force if the real rule allows it. */
@@ -201,7 +201,7 @@ export class ReleaseWorld implements Surroundings {
   // ---------------------------------------------------------------- members
 
   #applySome(member: Member): void {
-    this.#applyUpTo(member, member.table.appliedIndex + 1 + this.#chance.below(12));
+    this.#applyUpTo(member, member.replicated.appliedIndex + 1 + this.#chance.below(12));
   }
 
   #applyAll(member: Member): void {
@@ -301,16 +301,16 @@ export class ReleaseWorld implements Surroundings {
   }
 
   #replaceStore(backup: Backup, { keepSessions }: { readonly keepSessions: boolean }): void {
-    const { records } = decodeSnapshotMessage(backup.table).message;
+    const { records } = decodeSnapshotMessage(backup.replicated).message;
     const service = records.find((record) => record.type === "Service");
     const [start, ...head] = restoredHead({ ...backup, service }, { keepSessions, nowUnixMs: this.#nowUnixMs });
     check(start?.type === "Start", "no fault of ours", () => "a restored snapshot has no start");
     const index = start.appliedIndex;
     const rest = records.filter((record) => record !== service);
-    const table = encodeSnapshotMessage({ type: "SnapshotChunk", records: [...head, ...rest] }, 2);
+    const replicated = encodeSnapshotMessage({ type: "SnapshotChunk", records: [...head, ...rest] }, 2);
     const loss = keepSessions ? {} : { owesEnd: true, lost: this.#given };
     const facts = { ...backup.facts, ...loss, format: 2, isRetired: false, checkedIndex: index } as const;
-    const restored = { ...backup, index, table, facts };
+    const restored = { ...backup, index, replicated, facts };
     this.note(() => `a new store begins with entry ${index}`);
     this.store = new Store(restored);
     this.#ownSnapshots.clear();

@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import type { SessionTable, TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
-import type { AttemptEnded } from "../../../runtime/protocol/replicated/table-effect.ts";
+import type { ReplicatedState, StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import type { AttemptEnded } from "../../../runtime/protocol/replicated/state-effect.ts";
 import { askedWorkMax } from "../../../runtime/protocol/shared/negotiation.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
@@ -16,19 +16,19 @@ interface Progress {
 interface Entry {
   readonly atUnixMs: number;
   readonly records: readonly LogRecord[];
-  readonly effects: readonly TableEffect[];
+  readonly effects: readonly StateEffect[];
 }
 
 /** Checks that attempts begin and end only for a reason, at the right times, and that they are counted. */
 export class Attempts {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #world: World;
   readonly #progress = new Map<number, Progress>();
   /** How many pieces each worker takes at once. Gateways are missing. */
   readonly #workMax = new Map<string, number>();
 
-  constructor(table: SessionTable, world: World) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, world: World) {
+    this.#replicated = replicated;
     this.#world = world;
   }
 
@@ -45,7 +45,7 @@ export class Attempts {
   committed(
     atUnixMs: number,
     records: readonly LogRecord[],
-    effects: readonly TableEffect[],
+    effects: readonly StateEffect[],
     open: ReadonlyMap<number, OpenPiece>,
   ): void {
     const entry = { atUnixMs, records, effects };
@@ -61,8 +61,8 @@ export class Attempts {
       if (open.has(workId)) this.#remains(workId, progress, entry);
       else this.#progress.delete(workId);
     }
-    for (const sessionId of this.#table.sessions.keys()) {
-      const { length } = this.#table.attemptsOf(sessionId);
+    for (const sessionId of this.#replicated.sessions.keys()) {
+      const { length } = this.#replicated.attemptsOf(sessionId);
       check(
         length <= (this.#workMax.get(sessionId) ?? length),
         "worker's limit",
@@ -71,7 +71,7 @@ export class Attempts {
     }
   }
 
-  #assigned({ sessionId, attempt: { workId, attempt } }: TableEffect & { type: "assigned" }, entry: Entry): void {
+  #assigned({ sessionId, attempt: { workId, attempt } }: StateEffect & { type: "assigned" }, entry: Entry): void {
     const progress = this.#progress.get(workId);
     // One command may add a piece and cancel it.
     if (progress === undefined) return;
@@ -106,11 +106,11 @@ export class Attempts {
   #remains(workId: number, progress: Progress, entry: Entry): void {
     const { running } = progress;
     if (running === undefined) return;
-    if (this.#table.attempt(workId) === undefined) {
+    if (this.#replicated.attempt(workId) === undefined) {
       this.#returned(workId, progress, entry);
       return;
     }
-    const mayLag = this.#table.limits.inForce.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
+    const mayLag = this.#replicated.limits.inForce.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
     const isOver =
       (entry.atUnixMs >= running.endsAtUnixMs && !mayLag) || (!running.isTaken && endOf(running, entry) !== undefined);
     check(!isOver, "attempts", () => `work ${workId} runs beyond its time limit or its session`);

@@ -29,7 +29,7 @@ export class CallChecks {
       return;
     }
     const { message, owner, indexMin } = open.query;
-    let index = this.#truth.table.appliedIndex;
+    let index = this.#truth.replicated.appliedIndex;
     while (index >= indexMin && answerAt(this.#truth, index, message, owner) !== result) index -= 1;
     check(index >= indexMin, "linearizable", () => `no state since entry ${indexMin} gives "${owner}" ${result}`);
   }

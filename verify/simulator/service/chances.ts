@@ -1,6 +1,10 @@
 import type { ServerMessage } from "../../../generated/protocol/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
-import type { AppliedEntry, SessionTable, TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
+import type {
+  AppliedEntry,
+  ReplicatedState,
+  StateEffect,
+} from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
 
@@ -18,7 +22,7 @@ interface Begun {
 
 /** Checks that an attempt without a report counts only if it had a chance. */
 export class Chances {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #world: World;
   readonly #begun = new Map<number, Begun>();
   #last = { epoch: 0, atUnixMs: 0 };
@@ -27,8 +31,8 @@ export class Chances {
   /** The time of the first timer after each entry. */
   readonly #timersAfter = new Map<number, number | undefined>();
 
-  constructor(table: SessionTable, world: World) {
-    this.#table = table;
+  constructor(replicated: ReplicatedState, world: World) {
+    this.#replicated = replicated;
     this.#world = world;
   }
 
@@ -41,16 +45,16 @@ export class Chances {
     }
   }
 
-  committed(entry: AppliedEntry, effects: readonly TableEffect[]): void {
+  committed(entry: AppliedEntry, effects: readonly StateEffect[]): void {
     const { index, epoch = 0, proposedAt: atUnixMs, records } = entry;
     if (epoch !== this.#last.epoch) this.#outageUnixMs = this.#last.atUnixMs;
     this.#last = { epoch, atUnixMs };
-    this.#timersAfter.set(index, this.#table.nextTimerUnixMs);
+    this.#timersAfter.set(index, this.#replicated.nextTimerUnixMs);
     for (const effect of effects) {
       if (effect.type === "assigned") {
         const { workId, endsAtUnixMs } = effect.attempt;
-        const heldMax = this.#table.work.routes.loadOf(effect.sessionId)?.heldMax;
-        const isTaken = this.#table.work.get(workId)?.stage === "Taken";
+        const heldMax = this.#replicated.work.routes.loadOf(effect.sessionId)?.heldMax;
+        const isTaken = this.#replicated.work.get(workId)?.stage === "Taken";
         this.#begun.set(workId, {
           index,
           epoch,

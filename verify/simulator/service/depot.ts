@@ -1,4 +1,4 @@
-import type { SessionTable } from "../../../runtime/protocol/replicated/session-table.ts";
+import type { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { type Handlers, type Service, service } from "../../../runtime/service/index.ts";
 import type { SimulatedApplication } from "../world.ts";
 import { decodeQueryResultMessage, encodeQueryMessage } from "./generated/codec.ts";
@@ -31,13 +31,13 @@ export class Depot implements SimulatedApplication {
   }
 }
 
-/** The rows, and what the session table shows of timers, keys and work. */
-export function stateOf({ digest }: SimulatedApplication, table: SessionTable): string {
-  const { timers, keys, work, workFailed } = table.figures;
-  const attempts = [...table.sessions.keys()].map((sessionId) =>
-    table.attemptsOf(sessionId).map(({ workId, attempt, endsAtUnixMs }) => [workId, attempt, endsAtUnixMs]),
+/** The rows, and what the replicated state shows of timers, keys and work. */
+export function stateOf({ digest }: SimulatedApplication, replicated: ReplicatedState): string {
+  const { timers, keys, work, workFailed } = replicated.figures;
+  const attempts = [...replicated.sessions.keys()].map((sessionId) =>
+    replicated.attemptsOf(sessionId).map(({ workId, attempt, endsAtUnixMs }) => [workId, attempt, endsAtUnixMs]),
   );
-  return JSON.stringify([digest, timers, keys, [...work], workFailed, attempts, table.nextDeadlineUnixMs]);
+  return JSON.stringify([digest, timers, keys, [...work], workFailed, attempts, replicated.nextDeadlineUnixMs]);
 }
 
 const ALL_ITEMS = encodeQueryMessage({ type: "GetPage", from: 0, limit: SLOTS, reverse: false }, 1);

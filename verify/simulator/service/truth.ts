@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
-import { SessionTable, type TableEffect } from "../../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState, type StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { check } from "../violation.ts";
 import type { SessionTruth, World } from "../world.ts";
 import { Attempts } from "./attempts.ts";
@@ -26,17 +26,17 @@ interface SessionFate {
   acknowledgedId: number;
 }
 
-/** The entry that is being judged, and the effects that the real table gave for it. */
+/** The entry that is being judged, and the effects that the real state gave for it. */
 interface Entry {
   readonly index: number;
   readonly atUnixMs: number;
-  readonly effects: readonly TableEffect[];
+  readonly effects: readonly StateEffect[];
 }
 
 /**
- * The meaning of a service's log. A real table that never restarts applies each entry. Then a simple second implementation
+ * The meaning of a service's log. A real state that never restarts applies each entry. Then a simple second implementation
  * says which handlers had to be called, runs them on plain maps, and compares. It leaves only the choice of workers to the
- * real table, whose attempts `Attempts` checks.
+ * real state, whose attempts `Attempts` checks.
  */
 export class ServiceTruth implements SessionTruth {
   readonly sessions: Map<string, SessionFate> = new Map();
@@ -45,7 +45,7 @@ export class ServiceTruth implements SessionTruth {
   /** What `stateOf` must give for each member after each entry. */
   readonly memberStates: string[] = [""];
   readonly depot: Depot;
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   readonly chances: Chances;
   readonly #world: World;
   readonly #calls: RecordedCall[] = [];
@@ -57,9 +57,9 @@ export class ServiceTruth implements SessionTruth {
   constructor(world: World) {
     this.#world = world;
     this.depot = new Depot(recording(this.#calls));
-    this.table = new SessionTable(this.depot.machine);
-    this.chances = new Chances(this.table, world);
-    this.#attempts = new Attempts(this.table, world);
+    this.replicated = new ReplicatedState(this.depot.machine);
+    this.chances = new Chances(this.replicated, world);
+    this.#attempts = new Attempts(this.replicated, world);
   }
 
   get present(): PlainState {
@@ -73,7 +73,7 @@ export class ServiceTruth implements SessionTruth {
   committed(index: number, atUnixMs: number, records: readonly LogRecord[]): readonly string[] {
     const payload = this.#world.consensus.log[index - 1]?.bytes as Uint8Array;
     const logged = readLogEntry({ index, term: 0, payload });
-    const effects = this.table.applyEntry(logged);
+    const effects = this.replicated.applyEntry(logged);
     const entry = { index, atUnixMs, effects };
     this.#state = this.#state.copy();
     this.#checkContexts();
@@ -85,7 +85,7 @@ export class ServiceTruth implements SessionTruth {
     this.chances.committed(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);
-    this.memberStates.push(stateOf(this.depot, this.table));
+    this.memberStates.push(stateOf(this.depot, this.replicated));
     return expired;
   }
 
@@ -115,7 +115,7 @@ export class ServiceTruth implements SessionTruth {
       this.#world.count("timer fired");
       count += 1;
     }
-    const { deadlinesPerEntryMax } = this.table.limits.inForce;
+    const { deadlinesPerEntryMax } = this.replicated.limits.inForce;
     check(count <= deadlinesPerEntryMax, "timers", () => `one entry fires ${count} timers`);
     // The timer that rewrites rows may take one place.
     const isOverdue = (this.#state.firstTimer?.atUnixMs ?? Number.POSITIVE_INFINITY) <= atUnixMs;
@@ -164,7 +164,7 @@ export class ServiceTruth implements SessionTruth {
         ? { result: kept.result, firstIndex: kept.index }
         : { code: "ERR_IDEMPOTENCY_KEY_REUSED" };
     }
-    const isFull = (effect: TableEffect) =>
+    const isFull = (effect: StateEffect) =>
       effect.type === "refused" &&
       effect.failure === "KeysFull" &&
       effect.sessionId === sessionId &&
@@ -221,16 +221,16 @@ export class ServiceTruth implements SessionTruth {
 
   #compare(index: number): void {
     const state = this.#state;
-    const { timers, work } = this.table.figures;
+    const { timers, work } = this.replicated.figures;
     const { delayed = 0, waiting = 0, running = 0 } = work.get("Job") ?? {};
-    const sessions = [...this.table.sessions.values()];
+    const sessions = [...this.replicated.sessions.values()];
     const real = [this.depot.digest, delayed + waiting + running, ...sessions.map((each) => each.lastServerRequestId)];
     const rows = JSON.stringify(state.answer({ type: "GetPage", from: 0, limit: SLOTS, reverse: false }, ""));
     const plain = [rows, state.pieces.size, ...sessions.map(({ sessionId }) => state.sent.get(sessionId) ?? 0)];
     check(real.join() === plain.join(), "handlers obeyed", () => {
       return `after entry ${index} the rows, pieces and server requests are ${real}, and the handlers have made ${plain}`;
     });
-    const rewritingMax = this.table.service.version > 1 ? 1 : 0;
+    const rewritingMax = this.replicated.service.version > 1 ? 1 : 0;
     check(timers >= state.timers.size && timers <= state.timers.size + rewritingMax, "timers", () => {
       return `after entry ${index} there are ${timers} timers, and the handlers have left ${state.timers.size}`;
     });

@@ -31,12 +31,12 @@ export class Watcher {
 
   /** Whether the reader has the answer that a query would give now. */
   get isUpToDate(): boolean {
-    return this.#yielded === answerAt(this.#truth, this.#truth.table.appliedIndex, this.#query, this.#owner);
+    return this.#yielded === answerAt(this.#truth, this.#truth.replicated.appliedIndex, this.#query, this.#owner);
   }
 
   sent(message: ClientMessage & { type: "Watch" | "WatchCredit" }): void {
     this.#credit = message.credit + (message.type === "Watch" ? 0 : this.#credit);
-    if (message.type === "Watch") this.#indexMin = this.#truth.table.appliedIndex;
+    if (message.type === "Watch") this.#indexMin = this.#truth.replicated.appliedIndex;
   }
 
   arrived({ result, logIndex }: WatchAnswer): void {

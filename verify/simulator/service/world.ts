@@ -56,12 +56,13 @@ export class ServiceWorld extends World {
   protected async comeToRest(): Promise<void> {
     const { truth, clients, members } = this;
     const isIdle = () =>
-      truth.table.sessions.size === clients.length &&
+      truth.replicated.sessions.size === clients.length &&
       clients.every((client) => client.isSettled && truth.isLiving(client.sessionId ?? "")) &&
       members.every(({ isSettled }) => isSettled);
     const left = () =>
-      `${truth.present.pieces.size} pieces, ${truth.present.timers.size} timers and ${truth.table.sessions.size} sessions are left`;
-    const isDone = () => truth.table.nextDeadlineUnixMs === undefined && truth.present.pieces.size === 0 && isIdle();
+      `${truth.present.pieces.size} pieces, ${truth.present.timers.size} timers and ${truth.replicated.sessions.size} sessions are left`;
+    const isDone = () =>
+      truth.replicated.nextDeadlineUnixMs === undefined && truth.present.pieces.size === 0 && isIdle();
     await this.runUntil(isDone, undefined, left);
     await this.#watchesCatchUp();
     const steps = [{ type: "SetTimer", slot: this.chance.below(SLOTS), afterMs: LAST_TIMER_MS }] as const;
@@ -91,8 +92,8 @@ export class ServiceWorld extends World {
     );
   }
 
-  #agrees({ memberId, application, table }: MemberProcess, index: number): void {
-    const [own, right] = [stateOf(application, table), this.truth.memberStates[index]];
+  #agrees({ memberId, application, replicated }: MemberProcess, index: number): void {
+    const [own, right] = [stateOf(application, replicated), this.truth.memberStates[index]];
     check(
       own === right,
       "members agree",
@@ -101,7 +102,7 @@ export class ServiceWorld extends World {
   }
 
   #checkRowVersions(): void {
-    const { version } = this.truth.table.service;
+    const { version } = this.truth.replicated.service;
     for (const chunk of this.truth.depot.view()) {
       const { message } = decodeTablesMessage(chunk);
       const isRewritten =

@@ -1,4 +1,4 @@
-import type { SessionTable } from "../../replicated/session-table.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { isBytes } from "../../shared/own-bytes.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import { type QueryRun, runQuery } from "../query-run.ts";
@@ -13,7 +13,7 @@ import type { Answer, Watch, WatchedQuery } from "./watch.ts";
  * Invariant: an answer that is not stale has the outcome that a run would give now to each watch that may see it.
  */
 export class AnswerCache {
-  readonly #table: SessionTable;
+  readonly #replicated: ReplicatedState;
   readonly #output: ServerOutput;
   readonly #limits: ServerEndpointLimits;
   readonly #outdated: (answer: Answer) => void;
@@ -25,12 +25,12 @@ export class AnswerCache {
 
   /** `outdated` is called when an answer gets another outcome. */
   constructor(
-    table: SessionTable,
+    replicated: ReplicatedState,
     output: ServerOutput,
     limits: ServerEndpointLimits,
     outdated: (answer: Answer) => void,
   ) {
-    this.#table = table;
+    this.#replicated = replicated;
     this.#output = output;
     this.#limits = limits;
     this.#outdated = outdated;
@@ -67,11 +67,11 @@ export class AnswerCache {
 
   /** Marks the answers that the last entry may have changed as stale, and returns them. */
   applied(): Iterable<Answer> {
-    const { version } = this.#table.service;
+    const { version } = this.#replicated.service;
     const isOtherVersion = version !== this.#version;
     if (this.#queries.size === 0) return NONE;
     this.#version = version;
-    const stale = isOtherVersion ? this.#dependencies.takeAll() : this.#dependencies.take(this.#table.changes);
+    const stale = isOtherVersion ? this.#dependencies.takeAll() : this.#dependencies.take(this.#replicated.changes);
     for (const answer of stale) answer.isStale = true;
     return stale;
   }
@@ -92,9 +92,9 @@ export class AnswerCache {
     const { query } = watch;
     // The state machine may keep and change the bytes, so each run gets its own.
     const payload = new Uint8Array(Buffer.from(query.text, "latin1"));
-    const run = runQuery(this.#table, this.#output, payload, watch, this.#limits.watchDependenciesMax);
+    const run = runQuery(this.#replicated, this.#output, payload, watch, this.#limits.watchDependenciesMax);
     this.#output.tally.watchRuns += 1;
-    this.#version = this.#table.service.version;
+    this.#version = this.#replicated.service.version;
     const answer = answerFor(query, run.isPrivate ? askerOf(watch) : undefined);
     const { outcome, dependencies } = this.#fitting(run, answer);
     const byteLength = byteLengthOf(outcome, dependencies);

@@ -1,7 +1,7 @@
 import type { QueryFailure, WatchAnswer, Watch as WatchMessage } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
 import { Fifo } from "../../collections/fifo.ts";
-import type { SessionTable } from "../../replicated/session-table.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { isBytes } from "../../shared/own-bytes.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import { nextPauseMs } from "../link-pause.ts";
@@ -16,7 +16,7 @@ import { type Answer, type Watch, Watcher } from "./watch.ts";
 /** The parts of the endpoint that watches use. */
 export interface WatchParts {
   readonly limits: ServerEndpointLimits;
-  readonly table: SessionTable;
+  readonly replicated: ReplicatedState;
   readonly reads: PendingReads;
   readonly output: ServerOutput;
   readonly isSending: (connectionId: ConnectionId) => boolean;
@@ -46,7 +46,7 @@ export class Watches {
 
   constructor(parts: WatchParts) {
     this.#parts = parts;
-    this.#cache = new AnswerCache(parts.table, parts.output, parts.limits, (answer) => this.#makeAllDue(answer));
+    this.#cache = new AnswerCache(parts.replicated, parts.output, parts.limits, (answer) => this.#makeAllDue(answer));
   }
 
   get load(): WatchLoad {
@@ -141,7 +141,7 @@ export class Watches {
     this.#watchers.delete(connectionId);
   }
 
-  /** Notes that the table has applied an entry. */
+  /** Notes that the replicated state has applied an entry. */
   applied(): void {
     for (const answer of this.#cache.applied()) if (answer.current.size > 0) this.#queue.push(answer);
   }
@@ -219,7 +219,7 @@ export class Watches {
   }
 
   #messageOf(watchId: number, result: Uint8Array): WatchAnswer {
-    const logIndex = this.#parts.table.appliedIndex;
+    const logIndex = this.#parts.replicated.appliedIndex;
     const last = this.#message;
     if (last?.result === result && last.watchId === watchId && last.logIndex === logIndex) return last;
     this.#message = { type: "WatchAnswer", watchId, result, logIndex };

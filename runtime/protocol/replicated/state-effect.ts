@@ -4,7 +4,7 @@ import type { WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
 /** An effect of an applied record that concerns clients. */
-export type TableEffect =
+export type StateEffect =
   | { readonly type: "created"; readonly sessionId: SessionId }
   | {
       readonly type: "respond";
@@ -23,7 +23,7 @@ export type TableEffect =
       readonly sessionId: SessionId;
       readonly requestId: RequestId;
       readonly detail: string;
-      /** Set if the table has refused the request, and not the state machine. `detail` is empty then. */
+      /** Set if the replicated state has refused the request, and not the state machine. `detail` is empty then. */
       readonly failure?: Failure | undefined;
     }
   | { readonly type: "evicted"; readonly sessionId: SessionId; readonly requestId: RequestId }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
-import { SessionTable } from "../../runtime/protocol/replicated/session-table.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { tries } from "../support/effort.ts";
 import { Notebook } from "../support/notebook.ts";
 
@@ -110,27 +110,27 @@ test("says what the rules say, over any log, across snapshots at any point", () 
       const readOn = (count: number) => {
         for (let next = view.next(); next.done !== true; next = view.next()) if (read.push(next.value) >= count) return;
       };
-      let table = new SessionTable(notebook);
+      let replicated = new ReplicatedState(notebook);
       const twin = new Twin();
       records.forEach((entry, position) => {
         const index = position + 1;
-        const effects = table.applyEntry({ index, proposedAt: 1_000 + index, records: [entry] });
+        const effects = replicated.applyEntry({ index, proposedAt: 1_000 + index, records: [entry] });
         const said = effects.flatMap((effect) => {
           if (effect.type === "respond") return effect.results.map((result) => Buffer.from(result).toString());
           return effect.type === "evicted" || effect.type === "refused" ? [effect.type] : [];
         });
         expect(said).toEqual(twin.apply(entry, index));
-        expect([...table.sessions.keys()]).toEqual([...twin.sessions.keys()]);
-        for (const [id, session] of table.sessions) {
+        expect([...replicated.sessions.keys()]).toEqual([...twin.sessions.keys()]);
+        for (const [id, session] of replicated.sessions) {
           const expected = twin.sessions.get(id);
           const from = expected?.acked ?? 0;
           const pending = Array.from({ length: (expected?.sent ?? 0) - from }, (_, offset) => from + offset + 1);
           expect(session.outbox.map((request) => request.requestId)).toEqual(pending);
         }
         if (position !== snapshotAt) return;
-        table = restored(table, notebook);
-        snapshot = [...table.snapshot()];
-        view = table.snapshot();
+        replicated = restored(replicated, notebook);
+        snapshot = [...replicated.snapshot()];
+        view = replicated.snapshot();
         if (readAtOnce > 0) readOn(readAtOnce);
       });
       readOn(Number.POSITIVE_INFINITY);
@@ -142,11 +142,11 @@ test("says what the rules say, over any log, across snapshots at any point", () 
 });
 
 /** The same table, restored from its snapshot. */
-function restored(table: SessionTable, notebook: Notebook): SessionTable {
-  const records: SnapshotRecord[] = [...table.snapshot()];
-  const copy = new SessionTable(notebook);
-  copy.restore(table.appliedIndex, records);
+function restored(replicated: ReplicatedState, notebook: Notebook): ReplicatedState {
+  const records: SnapshotRecord[] = [...replicated.snapshot()];
+  const copy = new ReplicatedState(notebook);
+  copy.restore(replicated.appliedIndex, records);
   expect([...copy.snapshot()]).toEqual(records);
-  expect(copy.appliedIndex).toBe(table.appliedIndex);
+  expect(copy.appliedIndex).toBe(replicated.appliedIndex);
   return copy;
 }

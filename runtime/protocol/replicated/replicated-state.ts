@@ -11,7 +11,7 @@ import { checkedResult } from "./application-bytes.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import { type KeepingParts, keptMessages, reword } from "./kept-messages.ts";
-import { limits, type SessionTableLimits, withDefaults } from "./limits.ts";
+import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
 import { LoggedLimits, type LoggedValues } from "./limits-in-force.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
@@ -21,21 +21,21 @@ import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { PresentEntry } from "./present-entry.ts";
 import { type LogFormat, ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
+import type { RunningAttempt, StateEffect } from "./state-effect.ts";
 import type { ApplyContext, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
+import { StateView } from "./state-view.ts";
 import { identityRoute, storeIdIn } from "./store-identity.ts";
-import type { RunningAttempt, TableEffect } from "./table-effect.ts";
-import { TableView } from "./table-view.ts";
 import { TimerTable } from "./timer-table.ts";
 import { WorkAttempts } from "./work-attempts.ts";
 import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./work-queue.ts";
 
-export type { TableEffect };
+export type { StateEffect };
 
 /**
- * The replicated table of sessions, which also holds the application's state machine.
+ * The state that every member computes from the log: sessions, timers, work, keys, and the state machine. Programs know it as `SessionTable`.
  *
  * Theory of operation. Every member passes the entries of the log to `applyEntry`, in order, and so reaches the same
- * table. A command is applied at most once: its request id is first looked up in its session. If the command was
+ * state. A command is applied at most once: its request id is first looked up in its session. If the command was
  * applied or refused before, the stored answer is repeated. Answers that the client no longer waits for
  * (`lowestPendingRequestId`) are dropped, and those commands are never applied again. A session exists from its
  * `CreateSession` record to its `CloseSession` or `ExpireSession` record. A command of a session that does not exist
@@ -52,10 +52,10 @@ export type { TableEffect };
  *
  * Bytes from the state machine are copied at once, because it may reuse its buffers.
  *
- * From the first entry in format 2 on, the table also keeps a digest of each entry's outcomes, until a later entry brings
+ * From the first entry in format 2 on, the replicated state also keeps a digest of each entry's outcomes, until a later entry brings
  * the leader's. Callers compare them by `service.checks.firstDifference` before they apply that entry.
  */
-export class SessionTable {
+export class ReplicatedState {
   /** The replicated state that belongs to no session. */
   readonly service: ServiceState = new ServiceState();
   /** @internal */
@@ -72,13 +72,13 @@ export class SessionTable {
   readonly #keys: KeptKeys;
   readonly #work: WorkQueue;
   readonly #attempts: WorkAttempts;
-  readonly #limits: SessionTableLimits;
+  readonly #limits: ReplicatedLimits;
   #newestUnixMs = 0;
   /** Sessions that received server requests from the present record. */
   readonly #dispatched = new Set<SessionId>();
   /** The snapshots that are still read. */
-  readonly #views = new Set<TableView>();
-  readonly #viewClosed = (view: TableView): void => void this.#views.delete(view);
+  readonly #views = new Set<StateView>();
+  readonly #viewClosed = (view: StateView): void => void this.#views.delete(view);
   /** Stores a server request that the present entry sends. */
   readonly #send: SendWork = (sessionId, payload) => {
     const session = this.#sessions.get(sessionId);
@@ -91,13 +91,13 @@ export class SessionTable {
   };
 
   /**
-   * `givenLimits`: the limits in which this table differs from the process's; they must be the same on every member. `crc32`:
-   * a faster implementation than the table's own, such as that of `node:zlib`. `hashSeed`: a random number of 32
+   * `givenLimits`: the limits in which this state differs from the process's; they must be the same on every member. `crc32`:
+   * a faster implementation than the replicated state's own, such as that of `node:zlib`. `hashSeed`: a random number of 32
    * bits, so that clients cannot choose idempotency keys that are slow to find. It has no effect on any outcome.
    */
   constructor(
     stateMachine: StateMachine,
-    givenLimits: Partial<SessionTableLimits> = limits,
+    givenLimits: Partial<ReplicatedLimits> = limits,
     crc32?: Crc32,
     hashSeed?: number,
   ) {
@@ -133,7 +133,7 @@ export class SessionTable {
     return this.#newestUnixMs;
   }
 
-  /** What the table contains, as clients are told. */
+  /** What the replicated state contains, as clients are told. */
   get history(): History {
     return { index: this.#entry.index, epochs: this.service.epochs, restoreIndex: this.service.restoreIndex };
   }
@@ -166,7 +166,7 @@ export class SessionTable {
     return this.#work;
   }
 
-  get figures(): TableFigures {
+  get figures(): StateFigures {
     return {
       timers: this.#timers.size,
       timerBytes: this.#timers.bytes,
@@ -224,7 +224,7 @@ export class SessionTable {
   }
 
   /** Applies the records of one log entry, in order, and returns the effects that inform clients. */
-  applyEntry(entry: AppliedEntry): readonly TableEffect[] {
+  applyEntry(entry: AppliedEntry): readonly StateEffect[] {
     const { service } = this;
     const isFirst = this.#entry.index === 0;
     this.#begin(entry);
@@ -275,9 +275,9 @@ export class SessionTable {
    * The sessions, work, timers and keys as snapshot records, without the application's state. The records are those of
    * this moment, even if entries are applied before they are read.
    */
-  snapshot(): TableView {
+  snapshot(): StateView {
     const { identity } = this.service;
-    const view = new TableView(
+    const view = new StateView(
       this.service.snapshot(this.#newestUnixMs),
       this.#sessions.values(),
       [identity ? [identityRoute(identity)] : [], [...this.#work.snapshot()], this.#timers.view(), this.#keys.view()],
@@ -288,7 +288,7 @@ export class SessionTable {
   }
 
   /**
-   * Replaces the table by the records of a snapshot; the application's state is not changed. The records may be views
+   * Replaces the replicated state by the records of a snapshot; the application's state is not changed. The records may be views
    * of memory that is used again.
    */
   restore(appliedIndex: number, records: Iterable<SnapshotRecord>): void {
@@ -500,7 +500,7 @@ export class SessionTable {
 }
 
 /** The sizes of the replicated state that belongs to no session. */
-export interface TableFigures {
+export interface StateFigures {
   readonly timers: number;
   /** The memory of the timers, as `limits.timersBytesMax` counts it. */
   readonly timerBytes: number;

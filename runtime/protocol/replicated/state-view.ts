@@ -3,7 +3,7 @@ import type { CachedResponse } from "./kept-responses.ts";
 import type { PendingServerRequest, Session } from "./session.ts";
 
 /**
- * The snapshot records of a session table at one moment, even if entries are applied while they are read.
+ * The snapshot records of a replicated state at one moment, even if entries are applied while they are read.
  *
  * Creating a view only collects references to the sessions, because 100,000 sessions with their answers would take too
  * long to copy. A session that is about to change, and that was not read yet, is copied first. The copy refers to the
@@ -11,12 +11,12 @@ import type { PendingServerRequest, Session } from "./session.ts";
  *
  * Read a view once. While it is open it keeps old copies in memory, so call `return` if you do not read to the end.
  */
-export class TableView implements IterableIterator<SnapshotRecord> {
+export class StateView implements IterableIterator<SnapshotRecord> {
   /** The sessions that were not read yet, oldest first, each with a copy if it has changed since. */
   readonly #unread = new Map<Session, SessionCopy | undefined>();
   readonly #service: SnapshotRecord | undefined;
   #rest: readonly Iterable<SnapshotRecord>[];
-  readonly #closed: (view: TableView) => void;
+  readonly #closed: (view: StateView) => void;
   readonly #records = this.#read();
 
   /** `rest`: the records after the sessions, which must not change. `closed`: called when the view no longer needs to know of changes. */
@@ -24,7 +24,7 @@ export class TableView implements IterableIterator<SnapshotRecord> {
     service: SnapshotRecord | undefined,
     sessions: Iterable<Session>,
     rest: readonly Iterable<SnapshotRecord>[],
-    closed: (view: TableView) => void,
+    closed: (view: StateView) => void,
   ) {
     for (const session of sessions) this.#unread.set(session, undefined);
     this.#service = service;
