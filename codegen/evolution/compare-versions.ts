@@ -46,6 +46,12 @@ function compareFrames(comparison: Comparison): void {
     const change = `was ${from[key] ?? usual} and is ${to[key] ?? usual}`;
     findings.report("C001", "refused", place, change, "put it back; another frame is another protocol");
   }
+  const [lineBefore, line] = [from, to].map((one) => (one.line === undefined ? "absent" : canonicalJson(one.line)));
+  if (lineBefore !== line) {
+    const place = { label: "frame.line", pointer: "/frame/line" };
+    const hint = "put it back; another line is another protocol";
+    findings.report("C001", "refused", place, `was ${lineBefore} and is ${line}`, hint);
+  }
   if (from.trailing === to.trailing) return;
   const place = { label: "frame.trailing", pointer: "/frame/trailing" };
   const change = `was ${from.trailing} and is ${to.trailing}`;

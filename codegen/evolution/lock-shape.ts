@@ -1,5 +1,6 @@
 const fields: object = { type: "array", items: { $ref: "#/$defs/field" } };
 const names: object = listOf({ type: "string" });
+const bytes: object = listOf({ type: "integer", minimum: 0, maximum: 255 });
 const depth: object = { type: "integer", minimum: 1 };
 const tagType: object = { type: "string", pattern: "^[ui][1-9][0-9]?(le|be)?$" };
 
@@ -39,6 +40,7 @@ export const lockShape: object = {
             version: { enum: ["u8", "u16"] },
             tag: { enum: ["u8", "u16", "u32", "i8", "i16", "i32", "string<u8>"] },
             bitOrder: { const: "little" },
+            line: objectOf({}, { escaping: { enum: ["slip", "hdlc", "cobs"] }, escaped: bytes, delimiter: bytes }),
             head: fields,
             heads: mapOf(fields),
             tail: fields,

@@ -1,4 +1,5 @@
 import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
+import { type CanonicalLine, canonicalLine } from "../model/line.ts";
 import { lowerVersion } from "../model/lower.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
 import { fieldsOf, sequencesOf, typeNamed } from "../model/measure.ts";
@@ -51,6 +52,7 @@ export interface FrameProjection {
   readonly byteOrder: "big" | "little";
   readonly trailing: "ignore" | "reject";
   readonly bitOrder?: "little";
+  readonly line?: CanonicalLine;
   readonly head?: readonly FieldProjection[];
   /** By family. */
   readonly heads?: Readonly<Record<string, readonly FieldProjection[]>>;
@@ -196,7 +198,7 @@ class Projector {
   }
 
   #frame(): FrameProjection {
-    const { magic, version, tag, byteOrder, trailing, bitOrder, head, heads, tail } = this.#document.frame;
+    const { magic, version, tag, byteOrder, trailing, bitOrder, line, head, heads, tail } = this.#document.frame;
     const fields = (definitions: FieldDefinitions, family?: string) =>
       this.#fields(definitions, 1, this.#partsOfFrames(family));
     return {
@@ -206,6 +208,7 @@ class Projector {
       byteOrder: byteOrder ?? "big",
       trailing: trailing ?? "reject",
       ...(bitOrder === "little" ? { bitOrder } : {}),
+      ...(line === undefined ? {} : { line: canonicalLine(line) }),
       ...(head === undefined ? {} : { head: fields(head) }),
       ...(heads === undefined
         ? {}

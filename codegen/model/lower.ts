@@ -8,6 +8,7 @@ import {
   type VersionDefinition,
 } from "../schema/document.ts";
 import { numberStep } from "./integers.ts";
+import { lowerLine } from "./line.ts";
 import { type LoweringContext, lifetimeOf, PartLowering } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import { lowerNamedTypes } from "./lower-types.ts";
@@ -39,6 +40,8 @@ export function lowerSchema(document: SchemaDocument): Model {
     protocol: document.protocol,
     doc: document.doc.trim(),
     maxSize: document.frame.maxSize,
+    line: document.frame.line && lowerLine(document.frame.line),
+    openings: document.frame.openings,
     functions: document.functions,
     versions: known.filter(({ status }) => status !== "retired").map((version) => lowerVersion(document, version)),
     retired: retired.length === 0 ? undefined : retired.map(({ number, doc, packing }) => ({ number, doc, packing })),

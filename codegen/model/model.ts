@@ -14,6 +14,10 @@ export interface Model {
   readonly doc: string;
   /** The default of a local limit on the size of a message, as the schema writes it: `64MiB`. */
   readonly maxSize?: string | undefined;
+  /** How frames lie in a stream. Without it a frame ends where its fields do. */
+  readonly line?: Line | undefined;
+  /** By the family of the usual frames: the families of the frames that can come first, one frame for each entry. */
+  readonly openings?: Readonly<Record<string, readonly string[]>> | undefined;
   /** The module with the schema's custom functions, as a path from the schema's folder. */
   readonly functions?: string | undefined;
   /** The versions that programs still speak, oldest first. */
@@ -29,6 +33,14 @@ export interface Model {
   readonly tables?: Readonly<Record<string, Table>> | undefined;
   readonly timers?: Readonly<Record<string, Timer>> | undefined;
 }
+
+/** What stands between frames in a stream, and keeps those bytes out of them. It is no part of a frame. */
+export type Line =
+  | { readonly kind: "slip" | "cobs" }
+  /** Writers escape the bytes of `escaped` besides 7d and 7e. */
+  | { readonly kind: "hdlc"; readonly escaped: readonly number[] }
+  /** The bytes follow each frame, and no frame contains them. */
+  | { readonly kind: "delimiter"; readonly bytes: readonly number[] };
 
 export interface RetiredVersion {
   readonly number: number;

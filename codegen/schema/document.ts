@@ -58,6 +58,19 @@ export interface FrameDefinition {
   readonly maxSize?: string;
   /** How a decoder treats bytes after the last field. Default: reject. */
   readonly trailing?: "ignore" | "reject";
+  /** How frames lie in a stream. Without it a frame ends where its fields do. */
+  readonly line?: LineDefinition;
+  /** By the family of the usual frames: the families of the frames that can come first, one frame for each entry. */
+  readonly openings?: Readonly<Record<string, readonly string[]>>;
+}
+
+/** A line has either `escaping` or `delimiter`. */
+export interface LineDefinition {
+  readonly escaping?: "slip" | "hdlc" | "cobs";
+  /** With `hdlc`: the bytes and ranges of bytes (`0x00..0x1f`) that writers escape besides 7d and 7e. */
+  readonly escaped?: readonly (number | string)[];
+  /** The bytes that follow each frame. */
+  readonly delimiter?: readonly number[];
 }
 
 /** The four kinds of types. Each has a key of its own: `type`, `enum`, `union` or `struct`. */

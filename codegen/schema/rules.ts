@@ -48,6 +48,8 @@ export type RuleId =
   | "P010"
   | "P011"
   | "P012"
+  | "B001"
+  | "B002"
   | "R001"
   | "R002"
   | "R003"
@@ -217,6 +219,9 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary:
       "`encoding` is for a string, `padding` for `align<n>`, and `trailingZeros` for a `sized<L, T>` whose T has a fixed size.",
   },
+
+  B001: { topic: "line", summary: "A line has an escaping or a delimiter. `escaped` lists bytes, and is for `hdlc`." },
+  B002: { topic: "opening", summary: "`openings` names families, and an opening has no openings itself." },
 
   R001: { topic: "constraint", summary: "A constraint applies to a type that it can constrain." },
   R002: {

@@ -19,6 +19,7 @@ import { isVersioned, type ManualSource } from "./manual-source.ts";
 import { numberName } from "./notation.ts";
 import { proseLines } from "./prose.ts";
 import { byteCount } from "./sizes.ts";
+import { streamBlocks } from "./stream-blocks.ts";
 
 /** Describes the bytes before and after the fields of every message. */
 export function frameSection(source: ManualSource): Section {
@@ -34,7 +35,8 @@ export function frameSection(source: ManualSource): Section {
   const extent = isCounted
     ? "A message says its own length, so that the next one can follow it at once."
     : "A message is one frame of the transport, from its first byte to its last.";
-  return section("frame", "The frame", [paragraph(`${extent} ${orderTexts[source.model.all.byteOrder]}`), ...blocks]);
+  const introduction = paragraph(`${extent} ${orderTexts[source.model.all.byteOrder]}`);
+  return section("frame", "The frame", [introduction, ...blocks, ...streamBlocks(source.model)]);
 }
 
 /** Families with the same head, if the schema has heads. Each group has one table, with the ids of its first family. */

@@ -7,6 +7,7 @@ export type DefinitionKind =
   | "field"
   | "flow"
   | "frame"
+  | "line"
   | "message"
   | "table"
   | "timer"
@@ -20,6 +21,8 @@ export function definitionAt(path: SchemaPath): DefinitionKind | undefined {
   switch (section) {
     case "frame":
       if (path.length === 1) return "frame";
+      if (path[1] === "line") return path.length === 2 ? "line" : undefined;
+      if (path[1] === "openings") return undefined;
       return path.length === (path[1] === "heads" || path[1] === "headers" ? 4 : 3) ? "field" : undefined;
     case "versions":
       return path.length === 2 ? "version" : undefined;
@@ -77,6 +80,8 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "bitOrder",
     "maxSize",
     "trailing",
+    "line",
+    "openings",
     "header",
     "head",
     "headers",
@@ -84,6 +89,7 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "trailer",
     "tail",
   ],
+  line: ["escaping", "escaped", "delimiter"],
   type: [
     "type",
     "longer",

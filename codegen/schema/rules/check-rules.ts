@@ -18,6 +18,7 @@ import { checkRecursion } from "./recursion-rules.ts";
 import { checkReferences } from "./reference-rules.ts";
 import { checkRests } from "./rest-rules.ts";
 import { RuleContext } from "./rule-context.ts";
+import { checkStreams } from "./stream-rules.ts";
 import { checkTables } from "./table-rules.ts";
 import { checkTags } from "./tag-rules.ts";
 import { checkTypes } from "./type-rules.ts";
@@ -35,6 +36,7 @@ export function checkRules({ document, damaged }: ShapeResult, source: SchemaSou
   checkOuterFields(context);
   checkPadding(context);
   checkFrame(context);
+  checkStreams(context);
   checkKeys(context);
   checkForms(context);
   checkNumbers(context);

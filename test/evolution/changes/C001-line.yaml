@@ -1,0 +1,25 @@
+# C001-line.yaml:22:3 C001 wire: version 1: frame.line was {"escaped":[17],"escaping":"hdlc"} and is {"escaping":"slip"}
+#    |
+# 22 |   line: { escaping: slip }
+#    |   ^^^^ put it back; another line is another protocol
+protocol: shop
+doc: A shop.
+versions:
+  1: { status: frozen, packing: byte, doc: "First." }
+frame:
+  tag: u8
+  line: { escaping: hdlc, escaped: [0x11] }
+messages:
+  client:
+    Order: { tag: 1, doc: "Order things." }
+---
+protocol: shop
+doc: A shop.
+versions:
+  1: { status: frozen, packing: byte, doc: "First." }
+frame:
+  tag: u8
+  line: { escaping: slip }
+messages:
+  client:
+    Order: { tag: 1, doc: "Order things." }
