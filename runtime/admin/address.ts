@@ -1,5 +1,6 @@
 import { BlockList, isIPv6 } from "node:net";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { parseTcpAddress, resolveHost, type TcpAddress } from "../transport/address.ts";
 
 /** Parses `http://HOST:PORT`, with the rules of the transports' addresses. Throws `InvalidArgumentError`. */
@@ -12,8 +13,9 @@ export function parseHttpAddress(address: string): TcpAddress {
       if (!(error instanceof InvalidArgumentError)) throw error;
     }
   }
-  throw new InvalidArgumentError(
-    `address "${address}" cannot be used: write it like http://127.0.0.1:7001 or http://[::1]:7001; port 0 selects a free port`,
+  throw wrongOption(
+    "address",
+    `"${address}" cannot be used: write it like http://127.0.0.1:7001 or http://[::1]:7001; port 0 selects a free port`,
   );
 }
 

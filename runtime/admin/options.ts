@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, text, withMethods } from "../shell/check-options.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
@@ -66,9 +66,9 @@ export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
 /** Throws `InvalidArgumentError` if other machines could use the endpoint without a token. `host`: an IP address. */
 export function checkReach({ address, token }: CheckedAdminOptions, host: string): void {
   if (token !== undefined || isLoopback(host)) return;
-  throw new InvalidArgumentError(
-    `address ${address} can be reached from other machines, and there is no token: set the option token, or listen at http://127.0.0.1:PORT`,
-  );
+  throw wrongOption("address", (name, the) => {
+    return `${name} ${address} can be reached from other machines, and there is no token: set ${the("token")}, or listen at http://127.0.0.1:PORT`;
+  });
 }
 
 const KEYS: readonly (keyof AdminOptions)[] = ["server", "address", "token", "operatorToken", "telemetry"];

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { limits } from "./limits.ts";
 
 /**
@@ -11,18 +11,18 @@ export class Token {
   /** Throws `InvalidArgumentError` for an invalid token. The message does not contain the token. */
   constructor(given: unknown, name = "token") {
     if (typeof given !== "string") {
-      throw new InvalidArgumentError(`${name} is a value of type ${typeof given}, it must be a string: ${CURE}`);
+      throw wrongOption(name, `is a value of type ${typeof given}, it must be a string: ${CURE}`);
     }
     // A token from a file usually ends with a line break.
     const token = given.trim();
     const { adminTokenCharactersMin: min, adminTokenCharactersMax: max } = limits;
     if (token.length < min || token.length > max) {
-      const problem = `${name} has ${token.length} characters, it must have ${min} to ${max} that nobody can guess`;
-      throw new InvalidArgumentError(`${problem}: ${CURE}`);
+      const problem = `has ${token.length} characters, it must have ${min} to ${max} that nobody can guess`;
+      throw wrongOption(name, `${problem}: ${CURE}`);
     }
     if (!CHARACTERS.test(token)) {
       const allowed = "letters, digits and - . _ ~ + / = can be sent";
-      throw new InvalidArgumentError(`${name} has a character that a header of HTTP cannot carry, ${allowed}: ${CURE}`);
+      throw wrongOption(name, `has a character that a header of HTTP cannot carry, ${allowed}: ${CURE}`);
     }
     this.#digest = digestOf(token);
   }

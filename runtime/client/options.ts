@@ -8,6 +8,7 @@ import { capabilityProblem } from "../protocol/server/admission.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { type ClientOffer, reservedPrefix, withOffer } from "../protocol/shared/negotiation.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { hasServices } from "../protocol/shared/versions.ts";
 import type { CurveOptions } from "../security/curve-options.ts";
 import {
@@ -174,19 +175,20 @@ export function checkConnectOptions(
   const transport = transportOf(options);
   const acknowledge = options.acknowledge ?? "taken";
   if (acknowledge !== "taken" && acknowledge !== "explicit") {
-    throw new InvalidArgumentError(`acknowledge is ${describe(acknowledge)}, it must be "taken" or "explicit"`);
+    throw wrongOption("acknowledge", `is ${describe(acknowledge)}, it must be "taken" or "explicit"`);
   }
   const protocolVersionMax = protocolVersion(options.protocolVersionMax);
   const sessionTimeoutMs =
     optionalDuration("sessionTimeoutMs", options.sessionTimeoutMs) ?? pageTimeoutMs(protocolVersionMax);
   if (sessionTimeoutMs !== undefined && protocolVersionMax === 1) {
-    throw new InvalidArgumentError(
-      `sessionTimeoutMs is ${sessionTimeoutMs}, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2`,
+    throw wrongOption(
+      "sessionTimeoutMs",
+      `is ${sessionTimeoutMs}, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2`,
     );
   }
   const { handlers, workMax } = checkWorkerOptions(options.work, options.workConcurrency);
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
-    throw new InvalidArgumentError(`protocolVersionMax is ${protocolVersionMax}, but the option work needs 3`);
+    throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option work needs 3`);
   }
   const codec = checkCodec(options.codec);
   const workVersions = workMax === undefined ? undefined : codec.work?.versions;
@@ -227,15 +229,17 @@ export function shortText(name: string, value: string | undefined, bytesMin: 0 |
     if (3 * value.length <= SHORT_TEXT_BYTES_MAX || new TextEncoder().encode(value).length <= SHORT_TEXT_BYTES_MAX)
       return value;
   }
-  throw new InvalidArgumentError(
-    `${name} is ${describe(value)}, it must be a well-formed string of ${bytesMin} to ${SHORT_TEXT_BYTES_MAX} bytes`,
+  throw wrongOption(
+    name,
+    `is ${describe(value)}, it must be a well-formed string of ${bytesMin} to ${SHORT_TEXT_BYTES_MAX} bytes`,
   );
 }
 
 function members(value: ConnectOptions["members"], transport: Transport): readonly Member[] {
   if (typeof value !== "object" || value === null || Object.keys(value).length === 0) {
-    throw new InvalidArgumentError(
-      `members is ${describe(value)}, it must name at least one member: { a: "tcp://127.0.0.1:7000" }`,
+    throw wrongOption(
+      "members",
+      `is ${describe(value)}, it must name at least one member: { a: "tcp://127.0.0.1:7000" }`,
     );
   }
   return memberList(value, transport.checkAddress);
@@ -255,11 +259,11 @@ function savedSession(
   protocolVersionMax: ProtocolVersion,
 ): Pick<CheckedConnectOptions, "resumed" | "saveSession"> {
   if (saveSession !== undefined && typeof saveSession !== "function") {
-    throw new InvalidArgumentError(`saveSession is ${describe(saveSession)}, it must be a function`);
+    throw wrongOption("saveSession", `is ${describe(saveSession)}, it must be a function`);
   }
   if (session === undefined) return { resumed: undefined, saveSession };
   if (saveSession === undefined) {
-    throw new InvalidArgumentError("session is given without saveSession, which must store its successor: give both");
+    throw wrongOption("session", "is given without saveSession, which must store its successor: give both");
   }
   return { resumed: decodeSessionToken(session, protocolVersionMax), saveSession };
 }

@@ -1,7 +1,7 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import type { ClientEvent } from "../protocol/client/client-events.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { workKeyOf } from "../protocol/shared/work-notices.ts";
 import { count, describe } from "../shell/check-options.ts";
@@ -77,11 +77,11 @@ export function checkWorkerOptions(
   if (work === undefined && workConcurrency === undefined) return { handlers: new Map(), workMax: undefined };
   const entries = Object.entries(work ?? {}).filter(([, handler]) => handler !== undefined);
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
-    throw new InvalidArgumentError(`work is ${describe(work)}, it must have a function for each kind of work`);
+    throw wrongOption("work", `is ${describe(work)}, it must have a function for each kind of work`);
   }
   const workMax = count("workConcurrency", workConcurrency, 1);
   if (workMax > limits.workConcurrencyMax) {
-    throw new InvalidArgumentError(`workConcurrency is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
+    throw wrongOption("workConcurrency", `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
   }
   const handlers = new Map(entries.map(([name, handler]) => [name, (handler as WorkHandler<unknown>).bind(work)]));
   return { handlers, workMax };

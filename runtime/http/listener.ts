@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
 import { formatHttpAddress, isLoopback, resolveHttpAddress } from "../admin/address.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { warn } from "../shell/harmless.ts";
 import { parseTcpAddress, type TcpAddress } from "../transport/address.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
@@ -150,14 +150,16 @@ export class HttpListener {
 function placeOf(address: string, hasTls: boolean): TcpAddress {
   const [, scheme, hostAndPort] = /^(https?):\/\/([^/]+)\/?$/.exec(address) ?? [];
   if (scheme !== undefined && (scheme === "https") !== hasTls) {
-    const cure = hasTls ? "write https://, or leave the option tls out" : "give a certificate by the option tls";
-    throw new InvalidArgumentError(`address is "${address}": ${cure}`);
+    throw wrongOption("address", (name, the) => {
+      const cure = hasTls ? `write https://, or leave ${the("tls")} out` : `give a certificate by ${the("tls")}`;
+      return `${name} is "${address}": ${cure}`;
+    });
   }
   try {
     return parseTcpAddress(`tcp://${hostAndPort ?? ""}`, "listen");
   } catch (cause) {
     const rule = "it must be written like http://127.0.0.1:8080 or https://0.0.0.0:443";
-    throw new InvalidArgumentError(`address is "${address}", ${rule}`, { cause });
+    throw wrongOption("address", `is "${address}", ${rule}`, { cause });
   }
 }
 
@@ -165,7 +167,7 @@ function usable<Result>(use: () => Result): Result {
   try {
     return use();
   } catch (cause) {
-    const problem = `the certificate and key of the option tls cannot be used: ${(cause as Error).message}`;
-    throw new InvalidArgumentError(problem, { cause });
+    const problem = `cannot be used: ${(cause as Error).message}`;
+    throw wrongOption("tls", (_, the) => `the certificate and key of ${the("tls")} ${problem}`, { cause });
   }
 }

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
 import { checkAdmissionRules } from "../transport/websocket/admission.ts";
@@ -52,20 +52,20 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   const { server, api, workers = [], basePath = "", requestsPerSecond = limits.httpRequestsPerSecond } = options;
   withMethods("server", server, ["status", "openGateway"]);
   if (!Array.isArray(api?.definition?.flows) || api.json === undefined) {
-    throw new InvalidArgumentError(`api is ${describe(api)}, it must be the export "api" of the generated http.ts`);
+    throw wrongOption("api", `is ${describe(api)}, it must be the export "api" of the generated http.ts`);
   }
   if (!Array.isArray(workers) || !workers.every((name) => typeof name === "string")) {
-    throw new InvalidArgumentError(`workers is ${describe(workers)}, it must be an array of names of users`);
+    throw wrongOption("workers", `is ${describe(workers)}, it must be an array of names of users`);
   }
   if (typeof basePath !== "string" || !/^(\/[\w.~-]+)*\/?$/.test(basePath)) {
-    throw new InvalidArgumentError(`basePath is ${describe(basePath)}, it must be a path such as /api`);
+    throw wrongOption("basePath", `is ${describe(basePath)}, it must be a path such as /api`);
   }
   if (typeof requestsPerSecond !== "number" || !(requestsPerSecond > 0)) {
-    throw new InvalidArgumentError(`requestsPerSecond is ${describe(requestsPerSecond)}, it must be a number above 0`);
+    throw wrongOption("requestsPerSecond", `is ${describe(requestsPerSecond)}, it must be a number above 0`);
   }
   const access = { ...checkAdmissionRules(options), insecure: flag("insecure", options.insecure) };
   if (workers.length > 0 && access.user === undefined) {
-    throw new InvalidArgumentError("workers has names of users, but there are no users (the option user)");
+    throw wrongOption("workers", (name, the) => `${name} has names of users, but there are no users (${the("user")})`);
   }
   assertProtected({ isLocal: true, isEncrypted: false }, access);
   return { server, api, ...access, workers: [...workers], basePath: basePath.replace(/\/$/, ""), requestsPerSecond };

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { HttpApiOptions } from "../http/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { checkKeys, describe, flag } from "../shell/check-options.ts";
 import type { FindUser } from "../transport/websocket/visitor.ts";
@@ -52,7 +53,7 @@ export function checkRunOptions(options: RunOptions): void {
   flag("webSocket", options.webSocket);
   for (const name of ["user", "onRequest"] as const) {
     if (options[name] === undefined || typeof options[name] === "function") continue;
-    throw new InvalidArgumentError(`${name} is ${describe(options[name])}, it must be a function`);
+    throw wrongOption(name, `is ${describe(options[name])}, it must be a function`);
   }
 }
 

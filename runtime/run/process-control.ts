@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
 import type { Logger } from "../telemetry/logging.ts";
-import { flagOf, type SettingName } from "./setting-table.ts";
 
 /** Calls `stop` at the first signal that asks for it. A later one ends the process at once. */
 export function handleSignals(logger: Logger, stop: () => void, reload: () => void): void {
@@ -32,54 +31,11 @@ export function tellReady(logger: Logger): void {
 export function problemOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (!("code" in error)) return error.stack ?? error.message;
-  const message = withFlags(error.message, OPTIONS);
+  const { message } = error;
   return error.code === "ERR_INVALID_ARGUMENT" || message.includes(`${error.code}`)
     ? message
     : `${message} (${error.code})`;
 }
-
-/** Runs a step of the start whose messages use the names of options in another sense than the server's. */
-export async function naming<Result>(options: OptionNames, step: () => Promise<Result>): Promise<Result> {
-  try {
-    return await step();
-  } catch (error) {
-    if (error instanceof Error && "code" in error) error.message = withFlags(error.message, options);
-    throw error;
-  }
-}
-
-type OptionNames = Readonly<Record<string, SettingName>>;
-
-/** Messages of the library name its options, and the operator needs the settings that give them. */
-function withFlags(message: string, options: OptionNames): string {
-  return message.replace(
-    /the option (\w+(?:\.\w+)?)|^[\w.]+(?= (?:is |has |begins |"|\w+:\/\/))/g,
-    (words, option = words) => {
-      const name = Object.hasOwn(options, option) ? options[option] : undefined;
-      return name === undefined ? words : flagOf(name);
-    },
-  );
-}
-
-const OPTIONS: OptionNames = {
-  address: "address",
-  curve: "curveKeys",
-  insecure: "insecure",
-  members: "members",
-  mustExist: "mustExist",
-  prefix: "etcdPrefix",
-  endpoints: "etcd",
-  electionTimeoutMs: "electionTimeoutMs",
-  storageQuotaBytes: "etcdQuotaBytes",
-  snapshots: "snapshots",
-  "snapshots.address": "snapshotsAddress",
-  "snapshots.tls": "snapshotsCert",
-  "snapshots.listen": "snapshotsListen",
-  logFormatMax: "logFormatMax",
-  acceptDivergence: "acceptDivergence",
-  refuseEntries: "refuseEntries",
-  origins: "httpOrigins",
-};
 
 /** Ctrl+C reaches a server under `npm start` twice: from the terminal, and from npm. */
 const SAME_SIGNAL_MS = 1_000;

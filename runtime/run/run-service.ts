@@ -7,7 +7,7 @@ import { helpText } from "./help.ts";
 import { lineLogger } from "./line-logger.ts";
 import { membershipOf } from "./membership.ts";
 import { checkRunOptions, defaultsFor, type RunOptions, settingsFor } from "./options.ts";
-import { handleSignals, naming, problemOf, tellReady } from "./process-control.ts";
+import { handleSignals, problemOf, tellReady } from "./process-control.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";
 
@@ -36,7 +36,7 @@ export async function runService(options: RunOptions): Promise<RunningService> {
     checkRunOptions(options);
     const defaults = defaultsFor(options);
     const settings = new Settings(options.args ?? process.argv.slice(2), process.env, defaults);
-    if (!settings.asksForHelp) return await start(options, settings);
+    if (!settings.asksForHelp) return await settings.naming(() => start(options, settings));
     return await exit(0, process.stdout, helpText(settingsFor(options), defaults));
   } catch (error) {
     return exit(2, process.stderr, problemOf(error));
@@ -83,7 +83,7 @@ async function start(options: RunOptions, settings: Settings): Promise<RunningSe
     if (!isStopping) throw error;
     return exit(0, process.stdout);
   });
-  server.stopped.then(() => exit(0, process.stdout), failed);
+  settings.naming(() => server.stopped).then(() => exit(0, process.stdout), failed);
   const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
   logger.info({ member: membership.memberId, event: "serving", ...addresses }, "the server serves");
   tellReady(logger);
@@ -100,7 +100,7 @@ async function startAdmin(
   if (address === "off") return undefined;
   const tokens = { token: settings.text("adminToken"), operatorToken: settings.text("operatorToken") };
   const names = { address: "adminAddress", token: "adminToken", operatorToken: "operatorToken" } as const;
-  const endpoint = await naming(names, () => startAdminEndpoint({ server, telemetry, address, ...tokens }));
+  const endpoint = await settings.naming(() => startAdminEndpoint({ server, telemetry, address, ...tokens }), names);
   return endpoint.address;
 }
 

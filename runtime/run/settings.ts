@@ -1,11 +1,15 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { reworded } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
 
 /** Values for settings that neither a flag nor a variable gives, written as on a command line. */
 export type SettingDefaults = Readonly<Partial<Record<SettingName, string | undefined>>>;
+
+/** The setting that gives each option. */
+type OptionNames = Readonly<Record<string, SettingName>>;
 
 interface Given {
   readonly text: string;
@@ -18,6 +22,7 @@ export class Settings {
   readonly asksForHelp: boolean;
   readonly #given = new Map<SettingName, Given>();
   readonly #defaults: SettingDefaults;
+  readonly #named = new WeakSet<Error>();
 
   constructor(args: readonly string[], environment: NodeJS.ProcessEnv, defaults: SettingDefaults) {
     const flags = parseFlags(args);
@@ -84,7 +89,31 @@ export class Settings {
   }
 
   wrong(name: SettingName, rule: string): InvalidArgumentError {
-    return new InvalidArgumentError(`${this.nameOf(name)} is ${JSON.stringify(this.text(name))}, ${rule}`);
+    const error = new InvalidArgumentError(`${this.nameOf(name)} is ${JSON.stringify(this.text(name))}, ${rule}`);
+    this.#named.add(error);
+    return Object.assign(error, { option: name });
+  }
+
+  /**
+   * Runs `step`. If it fails because of an option, the error names the settings instead, as the operator has typed them.
+   * `own`: the options that mean another setting in this step than they do for the server.
+   */
+  async naming<Result>(step: () => Promise<Result>, own: OptionNames = {}): Promise<Result> {
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof Error && "option" in error) || this.#named.has(error)) throw error;
+      const settings = new Map(Object.entries({ ...OPTIONS, ...own }));
+      const { message, stack } = error;
+      error.message = reworded(error, String(error.option), (option) => {
+        const name = settings.get(option);
+        return name && this.nameOf(name);
+      });
+      if (stack !== undefined) error.stack = stack.replace(message, () => error.message);
+      error.option = settings.get(String(error.option)) ?? error.option;
+      this.#named.add(error);
+      throw error;
+    }
   }
 }
 
@@ -127,5 +156,25 @@ function readFile(path: string, by: string): Buffer {
     throw new InvalidArgumentError(`the file of ${by} cannot be read (${code})`, { cause });
   }
 }
+
+const OPTIONS: OptionNames = {
+  address: "address",
+  curve: "curveKeys",
+  insecure: "insecure",
+  members: "members",
+  mustExist: "mustExist",
+  prefix: "etcdPrefix",
+  endpoints: "etcd",
+  electionTimeoutMs: "electionTimeoutMs",
+  storageQuotaBytes: "etcdQuotaBytes",
+  snapshots: "snapshots",
+  "snapshots.address": "snapshotsAddress",
+  "snapshots.tls": "snapshotsCert",
+  "snapshots.listen": "snapshotsListen",
+  logFormatMax: "logFormatMax",
+  acceptDivergence: "acceptDivergence",
+  refuseEntries: "refuseEntries",
+  origins: "httpOrigins",
+};
 
 const WHOLE_NUMBER = /^\d{1,15}$/;

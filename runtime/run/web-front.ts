@@ -11,7 +11,6 @@ import { webSocketServer } from "../transport/websocket/server.ts";
 import type { FindUser } from "../transport/websocket/visitor.ts";
 import type { Credentials } from "./credentials.ts";
 import { type RunOptions, servesHttp } from "./options.ts";
-import { naming } from "./process-control.ts";
 import { settingNames } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
 
@@ -60,7 +59,7 @@ export class WebFront {
       insecure: settings.isOn("insecure") ?? false,
     };
     if (access.user === undefined) settings.require("httpUsers", ["httpWorkers"]);
-    return naming(NAMES, async () => {
+    return settings.naming(async () => {
       const front = new WebFront(options, settings, access);
       const listener = front.#listener;
       if (listener.isEncrypted) {
@@ -73,7 +72,7 @@ export class WebFront {
       });
       if (options.webSocket === true) front.#acceptWebSockets();
       return front;
-    });
+    }, NAMES);
   }
 
   get address(): string {

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { type KeyPair, keyBytes, publicKeyOf } from "./key-pair.ts";
 
@@ -58,21 +59,23 @@ export function serverKeyFor({ serverKey }: CurveSettings, address: string): str
  */
 export function clientKeysOf({ clientKeys }: CurveSettings): ReadonlySet<string> | "any" {
   if (clientKeys !== undefined) return clientKeys;
-  throw new InvalidArgumentError(
-    'curve.clientKeys is missing, nobody could connect: give the public keys of the clients, or "any" to let in everybody who has a key',
+  throw wrongOption(
+    "curve.clientKeys",
+    'is missing, nobody could connect: give the public keys of the clients, or "any" to let in everybody who has a key',
   );
 }
 
 function checkedKeys(keys: KeyPair): KeyPair {
   if (typeof keys !== "object" || keys === null) {
-    throw new InvalidArgumentError(
-      `curve.keys is ${describeKind(keys)}, it must be a key pair, such as readKeyPair("server.key") gives`,
+    throw wrongOption(
+      "curve.keys",
+      `is ${describeKind(keys)}, it must be a key pair, such as readKeyPair("server.key") gives`,
     );
   }
   keyBytes("curve.keys.publicKey", keys.publicKey);
   keyBytes("curve.keys.secretKey", keys.secretKey).fill(0);
   if (publicKeyOf(keys.secretKey) === keys.publicKey) return keys;
-  throw new InvalidArgumentError("curve.keys.publicKey does not belong to curve.keys.secretKey: give both of one pair");
+  throw wrongOption("curve.keys.publicKey", "does not belong to curve.keys.secretKey: give both of one pair");
 }
 
 function checkedServerKey(serverKey: CurveOptions["serverKey"]): CurveSettings["serverKey"] {
@@ -88,8 +91,9 @@ function checkedServerKey(serverKey: CurveOptions["serverKey"]): CurveSettings["
 function checkedClientKeys(clientKeys: CurveOptions["clientKeys"]): CurveSettings["clientKeys"] {
   if (clientKeys === undefined || clientKeys === "any") return clientKeys;
   if (!Array.isArray(clientKeys) && !(clientKeys instanceof Set)) {
-    throw new InvalidArgumentError(
-      `curve.clientKeys is ${describeKind(clientKeys)}, it must be an array or a set of public keys, or "any"`,
+    throw wrongOption(
+      "curve.clientKeys",
+      `is ${describeKind(clientKeys)}, it must be an array or a set of public keys, or "any"`,
     );
   }
   for (const key of clientKeys) keyBytes("a key in curve.clientKeys", key);

@@ -1,7 +1,7 @@
 import type { ServerEvent } from "../protocol/index.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import type { Transport } from "../transport/transport.ts";
 
@@ -28,7 +28,7 @@ export interface AdmissionOptions {
 /** Throws `InvalidArgumentError` if the value is not a function. */
 export function checkAuthorize(authorize: Authorize | undefined): Authorize | undefined {
   if (authorize === undefined || typeof authorize === "function") return authorize;
-  throw new InvalidArgumentError(`authorize is ${describe(authorize)}, it must be a function`);
+  throw wrongOption("authorize", `is ${describe(authorize)}, it must be a function`);
 }
 
 /** Fills in the defaults. Throws `InvalidArgumentError` for an invalid rate. */
@@ -37,7 +37,7 @@ export function checkAdmission(options: AdmissionOptions = {}): Admission {
   const { perClient = {}, total = {} } = options;
   for (const [name, rates] of Object.entries({ perClient, total })) {
     const problem = ratesProblem(rates);
-    if (problem !== undefined) throw new InvalidArgumentError(`admission.${name}: ${problem}`);
+    if (problem !== undefined) throw wrongOption(`admission.${name}`, (option) => `${option}: ${problem}`);
   }
   return { perClient: allowancesOf(perClient, defaultAllowances()), total: allowancesOf(total) };
 }
@@ -65,12 +65,12 @@ export function askHook(
 export function checkExposure(transport: Transport, address: string, isWanted: boolean): boolean {
   if (transport.authenticatesClients || isOnLoopback(address)) return false;
   if (isWanted) return true;
-  const solution = /^wss?:/.test(address)
-    ? "give webSocketServer a certificate (tls) and a function that checks tokens (user)"
-    : "give the server keys (the option curve)";
-  throw new InvalidArgumentError(
-    `address ${address} can be reached from other machines, and the transport lets everybody in: ${solution}, or set the option insecure`,
-  );
+  throw wrongOption("address", (name, the) => {
+    const solution = /^wss?:/.test(address)
+      ? "give webSocketServer a certificate (tls) and a function that checks tokens (user)"
+      : `give the server keys (${the("curve")})`;
+    return `${name} ${address} can be reached from other machines, and the transport lets everybody in: ${solution}, or set ${the("insecure")}`;
+  });
 }
 
 /** Whether only programs on this machine can reach an address. */

@@ -1,5 +1,6 @@
 import { isVersion } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { describe, withMethods } from "../shell/check-options.ts";
 
 /** Throws `InvalidArgumentError` unless the value can be a state machine. */
@@ -9,8 +10,9 @@ export function checkStateMachine(name: string, value: unknown): void {
   // A state machine from before versions may have both properties for its own data. Then neither looks like a version.
   const isMeant = oldestVersion !== undefined && [version, oldestVersion].some(looksLikeVersion);
   if (isMeant && !(isVersion(version) && isVersion(oldestVersion) && oldestVersion <= version)) {
-    throw new InvalidArgumentError(
-      `${name} has the oldestVersion ${describe(oldestVersion)} and the version ${describe(version)}: both must be whole ` +
+    throw wrongOption(
+      name,
+      `has the oldestVersion ${describe(oldestVersion)} and the version ${describe(version)}: both must be whole ` +
         "numbers from 1, and oldestVersion must not be the greater one",
     );
   }

@@ -3,8 +3,8 @@ import type { Member, MemberId, ProtocolVersion, ServerReport, StateMachine } fr
 import { needsFormat2, versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { Admission } from "../protocol/server/rates.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { type CurveOptions, checkCurveOptions, clientKeysOf } from "../security/curve-options.ts";
 import {
   checkKeys,
@@ -171,25 +171,25 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
   const sessionTimeoutMinMs = duration("sessionTimeoutMinMs", minMs, limits.sessionTimeoutMinMs);
   const sessionTimeoutMaxMs = duration("sessionTimeoutMaxMs", maxMs, limits.sessionTimeoutMaxMs);
   if (sessionTimeoutMinMs > sessionTimeoutMaxMs) {
-    const problem = `sessionTimeoutMinMs is ${sessionTimeoutMinMs}, more than sessionTimeoutMaxMs, ${sessionTimeoutMaxMs}`;
-    throw new InvalidArgumentError(`${problem}: lower the one or raise the other`);
+    const problem = `is ${sessionTimeoutMinMs}, more than sessionTimeoutMaxMs, ${sessionTimeoutMaxMs}`;
+    throw wrongOption("sessionTimeoutMinMs", `${problem}: lower the one or raise the other`);
   }
   const memberId = text("memberId", options.memberId);
   const members = checkMembers(options.members ?? {}, transport);
   if (members.length > 0 && !members.some((member) => member.memberId === memberId)) {
-    throw new InvalidArgumentError(`members does not name ${memberId}, this member: add where clients reach it`);
+    throw wrongOption("members", `does not name ${memberId}, this member: add where clients reach it`);
   }
   const { refuseEntries = [] } = options;
   if (!Array.isArray(refuseEntries) || !refuseEntries.every((index) => Number.isSafeInteger(index) && index > 0)) {
-    throw new InvalidArgumentError("refuseEntries must be a list of indexes of log entries, such as [1234]");
+    throw wrongOption("refuseEntries", "must be a list of indexes of log entries, such as [1234]");
   }
   const { otherServiceNames = [] } = options;
   if (!Array.isArray(otherServiceNames) || !otherServiceNames.every((name) => typeof name === "string")) {
-    throw new InvalidArgumentError('otherServiceNames must be a list of names of schemas, such as ["shop"]');
+    throw wrongOption("otherServiceNames", 'must be a list of names of schemas, such as ["shop"]');
   }
   const onReport: unknown = options.onReport ?? undefined;
   if (onReport !== undefined && typeof onReport !== "function") {
-    throw new InvalidArgumentError(`onReport is ${describe(onReport)}, it must be a function`);
+    throw wrongOption("onReport", `is ${describe(onReport)}, it must be a function`);
   }
   const { telemetry, logging } = checkObservation(options, { member: memberId });
   const log = logging && serverLog(logging);
@@ -229,20 +229,20 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
 
 function checkLogFormat({ logFormatMax = 2, stateMachine }: ServerOptions): 1 | 2 {
   if (logFormatMax !== 1 && logFormatMax !== 2) {
-    throw new InvalidArgumentError(`logFormatMax is ${describe(logFormatMax)}, it must be 1 or 2`);
+    throw wrongOption("logFormatMax", `is ${describe(logFormatMax)}, it must be 1 or 2`);
   }
   if (logFormatMax === 2 || versionsOf(stateMachine).oldestVersion === 1) return logFormatMax;
-  throw new InvalidArgumentError("logFormatMax is 1, and that format has only version 1 of a state machine");
+  throw wrongOption("logFormatMax", "is 1, and that format has only version 1 of a state machine");
 }
 
 function checkPlaces(places: readonly ListeningPlace[]): readonly ListeningPlace[] {
   if (!Array.isArray(places)) {
-    throw new InvalidArgumentError(`alsoAt is ${describe(places)}, it must be an array of addresses and transports`);
+    throw wrongOption("alsoAt", `is ${describe(places)}, it must be an array of addresses and transports`);
   }
   return places.map((place: ListeningPlace) => {
     checkKeys(place, ["address", "transport"], "a place in alsoAt");
-    withMethods("the transport of a place in alsoAt", place.transport, ["checkAddress", "connect", "listen"]);
-    return { address: text("the address of a place in alsoAt", place.address), transport: place.transport };
+    withMethods("alsoAt.transport", place.transport, ["checkAddress", "connect", "listen"]);
+    return { address: text("alsoAt.address", place.address), transport: place.transport };
   });
 }
 
@@ -263,17 +263,18 @@ export function checkMembers(members: Readonly<Record<string, string>>, transpor
   const checked = memberList(members, (address) => {
     transport.checkAddress(address);
     if (/^\w+:\/\/(0\.0\.0\.0|\[[0:]+\]|\*)(:|$)/.test(address)) {
-      const problem = `members has ${address}, which names no machine: clients would connect to themselves`;
-      throw new InvalidArgumentError(`${problem}; write the address at which they reach this one`);
+      const problem = `has ${address}, which names no machine: clients would connect to themselves`;
+      throw wrongOption("members", `${problem}; write the address at which they reach this one`);
     }
     if (Buffer.byteLength(address) > ADDRESS_BYTES_MAX) {
-      const problem = `an address in members is ${Buffer.byteLength(address)} bytes, the limit is ${ADDRESS_BYTES_MAX}`;
-      throw new InvalidArgumentError(problem);
+      const problem = `is ${Buffer.byteLength(address)} bytes, the limit is ${ADDRESS_BYTES_MAX}`;
+      throw wrongOption("members", (name) => `an address in ${name} ${problem}`);
     }
   });
   if (checked.length > sharedLimits.membersMax) {
-    throw new InvalidArgumentError(
-      `members names ${checked.length} members, the limit is ${sharedLimits.membersMax}: leave some out`,
+    throw wrongOption(
+      "members",
+      `names ${checked.length} members, the limit is ${sharedLimits.membersMax}: leave some out`,
     );
   }
   const taken = new Map<string, string>();
@@ -281,8 +282,8 @@ export function checkMembers(members: Readonly<Record<string, string>>, transpor
     const other = taken.get(address);
     taken.set(address, memberId);
     if (other === undefined) continue;
-    const problem = `members has ${address} for ${other} and for ${memberId}: clients that are directed to one of them could reach the other`;
-    throw new InvalidArgumentError(`${problem}; give each server an address of its own`);
+    const problem = `has ${address} for ${other} and for ${memberId}: clients that are directed to one of them could reach the other`;
+    throw wrongOption("members", `${problem}; give each server an address of its own`);
   }
   return checked;
 }

@@ -1,6 +1,7 @@
 import type { Member, ProtocolVersion } from "../protocol/index.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { newestVersion } from "../protocol/shared/negotiation.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 
 /** Throws unless `options` is an object with only known keys, because a misspelt option would otherwise be ignored. */
 export function checkKeys(options: object, known: readonly string[], what: string): void {
@@ -18,9 +19,7 @@ export function checkKeys(options: object, known: readonly string[], what: strin
 export function duration(name: string, value: number | undefined, defaultMs: number): number {
   if (value === undefined) return defaultMs;
   if (typeof value !== "number" || !(value >= 1 && value <= DURATION_MAX_MS)) {
-    throw new InvalidArgumentError(
-      `${name} is ${describe(value)}, it must be a number of milliseconds from 1 to ${DURATION_MAX_MS}`,
-    );
+    throw wrongOption(name, `is ${describe(value)}, it must be a number of milliseconds from 1 to ${DURATION_MAX_MS}`);
   }
   return value;
 }
@@ -34,14 +33,14 @@ export function optionalDuration(name: string, value: number | undefined): numbe
 export function protocolVersion(value: number | undefined): ProtocolVersion {
   if (value === undefined) return newestVersion;
   if (value === 1 || value === 2 || value === 3) return value;
-  throw new InvalidArgumentError(`protocolVersionMax is ${describe(value)}, it must be 1, 2 or 3`);
+  throw wrongOption("protocolVersionMax", `is ${describe(value)}, it must be 1, 2 or 3`);
 }
 
 /** Checks a count of at least 1, or returns its default. */
 export function count(name: string, value: number | undefined, defaultCount: number): number {
   if (value === undefined) return defaultCount;
   if (!Number.isSafeInteger(value) || value < 1) {
-    throw new InvalidArgumentError(`${name} is ${describe(value)}, it must be a whole number from 1`);
+    throw wrongOption(name, `is ${describe(value)}, it must be a whole number from 1`);
   }
   return value;
 }
@@ -49,13 +48,13 @@ export function count(name: string, value: number | undefined, defaultCount: num
 /** Checks a boolean. Default: false. */
 export function flag(name: string, value: boolean | undefined): boolean {
   if (value === undefined || typeof value === "boolean") return value === true;
-  throw new InvalidArgumentError(`${name} is ${describe(value)}, it must be true or false`);
+  throw wrongOption(name, `is ${describe(value)}, it must be true or false`);
 }
 
 /** Checks a text that must not be empty. */
 export function text(name: string, value: unknown): string {
   if (typeof value === "string" && value.length > 0) return value;
-  throw new InvalidArgumentError(`${name} is ${describe(value)}, it must be a string that is not empty`);
+  throw wrongOption(name, `is ${describe(value)}, it must be a string that is not empty`);
 }
 
 /**
@@ -67,12 +66,19 @@ export function memberList(
   checkAddress: (address: string) => void,
 ): readonly Member[] {
   if (typeof value !== "object" || value === null) {
-    throw new InvalidArgumentError(
-      `members is ${describe(value)}, it must be an object of addresses: { a: "tcp://127.0.0.1:7000" }`,
+    throw wrongOption(
+      "members",
+      `is ${describe(value)}, it must be an object of addresses: { a: "tcp://127.0.0.1:7000" }`,
     );
   }
   return Object.entries(value).map(([memberId, address]) => {
-    checkAddress(text(`members.${memberId}`, address));
+    try {
+      checkAddress(text(`members.${memberId}`, address));
+    } catch (cause) {
+      // A transport calls every address "address", which is another option.
+      if (!(cause instanceof InvalidArgumentError) || cause.option !== "address") throw cause;
+      throw Object.assign(new InvalidArgumentError(cause.message, { cause }), { option: "members" });
+    }
     return { memberId, address };
   });
 }
@@ -81,7 +87,7 @@ export function memberList(
 export function withMethods(name: string, value: unknown, methods: readonly string[]): void {
   for (const method of methods) {
     const isMethod = typeof value === "object" && value !== null && typeof Reflect.get(value, method) === "function";
-    if (!isMethod) throw new InvalidArgumentError(`${name} must be an object with a method ${method}()`);
+    if (!isMethod) throw wrongOption(name, `must be an object with a method ${method}()`);
   }
 }
 

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { describe, flag, withMethods } from "../shell/check-options.ts";
 import { combined } from "./combined.ts";
 import { harmlessTelemetry } from "./harmless-telemetry.ts";
@@ -48,8 +48,9 @@ function telemetries(value: ObservationOptions["telemetry"]): readonly Telemetry
   for (const each of list) {
     const isTelemetry = typeof each === "object" && each !== null && typeof Reflect.get(each, "attach") === "function";
     if (isTelemetry) continue;
-    throw new InvalidArgumentError(
-      `telemetry is ${describe(each)}, it must be one of those that openTelemetry() and prometheus() make, or several`,
+    throw wrongOption(
+      "telemetry",
+      `is ${describe(each)}, it must be one of those that openTelemetry() and prometheus() make, or several`,
     );
   }
   return list as readonly Telemetry[];

@@ -1,6 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { isIP, isIPv4, isIPv6 } from "node:net";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 
 /** The host and port of `tcp://HOST:PORT`. */
 export interface TcpAddress {
@@ -62,7 +63,8 @@ export function formatTcpAddress({ host, port }: TcpAddress): string {
 }
 
 function malformed(address: string, why: string): InvalidArgumentError {
-  return new InvalidArgumentError(
-    `address "${address}" cannot be used, ${why}: write it like tcp://127.0.0.1:7000 or tcp://[::1]:7000`,
+  return wrongOption(
+    "address",
+    `"${address}" cannot be used, ${why}: write it like tcp://127.0.0.1:7000 or tcp://[::1]:7000`,
   );
 }

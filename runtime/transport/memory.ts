@@ -1,6 +1,7 @@
-import { InvalidArgumentError, ListenError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
 import { limits } from "./limits.ts";
+import { addressInUse } from "./listen-error.ts";
 import type {
   ClientConnection,
   ClientIdentity,
@@ -35,7 +36,7 @@ export function createMemoryTransport(): Transport {
     async listen(address, handlers) {
       checkAddress(address);
       if (listeners.has(address)) {
-        throw new ListenError("ERR_ADDRESS_IN_USE", `${address} is in use, choose another name`);
+        throw addressInUse(() => `${address} is in use, choose another name`);
       }
       const listener = new MemoryListener(address, handlers, () => listeners.delete(address));
       listeners.set(address, listener);
@@ -46,7 +47,7 @@ export function createMemoryTransport(): Transport {
 
 function checkAddress(address: string): void {
   if (!/^memory:\/\/.+$/.test(address)) {
-    throw new InvalidArgumentError(`address "${address}" cannot be used: write it like memory://NAME`);
+    throw wrongOption("address", `"${address}" cannot be used: write it like memory://NAME`);
   }
 }
 

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { CurveOptions } from "../security/curve-options.ts";
 import { describe, withMethods } from "../shell/check-options.ts";
 import type { Transport } from "./transport.ts";
@@ -23,14 +23,15 @@ export function resolveTransport(
   if (typeof choice === "object") {
     withMethods("transport", choice, ["checkAddress", "connect", "listen"]);
     if (curve === undefined) return choice;
-    throw new InvalidArgumentError(
-      "curve is given beside a transport that is made already: give it to createZmtpTransport or createZeromqTransport",
+    throw wrongOption(
+      "curve",
+      "is given beside a transport that is made already: give it to createZmtpTransport or createZeromqTransport",
     );
   }
   const name = choice ?? "zmtp";
   if (!Object.hasOwn(named, name)) {
     const names = Object.keys(named).map((known) => `"${known}"`);
-    throw new InvalidArgumentError(`transport is ${describe(choice)}, it must be ${names.join(", ")} or a transport`);
+    throw wrongOption("transport", `is ${describe(choice)}, it must be ${names.join(", ")} or a transport`);
   }
   return curve === undefined ? named[name] : withCurve[name]({ curve });
 }

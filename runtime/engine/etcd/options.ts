@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import type { MemberId } from "../../protocol/index.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { isOnLoopback } from "../../server/access.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { harmlessly, warnOnceOf } from "../../shell/harmless.ts";
@@ -140,10 +141,10 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
   const tls = options.tls ?? {};
   checkKeys(tls, TLS_KEYS, "tls");
   if (options.tls !== undefined && !endpoints[0]?.startsWith("https:")) {
-    throw new InvalidArgumentError(`tls is given, but the endpoints begin with http:// — write https://`);
+    throw wrongOption("tls", `is given, but the endpoints begin with http:// — write https://`);
   }
   if ((tls.cert === undefined) !== (tls.key === undefined)) {
-    throw new InvalidArgumentError("tls has one of cert and key, it needs both or none");
+    throw wrongOption("tls", "has one of cert and key, it needs both or none");
   }
   if ((options.username === undefined) !== (options.password === undefined)) {
     throw new InvalidArgumentError("one of username and password is given, both are needed or none");
@@ -151,7 +152,7 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
   const { username, password, onReport = () => {} } = options;
   // The error must not contain the password.
   if (password !== undefined && typeof password !== "string") {
-    throw new InvalidArgumentError(`password is a ${typeof password}, it must be a string`);
+    throw wrongOption("password", `is a ${typeof password}, it must be a string`);
   }
   const user =
     username === undefined ? undefined : { name: text("username", username), password: text("password", password) };
@@ -175,13 +176,16 @@ function checkSnapshots(snapshots: EtcdSnapshotOptions, tlsOfEtcd: EtcdTls): Che
   const address = checkUrl("snapshots.address", snapshots.address, "https://10.0.0.1:7100");
   const listen = checkUrl("snapshots.listen", snapshots.listen ?? address, "https://0.0.0.0:7100");
   if (EVERY_INTERFACE.includes(new URL(address).hostname)) {
-    const problem = `snapshots.address is ${address}, to which other members cannot connect`;
+    const problem = `is ${address}, to which other members cannot connect`;
     const solution = "give the address or the name by which they reach this machine";
-    throw new InvalidArgumentError(`${problem}; ${solution}, and this one to the option snapshots.listen`);
+    throw wrongOption(
+      "snapshots.address",
+      (name, the) => `${name} ${problem}; ${solution}, and this one to ${the("snapshots.listen")}`,
+    );
   }
   const { protocol } = new URL(address);
   if (!listen.startsWith(protocol)) {
-    throw new InvalidArgumentError(`snapshots.listen is ${listen}, it must begin with ${protocol}// like ${address}`);
+    throw wrongOption("snapshots.listen", `is ${listen}, it must begin with ${protocol}// like ${address}`);
   }
   const inEtcdChecked = inEtcd === undefined ? undefined : flag("snapshots.inEtcd", inEtcd);
   const checked = { directory, address, listen, inEtcd: inEtcdChecked };
@@ -191,17 +195,20 @@ function checkSnapshots(snapshots: EtcdSnapshotOptions, tlsOfEtcd: EtcdTls): Che
   }
   const open = (["address", "listen"] as const).find((name) => !isOnLoopback(checked[name]));
   if (open !== undefined) {
-    const problem = `snapshots.${open} is ${checked[open]}, which other machines can reach without encryption`;
-    throw new InvalidArgumentError(`${problem}; write https:// and give a certificate by the option snapshots.tls`);
+    const problem = `is ${checked[open]}, which other machines can reach without encryption; write https://`;
+    throw wrongOption(
+      `snapshots.${open}`,
+      (name, the) => `${name} ${problem} and give a certificate by ${the("snapshots.tls")}`,
+    );
   }
   if (tls === undefined) return { ...checked, identity: undefined };
-  throw new InvalidArgumentError("snapshots.tls is given, but the address begins with http://; write https://");
+  throw wrongOption("snapshots.tls", "is given, but the address begins with http://; write https://");
 }
 
 function identityOf({ cert, key }: EtcdTls, option: string): CheckedSnapshotOptions["identity"] {
   if (cert === undefined || key === undefined) {
-    const problem = "snapshots.address begins with https://, which needs a certificate and its key";
-    throw new InvalidArgumentError(`${problem}: give them by the option snapshots.tls`);
+    const problem = "begins with https://, which needs a certificate and its key";
+    throw wrongOption("snapshots.address", (name, the) => `${name} ${problem}: give them by ${the("snapshots.tls")}`);
   }
   const identity = { cert: Buffer.from(cert), key: Buffer.from(key) };
   usable(`${option}.cert`, () => new X509Certificate(identity.cert));
@@ -213,24 +220,22 @@ function usable(name: string, use: () => unknown): void {
   try {
     use();
   } catch (error) {
-    throw new InvalidArgumentError(`${name} cannot be used: ${error instanceof Error ? error.message : String(error)}`);
+    throw wrongOption(name, `cannot be used: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
 function checkEndpoints(endpoints: unknown): readonly string[] {
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
-    throw new InvalidArgumentError(
-      `endpoints is ${describe(endpoints)}, it must be an array of URLs: ["http://10.0.0.1:2379"]`,
-    );
+    throw wrongOption("endpoints", `is ${describe(endpoints)}, it must be an array of URLs: ["http://10.0.0.1:2379"]`);
   }
-  const checked = endpoints.map((endpoint) => checkUrl("an endpoint", endpoint, "http://10.0.0.1:2379"));
+  const checked = endpoints.map((endpoint) => checkUrl("endpoints", endpoint, "http://10.0.0.1:2379"));
   if (new Set(checked.map((endpoint) => new URL(endpoint).protocol)).size > 1) {
-    throw new InvalidArgumentError("some endpoints begin with http://, others with https://; use one of them for all");
+    throw wrongOption("endpoints", "has URLs with http:// and others with https://; use one of them for all");
   }
   return [...new Set(checked)];
 }
 
-function checkUrl(name: string, value: unknown, example: string): string {
+function checkUrl(option: string, value: unknown, example: string): string {
   const url = typeof value === "string" && URL.canParse(value) ? new URL(value) : undefined;
   const isAddress =
     (url?.protocol === "http:" || url?.protocol === "https:") &&
@@ -238,15 +243,15 @@ function checkUrl(name: string, value: unknown, example: string): string {
     /:\d+\/?\s*$/.test(String(value)) &&
     url.origin === url.href.slice(0, -1);
   if (isAddress) return withPort(url);
-  const problem = `${name} is ${describe(value)}, it must be a URL with a port and nothing after it`;
-  throw new InvalidArgumentError(`${problem}: ${example}`);
+  const problem = `is ${describe(value)}, it must be a URL with a port and nothing after it: ${example}`;
+  throw wrongOption(option, (name) => `${option === "endpoints" ? "an endpoint" : name} ${problem}`);
 }
 
 /** Names are written into etcd, where an empty name means that no member leads. */
 function checkMemberId(memberId: unknown): MemberId {
   const name = text("memberId", memberId);
   if (Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
-  throw new InvalidArgumentError(`memberId is ${Buffer.byteLength(name)} bytes, the limit is ${NAME_BYTES_MAX}`);
+  throw wrongOption("memberId", `is ${Buffer.byteLength(name)} bytes, the limit is ${NAME_BYTES_MAX}`);
 }
 
 /** Keys are compared as text here and as bytes in etcd. For printable ASCII both give the same order. */
@@ -254,14 +259,14 @@ function checkPrefix(prefix: unknown): string {
   const checked = text("prefix", prefix);
   if (/^[\x21-\x7e]*\/$/.test(checked) && checked.length <= NAME_BYTES_MAX) return checked;
   const rule = `it must be printable ASCII without spaces, end with "/" and be at most ${NAME_BYTES_MAX} bytes long`;
-  throw new InvalidArgumentError(`prefix is ${describe(prefix)}, ${rule}`);
+  throw wrongOption("prefix", `is ${describe(prefix)}, ${rule}`);
 }
 
 function checkElectionTimeout(value: number | undefined): number {
   const electionTimeoutMs = duration("electionTimeoutMs", value, limits.etcdElectionTimeoutMs);
   if (electionTimeoutMs >= ELECTION_TIMEOUT_MIN_MS) return electionTimeoutMs;
-  const problem = `electionTimeoutMs is ${electionTimeoutMs}, the least is ${ELECTION_TIMEOUT_MIN_MS}`;
-  throw new InvalidArgumentError(`${problem}: a leader gives a sign of life every 200 ms`);
+  const problem = `is ${electionTimeoutMs}, the least is ${ELECTION_TIMEOUT_MIN_MS}`;
+  throw wrongOption("electionTimeoutMs", `${problem}: a leader gives a sign of life every 200 ms`);
 }
 
 /** The hosts that stand for every interface of a machine, as `URL` writes them. */

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import type { ConsensusEngine } from "../consensus.ts";
 import { SingleMemberEngine } from "../single-member-engine.ts";
 import { LmdbStore } from "./lmdb-store.ts";
@@ -43,10 +43,10 @@ export interface LmdbEngineOptions {
 export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
   const { directory, mustExist = false } = options;
   if (typeof directory !== "string" || directory === "" || directory.includes("\0")) {
-    throw new InvalidArgumentError(`directory must be a path, not ${JSON.stringify(directory)}`);
+    throw wrongOption("directory", `must be a path, not ${JSON.stringify(directory)}`);
   }
   if (typeof mustExist !== "boolean") {
-    throw new InvalidArgumentError(`mustExist must be true or false, not ${JSON.stringify(mustExist)}`);
+    throw wrongOption("mustExist", `must be true or false, not ${JSON.stringify(mustExist)}`);
   }
   const path = resolve(directory);
   return new SingleMemberEngine(new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path)));

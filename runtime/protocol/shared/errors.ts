@@ -18,6 +18,8 @@ export type Outcome = "not-applied" | "unknown" | "applied";
 export class InvalidArgumentError extends TypeError {
   override readonly name = "InvalidArgumentError";
   readonly code = "ERR_INVALID_ARGUMENT";
+  /** The option that the error is about, such as `address` or `snapshots.tls`, if it is about one. */
+  declare readonly option?: string;
 
   /** Hides text in the message that looks like a secret. */
   constructor(message?: string, options?: ErrorOptions) {
@@ -81,6 +83,8 @@ export type ListenErrorCode = "ERR_ADDRESS_IN_USE" | "ERR_ADDRESS_UNAVAILABLE";
 export class ListenError extends Error {
   override readonly name = "ListenError";
   readonly code: ListenErrorCode;
+  /** The option that has given the address, such as `address`. */
+  declare readonly option?: string;
 
   constructor(code: ListenErrorCode, message: string, options?: ErrorOptions) {
     super(message, options);

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 
 /** Parses `ws://HOST:PORT/PATH` or `wss://…`, to which a client connects. Throws `InvalidArgumentError`. */
 export function parseWebSocketAddress(address: string): URL {
@@ -7,7 +7,7 @@ export function parseWebSocketAddress(address: string): URL {
   const url = isForm.test(address) && URL.canParse(address) ? new URL(address) : undefined;
   const isNumeric = /^wss?:\/\/[\d.]+(?:[:/]|$)/i.test(address);
   if (url === undefined || url.port === "0" || (isNumeric && !address.includes(`//${url.hostname}`))) {
-    throw new InvalidArgumentError(`address "${address}" cannot be used: write it like wss://example.com/hawser`);
+    throw wrongOption("address", `"${address}" cannot be used: write it like wss://example.com/hawser`);
   }
   return url;
 }

@@ -1,5 +1,5 @@
 import { inspect, types } from "node:util";
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { describe } from "../../shell/check-options.ts";
 import { closeCodes, tokenEnded } from "./subprotocol.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
@@ -17,12 +17,12 @@ export function checkAdmissionRules(
 ): AdmissionRules {
   const { user, origins = [], proxies = 0 } = options;
   if (user !== undefined && typeof user !== "function") {
-    throw new InvalidArgumentError(`user is ${describe(user)}, it must be a function`);
+    throw wrongOption("user", `is ${describe(user)}, it must be a function`);
   }
-  if (!Array.isArray(origins)) throw new InvalidArgumentError(`origins is ${describe(origins)}, it must be an array`);
+  if (!Array.isArray(origins)) throw wrongOption("origins", `is ${describe(origins)}, it must be an array`);
   for (const origin of origins) checkOrigin(origin);
   if (!Number.isSafeInteger(proxies) || proxies < 0) {
-    throw new InvalidArgumentError(`proxies is ${describe(proxies)}, it must be a whole number from 0`);
+    throw wrongOption("proxies", `is ${describe(proxies)}, it must be a whole number from 0`);
   }
   return { user, origins, proxies };
 }
@@ -31,7 +31,7 @@ export function checkAdmissionRules(
 function checkOrigin(origin: unknown): void {
   const url = typeof origin === "string" && URL.canParse(origin) ? new URL(origin) : undefined;
   if (url !== undefined && url.host !== "" && `${url.protocol}//${url.host}` === origin) return;
-  throw new InvalidArgumentError(`origins has ${describe(origin)}, an origin is written like https://example.com`);
+  throw wrongOption("origins", `has ${describe(origin)}, an origin is written like https://example.com`);
 }
 
 /** The code and reason of the close with which a visitor is refused. Only the operator sees `detail`. */

@@ -2,8 +2,10 @@
  * Entry point `hawser/transport/websocket`: the client's half of the transport over WebSocket. It runs wherever
  * JavaScript has a `WebSocket`: in browsers and their workers, Node, Bun and Deno.
  */
+
 import { platformWebSocket } from "#platform-websocket";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { Transport } from "../transport.ts";
 import { parseWebSocketAddress } from "./address.ts";
@@ -28,7 +30,7 @@ export function webSocket(options: WebSocketOptions = {}): Transport {
   checkKeys(options, ["token", "WebSocket"], "the options of webSocket");
   const { token, WebSocket = platformWebSocket() } = options;
   if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
-    throw new InvalidArgumentError(`token is ${describe(token)}, it must be a string or a function`);
+    throw wrongOption("token", `is ${describe(token)}, it must be a string or a function`);
   }
   const tokens = new Tokens(token);
   return {

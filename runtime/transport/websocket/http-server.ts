@@ -1,9 +1,9 @@
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
-import { ListenError } from "../../protocol/shared/errors.ts";
 import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import { isPassingAcceptError, listenOn } from "../listen.ts";
+import { addressInUse } from "../listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, takenByAnother, WebSocketListener } from "./listener.ts";
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";
@@ -29,7 +29,7 @@ export async function listenOnHttp(
   if (!http.listening) await listenOn(http, given, address);
   const paths = servedPaths.get(http) ?? new Set();
   if (paths.has(given.path)) {
-    throw new ListenError("ERR_ADDRESS_IN_USE", `address "${address}" is in use: another server has this path`);
+    throw addressInUse((name) => `${name} "${address}" is in use: another server has this path`);
   }
   servedPaths.set(http, paths.add(given.path));
   const bound = http.address();

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { formatTcpAddress, parseTcpAddress, type TcpAddress } from "../address.ts";
 
 /** The parts of `ws://HOST:PORT/PATH` for a server. */
@@ -18,7 +18,7 @@ export function parseListeningAddress(address: string, scheme: "ws" | "wss"): Li
   } catch {
     const hint = scheme === "ws" && address.startsWith("wss:") ? "; a wss:// address needs the option tls" : "";
     const form = `write it like ${scheme}://127.0.0.1:7000/hawser${hint}`;
-    throw new InvalidArgumentError(`address "${address}" cannot be used to listen: ${form}`);
+    throw wrongOption("address", `"${address}" cannot be used to listen: ${form}`);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { ListenError } from "../../protocol/shared/errors.ts";
+import { addressInUse } from "../listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, WebSocketListener } from "./listener.ts";
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";
@@ -26,7 +26,7 @@ export class RoutedUpgrades {
     const given = parseListeningAddress(address, address.startsWith("wss:") ? "wss" : "ws");
     if (this.#listener !== undefined) {
       const problem = `this transport already serves "${this.#listener.address}", so call webSocketServer for each server`;
-      throw new ListenError("ERR_ADDRESS_IN_USE", `cannot listen at "${address}": ${problem}`);
+      throw addressInUse(() => `cannot listen at "${address}": ${problem}`);
     }
     this.#listener = new WebSocketListener(formatListeningAddress(given), this.#settings, handlers, () => {
       this.#listener = undefined;

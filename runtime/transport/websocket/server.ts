@@ -2,11 +2,13 @@
  * Entry point `hawser/transport/websocket/server`: the server's half of the transport over WebSocket, for browsers and
  * programs. It needs the package `ws`.
  */
+
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { createServer as createTlsServer, type ServerOptions as TlsOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import { Server as TlsServer } from "node:tls";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { Transport } from "../transport.ts";
 import { checkAdmissionRules } from "./admission.ts";
@@ -94,7 +96,7 @@ function checkOptions(options: WebSocketServerOptions): void {
   checkKeys(options, ["user", "origins", "tls", "server", "noServer", "proxies"], "the options of webSocketServer");
   const { tls, server, noServer = false } = options;
   if (typeof noServer !== "boolean") {
-    throw new InvalidArgumentError(`noServer is ${describe(noServer)}, it must be true or false`);
+    throw wrongOption("noServer", `is ${describe(noServer)}, it must be true or false`);
   }
   if (tls !== undefined && (server !== undefined || noServer)) {
     const other = noServer ? "noServer" : "server";
@@ -105,6 +107,6 @@ function checkOptions(options: WebSocketServerOptions): void {
   // An application of Express has `listen` and `on` too, but never gets the event `upgrade`.
   if (typeof server?.address !== "function") {
     const solution = "give createServer(app) for Express, or app.server for Fastify";
-    throw new InvalidArgumentError(`server is ${describe(server)}, it must be an HTTP server: ${solution}`);
+    throw wrongOption("server", `is ${describe(server)}, it must be an HTTP server: ${solution}`);
   }
 }

@@ -1,3 +1,4 @@
+import { aboutOption, type Wording } from "../../../protocol/shared/option-errors.ts";
 import { limits as serverLimits } from "../../../server/limits.ts";
 import { EngineError, type Entry, type Leadership, NotLeaderError, UnavailableError } from "../../consensus.ts";
 import type { KeyValue, Transaction } from "../client/etcd-api.ts";
@@ -319,7 +320,8 @@ export class EtcdCore {
     this.#known.check(view, mark);
     if (view.cut !== undefined && this.#options.snapshots === undefined) {
       const problem = "the members of this service keep snapshots on their own disks, and none are in etcd";
-      throw new EngineError("ERR_STORE_VERSION", `${problem}; give this member the option snapshots as well`);
+      const wording: Wording = (_, the) => `${problem}; give this member ${the("snapshots")} as well`;
+      throw aboutOption("snapshots", wording, (message) => new EngineError("ERR_STORE_VERSION", message));
     }
     const { leader, head = 0, hosts } = view;
     if (hosts !== undefined) this.#hosts.seen(hosts, leader?.memberId !== undefined);

@@ -13,7 +13,7 @@ import { createServer as createTlsServer } from "node:https";
 import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
-import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { wrongOption } from "../../../protocol/shared/option-errors.ts";
 import { errorCodeOf } from "../../data-directory.ts";
 import { hostOf, portOf, withPort } from "../client/addresses.ts";
 import { limits } from "../limits.ts";
@@ -249,9 +249,7 @@ function listening(server: Server, address: string, option: string): Promise<num
   return new Promise((resolve, reject) => {
     // This listener stays for later errors, such as a connection that cannot be accepted. The server goes on after them.
     server.on("error", ({ message }) => {
-      reject(
-        new InvalidArgumentError(`snapshots.${option} is ${address}, where this machine cannot listen: ${message}`),
-      );
+      reject(wrongOption(`snapshots.${option}`, `is ${address}, where this machine cannot listen: ${message}`));
     });
     // Without `exclusive`, workers of node:cluster would share the address, and answer requests for each other's files.
     server.listen({ host: hostOf(url), port: portOf(url), exclusive: true }, () => {

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { wrongOption } from "../../../protocol/shared/option-errors.ts";
 import { NotLeaderError } from "../../consensus.ts";
 import type { ClusterSnapshot } from "../../stored-records.ts";
 import type { Compare, Transaction, TransactionResult } from "../client/etcd-api.ts";
@@ -137,9 +138,9 @@ export async function collectChunks(
     }
     if (byteLength > limits.etcdSnapshotBytesMax) {
       const problem = `the snapshot is longer than ${limits.etcdSnapshotBytesMax} bytes (etcdSnapshotBytesMax)`;
-      throw new InvalidArgumentError(
-        `${problem}: etcd is not suitable for more; keep snapshots on the members' disks (the option snapshots)`,
-      );
+      throw wrongOption("snapshots", (_, the) => {
+        return `${problem}: etcd is not suitable for more; keep snapshots on the members' disks (${the("snapshots")})`;
+      });
     }
     collected.push(chunk);
   }
