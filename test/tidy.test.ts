@@ -96,8 +96,20 @@ const layers: readonly Layer[] = [
     why: "keys can be made and read without a transport",
   },
   {
+    folder: "runtime/network",
+    mayImport: ["runtime/protocol", "runtime/transport/limits.ts", "node:"],
+    why: "every listener reads addresses and listens in the same way",
+  },
+  {
+    folder: "runtime/access",
+    mayImport: ["runtime/protocol", "runtime/shell", "runtime/transport/websocket/subprotocol.ts", "node:"],
+    why: "the rules of access are the same at every door, so they know none",
+  },
+  {
     folder: "runtime/transport",
     mayImport: [
+      "runtime/access",
+      "runtime/network",
       "runtime/protocol",
       "runtime/security",
       "runtime/shell",
@@ -135,6 +147,8 @@ const layers: readonly Layer[] = [
   {
     folder: "runtime/engine",
     mayImport: [
+      "runtime/access",
+      "runtime/network",
       "runtime/protocol",
       "runtime/security",
       "runtime/server/access.ts",
@@ -152,6 +166,7 @@ const layers: readonly Layer[] = [
   {
     folder: "runtime/server",
     mayImport: [
+      "runtime/access",
       "runtime/engine",
       "runtime/limits.ts",
       "runtime/protocol",
@@ -168,6 +183,8 @@ const layers: readonly Layer[] = [
   {
     folder: "runtime/admin",
     mayImport: [
+      "runtime/access",
+      "runtime/network",
       "runtime/protocol",
       "runtime/engine",
       "runtime/server",
@@ -206,7 +223,8 @@ const layers: readonly Layer[] = [
   {
     folder: "runtime/http",
     mayImport: [
-      "runtime/admin/address.ts",
+      "runtime/access",
+      "runtime/network",
       "runtime/client",
       "runtime/protocol",
       "runtime/security",
@@ -229,6 +247,7 @@ const layers: readonly Layer[] = [
   {
     folder: "cli/doctor",
     mayImport: [
+      "runtime/network",
       "runtime/protocol",
       "runtime/security",
       "runtime/shell",

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { formatTcpAddress, type TcpAddress } from "../../runtime/transport/address.ts";
+import { formatTcpAddress, type TcpAddress } from "../../runtime/network/tcp-address.ts";
 import { resolveAll } from "../../runtime/transport/host-addresses.ts";
 import { type Finding, type Outcome, problem } from "./finding.ts";
 import type { StepTime } from "./step-time.ts";

@@ -1,7 +1,7 @@
 import type { Member, SessionRejected } from "../../generated/protocol/messages.ts";
+import { parseTcpAddress } from "../../runtime/network/tcp-address.ts";
 import { newestVersion } from "../../runtime/protocol/shared/negotiation.ts";
 import { visibleText } from "../../runtime/protocol/shared/visible-text.ts";
-import { parseTcpAddress } from "../../runtime/transport/address.ts";
 import { printable } from "../../runtime/transport/zmtp/zmtp-error.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import type { SessionAnswer } from "./session-visit.ts";

@@ -1,9 +1,9 @@
 import { createServer, type Server as HttpServer, type ServerOptions } from "node:http";
 import type { AddressInfo } from "node:net";
+import { formatHttpAddress, isLoopback, resolveHttpAddress } from "../network/http-address.ts";
+import { listenOn } from "../network/listen.ts";
+import { listenError } from "../network/listen-error.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
-import { listenOn } from "../transport/listen.ts";
-import { listenError } from "../transport/listen-error.ts";
-import { formatHttpAddress, isLoopback, resolveHttpAddress } from "./address.ts";
 import { AdminAnswers } from "./admin-answers.ts";
 import { limits } from "./limits.ts";
 import { operatorRoutes } from "./operations.ts";

@@ -1,9 +1,9 @@
+import { isLoopback, parseHttpAddress } from "../network/http-address.ts";
+import type { TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, text, withMethods } from "../shell/check-options.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
-import type { TcpAddress } from "../transport/address.ts";
-import { isLoopback, parseHttpAddress } from "./address.ts";
 import { Token } from "./token.ts";
 
 /** Options of `startAdminEndpoint`. */

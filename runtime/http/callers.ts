@@ -1,14 +1,14 @@
 import type { Capabilities } from "../../generated/protocol/messages.ts";
-import { isLoopback, namesThisMachine } from "../admin/address.ts";
+import { identify } from "../access/admission.ts";
+import { addressOf, isOriginAdmitted, type Visitor } from "../access/visitor.ts";
+import { isLoopback, namesThisMachine } from "../network/http-address.ts";
 import { readDecision } from "../protocol/server/authorization.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { type ClientIdentity, ownerOf } from "../protocol/server/client-identity.ts";
 import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
-import { identify } from "../transport/websocket/admission.ts";
 import { closeCodes } from "../transport/websocket/subprotocol.ts";
-import { addressOf, isOriginAdmitted, type Visitor } from "../transport/websocket/visitor.ts";
 import type { Incoming } from "./exchange.ts";
 import { missingProtection } from "./exposure.ts";
 import { limits } from "./limits.ts";

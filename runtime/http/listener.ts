@@ -3,13 +3,13 @@ import { createServer as createTlsServer, Server as TlsServer } from "node:https
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
-import { formatHttpAddress, isLoopback, resolveHttpAddress } from "../admin/address.ts";
+import { formatHttpAddress, isLoopback, resolveHttpAddress } from "../network/http-address.ts";
+import { listenOn } from "../network/listen.ts";
+import { listenError } from "../network/listen-error.ts";
+import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { warn } from "../shell/harmless.ts";
-import { parseTcpAddress, type TcpAddress } from "../transport/address.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
-import { listenOn } from "../transport/listen.ts";
-import { listenError } from "../transport/listen-error.ts";
 import type { Reach } from "./exposure.ts";
 import { limits } from "./limits.ts";
 import { whenOver } from "./response-end.ts";

@@ -1,8 +1,8 @@
+import { checkAdmissionRules } from "../access/admission.ts";
+import type { FindUser } from "../access/visitor.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
-import { checkAdmissionRules } from "../transport/websocket/admission.ts";
-import type { FindUser } from "../transport/websocket/visitor.ts";
 import type { ApiDefinition } from "./api-definition.ts";
 import { assertProtected } from "./exposure.ts";
 import { limits } from "./limits.ts";

@@ -1,9 +1,9 @@
+import type { FindUser } from "../access/visitor.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { ClientKeys } from "../security/client-keys.ts";
 import type { CurveOptions } from "../security/curve-options.ts";
 import { readKeyPair, readPublicKeys } from "../security/key-file.ts";
 import type { Logger } from "../telemetry/logging.ts";
-import type { FindUser } from "../transport/websocket/visitor.ts";
 import type { Settings } from "./settings.ts";
 import { parseUsers } from "./users-file.ts";
 

@@ -1,10 +1,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { FindUser } from "../access/visitor.ts";
 import type { HttpApiOptions } from "../http/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { checkKeys, describe, flag } from "../shell/check-options.ts";
-import type { FindUser } from "../transport/websocket/visitor.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { SettingDefaults } from "./settings.ts";
 

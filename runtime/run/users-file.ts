@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
+import { userNameBytesMax } from "../access/visitor.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
-import { userNameBytesMax } from "../transport/websocket/visitor.ts";
 
 /** Finds the user of a token. */
 export type Users = (token: string) => string | undefined;

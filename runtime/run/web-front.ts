@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { FindUser } from "../access/visitor.ts";
 import type { ApiDefinition } from "../http/api-definition.ts";
 import { assertProtected } from "../http/exposure.ts";
 import { type HttpApi, httpApi } from "../http/http-api.ts";
@@ -8,7 +9,6 @@ import type { Authorize } from "../server/access.ts";
 import type { ListeningPlace } from "../server/listening.ts";
 import type { Server } from "../server/server.ts";
 import { webSocketServer } from "../transport/websocket/server.ts";
-import type { FindUser } from "../transport/websocket/visitor.ts";
 import type { Credentials } from "./credentials.ts";
 import { type RunOptions, servesHttp } from "./options.ts";
 import { settingNames } from "./setting-table.ts";

@@ -1,9 +1,9 @@
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
+import { isPassingAcceptError, listenOn } from "../../network/listen.ts";
+import { addressInUse } from "../../network/listen-error.ts";
 import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
-import { isPassingAcceptError, listenOn } from "../listen.ts";
-import { addressInUse } from "../listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, takenByAnother, WebSocketListener } from "./listener.ts";
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";

@@ -2,16 +2,16 @@ import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { WebSocket, WebSocketServer } from "ws";
+import { type AdmissionRules, identify, type Refusal } from "../../access/admission.ts";
+import { speaksFrames, type Visitor, visitorOf, type WebSocketUser } from "../../access/visitor.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 import { loadOf } from "../listener-load.ts";
 import { heartbeatStepMs } from "../signs-of-life.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
-import { type AdmissionRules, identify, type Refusal } from "./admission.ts";
 import { Handshakes } from "./handshakes.ts";
 import { Peer } from "./peer.ts";
 import { closeCodes, framesProtocol, piecesProtocol, tokenEnded } from "./subprotocol.ts";
-import { speaksFrames, type Visitor, visitorOf, type WebSocketUser } from "./visitor.ts";
 
 export interface ListenerSettings extends AdmissionRules {
   readonly WebSocketServer: typeof WebSocketServer;

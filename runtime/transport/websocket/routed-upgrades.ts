@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { addressInUse } from "../listen-error.ts";
+import { addressInUse } from "../../network/listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, WebSocketListener } from "./listener.ts";
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";

@@ -7,17 +7,17 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import { createServer as createTlsServer, type ServerOptions as TlsOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import { Server as TlsServer } from "node:tls";
+import { checkAdmissionRules } from "../../access/admission.ts";
+import type { FindUser, Visitor, WebSocketUser } from "../../access/visitor.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { Transport } from "../transport.ts";
-import { checkAdmissionRules } from "./admission.ts";
 import { webSocket } from "./client.ts";
 import { corkedSocketOf } from "./corked-socket.ts";
 import { listenOnHttp } from "./http-server.ts";
 import { loadWs } from "./package.ts";
 import { RoutedUpgrades } from "./routed-upgrades.ts";
-import type { FindUser, Visitor, WebSocketUser } from "./visitor.ts";
 
 export type { FindUser, Visitor, WebSocketUser };
 

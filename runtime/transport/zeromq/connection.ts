@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
+import type { TcpAddress } from "../../network/tcp-address.ts";
+import { formatTcpAddress } from "../../network/tcp-address.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
-import type { TcpAddress } from "../address.ts";
-import { formatTcpAddress } from "../address.ts";
 import { type DialAttempt, hostAddresses } from "../host-addresses.ts";
 import { limits } from "../limits.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";

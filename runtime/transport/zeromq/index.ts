@@ -1,5 +1,5 @@
+import { parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
 import { type CurveOptions, checkCurveOptions, clientKeysOf, serverKeyFor } from "../../security/curve-options.ts";
-import { parseTcpAddress, type TcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { ZeromqConnection } from "./connection.ts";

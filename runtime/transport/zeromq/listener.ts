@@ -1,8 +1,8 @@
+import { listenError } from "../../network/listen-error.ts";
+import type { TcpAddress } from "../../network/tcp-address.ts";
+import { resolveTcpAddress } from "../../network/tcp-address.ts";
 import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
-import type { TcpAddress } from "../address.ts";
-import { resolveTcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
-import { listenError } from "../listen-error.ts";
 import type { ClientIdentity, Listener, ListenerHandlers, RoutingId } from "../transport.ts";
 import { type OpenAdmission, openAdmission } from "./authenticator.ts";
 import { Dispatcher } from "./dispatcher.ts";

@@ -1,6 +1,6 @@
 import { isIPv6, type LookupFunction } from "node:net";
+import type { TcpAddress } from "../../network/tcp-address.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
-import type { TcpAddress } from "../address.ts";
 import { type DialAttempt, type HostAddresses, hostAddresses } from "../host-addresses.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
 import { connectDirectly } from "./direct-reading.ts";

@@ -1,6 +1,6 @@
+import { parseTcpAddress } from "../../network/tcp-address.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { type CurveOptions, serverKeyFor } from "../../security/curve-options.ts";
-import { parseTcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { ZmtpConnection } from "./connection.ts";

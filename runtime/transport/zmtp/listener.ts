@@ -1,9 +1,9 @@
 import { createServer, type Server, type Socket } from "node:net";
+import { isPassingAcceptError, listenOn } from "../../network/listen.ts";
+import { formatTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
 import type { ClientKeys } from "../../security/client-keys.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
-import { formatTcpAddress, type TcpAddress } from "../address.ts";
 import { limits } from "../limits.ts";
-import { isPassingAcceptError, listenOn } from "../listen.ts";
 import { loadOf } from "../listener-load.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
 import { socketOptions } from "./connection.ts";

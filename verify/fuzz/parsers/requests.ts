@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import type * as visitor from "../../../runtime/access/visitor.ts";
 import type * as headers from "../../../runtime/http/headers.ts";
 import type * as routes from "../../../runtime/http/routes.ts";
-import type * as visitor from "../../../runtime/transport/websocket/visitor.ts";
 import type { Parser } from "../parser-targets.ts";
 
 /** Node gives the bytes of a request's head as Latin-1. */
@@ -47,7 +47,7 @@ const target: Parser<typeof routes> = {
 
 const forwarded: Parser<typeof visitor> = {
   name: "http.forwarded",
-  module: "runtime/transport/websocket/visitor.ts",
+  module: "runtime/access/visitor.ts",
   seeds: ["192.0.2.7:50001", " [2001:DB8::7%eth0]:50001", "::ffff:192.0.2.7"],
   dictionary: [":", "::", "[", "]", "%", "."],
   run({ parseForwardedAddress }, input) {

@@ -1,7 +1,7 @@
 import { BlockList, isIPv6 } from "node:net";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { parseTcpAddress, resolveHost, type TcpAddress } from "../transport/address.ts";
+import { parseTcpAddress, resolveHost, type TcpAddress } from "./tcp-address.ts";
 
 /** Parses `http://HOST:PORT`, with the rules of the transports' addresses. Throws `InvalidArgumentError`. */
 export function parseHttpAddress(address: string): TcpAddress {

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import type { Server } from "node:net";
-import { resolveHost, type TcpAddress } from "./address.ts";
-import { limits } from "./limits.ts";
+import { limits } from "../transport/limits.ts";
 import { listenError } from "./listen-error.ts";
+import { resolveHost, type TcpAddress } from "./tcp-address.ts";
 
 /** Lets a server listen. `address`: as the user wrote it. Rejects with `ListenError`. */
 export async function listenOn(server: Server, { host, port }: TcpAddress, address: string): Promise<void> {

@@ -1,7 +1,7 @@
 import { inspect, types } from "node:util";
-import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { describe } from "../../shell/check-options.ts";
-import { closeCodes, tokenEnded } from "./subprotocol.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { describe } from "../shell/check-options.ts";
+import { closeCodes, tokenEnded } from "../transport/websocket/subprotocol.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 
 /** The rules that decide which pages and users may connect. */

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { isIP, SocketAddress } from "node:net";
-import { framesProtocol, tokenPrefix } from "./subprotocol.ts";
+import { framesProtocol, tokenPrefix } from "../transport/websocket/subprotocol.ts";
 
 /** A client that asks for a WebSocket or calls the HTTP API, as its request describes it. */
 export interface Visitor {
