@@ -1,7 +1,6 @@
 import { inspect, types } from "node:util";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { describe } from "../shell/check-options.ts";
-import { closeCodes, tokenEnded } from "../transport/websocket/subprotocol.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 
 /** The rules that decide which pages and users may connect. */
@@ -34,9 +33,10 @@ function checkOrigin(origin: unknown): void {
   throw wrongOption("origins", `has ${describe(origin)}, an origin is written like https://example.com`);
 }
 
-/** The code and reason of the close with which a visitor is refused. Only the operator sees `detail`. */
+/** Why a visitor is refused. Only the operator sees `detail`. */
 export interface Refusal {
-  readonly code: number;
+  /** `ended`: a new token will help. `undecided`: the server could not check the token, so a later attempt may pass. */
+  readonly cause: "refused" | "ended" | "undecided";
   readonly reason: string;
   readonly detail?: string;
 }
@@ -47,18 +47,18 @@ export async function identify(
   { user, origins, proxies }: AdmissionRules,
 ): Promise<WebSocketUser | Refusal | undefined> {
   if (!isOriginAdmitted(visitor, origins, proxies)) {
-    return { code: closeCodes.unauthorized, reason: "the server does not admit pages of this origin" };
+    return { cause: "refused", reason: "the server does not admit pages of this origin" };
   }
   if (user === undefined) return undefined;
   try {
     const found = await user(visitor);
-    if (found === undefined) return { code: closeCodes.unauthorized, reason: "the token is not valid" };
+    if (found === undefined) return { cause: "refused", reason: "the token is not valid" };
     const checked = checkedUser(found);
     const hasEnded = checked.until !== undefined && checked.until.getTime() <= Date.now();
-    return hasEnded ? { code: closeCodes.unauthorized, reason: tokenEnded } : checked;
+    return hasEnded ? { cause: "ended", reason: "the token has ended" } : checked;
   } catch (error) {
     const detail = error instanceof Error ? String(error) : inspect(error);
-    return { code: closeCodes.tryLater, reason: "the token could not be checked", detail };
+    return { cause: "undecided", reason: "the token could not be checked", detail };
   }
 }
 

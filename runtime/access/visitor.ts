@@ -1,6 +1,6 @@
-import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
+import type { IncomingHttpHeaders } from "node:http";
 import { isIP, SocketAddress } from "node:net";
-import { framesProtocol, tokenPrefix } from "../transport/websocket/subprotocol.ts";
+import { namesThisMachine } from "./local.ts";
 
 /** A client that asks for a WebSocket or calls the HTTP API, as its request describes it. */
 export interface Visitor {
@@ -29,14 +29,9 @@ export type FindUser = (
   visitor: Visitor,
 ) => string | WebSocketUser | undefined | Promise<string | WebSocketUser | undefined>;
 
-export function visitorOf({ headers, socket }: IncomingMessage, proxies: number): Visitor {
-  const token = subprotocols(headers).find((name) => name.startsWith(tokenPrefix)) ?? tokenPrefix;
-  return {
-    token: token.slice(tokenPrefix.length),
-    origin: headers.origin,
-    address: addressOf(headers, socket.remoteAddress, proxies),
-    headers,
-  };
+/** The token in a header `Authorization: Bearer …`; empty if it has none. */
+export function bearerToken(authorization: string | undefined): string {
+  return /^bearer +(\S+) *$/i.exec(authorization ?? "")?.[1] ?? "";
 }
 
 /** A client's address. `proxies`: the number of reverse proxies before this server. Each adds one entry to X-Forwarded-For. */
@@ -60,11 +55,6 @@ export function parseForwardedAddress(entry: string): string | undefined {
   return new SocketAddress({ address: address.replace(/%.*/, ""), family: "ipv6" }).address;
 }
 
-/** Whether a client speaks the protocol of this transport. */
-export function speaksFrames(headers: IncomingHttpHeaders): boolean {
-  return subprotocols(headers).includes(framesProtocol);
-}
-
 /**
  * Whether a visitor's page may connect. Programs send no origin, and may. Without named origins, a page of this machine may
  * connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can make a name
@@ -73,13 +63,5 @@ export function speaksFrames(headers: IncomingHttpHeaders): boolean {
 export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[], proxies: number): boolean {
   if (origin === undefined || origins.includes(origin)) return true;
   if (origins.length > 0 || proxies > 0) return false;
-  return URL.canParse(origin) && isLocal(new URL(origin).host) && isLocal(headers.host ?? "");
-}
-
-function isLocal(host: string): boolean {
-  return /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/.test(host);
-}
-
-function subprotocols(headers: IncomingHttpHeaders): readonly string[] {
-  return (headers["sec-websocket-protocol"] ?? "").split(",").map((name) => name.trim());
+  return URL.canParse(origin) && namesThisMachine(new URL(origin).host) && namesThisMachine(headers.host);
 }

@@ -1,6 +1,7 @@
 import { createServer, type Server as HttpServer, type ServerOptions } from "node:http";
 import type { AddressInfo } from "node:net";
-import { formatHttpAddress, isLoopback, resolveHttpAddress } from "../network/http-address.ts";
+import { isLoopback } from "../access/local.ts";
+import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
 import { listenOn } from "../network/listen.ts";
 import { listenError } from "../network/listen-error.ts";
 import { limits as transportLimits } from "../transport/limits.ts";

@@ -1,4 +1,5 @@
-import { isLoopback, parseHttpAddress } from "../network/http-address.ts";
+import { isLoopback } from "../access/local.ts";
+import { parseHttpAddress } from "../network/http-address.ts";
 import type { TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";

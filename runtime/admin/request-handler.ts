@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { namesThisMachine } from "../network/http-address.ts";
+import { namesThisMachine } from "../access/local.ts";
 import type { AdminAnswers } from "./admin-answers.ts";
 import { type Answer, json, messageOf, POLICY, refusal, send } from "./http-answer.ts";
 import { limits } from "./limits.ts";

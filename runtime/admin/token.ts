@@ -1,4 +1,5 @@
 import { createHash, timingSafeEqual } from "node:crypto";
+import { bearerToken } from "../access/visitor.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { limits } from "./limits.ts";
 
@@ -29,8 +30,7 @@ export class Token {
 
   /** Whether an `Authorization` header contains the token. This takes the same time for every wrong token. */
   isIn(authorization: string | undefined): boolean {
-    const [, given = ""] = /^bearer +(\S+)$/i.exec(authorization ?? "") ?? [];
-    return timingSafeEqual(digestOf(given), this.#digest);
+    return timingSafeEqual(digestOf(bearerToken(authorization)), this.#digest);
   }
 }
 

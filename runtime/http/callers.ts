@@ -1,14 +1,13 @@
 import type { Capabilities } from "../../generated/protocol/messages.ts";
 import { identify } from "../access/admission.ts";
-import { addressOf, isOriginAdmitted, type Visitor } from "../access/visitor.ts";
-import { isLoopback, namesThisMachine } from "../network/http-address.ts";
+import { isLoopback, namesThisMachine } from "../access/local.ts";
+import { addressOf, bearerToken, isOriginAdmitted, type Visitor } from "../access/visitor.ts";
 import { readDecision } from "../protocol/server/authorization.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { type ClientIdentity, ownerOf } from "../protocol/server/client-identity.ts";
 import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
-import { closeCodes } from "../transport/websocket/subprotocol.ts";
 import type { Incoming } from "./exchange.ts";
 import { missingProtection } from "./exposure.ts";
 import { limits } from "./limits.ts";
@@ -41,7 +40,7 @@ export class Callers {
   visitorOf(incoming: Incoming): Visitor {
     const { headers, peer } = incoming;
     const { origins, proxies } = this.#options;
-    const [, token = ""] = /^bearer +(\S+) *$/i.exec(headers.authorization ?? "") ?? [];
+    const token = bearerToken(headers.authorization);
     const visitor = { token, origin: headers.origin, address: addressOf(headers, peer.address, proxies), headers };
     const isOwn = isOriginAdmitted(visitor, origins, proxies) && !isEmbedded(headers);
     const problem = isOwn ? this.#exposureProblem(incoming) : "the server does not admit pages of this origin";
@@ -84,13 +83,13 @@ export class Callers {
     this.#wrongTokens.check(account, performance.now());
     const found = await withTimeout(identify(visitor, this.#options), endpointLimits.authorizationTimeoutMs);
     if (found !== undefined && "name" in found) return found;
-    const { code, reason, detail } = found ?? { reason: "the token could not be checked in time" };
+    const { cause, reason, detail } = found ?? { cause: "undecided", reason: "the token could not be checked in time" };
     this.#route.report({
       type: "connectionRefused",
       client: stranger,
       reason: detail ? `${reason}: ${detail}` : reason,
     });
-    if (code !== closeCodes.unauthorized) throw undecided(reason);
+    if (cause === "undecided") throw undecided(reason);
     this.#wrongTokens.count(account, performance.now());
     const hasToken = visitor.token !== "";
     const headers = { "www-authenticate": hasToken ? 'Bearer error="invalid_token"' : "Bearer" };

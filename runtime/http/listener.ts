@@ -3,7 +3,8 @@ import { createServer as createTlsServer, Server as TlsServer } from "node:https
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
-import { formatHttpAddress, isLoopback, resolveHttpAddress } from "../network/http-address.ts";
+import { isLoopback } from "../access/local.ts";
+import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
 import { listenOn } from "../network/listen.ts";
 import { listenError } from "../network/listen-error.ts";
 import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";

@@ -1,3 +1,4 @@
+import { isOnLoopback } from "../access/local.ts";
 import type { ServerEvent } from "../protocol/index.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
@@ -72,12 +73,3 @@ export function checkExposure(transport: Transport, address: string, isWanted: b
     return `${name} ${address} can be reached from other machines, and the transport lets everybody in: ${solution}, or set ${the("insecure")}`;
   });
 }
-
-/** Whether only programs on this machine can reach an address. */
-export function isOnLoopback(address: string): boolean {
-  return LOOPBACK.test(address);
-}
-
-/** Matches a numeric loopback address, as listeners of any transport report it. */
-const LOOPBACK =
-  /^[a-z][\w+.-]*:\/\/(?:127(?:\.\d{1,3}){3}|\[(?:::1|::ffff:127(?:\.\d{1,3}){3})\])(?::\d+)?(?:[/?#]|$)/i;

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
+import { isOnLoopback } from "../../access/local.ts";
 import type { MemberId } from "../../protocol/index.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { isOnLoopback } from "../../server/access.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { harmlessly, warnOnceOf } from "../../shell/harmless.ts";
 import { withPort } from "./client/addresses.ts";

@@ -1,9 +1,10 @@
+import type { IncomingHttpHeaders } from "node:http";
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { WebSocket, WebSocketServer } from "ws";
 import { type AdmissionRules, identify, type Refusal } from "../../access/admission.ts";
-import { speaksFrames, type Visitor, visitorOf, type WebSocketUser } from "../../access/visitor.ts";
+import { addressOf, type Visitor, type WebSocketUser } from "../../access/visitor.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 import { loadOf } from "../listener-load.ts";
@@ -11,7 +12,7 @@ import { heartbeatStepMs } from "../signs-of-life.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
 import { Handshakes } from "./handshakes.ts";
 import { Peer } from "./peer.ts";
-import { closeCodes, framesProtocol, piecesProtocol, tokenEnded } from "./subprotocol.ts";
+import { closeCodes, framesProtocol, piecesProtocol, tokenEnded, tokenPrefix } from "./subprotocol.ts";
 
 export interface ListenerSettings extends AdmissionRules {
   readonly WebSocketServer: typeof WebSocketServer;
@@ -154,8 +155,9 @@ export class WebSocketListener implements Listener {
     else this.#turnAway(webSocket, visitor, user);
   }
 
-  #turnAway(webSocket: WebSocket, visitor: Visitor, { code, reason, detail }: Refusal): void {
-    webSocket.close(code, reason);
+  #turnAway(webSocket: WebSocket, visitor: Visitor, { cause, reason, detail }: Refusal): void {
+    const code = cause === "undecided" ? closeCodes.tryLater : closeCodes.unauthorized;
+    webSocket.close(code, cause === "ended" ? tokenEnded : reason);
     this.#report(visitor, detail === undefined ? reason : `${reason}: ${detail}`);
   }
 
@@ -235,4 +237,23 @@ export function answer(socket: Duplex, status: number): void {
   const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
   if (socket.writable) socket.end(head, () => socket.destroy());
   else socket.destroy();
+}
+
+function visitorOf({ headers, socket }: IncomingMessage, proxies: number): Visitor {
+  const token = subprotocols(headers).find((name) => name.startsWith(tokenPrefix)) ?? tokenPrefix;
+  return {
+    token: token.slice(tokenPrefix.length),
+    origin: headers.origin,
+    address: addressOf(headers, socket.remoteAddress, proxies),
+    headers,
+  };
+}
+
+/** Whether a client speaks the protocol of this transport. */
+function speaksFrames(headers: IncomingHttpHeaders): boolean {
+  return subprotocols(headers).includes(framesProtocol);
+}
+
+function subprotocols(headers: IncomingHttpHeaders): readonly string[] {
+  return (headers["sec-websocket-protocol"] ?? "").split(",").map((name) => name.trim());
 }

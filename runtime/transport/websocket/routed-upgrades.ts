@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import { isLoopback, isOnLoopback } from "../../access/local.ts";
 import { addressInUse } from "../../network/listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, WebSocketListener } from "./listener.ts";
@@ -49,10 +50,6 @@ export class RoutedUpgrades {
   /** Frameworks listen at all addresses by default. That must not open a server to everybody without its knowledge. */
   #mayArriveAt(localAddress: string | undefined, address: string): boolean {
     if (this.isEncrypted && this.#settings.user !== undefined) return true;
-    return localAddress === undefined || isLoopback(localAddress) || !isLoopback(new URL(address).hostname);
+    return localAddress === undefined || isLoopback(localAddress) || !isOnLoopback(address);
   }
-}
-
-function isLoopback(host: string): boolean {
-  return /^\[?(?:::1|(?:::ffff:)?127(?:\.\d+){3}|::ffff:7f[\da-f]{2}:[\da-f]+)\]?$/.test(host);
 }
