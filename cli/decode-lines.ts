@@ -1,7 +1,7 @@
 import { resemblesHex, textOfFile } from "../codegen/hex/parse-hex.ts";
 import { WireError } from "../runtime/wire/index.ts";
+import { orWireError, type Reading } from "../runtime/wire/stream/frame-format.ts";
 import { bytesText, type Place } from "./capture/findings.ts";
-import { orWireError, type Reading } from "./capture/frame-format.ts";
 import type { CommandOutput, ExitCode } from "./command.ts";
 import type { FamilyCodecs } from "./family-codecs.ts";
 import type { InputFile } from "./input-file.ts";

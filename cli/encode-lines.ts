@@ -1,6 +1,6 @@
-import { parseJson, WireError } from "../runtime/wire/index.ts";
+import { frameOnLine, parseJson, WireError } from "../runtime/wire/index.ts";
 import { jsonSizeMax } from "../runtime/wire/json/limits.ts";
-import { ByteQueue } from "./capture/byte-queue.ts";
+import { ByteQueue } from "../runtime/wire/stream/byte-queue.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "./command.ts";
 import type { FamilyCodec, FamilyCodecs } from "./family-codecs.ts";
 import type { InputFile } from "./input-file.ts";
@@ -34,7 +34,7 @@ export async function writeFrames(
       number++;
       if (line.every((byte) => byte <= space)) continue;
       try {
-        frames.push(prefixed(frameOf(line, codecs, family, version, options.isText === true), options.prefixBytes));
+        frames.push(inStream(frameOf(line, codecs, family, version, options.isText === true), codecs, options));
       } catch (error) {
         if (!(error instanceof WireError || error instanceof CommandError)) throw error;
         write(frames);
@@ -82,8 +82,9 @@ function versionNamed({ model }: FamilyCodecs, text: string): number {
   throw new CommandError(`${model.protocol} has no version ${JSON.stringify(text)}, it has ${numbers.join(", ")}`);
 }
 
-function prefixed(frame: Uint8Array, prefixBytes: number | undefined): Uint8Array {
-  if (prefixBytes === undefined) return frame;
+/** A length before the frame takes the place of the schema's line. */
+function inStream(frame: Uint8Array, { model: { line } }: FamilyCodecs, { prefixBytes }: EncodeOptions): Uint8Array {
+  if (prefixBytes === undefined) return line === undefined ? frame : frameOnLine(line, frame);
   if (frame.length >= 256 ** prefixBytes)
     throw new CommandError(`the frame has ${frame.length} bytes, which --length-prefix ${prefixBytes} cannot say`);
   const prefix = Buffer.alloc(prefixBytes);

@@ -20,6 +20,7 @@ Options:
   --text               bytes are given as text, or as {"$bytes":"00ff"}; the lines of decode --text say so themselves
   --hex                write a line of hexadecimal digits for each frame, in place of its bytes
 
+If the schema has a line, frames get its escaping and delimiters, unless --length-prefix is given.
 Without INPUT it reads standard input. Exits with 1 if a line is no valid message.
 
 Examples:

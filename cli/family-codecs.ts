@@ -3,15 +3,14 @@ import { wireNumber } from "../codegen/interpret/read-frame.ts";
 import { jsonShapes } from "../codegen/json/json-shapes.ts";
 import { lowerSchema } from "../codegen/model/lower.ts";
 import type { Family, Model } from "../codegen/model/model.ts";
-import { choiceOf, messagesIn } from "../codegen/plan/frame-parts.ts";
 import type { SchemaDocument } from "../codegen/schema/document.ts";
 import { frameEnd } from "../codegen/stream/frame-ends.ts";
-import { checkedBits, type FrameMarker, frameMarker } from "../codegen/trial/frame-marker.ts";
+import { checkedBits, unlistedOf } from "../codegen/stream/frame-marker.ts";
 import { loadCodec } from "../codegen/trial/load-codec.ts";
 import * as wire from "../runtime/wire/index.ts";
 import { JsonWriter } from "../runtime/wire/json/json-writer.ts";
 import type { JsonUnionShape } from "../runtime/wire/json/shapes.ts";
-import type { Decoded } from "./capture/frame-format.ts";
+import type { Decoded } from "../runtime/wire/stream/frame-format.ts";
 import { CommandError } from "./command.ts";
 import { ownFunctions } from "./own-functions.ts";
 
@@ -20,7 +19,6 @@ export interface FamilyCodec {
   readonly name: string;
   /** How the end of a frame is found, or why frames have none. */
   readonly end: wire.FrameEnd | { readonly reason: string };
-  readonly marker: FrameMarker | undefined;
   readonly checkedBits: number;
   readonly json: wire.JsonCodec<unknown>;
   /** The JSON in which bytes that are text are text. */
@@ -69,13 +67,11 @@ function familyCodec(
   const write = generated[`encode${typeName}`] as (message: unknown, version: number | undefined) => Uint8Array;
   const isVersioned = model.versions.some((version) => wireNumber(version, name) !== undefined);
   const newestFirst = model.versions.map(({ number }) => number).reverse();
-  const unlisted = messagesIn(model.all, family)[
-    choiceOf(family.frame)?.cases.findIndex(({ isOther }) => isOther) ?? -1
-  ];
+  const unlisted = unlistedOf(family, model.all);
   const decode = (frame: Uint8Array): Decoded => {
     const result = read(frame);
     const { message, version } = isVersioned ? (result as Decoded) : { message: result, version: undefined };
-    return { message, version, isUnlisted: unlisted !== undefined && typeOf(message) === unlisted.type.name };
+    return { message, version, isUnlisted: unlisted !== undefined && typeOf(message) === unlisted.name };
   };
   const checks = newestFirst.map((version) => ({
     encode: (message: unknown) => write(message, version),
@@ -83,8 +79,7 @@ function familyCodec(
   }));
   return {
     name,
-    end: frameEnd(model, family, { skipsTags: true }),
-    marker: frameMarker(family, model.all),
+    end: frameEnd(model, family),
     checkedBits: checkedBits(family, model.all),
     toTextJson: (message) => new JsonWriter(shapes, true).message(message, shapes[typeName] as JsonUnionShape),
     json: wire.jsonCodec(shapes, typeName, () => checks),

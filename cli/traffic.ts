@@ -1,10 +1,11 @@
-import { type FrameEnd, frameMeasurer, lengthPrefix } from "../runtime/wire/index.ts";
-import { frameSizeMax } from "../runtime/wire/stream/limits.ts";
+import { lengthPrefix } from "../runtime/wire/index.ts";
+import { framingOf } from "../runtime/wire/stream/frame-cutter.ts";
+import type { FrameFormat, Framing } from "../runtime/wire/stream/frame-format.ts";
 import type { Side } from "./capture/capture-reader.ts";
-import type { Place } from "./capture/findings.ts";
-import type { Findings, FrameFormat, Framing } from "./capture/frame-format.ts";
-import type { StreamFormat } from "./capture/frame-start.ts";
+import { hasFraming } from "./capture/datagram.ts";
+import type { Findings, Place } from "./capture/findings.ts";
 import { type OpenedInput, openInput, readInput } from "./capture/read-input.ts";
+import type { SidedFormat } from "./capture/side-choice.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
 import type { FamilyCodec, FamilyCodecs } from "./family-codecs.ts";
 import type { InputFile } from "./input-file.ts";
@@ -39,20 +40,34 @@ export async function readTraffic(
     throw new CommandError("the input is no pcap or pcapng, so it has no directions or ports: use --family alone");
   const families = familiesBySide(codecs, options);
   if (input.kind === "raw" && options.prefixBytes === undefined) noteMissingEnds(families.either, output);
-  const formats = (side: Side, prefixBytes?: PrefixBytes) =>
-    families[side].map((family) => formatOf(family, prefixBytes, options));
-  const datagrams = { client: formats("client"), server: formats("server"), either: formats("either") };
-  const streams: Partial<Record<Side, readonly StreamFormat[]>> = {};
+  const datagramFormats = (side: Side) =>
+    withOpenings(families[side], codecs).map((family): FrameFormat => {
+      const { framing, ...format } = formatOf(family, undefined, options);
+      // A datagram has its frame without the escaping and the delimiters of a line.
+      return { ...format, framing: format.line === undefined ? framing : undefined };
+    });
+  const datagrams = {
+    client: datagramFormats("client"),
+    server: datagramFormats("server"),
+    either: datagramFormats("either"),
+  };
+  const streams: Partial<Record<Side, readonly SidedFormat[]>> = {};
   const ignored = new Map<string, number>();
   let hasAssumedPrefix = false;
   let hasGuessed = false;
-  const streamFormat = (family: FamilyCodec): StreamFormat => {
+  const openingsOf = ({ name }: FamilyCodec) => (codecs.model.openings?.[name] ?? []).map((one) => codecs.named(one));
+  const streamFormat = (family: FamilyCodec): SidedFormat => {
     const { framing, ...format } = formatOf(family, options.prefixBytes, options);
-    if (framing !== undefined) return { ...format, framing };
+    const openings = openingsOf(family).map(streamFormat);
+    if (framing !== undefined) return { ...format, openings, framing };
     if (!hasAssumedPrefix && "reason" in family.end)
       output.printError(`In TCP a length of 2 bytes is expected before each frame, because ${family.end.reason}.`);
     hasAssumedPrefix = true;
-    return { ...format, framing: framingOf(lengthPrefix(2), { ...family, marker: undefined }, options) };
+    return { ...format, openings, framing: prefixFraming(family, 2, options) };
+  };
+  const rawFormat = (family: FamilyCodec) => {
+    const openings = openingsOf(family).map((one) => formatOf(one, options.prefixBytes, options));
+    return { ...formatOf(family, options.prefixBytes, options), openings: openings.filter(hasFraming) };
   };
   await readInput(
     input,
@@ -60,7 +75,7 @@ export async function readTraffic(
       ports: options.ports,
       datagramFormats: (side) => datagrams[side],
       streamFormats: (side) => (streams[side] ??= families[side].map(streamFormat)),
-      rawFormats: () => formats("either", options.prefixBytes),
+      rawFormats: () => families.either.map(rawFormat),
       proceed: () => listener.proceed(),
     },
     {
@@ -105,7 +120,8 @@ export function frameHex(bytes: Uint8Array): string {
 function familiesBySide(codecs: FamilyCodecs, options: TrafficOptions): Record<Side, readonly FamilyCodec[]> {
   const named = (names: readonly string[] = []) => names.map((name) => codecs.named(name));
   if (options.family === undefined && options.client === undefined && options.server === undefined) {
-    const { all } = codecs;
+    const openings = Object.values(codecs.model.openings ?? {}).flat();
+    const all = codecs.all.filter(({ name }) => !openings.includes(name));
     const servers = all.filter(({ name }) => serverFamilies.includes(name));
     const others = all.filter((family) => !servers.includes(family));
     const hasBoth = servers.length > 0 && others.length > 0;
@@ -116,6 +132,12 @@ function familiesBySide(codecs: FamilyCodecs, options: TrafficOptions): Record<S
   return { client, server, either: [...new Set([...client, ...server])] };
 }
 
+/** Datagrams have no order, so each can be an opening. */
+function withOpenings(families: readonly FamilyCodec[], codecs: FamilyCodecs): readonly FamilyCodec[] {
+  const names = families.flatMap(({ name }) => codecs.model.openings?.[name] ?? []);
+  return [...new Set([...families, ...names.map((name) => codecs.named(name))])];
+}
+
 function noteMissingEnds(families: readonly FamilyCodec[], output: CommandOutput): void {
   const reasons = families.flatMap(({ name, end }) => ("reason" in end ? [`${name} (${end.reason})`] : []));
   if (reasons.length === 0) return;
@@ -123,7 +145,11 @@ function noteMissingEnds(families: readonly FamilyCodec[], output: CommandOutput
   output.printError(`Frames of ${reasons.join(", ")} do not say where they end, so ${result}; see --length-prefix.`);
 }
 
-function formatOf(family: FamilyCodec, prefixBytes: PrefixBytes | undefined, options: TrafficOptions): FrameFormat {
+function formatOf(
+  family: FamilyCodec,
+  prefixBytes: PrefixBytes | undefined,
+  options: TrafficOptions,
+): FrameFormat & Pick<SidedFormat, "side" | "line"> {
   const { name, decode, end } = family;
   // Families that the options name may alternate, as in the log of a bus.
   const side =
@@ -133,28 +159,13 @@ function formatOf(family: FamilyCodec, prefixBytes: PrefixBytes | undefined, opt
         ? "server"
         : "client";
   if (prefixBytes !== undefined)
-    return {
-      family: name,
-      side,
-      decode,
-      framing: framingOf(lengthPrefix(prefixBytes), { ...family, marker: undefined }, options),
-    };
-  return { family: name, side, decode, framing: "reason" in end ? undefined : framingOf(end, family, options) };
+    return { family: name, side, decode, framing: prefixFraming(family, prefixBytes, options) };
+  if ("reason" in end) return { family: name, side, decode, framing: undefined };
+  return { family: name, side, decode, framing: framingOf(end, options), line: end.line };
 }
 
-function framingOf(
-  end: FrameEnd,
-  { marker, checkedBits }: Pick<Framing, "marker" | "checkedBits">,
-  options: TrafficOptions,
-): Framing {
-  const maxSize = options.maxSize ?? end.maxSize ?? frameSizeMax;
-  return {
-    prefixBytes: end.prefixSize ?? 0,
-    marker,
-    checkedBits,
-    maxSize,
-    measurer: (limit) => frameMeasurer(end, { maxSize: limit }),
-  };
+function prefixFraming({ checkedBits }: FamilyCodec, prefixBytes: PrefixBytes, options: TrafficOptions): Framing {
+  return framingOf({ ...lengthPrefix(prefixBytes), search: { checkedBits } }, options);
 }
 
 /** Families with these names are what servers send, unless the options say otherwise. */

@@ -1,8 +1,8 @@
 import type { Difference } from "../codegen/trial/difference.ts";
 import { tryFrame } from "../codegen/trial/try-frame.ts";
 import { WireError } from "../runtime/wire/index.ts";
+import { orWireError, type Reading } from "../runtime/wire/stream/frame-format.ts";
 import type { Place } from "./capture/findings.ts";
-import { orWireError, type Reading } from "./capture/frame-format.ts";
 import type { OpenedInput } from "./capture/read-input.ts";
 import type { CommandOutput, ExitCode } from "./command.ts";
 import { type FamilyCodecs, typeOf } from "./family-codecs.ts";

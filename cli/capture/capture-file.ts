@@ -2,7 +2,7 @@ import * as big from "../../generated/capture-file-big/codec.ts";
 import * as little from "../../generated/capture-file-little/codec.ts";
 import type { BlockMessage, Interface, PcapHeader } from "../../generated/capture-file-little/messages.ts";
 import { WireError } from "../../runtime/wire/index.ts";
-import { ByteQueue } from "./byte-queue.ts";
+import { ByteQueue } from "../../runtime/wire/stream/byte-queue.ts";
 import { CaptureError, type Stamp } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 

@@ -1,11 +1,11 @@
+import type { FrameFormat } from "../../runtime/wire/stream/frame-format.ts";
 import { type CapturedPacket, CaptureFile } from "./capture-file.ts";
 import { readDatagram } from "./datagram.ts";
-import { bytesText } from "./findings.ts";
-import { type Findings, type FrameFormat, noteRival } from "./frame-format.ts";
-import { FrameSplitter } from "./frame-splitter.ts";
-import type { StreamFormat } from "./frame-start.ts";
+import { bytesText, type Findings, noteRival } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
+import { splitterFor } from "./line-splitter.ts";
 import { PacketLayers, type Segment } from "./packet-layers.ts";
+import type { SidedFormat } from "./side-choice.ts";
 import { type StreamStart, TcpConnections } from "./tcp-connections.ts";
 import type { StreamReceiver } from "./tcp-stream.ts";
 
@@ -17,7 +17,7 @@ export interface Selection {
   /** The ports of servers. Without any, all traffic is read. */
   readonly ports: readonly number[];
   datagramFormats(side: Side): readonly FrameFormat[];
-  streamFormats(side: Side): readonly StreamFormat[];
+  streamFormats(side: Side): readonly SidedFormat[];
 }
 
 /** Finds the frames in a pcap or pcapng file that arrives in pieces. It has no I/O. */
@@ -101,7 +101,7 @@ export class CaptureReader {
     const side = isClient === undefined ? this.#sideOf(segment) : isClient ? "client" : "server";
     const formats = this.#selection.streamFormats(side);
     if (formats.length > 0)
-      return new FrameSplitter({ formats, route: segment.route, isWhole }, this.#findings, this.#limits);
+      return splitterFor({ formats, route: segment.route, isWhole }, this.#findings, this.#limits);
     return { heldBytes: 0, data: () => this.#findings.ignored(withoutFamily), gap: () => {}, end: () => {} };
   }
 

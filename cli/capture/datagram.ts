@@ -1,17 +1,29 @@
 import { WireError } from "../../runtime/wire/index.ts";
-import { type FrameFormat, isLikelier, isListed, type Reading, readAs } from "./frame-format.ts";
-import { FrameStart, type StreamFormat } from "./frame-start.ts";
+import {
+  type FrameFormat,
+  isLikelier,
+  isListed,
+  type Reading,
+  readAs,
+} from "../../runtime/wire/stream/frame-format.ts";
+import { FrameStart, type StreamFormat } from "../../runtime/wire/stream/frame-start.ts";
 
 /** Reads bytes whose end is known: as one frame, or as several that fill them exactly. */
 export function readDatagram(bytes: Uint8Array, formats: readonly FrameFormat[]): readonly Reading[] {
-  let best: Reading | undefined;
-  for (const format of formats) {
-    const reading = readAs(format, bytes);
-    if (isListed(reading)) return [reading];
-    if (isLikelier(reading, best)) best = reading;
-  }
+  const best = likeliestReading(bytes, formats);
   if (best === undefined) return [];
   return (best.result instanceof WireError ? severalFrames(bytes, formats.filter(hasFraming)) : undefined) ?? [best];
+}
+
+/** Reads one frame as the first family that lists it, or else as the one that gets furthest. */
+export function likeliestReading(frame: Uint8Array, formats: readonly FrameFormat[]): Reading | undefined {
+  let best: Reading | undefined;
+  for (const format of formats) {
+    const reading = readAs(format, frame);
+    if (isListed(reading)) return reading;
+    if (isLikelier(reading, best)) best = reading;
+  }
+  return best;
 }
 
 export function hasFraming(format: FrameFormat): format is StreamFormat {

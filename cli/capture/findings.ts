@@ -1,3 +1,5 @@
+import { type FrameFormat, isListed, type Reading, readAs } from "../../runtime/wire/stream/frame-format.ts";
+
 /** Which packet of a capture something is in. */
 export interface Stamp {
   /** Counts from 1, as Wireshark does. */
@@ -30,6 +32,22 @@ export interface Omissions {
   ignored(reason: string): void;
 }
 
+/** Receives all that is found in the input, in the order in which it becomes complete. */
+export interface Findings extends Omissions {
+  frame(place: Place, reading: Reading): void;
+  /** Whether to try the other families on a frame that one has read, which costs time. */
+  wantsRivals(): boolean;
+  /** The next frame is given as a message of `family`, but `rival` reads it too. */
+  guessed(place: Place, family: string, rival: string): void;
+}
+
+/** Tells the findings if another family reads a frame too. */
+export function noteRival(place: Place, reading: Reading, formats: readonly FrameFormat[], findings: Findings): void {
+  if (formats.length < 2 || !isListed(reading) || !findings.wantsRivals()) return;
+  const rival = formats.find((format) => format.family !== reading.family && isListed(readAs(format, reading.bytes)));
+  if (rival !== undefined) findings.guessed(place, reading.family, rival.family);
+}
+
 /** Why the rest of the input cannot be read. */
 export class CaptureError extends Error {
   override readonly name = "CaptureError";
@@ -38,4 +56,9 @@ export class CaptureError extends Error {
 /** `1 byte`, `2 bytes` */
 export function bytesText(count: number): string {
   return count === 1 ? "1 byte" : `${count} bytes`;
+}
+
+/** `cause` completes the sentence. */
+export function missingText(count: number, cause: string): string {
+  return `${bytesText(count)} ${count === 1 ? "is" : "are"} missing, because ${cause}`;
 }

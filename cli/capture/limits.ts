@@ -1,5 +1,7 @@
+import { type SearchLimits, searchLimits } from "../../runtime/wire/stream/limits.ts";
+
 /** The bounds that keep the memory for reading a capture independent of its size. */
-export interface CaptureLimits {
+export interface CaptureLimits extends SearchLimits {
   /** Bytes of one packet in a file. Linux joins segments up to 512 KiB, so a larger number shows damage. */
   readonly packetBytesMax: number;
   /** Interfaces in one section of a pcapng file. Hosts with many containers have some hundreds. */
@@ -24,21 +26,14 @@ export interface CaptureLimits {
   readonly fragmentsWaitMs: number;
   /** Segments that are remembered among the bytes that are not yet frames, for their packets and their starts. */
   readonly boundariesMax: number;
-  /** Unfinished frames of a search, above which it begins no more long ones at places that nothing speaks for. */
-  readonly candidatesMax: number;
-  /** Bytes that a search keeps, and so the largest frame that it finds. Other bytes often look like a huge frame's header. */
-  readonly candidateBytesMax: number;
-  /** Bytes within which a frame at such a place must say its size, so that trying every place stays cheap. */
-  readonly unmeasuredBytesMax: number;
   /** Bytes of a direction without any frame in which every place is tried. That is slow, and it may be another protocol. */
   readonly foreignBytesMax: number;
-  /** Bytes of a raw stream that are read ahead, to tell its side and to judge a doubtful length. */
-  readonly aheadBytes: number;
   /** How often a pipe shows what waits for later bytes. A message waits at most twice as long. */
   readonly idleMs: number;
 }
 
 export const captureLimits: CaptureLimits = {
+  ...searchLimits,
   packetBytesMax: 16 * 2 ** 20,
   interfacesMax: 65_536,
   layersMax: 32,
@@ -51,10 +46,6 @@ export const captureLimits: CaptureLimits = {
   fragmentedPacketsMax: 1024,
   fragmentsWaitMs: 30_000,
   boundariesMax: 4096,
-  candidatesMax: 4096,
-  candidateBytesMax: 4 * 2 ** 20,
-  unmeasuredBytesMax: 4096,
   foreignBytesMax: 2 ** 20,
-  aheadBytes: 2 ** 17,
   idleMs: 200,
 };

@@ -1,16 +1,16 @@
-import { ByteQueue } from "./byte-queue.ts";
+import { ByteQueue } from "../../runtime/wire/stream/byte-queue.ts";
+import type { FrameFormat } from "../../runtime/wire/stream/frame-format.ts";
 import { hasFraming, readDatagram } from "./datagram.ts";
-import { CaptureError } from "./findings.ts";
-import { type Findings, type FrameFormat, noteRival } from "./frame-format.ts";
-import { FrameSplitter } from "./frame-splitter.ts";
+import { CaptureError, type Findings, noteRival } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
+import { type Splitter, splitterFor } from "./line-splitter.ts";
 
 /** Finds the frames in a raw stream. If no family says where its frames end, the whole input is one frame. */
 export class RawReader {
   readonly #formats: readonly FrameFormat[];
   readonly #findings: Findings;
   readonly #limits: CaptureLimits;
-  readonly #splitter: FrameSplitter | undefined;
+  readonly #splitter: Splitter | undefined;
   readonly #whole = new ByteQueue();
 
   constructor(formats: readonly FrameFormat[], findings: Findings, limits: CaptureLimits) {
@@ -18,7 +18,7 @@ export class RawReader {
     this.#findings = findings;
     this.#limits = limits;
     const framed = formats.filter(hasFraming);
-    if (framed.length > 0) this.#splitter = new FrameSplitter({ formats: framed, isWhole: true }, findings, limits);
+    if (framed.length > 0) this.#splitter = splitterFor({ formats: framed, isWhole: true }, findings, limits);
   }
 
   push(chunk: Uint8Array): void {
@@ -31,7 +31,7 @@ export class RawReader {
   }
 
   tick(isSilent: boolean): void {
-    this.#splitter?.tick(isSilent);
+    this.#splitter?.tick?.(isSilent);
   }
 
   end(): void {

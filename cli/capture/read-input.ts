@@ -1,7 +1,8 @@
+import type { FrameFormat } from "../../runtime/wire/stream/frame-format.ts";
 import { captureSignatures } from "./capture-file.ts";
 import { CaptureReader, type Selection } from "./capture-reader.ts";
+import type { Findings } from "./findings.ts";
 import { CaptureError } from "./findings.ts";
-import type { Findings, FrameFormat } from "./frame-format.ts";
 import { gunzipped } from "./gunzip.ts";
 import { type CaptureLimits, captureLimits } from "./limits.ts";
 import { otherFiles } from "./other-files.ts";

@@ -13,6 +13,8 @@ function isRecord([type, major, minor = 0xff, sizeHigh = 0xff]: Uint8Array, expe
   return type === expected && major === 3 && minor <= 3 && sizeHigh <= recordBytesMax >> 8;
 }
 
+export const tlsText = "skipped the rest: it is encrypted with TLS; capture a connection without TLS";
+
 const handshake = 0x16;
 const applicationData = 0x17;
 const recordBytesMax = 2 ** 14 + 2048;

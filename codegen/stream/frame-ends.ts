@@ -1,8 +1,9 @@
 import { baseOf, fixedBits, leastBits, sequencesOf } from "../model/measure.ts";
-import type { ChoiceStep, Family, Model, Part, Step, VersionModel } from "../model/model.ts";
+import type { ChoiceStep, Family, Line, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { isInVersion } from "../plan/fields.ts";
 import { headerOf, wireNumberOf } from "../plan/frame-header.ts";
 import { bodyIn } from "../plan/frame-parts.ts";
+import { checkedBits, type FrameMarker, frameMarker, unlistedOf } from "./frame-marker.ts";
 import { assemble, type Block, type Instruction, merged, only, registersIn, switchOn } from "./instructions.ts";
 import { type References, referencesIn } from "./references.ts";
 import { refusal } from "./scalar-blocks.ts";
@@ -13,6 +14,19 @@ export interface FrameEnd {
   readonly instructions: readonly Instruction[];
   /** The schema's `maxSize` in bytes. */
   readonly maxSize?: number;
+  /** The line that the frames lie on. Its delimiters end them, so there are no instructions. */
+  readonly line?: Line;
+  readonly search: FrameSigns;
+}
+
+/** What tells the frames of a family from other bytes, when a reader searches the next one. */
+export interface FrameSigns {
+  readonly marker?: FrameMarker;
+  readonly checkedBits: number;
+  /** The name of the message that has all unlisted tags. */
+  readonly unlisted?: string;
+  /** Set if the header has the length behind the tag. These instructions also measure a frame with an unknown tag. */
+  readonly instructions?: readonly Instruction[];
 }
 
 export interface FrameEndOptions {
@@ -26,39 +40,55 @@ export function frameEnd(
   family: Family,
   options: FrameEndOptions = {},
 ): FrameEnd | { readonly reason: string } {
-  const routines = new Map<string, Block>();
-  const { magic, version: number, size } = headerOf(model);
+  const { line, maxSize, all } = model;
+  const limit = maxSize === undefined ? {} : { maxSize: byteCount(maxSize) };
+  const bits = { checkedBits: checkedBits(family, all) };
+  if (line !== undefined) return { instructions: [], ...limit, line, search: bits };
   try {
-    const cases = model.versions.map((version) => ({
-      ranges: only(wireNumberOf(version)),
-      body: versionBlock(version, family, size, routines, options),
-    }));
-    const signature: Block = [{ op: "expect", bytes: magic, code: "ERR_WIRE_BAD_SIGNATURE", path: "frame.signature" }];
-    const unknown = refusal(
-      "ERR_WIRE_UNSUPPORTED_VERSION",
-      "frame.version",
-      `is {}, expected ${model.versions.map(wireNumberOf).join(", ")}`,
-    );
-    const body: Block =
-      number === undefined
-        ? (cases.at(-1)?.body ?? [])
-        : [{ op: "read", bits: number.bits, isSigned: false, order: number.order }, ...switchOn(cases, [unknown])];
-    const instructions = assemble([...(magic.length === 0 ? [] : signature), ...body], routines);
-    return model.maxSize === undefined ? { instructions } : { instructions, maxSize: byteCount(model.maxSize) };
+    const instructions = instructionsOf(model, family, options);
+    const lenient = instructionsOf(model, family, { skipsTags: true });
+    const [marker, unlisted] = [frameMarker(family, all), unlistedOf(family, all)];
+    const search = {
+      ...(marker && { marker }),
+      ...bits,
+      ...(unlisted && { unlisted: unlisted.name }),
+      ...(JSON.stringify(lenient) !== JSON.stringify(instructions) && { instructions: lenient }),
+    };
+    return { instructions, ...limit, search };
   } catch (error) {
     if (error instanceof NoEnd) return { reason: error.message };
     throw error;
   }
 }
 
+function instructionsOf(model: Model, family: Family, options: FrameEndOptions): readonly Instruction[] {
+  const routines = new Map<string, Block>();
+  const { magic, version: number, size } = headerOf(model);
+  const cases = model.versions.map((version) => ({
+    ranges: only(wireNumberOf(version)),
+    body: versionBlock(version, family, size, routines, options),
+  }));
+  const signature: Block = [{ op: "expect", bytes: magic, code: "ERR_WIRE_BAD_SIGNATURE", path: "frame.signature" }];
+  const unknown = refusal(
+    "ERR_WIRE_UNSUPPORTED_VERSION",
+    "frame.version",
+    `is {}, expected ${model.versions.map(wireNumberOf).join(", ")}`,
+  );
+  const body: Block =
+    number === undefined
+      ? (cases.at(-1)?.body ?? [])
+      : [{ op: "read", bits: number.bits, isSigned: false, order: number.order }, ...switchOn(cases, [unknown])];
+  return assemble([...(magic.length === 0 ? [] : signature), ...body], routines);
+}
+
 /** Bytes of a frame in a stream, if the schema has no `maxSize`: the same as `frameSizeMax` of the runtime for TypeScript. */
 export const defaultMaxSize = 67_108_864;
 
-/** The families whose frames have an end. */
+/** The families whose frames end where their fields do. Python and Go have readers for these, and none for a line. */
 export function familiesWithEnds(model: Model): readonly { readonly family: Family; readonly end: FrameEnd }[] {
   return model.all.families.flatMap((family) => {
     const end = frameEnd(model, family);
-    return "reason" in end ? [] : [{ family, end }];
+    return "reason" in end || end.line !== undefined ? [] : [{ family, end }];
   });
 }
 

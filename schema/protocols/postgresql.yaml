@@ -15,7 +15,7 @@
 #   -> Parse, Bind, Describe, Execute, Sync
 #   <- ParseComplete, BindComplete, RowDescription, *DataRow, CommandComplete, ReadyForQuery
 #
-# The server answers SslRequest and GssEncRequest with one byte, S, G or N, which is no message. Requests have the number 1234 where
+# The server answers SslRequest and GssEncRequest with one byte, S, G or N, of the family `encryption`. Requests have the number 1234 where
 # a StartupMessage has its major version.
 
 protocol: postgresql
@@ -25,6 +25,9 @@ doc: >
 
 frame:
   maxSize: 1GiB
+  openings:
+    frontend: [request, request, opening, saslStart]
+    backend: [encryption, encryption]
   head:
     kind: { type: "tag<string[1]>", doc: "A letter that says what the message is." }
     length: { type: length<u32+4>, doc: "The bytes from here to the end of the message, with these four." }
@@ -38,6 +41,8 @@ frame:
       requestCode:
         type: tag<u32>
         doc: What the client wants. It begins with 1234 where others have their version.
+    encryption:
+      answer: { type: "tag<string[1]>", doc: "The only byte of the frame." }
 
 types:
   Oid: { type: u32, example: 23, doc: "Names an object in the catalogue of the database, such as a type." }
@@ -392,3 +397,8 @@ messages:
       tag: T
       doc: The columns of the rows that follow.
       fields: { fields: { type: "list<u16, Column>", doc: "The columns, which PostgreSQL calls fields here." } }
+
+  encryption:
+    SslAccepted: { tag: S, doc: "Answers SslRequest. TLS follows." }
+    GssEncAccepted: { tag: G, doc: "Answers GssEncRequest. GSSAPI follows." }
+    Unwilling: { tag: N, doc: "The connection goes on without this encryption." }

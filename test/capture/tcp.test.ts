@@ -171,7 +171,7 @@ describe("families", () => {
     expect(await familiesOf(talk({ serverPort: 502 }), { server: "response" })).toEqual(["response"]);
   });
 
-  test("a connection of PostgreSQL changes its family, and has a byte that is no frame", async () => {
+  test("a connection of PostgreSQL changes its family, and opens with a lone byte", async () => {
     const fromClient = segments([hex("00000008 04d2162f"), hex("0000000d 00030000 6100 6200 00"), hex("58 00000004")]);
     const fromServer = segments([Buffer.from("N"), hex("52 00000008 00000000")], 1, { isFromServer: true });
     const { lines, notes } = await decoded(
@@ -182,9 +182,10 @@ describe("families", () => {
       "SslRequest",
       "StartupMessage",
       "Terminate",
+      "Unwilling",
       "Authentication",
     ]);
-    expect(notes[0]).toContain("skipped 1 byte: it stands alone before the next frame");
+    expect(notes).toEqual([]);
   });
 
   test("TLS is named, after a request for it and in a running connection", async () => {
@@ -197,7 +198,7 @@ describe("families", () => {
       await shippedCodecs("postgresql"),
       capture([syn, serverSyn, ...fromClient, ...fromServer]),
     );
-    expect(notes).toEqual([tls, tls, "1 message, 2 problems"]);
+    expect(notes).toEqual([tls, tls, "2 messages, 2 problems"]);
     expect((await read(segments([hex("0102"), record, record]))).notes.slice(1)).toEqual([
       tls,
       "0 messages, 2 problems",

@@ -2,7 +2,8 @@ import { commentText } from "../../model/documentation.ts";
 import type { Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { frameEnd } from "../../stream/frame-ends.ts";
+import { type FrameEnd, frameEnd } from "../../stream/frame-ends.ts";
+import type { Instruction } from "../../stream/instructions.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { decodesInPlace } from "./emit-frame-length.ts";
 import { narrowedTypes } from "./narrowed-types.ts";
@@ -21,10 +22,10 @@ export function emitStream(model: Model, options: GenerateOptions): readonly Gen
     return `
 ${commentText(`Reads the messages of the family \`${name}\` from a stream of bytes.`)}
 export const ${camelCase(typeName)}Stream: wire.MessageStream<${message}> = /* @__PURE__ */ wire.messageStream(
-  {${end.maxSize === undefined ? "" : `\n    maxSize: ${end.maxSize},`}
-    instructions: [
-${end.instructions.map((instruction) => `      ${JSON.stringify(instruction)},`).join("\n")}
-    ],
+  {
+${endLines(end)
+  .map((text) => `    ${text}`)
+  .join("\n")}
   },
   codec.decode${typeName},${decodesInPlace(model, family) ? `\n  codec.decode${typeName}At,` : ""}
 );`;
@@ -34,5 +35,33 @@ ${end.instructions.map((instruction) => `      ${JSON.stringify(instruction)},`)
     `import * as codec from "./codec${options.importExtension}";`,
     ...(isVersioned(model) ? [] : [`import type * as messages from "./messages${options.importExtension}";`]),
   ];
-  return [{ name: "stream.ts", text: printSourceFile([...imports, ...readers], options) }];
+  return [{ name: "stream.ts", text: printSourceFile([...imports, ...lineTexts(model), ...readers], options) }];
+}
+
+function lineTexts({ line }: Model): readonly string[] {
+  if (line === undefined) return [];
+  return [
+    `
+const line: wire.Line = ${JSON.stringify(line)};
+
+${commentText("The bytes that carry an encoded frame on the line. Throws WireError if the line cannot carry it.")}
+export function toLine(frame: Uint8Array): Uint8Array {
+  return wire.frameOnLine(line, frame);
+}`,
+  ];
+}
+
+function endLines({ maxSize, line, instructions, search }: FrameEnd): readonly string[] {
+  const limit = maxSize === undefined ? [] : [`maxSize: ${maxSize},`];
+  if (line !== undefined) return [...limit, "line,", "instructions: [],"];
+  const { instructions: lenient, ...signs } = search;
+  const searchLines = [
+    ...Object.entries(signs).map(([name, value]) => `${name}: ${JSON.stringify(value)},`),
+    ...(lenient === undefined ? [] : instructionLines(lenient)),
+  ];
+  return [...limit, ...instructionLines(instructions), "search: {", ...searchLines.map((text) => `  ${text}`), "},"];
+}
+
+function instructionLines(instructions: readonly Instruction[]): readonly string[] {
+  return ["instructions: [", ...instructions.map((instruction) => `  ${JSON.stringify(instruction)},`), "],"];
 }

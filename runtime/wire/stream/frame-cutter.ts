@@ -2,8 +2,10 @@ import { newMemory } from "#wire-platform";
 import { isBytes } from "../strings.ts";
 import { invalidValue, WireError } from "../wire-error.ts";
 import { EndFinder, noBytes } from "./end-finder.ts";
+import type { Framing } from "./frame-format.ts";
 import type { FrameEnd } from "./instructions.ts";
 import { frameSizeMax } from "./limits.ts";
+import { LineCutter, unreadFrame } from "./line-cutter.ts";
 
 export interface StreamOptions {
   /** A frame with more bytes is refused before it is collected. Default: the schema's `maxSize`, or 64 MiB. */
@@ -15,8 +17,14 @@ export interface StreamOptions {
  * copied.
  */
 export class FrameCutter {
-  readonly #finder: EndFinder;
-  readonly #prefixSize: number;
+  readonly #options: StreamOptions;
+  /** Does all the work if the frames lie on a line. */
+  readonly #line: LineCutter | undefined;
+  /** The family of the next frame, and that of the finder. They differ until a refused frame has been dropped. */
+  #wanted: FrameEnd;
+  #followed: FrameEnd;
+  #finder: EndFinder;
+  #prefixSize: number;
   /** The chunks after the current one begin at `#waitingAt`. */
   readonly #waiting: Uint8Array[] = [];
   #waitingAt = 0;
@@ -33,14 +41,27 @@ export class FrameCutter {
   #error: unknown;
 
   constructor(frameEnd: FrameEnd, options: StreamOptions = {}) {
+    this.#options = options;
+    this.#line = frameEnd.line && new LineCutter(frameEnd.line, maxSizeOf(frameEnd, options));
+    this.#wanted = this.#followed = frameEnd;
     this.#finder = finderFor(frameEnd, options);
     this.#prefixSize = frameEnd.prefixSize ?? 0;
+  }
+
+  /**
+   * The next frame is of this family, which lies on the same line.
+   * @internal
+   */
+  follow(frameEnd: FrameEnd): void {
+    this.#wanted = frameEnd;
+    if (frameEnd !== this.#followed && !this.#isRefused) this.#changeFamily();
   }
 
   /** Adds the next bytes of the stream. They must not change while a frame or message of them is in use. */
   push(chunk: Uint8Array): void {
     if (!isBytes(chunk)) throw invalidValue("chunk", 0, chunk, "a Uint8Array");
-    if (chunk.length > 0) this.#waiting.push(chunk);
+    if (this.#line !== undefined) this.#line.push(chunk);
+    else if (chunk.length > 0) this.#waiting.push(chunk);
   }
 
   /**
@@ -53,6 +74,7 @@ export class FrameCutter {
 
   /** Like `read`, but passes the place of the frame to a function. Making a view costs as much as decoding a small frame. */
   take<Result>(use: (bytes: Uint8Array, start: number, end: number) => Result): Result | undefined {
+    if (this.#line !== undefined) return this.#line.take(use);
     if (this.#error !== undefined) throw this.#error;
     while (this.#at < this.#chunk.length || this.#takeChunk()) {
       let bytes: Uint8Array | undefined;
@@ -71,15 +93,16 @@ export class FrameCutter {
       if (bytes === undefined) continue;
       if (!this.#isRefused) return use(bytes, this.#frameStart + this.#prefixSize, this.#frameEnd);
       this.#isRefused = false;
+      this.follow(this.#wanted);
     }
     return undefined;
   }
 
   /** Says that the stream has ended, after `read` has returned `undefined`. Throws WireError if it ended within a frame. */
   end(): void {
+    this.#line?.end();
     if (this.#error !== undefined) throw this.#error;
-    if (this.#at < this.#chunk.length || this.#waitingAt < this.#waiting.length)
-      throw new WireError("ERR_WIRE_TRAILING_BYTES", "frame", 0, "was not read before the end of the stream");
+    if (this.#at < this.#chunk.length || this.#waitingAt < this.#waiting.length) throw unreadFrame();
     if (this.#collectedSize === 0) return;
     const size = this.#finder.size === -1 ? `at least ${this.#finder.needed}` : this.#finder.size;
     const problem = `needs ${size} bytes, the stream ends after ${this.#collectedSize}`;
@@ -88,6 +111,7 @@ export class FrameCutter {
 
   /** A copy of the bytes that no frame has taken. Give them to another reader if the stream goes on with another family. */
   rest(): Uint8Array {
+    if (this.#line !== undefined) return this.#line.rest();
     const pieces = [
       this.#collected.subarray(0, this.#collectedSize),
       this.#chunk.subarray(this.#at),
@@ -100,6 +124,19 @@ export class FrameCutter {
       at += piece.length;
     }
     return rest;
+  }
+
+  /** The new family reads the collected bytes again, also those that the other one has refused. */
+  #changeFamily(): void {
+    this.#followed = this.#wanted;
+    this.#finder = finderFor(this.#wanted, this.#options);
+    this.#prefixSize = this.#wanted.prefixSize ?? 0;
+    this.#error = undefined;
+    if (this.#collectedSize === 0) return;
+    if (this.#at < this.#chunk.length) this.#waiting.splice(this.#waitingAt, 0, this.#chunk.subarray(this.#at));
+    this.#chunk = this.#collected.subarray(0, this.#collectedSize);
+    this.#collected = noBytes;
+    this.#at = this.#collectedSize = 0;
   }
 
   #takeChunk(): boolean {
@@ -170,6 +207,8 @@ export function frameMeasurer(
   frameEnd: FrameEnd,
   options: StreamOptions = {},
 ): (bytes: Uint8Array) => number | undefined {
+  if (frameEnd.line !== undefined)
+    throw new WireError("ERR_WIRE_INVALID_VALUE", "frameEnd", 0, "has a line, whose frames only a FrameCutter finds");
   const finder = finderFor(frameEnd, options);
   return (bytes) => {
     const size = Math.max(finder.find(bytes, 0, bytes.length), finder.size);
@@ -177,12 +216,28 @@ export function frameMeasurer(
   };
 }
 
+/** What a search needs to know of a family's frames. */
+export function framingOf(frameEnd: FrameEnd, options: StreamOptions): Framing {
+  const { marker, checkedBits = 0, instructions = frameEnd.instructions } = frameEnd.search ?? {};
+  return {
+    prefixBytes: frameEnd.prefixSize ?? 0,
+    marker,
+    checkedBits,
+    maxSize: maxSizeOf(frameEnd, options),
+    measurer: (maxSize) => frameMeasurer({ instructions }, { maxSize }),
+  };
+}
+
+export function maxSizeOf(frameEnd: FrameEnd, options: StreamOptions): number {
+  const maxSize = options.maxSize ?? frameEnd.maxSize ?? frameSizeMax;
+  if (typeof maxSize !== "number" || !(maxSize >= 1)) throw invalidValue("maxSize", 0, maxSize, "a number of bytes");
+  return maxSize;
+}
+
 function viewOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
   return bytes.subarray(start, end);
 }
 
 function finderFor(frameEnd: FrameEnd, options: StreamOptions): EndFinder {
-  const maxSize = options.maxSize ?? frameEnd.maxSize ?? frameSizeMax;
-  if (typeof maxSize !== "number" || !(maxSize >= 1)) throw invalidValue("maxSize", 0, maxSize, "a number of bytes");
-  return new EndFinder(frameEnd.instructions, maxSize);
+  return new EndFinder(frameEnd.instructions, maxSizeOf(frameEnd, options));
 }

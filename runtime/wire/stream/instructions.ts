@@ -1,4 +1,5 @@
 import type { WireErrorCode } from "../wire-error.ts";
+import type { Line } from "./line.ts";
 
 /** How to find the end of a family's frames. The generator writes it. */
 export interface FrameEnd {
@@ -7,6 +8,21 @@ export interface FrameEnd {
   readonly maxSize?: number | undefined;
   /** So many bytes stand before each frame, and are no part of it. */
   readonly prefixSize?: number | undefined;
+  /** The line that the frames lie on. Its delimiters end them, so there are no instructions. */
+  readonly line?: Line | undefined;
+  readonly search?: FrameSigns | undefined;
+}
+
+/** What tells the frames of a family from other bytes, when a reader searches the next one. */
+export interface FrameSigns {
+  /** Bytes that every frame has at the same offset. */
+  readonly marker?: { readonly offset: number; readonly bytes: readonly number[] } | undefined;
+  /** The bits of that marker and of the checksums, which other bytes have right only by chance. */
+  readonly checkedBits: number;
+  /** The name of the message that has all unlisted tags. */
+  readonly unlisted?: string | undefined;
+  /** Set if the header has the length behind the tag. These instructions also measure a frame with an unknown tag. */
+  readonly instructions?: readonly FrameInstruction[] | undefined;
 }
 
 /**

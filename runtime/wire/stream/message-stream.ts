@@ -1,18 +1,17 @@
-import type { StreamOptions } from "./frame-cutter.ts";
 import type { FrameEnd } from "./instructions.ts";
-import { type DecodeAt, StreamDecoder } from "./stream-decoder.ts";
+import { type DecodeAt, type DecoderOptions, StreamDecoder } from "./stream-decoder.ts";
 
 /**
  * Reads the messages of a family from a stream of bytes. They are the same however the bytes are cut. A bad frame, or an end within a
  * frame, gives a WireError after all earlier messages.
  */
 export interface MessageStream<Message> {
-  /** The messages of a socket, a file, a `ReadableStream` or any other source of chunks. Leaving the loop closes the source. */
-  readonly read: (source: ChunkSource, options?: StreamOptions) => AsyncGenerator<Message, void, undefined>;
+  /** The messages of a socket, a file, a `ReadableStream` or any other source of chunks. Leaving the loop closes the source; a `MessageReader` leaves it open. */
+  readonly read: (source: ChunkSource, options?: DecoderOptions) => AsyncGenerator<Message, void, undefined>;
   /** For `pipeThrough`. */
-  readonly transformStream: (options?: StreamOptions) => TransformStream<Uint8Array, Message>;
+  readonly transformStream: (options?: DecoderOptions) => TransformStream<Uint8Array, Message>;
   /** For chunks that a program gets by events. This is the fastest way. */
-  readonly decoder: (options?: StreamOptions) => StreamDecoder<Message>;
+  readonly decoder: (options?: DecoderOptions) => StreamDecoder<Message>;
   /** For a `FrameCutter`, which gives the bytes of the frames. */
   readonly frameEnd: FrameEnd;
 }
@@ -25,7 +24,7 @@ export function messageStream<Message>(
   decode: (frame: Uint8Array) => Message,
   decodeAt: DecodeAt<Message> = (bytes, start, end) => decode(bytes.subarray(start, end)),
 ): MessageStream<Message> {
-  const decoder = (options?: StreamOptions) => new StreamDecoder(frameEnd, decodeAt, options);
+  const decoder = (options?: DecoderOptions) => new StreamDecoder(frameEnd, decodeAt, options);
   return {
     read: (source, options) => messagesOf(source, decoder(options)),
     transformStream: (options) => transformStream(decoder(options)),
@@ -41,7 +40,7 @@ async function* messagesOf<Message>(
   for await (const chunk of "getReader" in source ? chunksOf(source) : source) {
     for (const message of decoder.push(chunk)) yield message;
   }
-  decoder.end();
+  yield* decoder.finish();
 }
 
 /** Not every browser can iterate over a `ReadableStream`. */
@@ -59,12 +58,8 @@ async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
 function transformStream<Message>(decoder: StreamDecoder<Message>): TransformStream<Uint8Array, Message> {
   // A stream that fails drops its queue. So an error waits in the queue behind the earlier messages, and a second stream throws it.
   const first = new TransformStream<Uint8Array, () => Message>({
-    transform(chunk, queue) {
-      queueErrors(queue, () => {
-        for (const message of decoder.push(chunk)) queue.enqueue(() => message);
-      });
-    },
-    flush: (queue) => queueErrors(queue, () => decoder.end()),
+    transform: (chunk, queue) => queueAll(queue, () => decoder.push(chunk)),
+    flush: (queue) => queueAll(queue, () => decoder.finish()),
   });
   const second = new TransformStream<() => Message, Message>({ transform: (take, queue) => queue.enqueue(take()) });
   // The reader and the writer both get the error.
@@ -75,9 +70,9 @@ function transformStream<Message>(decoder: StreamDecoder<Message>): TransformStr
   >;
 }
 
-function queueErrors(queue: { enqueue(take: () => never): void }, work: () => void): void {
+function queueAll<Message>(queue: { enqueue(take: () => Message): void }, messages: () => Iterable<Message>): void {
   try {
-    work();
+    for (const message of messages()) queue.enqueue(() => message);
   } catch (error) {
     queue.enqueue(() => {
       throw error;

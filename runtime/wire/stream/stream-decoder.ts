@@ -1,31 +1,68 @@
-import { FrameCutter, type StreamOptions } from "./frame-cutter.ts";
+import { isBytes } from "../strings.ts";
+import { invalidValue, WireError } from "../wire-error.ts";
+import { FrameCutter, maxSizeOf, type StreamOptions } from "./frame-cutter.ts";
 import type { FrameEnd } from "./instructions.ts";
+import { unreadFrame } from "./line-cutter.ts";
+import {
+  SearchingReader,
+  type SkipListener,
+  SkippingLineReader,
+  type SkippingReader,
+  type StreamFamily,
+} from "./skipping-readers.ts";
 
 /** Decodes the frame from `start` to `end`. */
 export type DecodeAt<Message> = (bytes: Uint8Array, start: number, end: number) => Message;
 
+export interface DecoderOptions extends StreamOptions {
+  /** With this function, bytes that are no message give no error. The reader reports them here, and finds the next frame. */
+  readonly onSkip?: SkipListener | undefined;
+}
+
+/** Names a family: `clientMessageStream` and the like, of the generated `stream.ts`. */
+export interface FamilyStream<Message> {
+  readonly decoder: (options?: DecoderOptions) => StreamDecoder<Message>;
+}
+
 /** Turns the chunks of a stream into messages, without waiting for anything: `for (const message of decoder.push(chunk))`. */
 export class StreamDecoder<Message> implements Iterable<Message> {
-  readonly #cutter: FrameCutter;
-  readonly #decode: DecodeAt<Message>;
+  readonly #family: StreamFamily<Message>;
+  readonly #frames: FrameCutter | SkippingReader;
+  #end: "arrival" | "pause" | "stream" = "arrival";
 
-  constructor(frameEnd: FrameEnd, decode: DecodeAt<Message>, options?: StreamOptions) {
-    this.#cutter = new FrameCutter(frameEnd, options);
-    this.#decode = decode;
+  constructor(frameEnd: FrameEnd, decode: DecodeAt<Message>, options: DecoderOptions = {}) {
+    const { onSkip } = options;
+    if (onSkip !== undefined && typeof onSkip !== "function") throw invalidValue("onSkip", 0, onSkip, "a function");
+    maxSizeOf(frameEnd, options);
+    this.#family = { frameEnd, decode };
+    if (onSkip === undefined) this.#frames = new FrameCutter(frameEnd, options);
+    else if (frameEnd.line === undefined) this.#frames = new SearchingReader(onSkip, options);
+    else this.#frames = new SkippingLineReader(frameEnd.line, onSkip, options);
   }
 
   /** Adds the next bytes of the stream. Payloads are views of them, so they must not change while messages are in use. */
   push(chunk: Uint8Array): this {
-    this.#cutter.push(chunk);
+    if (!isBytes(chunk)) throw invalidValue("chunk", 0, chunk, "a Uint8Array");
+    if (chunk.length > 0) this.#end = "arrival";
+    this.#frames.push(chunk);
     return this;
   }
 
   /**
-   * The next message; `undefined` until its frame is complete. Throws WireError for a bad frame. If the end of this frame is known,
-   * the next call goes on after it. Otherwise each later call throws the same error.
+   * The next message; `undefined` until its frame is complete. Without `onSkip` it throws WireError for a bad frame. If the end of
+   * this frame is known, the next call goes on after it. Otherwise each later call throws the same error.
    */
   read(): Message | undefined {
-    return this.#cutter.take(this.#decode);
+    return this.#read(this.#family);
+  }
+
+  /** Like `read`, for a frame of another family of the schema. */
+  readAs<Other>(stream: FamilyStream<Other>): Other | undefined {
+    const family = (families.get(stream) ?? stream.decoder().#family) as StreamFamily<Other>;
+    families.set(stream, family);
+    if (family.frameEnd.line !== this.#family.frameEnd.line)
+      throw new WireError("ERR_WIRE_INVALID_VALUE", "stream", 0, "has another line than the decoder");
+    return this.#read(family);
   }
 
   /** Reads the messages that are complete. */
@@ -38,13 +75,40 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     };
   }
 
-  /** Says that the stream has ended, after its messages were read. Throws `ERR_WIRE_TRUNCATED` if it ended within a frame. */
-  end(): void {
-    this.#cutter.end();
+  /** Says that the sender has fallen silent. With `onSkip`, reading then gives the messages that damage has held up. */
+  pause(): this {
+    if (this.#end === "arrival") this.#end = "pause";
+    return this;
   }
 
-  /** A copy of the bytes that no message has taken. Give them to another decoder if the stream goes on with another family. */
+  /** Says that the stream has ended. Reading then gives the last messages, and reports an end within a frame. */
+  finish(): this {
+    this.#end = "stream";
+    return this;
+  }
+
+  /**
+   * Says that the stream has ended, after its messages were read. Throws `ERR_WIRE_TRUNCATED` if it ended within a frame. With
+   * `onSkip` use `finish`, because the end can reveal messages.
+   */
+  end(): void {
+    if (this.#frames instanceof FrameCutter) this.#frames.end();
+    else if (this.finish().read() !== undefined) throw unreadFrame();
+  }
+
+  /** A copy of the bytes that no message has taken. */
   rest(): Uint8Array {
-    return this.#cutter.rest();
+    return this.#frames.rest();
+  }
+
+  #read<Result>(family: StreamFamily<Result>): Result | undefined {
+    const frames = this.#frames;
+    if (!(frames instanceof FrameCutter)) return frames.read(family, this.#end);
+    frames.follow(family.frameEnd);
+    const message = frames.take(family.decode);
+    if (message === undefined && this.#end === "stream") frames.end();
+    return message;
   }
 }
+
+const families = /* @__PURE__ */ new WeakMap<object, StreamFamily<unknown>>();

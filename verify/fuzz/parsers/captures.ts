@@ -1,9 +1,9 @@
 import { ok } from "node:assert";
 import type * as reader from "../../../cli/capture/capture-reader.ts";
-import type { Findings } from "../../../cli/capture/frame-format.ts";
-import type { StreamFormat } from "../../../cli/capture/frame-start.ts";
+import type { Findings } from "../../../cli/capture/findings.ts";
 import { captureLimits } from "../../../cli/capture/limits.ts";
 import { frameMeasurer, lengthPrefix, WireError } from "../../../runtime/wire/index.ts";
+import type { StreamFormat } from "../../../runtime/wire/stream/frame-start.ts";
 import { hex, ipv4, ipv6, pcap, pcapng, transport } from "../../../test/support/make-capture.ts";
 import type { Parser } from "../parser-targets.ts";
 
@@ -12,7 +12,7 @@ const format: StreamFormat = {
   family: "frame",
   framing: {
     prefixBytes: 1,
-    marker: { offset: 1, bytes: Uint8Array.of(0x7e) },
+    marker: { offset: 1, bytes: [0x7e] },
     checkedBits: 8,
     maxSize: 100,
     measurer: (maxSize) => frameMeasurer(lengthPrefix(1), { maxSize }),

@@ -29,10 +29,10 @@
  * the rest of a segment from an expected place. One frame from the reader's place may have begun in an earlier segment.
  */
 
-import { WireError } from "../../runtime/wire/index.ts";
+import { WireError } from "../wire-error.ts";
 import { type Decoded, type Framing, orWireError } from "./frame-format.ts";
 import type { StreamFormat } from "./frame-start.ts";
-import type { CaptureLimits } from "./limits.ts";
+import type { SearchLimits } from "./limits.ts";
 
 /** The bytes of a stream that are still there. */
 export interface Window {
@@ -69,7 +69,7 @@ export interface SearchOptions {
 
 export class FrameSearch {
   readonly #options: SearchOptions;
-  readonly #limits: CaptureLimits;
+  readonly #limits: SearchLimits;
   /** All places before this one have been tried. */
   #next: number;
   /** The best chain that ends at the next place. */
@@ -82,7 +82,7 @@ export class FrameSearch {
   /** Frames that have not said their size yet. */
   #unmeasured: Candidate[] = [];
 
-  constructor(options: SearchOptions, limits: CaptureLimits) {
+  constructor(options: SearchOptions, limits: SearchLimits) {
     this.#options = options;
     this.#limits = limits;
     this.#next = options.from;
@@ -101,11 +101,11 @@ export class FrameSearch {
   /** Tries the places that are new in the window. */
   find(window: Window): Chain | undefined {
     // Nearly every place gives an error, and its stack would cost more than all else.
-    const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = 0;
+    const stackTraceLimit: unknown = Reflect.get(Error, "stackTraceLimit");
+    if (typeof stackTraceLimit === "number") Reflect.set(Error, "stackTraceLimit", 0);
     try {
       for (const candidate of this.#unmeasured.splice(0)) this.#measure(candidate, window);
-      while (this.#next < window.offset + window.bytes.length) {
+      while (this.#next < window.offset + window.bytes.length && !this.#isExhausted()) {
         this.#tryPlace(window);
         const chain = this.#completeFrames(++this.#next, window);
         if (chain === undefined) continue;
@@ -113,7 +113,7 @@ export class FrameSearch {
       }
       return undefined;
     } finally {
-      Error.stackTraceLimit = stackTraceLimit;
+      if (typeof stackTraceLimit === "number") Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
     }
   }
 
@@ -129,6 +129,12 @@ export class FrameSearch {
     if (end !== "stream") return undefined;
     const cut = [...this.#waiting.values(), this.#unmeasured].flat().map(({ before }) => before);
     return cut.find((one) => one.start >= this.neededFrom && this.#isBelieved(one, 2));
+  }
+
+  /** Whether no chain is left that could cross the place `across`. */
+  #isExhausted(): boolean {
+    const { across = Number.POSITIVE_INFINITY } = this.#options;
+    return this.#next >= across && this.#arrived === undefined && this.#waiting.size === 0;
   }
 
   #isBelieved({ origin, points, end }: Chain, endPoints: number): boolean {

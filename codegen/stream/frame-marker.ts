@@ -1,12 +1,12 @@
 import { constantBytes } from "../emit/constant-bytes.ts";
 import { baseOf, fixedBits } from "../model/measure.ts";
-import type { Family, Part, VersionModel } from "../model/model.ts";
-import { messagesIn } from "../plan/frame-parts.ts";
+import type { Family, Part, SequenceType, VersionModel } from "../model/model.ts";
+import { choiceOf, messagesIn } from "../plan/frame-parts.ts";
 
 /** Bytes that every frame of a family has at the same offset. */
 export interface FrameMarker {
   readonly offset: number;
-  readonly bytes: Uint8Array;
+  readonly bytes: readonly number[];
 }
 
 /** The first constant of a header by which frames can be found among other bytes. One byte counts only at the start. */
@@ -16,7 +16,7 @@ export function frameMarker({ frame }: Family, version: VersionModel): FrameMark
     const size = fixedBits(part.step, version);
     if (size === undefined) return undefined;
     const bytes = bits % 8 === 0 && size % 8 === 0 ? constantOf(part, version) : undefined;
-    if (bytes !== undefined && bytes.length > (bits === 0 ? 0 : 1)) return { offset: bits / 8, bytes };
+    if (bytes !== undefined && bytes.length > (bits === 0 ? 0 : 1)) return { offset: bits / 8, bytes: [...bytes] };
     bits += size;
   }
   return undefined;
@@ -29,6 +29,11 @@ export function checkedBits(family: Family, version: VersionModel): number {
   const ofMessages = messagesIn(version, family).map(({ parts }) => sums(parts));
   const least = ofMessages.length === 0 ? 0 : ofMessages.reduce((one, other) => Math.min(one, other));
   return 8 * (frameMarker(family, version)?.bytes.length ?? 0) + Math.max(sums(family.frame.parts), least);
+}
+
+/** The message that has all tags which the family does not list. */
+export function unlistedOf(family: Family, version: VersionModel): SequenceType | undefined {
+  return messagesIn(version, family)[choiceOf(family.frame)?.cases.findIndex(({ isOther }) => isOther) ?? -1]?.type;
 }
 
 function constantOf({ role, step }: Part, version: VersionModel): Uint8Array | undefined {

@@ -1,11 +1,8 @@
-import { WireError } from "../../runtime/wire/index.ts";
-import type { Omissions, Place } from "./findings.ts";
+import { WireError } from "../wire-error.ts";
 
 /** The frames of one family. Its functions throw WireError. */
 export interface FrameFormat {
   readonly family: string;
-  /** Set if a stream has only the families of one side, and nothing says which. */
-  readonly side?: "client" | "server" | undefined;
   /** How the frames lie in a stream; `undefined` if nothing says where one ends. */
   readonly framing: Framing | undefined;
   decode(frame: Uint8Array): Decoded;
@@ -15,7 +12,7 @@ export interface Framing {
   /** The bytes before each frame that are no part of it. */
   readonly prefixBytes: number;
   /** Bytes that every frame has at the same offset, by which one can be found among other bytes. */
-  readonly marker: { readonly offset: number; readonly bytes: Uint8Array } | undefined;
+  readonly marker: { readonly offset: number; readonly bytes: readonly number[] } | undefined;
   /** The bits of that marker and of the checksums, which other bytes have right only by chance. */
   readonly checkedBits: number;
   /** Larger frames are not collected. */
@@ -42,24 +39,8 @@ export interface Reading {
   readonly result: Decoded | WireError;
 }
 
-/** Receives all that is found in the input, in the order in which it becomes complete. */
-export interface Findings extends Omissions {
-  frame(place: Place, reading: Reading): void;
-  /** Whether to try the other families on a frame that one has read, which costs time. */
-  wantsRivals(): boolean;
-  /** The next frame is given as a message of `family`, but `rival` reads it too. */
-  guessed(place: Place, family: string, rival: string): void;
-}
-
 export function readAs(format: FrameFormat, bytes: Uint8Array): Reading {
   return { family: format.family, bytes, result: orWireError(() => format.decode(bytes)) };
-}
-
-/** Tells the findings if another family reads a frame too. */
-export function noteRival(place: Place, reading: Reading, formats: readonly FrameFormat[], findings: Findings): void {
-  if (formats.length < 2 || !isListed(reading) || !findings.wantsRivals()) return;
-  const rival = formats.find((format) => format.family !== reading.family && isListed(readAs(format, reading.bytes)));
-  if (rival !== undefined) findings.guessed(place, reading.family, rival.family);
 }
 
 export function orWireError<Result>(run: () => Result): Result | WireError {

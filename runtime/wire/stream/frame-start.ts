@@ -1,4 +1,4 @@
-import { WireError } from "../../runtime/wire/index.ts";
+import { WireError } from "../wire-error.ts";
 import {
   type FrameFormat,
   type Framing,

@@ -1,0 +1,146 @@
+import { PassThrough } from "node:stream";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { writeFrames } from "../../cli/encode-lines.ts";
+import { type FamilyCodec, FamilyCodecs } from "../../cli/family-codecs.ts";
+import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
+import { frameOnLine, type Line, MessageReader, messageStream } from "../../runtime/wire/index.ts";
+import { hex } from "../support/make-capture.ts";
+import { shippedCodecs } from "../support/shipped-codecs.ts";
+import { collected, decoded, fileOf, piecesOf, publish } from "./decoded.ts";
+
+/** The readers of streams on damaged bytes and on lines, beside `hawser decode`. */
+const [mqtt, postgresql] = await Promise.all([shippedCodecs("mqtt"), shippedCodecs("postgresql")]);
+
+function streamOf({ end, decode }: FamilyCodec) {
+  if ("reason" in end) throw new Error(end.reason);
+  return messageStream(end, (frame) => decode(frame).message);
+}
+
+function codecsOf(frame: string, more = ""): Promise<FamilyCodecs> {
+  const data = "Data: { doc: Any., fields: { data: { type: bytes<rest>, example: a, doc: Any. } } }";
+  const loaded = loadSchema(`protocol: p\ndoc: A test.\nframe: ${frame}\nmessages: { usual: { ${data} }${more} }`, "p");
+  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
+  return FamilyCodecs.load(loaded.document, "p");
+}
+
+const packets = streamOf(mqtt.named("packet"));
+const cuts = fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1 });
+
+test("a reader with onSkip finds what decode finds, and accounts for every byte", async () => {
+  const pieces = fc.oneof(
+    fc.nat(99).map((number) => publish(number + 1, number % 7)),
+    fc.uint8Array({ maxLength: 9 }),
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(pieces, { maxLength: 12 }), async (parts) => {
+      const bytes = Buffer.concat([publish(1), ...parts]);
+      const [offsets, { encode }] = [[] as number[], mqtt.named("packet")];
+      let at = 0;
+      const onSkip = (count: number, offset: number) => {
+        expect(offset).toBe(at);
+        at += count;
+      };
+      for (const message of packets.decoder({ onSkip }).push(bytes).finish()) {
+        offsets.push(at);
+        at += encode(message, undefined).length;
+      }
+      expect([offsets, at]).toEqual([(await decoded(mqtt, bytes)).lines.map(({ offset }) => offset), bytes.length]);
+    }),
+  );
+});
+
+test("a pause gives the message that a wrong length holds up", () => {
+  const skipped: number[] = [];
+  const decoder = packets.decoder({ onSkip: (count) => skipped.push(count) });
+  expect([...decoder.push(hex("307f")).push(publish(1))]).toEqual([]);
+  expect([[...decoder.pause()], skipped]).toMatchObject([[{ packetIdentifier: 1 }], [2]]);
+});
+
+test("a timeout and a break lose no byte", async () => {
+  const source = new PassThrough();
+  const reader = new MessageReader(source, packets);
+  source.write(hex("4002"));
+  await expect(reader.read(AbortSignal.timeout(5))).rejects.toMatchObject({ name: "TimeoutError" });
+  source.end(hex("0007 d000 c0"));
+  for await (const packet of reader) {
+    expect(packet).toEqual({ type: "Puback", packetIdentifier: 7 });
+    break;
+  }
+  expect(await reader.read()).toEqual({ type: "Pingresp" });
+  await expect(reader.read()).rejects.toMatchObject({ code: "ERR_WIRE_TRUNCATED" });
+});
+
+test("a program chooses the family of each frame, also after another one has read a part", () => {
+  const decoder = streamOf(postgresql.named("frontend")).decoder();
+  expect(decoder.push(hex("5a00")).readAs(streamOf(postgresql.named("backend")))).toBeUndefined();
+  expect(() => decoder.read()).toThrow("frame.kind");
+  decoder.push(hex("000005 49 58 00000004"));
+  expect(decoder.readAs(streamOf(postgresql.named("backend")))).toMatchObject({ type: "ReadyForQuery" });
+  expect(decoder.read()).toEqual({ type: "Terminate" });
+});
+
+test.each([
+  ["{ escaping: slip }", "01c0db", "c001dbdcdbddc0", "01db01c0"],
+  ["{ escaping: hdlc, escaped: [0x11] }", "7e7d1101", "7e7d5e7d5d7d31017e", "017d7e"],
+  ["{ escaping: cobs }", "11220033", "031122023300", "051100"],
+  ["{ delimiter: [13, 10] }", "0d41", "0d410d0a", `${"41".repeat(601)}0d0a`],
+])("frames lie on the line %s", async (text, frame, onLine, bad) => {
+  const codecs = await codecsOf(`{ maxSize: "300", line: ${text} }`);
+  const { output, printed } = collected();
+  const options = { family: undefined, version: undefined, prefixBytes: undefined, isHex: true };
+  await writeFrames(fileOf(Buffer.from(`{"type":"Data","data":"${frame}"}`)), codecs, options, output);
+  expect(printed).toEqual([onLine]);
+  const { lines, exitCode } = await decoded(codecs, piecesOf(hex(onLine + bad + onLine), [3]));
+  expect([lines.map(({ message }) => message["data"]), exitCode]).toEqual([[frame, frame], 1]);
+  const stream = streamOf(codecs.named("usual"));
+  const skipped: number[] = [];
+  expect([...stream.decoder({ onSkip: (count) => skipped.push(count) }).push(hex(bad + onLine))]).toHaveLength(1);
+  expect(skipped).toEqual([bad.length / 2]);
+  const byte = fc.constantFrom(0, 1, 13, 0x11, 0x7d, 0x7e, 0xc0, 0xdb, 0xdc);
+  const frames = fc.oneof(
+    fc.array(byte, { minLength: 1 }),
+    fc.integer({ min: 252, max: 256 }).map((size) => new Array<number>(size).fill(1)),
+  );
+  fc.assert(
+    fc.property(fc.array(frames), cuts, (sent, sizes) => {
+      const bytes = Buffer.concat(sent.map((one) => frameOnLine(codecs.model.line as Line, Uint8Array.from(one))));
+      const decoder = stream.decoder();
+      const read = piecesOf(bytes, sizes).flatMap((chunk) => [...decoder.push(chunk)]);
+      expect(read).toEqual(sent.map((one) => ({ type: "Data", data: Uint8Array.from(one) })));
+      decoder.end();
+    }),
+  );
+});
+
+test("a writer refuses a frame that would not be read back", () => {
+  expect(() => frameOnLine({ kind: "delimiter", bytes: [1, 1] }, hex("0201"))).toThrow("contains the delimiter");
+  expect(() => frameOnLine({ kind: "slip" }, hex(""))).toThrow("is empty");
+});
+
+test.each([
+  ["4e 4e 520000000800000000", ["Unwilling", "Unwilling", "Authentication"]],
+  ["5300000008 6100 6200 5a0000000549", ["ParameterStatus", "ReadyForQuery"]],
+  ["0000000804d2162f 000000090003000000 5800000004", ["SslRequest", "StartupMessage", "Terminate"]],
+])("decode reads the openings of PostgreSQL in %s", async (bytes, types) => {
+  for (const size of [1, 100]) {
+    const { lines, notes } = await decoded(postgresql, piecesOf(hex(bytes), [size]));
+    expect([lines.map(({ message }) => message["type"]), notes]).toEqual([types, []]);
+  }
+});
+
+test("a preface such as that of HTTP/2 is read once, and can be missing", async () => {
+  const codecs = await codecsOf(
+    `{ openings: { usual: [preface] }, head: { size: length<u24-6> }, heads: { preface: { text: { type: "string[24]", value: "PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n" } } } }`,
+    ", preface: { Preface: { doc: First. } }",
+  );
+  const [preface, settings] = [Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), hex("000000 04 00 00000000")];
+  const read = async (...parts: Uint8Array[]) => {
+    const { lines, exitCode } = await decoded(codecs, piecesOf(Buffer.concat(parts), [5]));
+    return [...lines.map(({ family }) => family), exitCode];
+  };
+  expect(await read(preface, settings)).toEqual(["preface", "usual", 0]);
+  expect(await read(settings)).toEqual(["usual", 0]);
+  expect(await read(preface, settings, preface)).toEqual(["preface", "usual", 1]);
+});
