@@ -5,7 +5,7 @@ import { stepSearch } from "../model/step-search.ts";
 export interface CustomFunctions {
   /** The names of the functions that read and write a `function<name>`. */
   readonly values: readonly string[];
-  /** The names of the functions that compute a `check<T, name>`. `crc32` is left out, because it is built in. */
+  /** The names of the functions that compute a `check<T, name>`. The checksums of the language are left out. */
   readonly checksums: readonly string[];
 }
 
@@ -14,7 +14,7 @@ export function customFunctions({ all, functions }: Model): CustomFunctions {
   const visit = stepSearch((step) => {
     if (step.kind === "function") values.add(step.name);
     for (const { role } of step.kind === "sequence" ? step.parts : [])
-      if (role?.kind === "check" && role.function !== "crc32") checksums.add(role.function);
+      if (role?.kind === "check" && role.algorithm === undefined) checksums.add(role.function);
     return false;
   });
   const steps: readonly Step[] = [...all.families.map(({ frame }) => frame), ...all.types.map(({ step }) => step)];

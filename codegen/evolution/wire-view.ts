@@ -1,3 +1,4 @@
+import { checksumIdentity } from "../model/checksums.ts";
 import type { Values } from "../model/conditions.ts";
 import { fieldsOf, sequencesOf, typeNamed } from "../model/measure.ts";
 import type {
@@ -142,7 +143,8 @@ class WireView {
         return [{ length: scaledText("L", role.scale), is: own }];
       case "check": {
         const first = role.from === undefined ? undefined : this.#reference(role.from);
-        return [{ check: role.function, ...(first === undefined ? {} : { from: first }), is: own }];
+        const covered = { ...(first === undefined ? {} : { from: first }), ...(role.isAround && { around: true }) };
+        return [{ check: checksumIdentity(role.function), ...covered, is: own }];
       }
       default:
         return own;

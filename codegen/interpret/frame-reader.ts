@@ -420,12 +420,14 @@ export class FrameReader {
       const start = this.#cursor.byte;
       const compute = checksum(this.#functions, role.function);
       const verify = (first: number, end: number, pending?: PendingProblem) => {
-        const expected = compute(this.#cursor.frame.subarray(first, end));
+        const bytes = this.#cursor.frame.subarray(first, end);
+        const expected = compute(role.isAround ? new Uint8Array(bytes).fill(0, at - first, start - first) : bytes);
         if (!isSame(value, expected)) throw pending?.() ?? otherValue(path, at, value, expected);
       };
       const from = role.from === undefined ? undefined : (names.get(role.from)?.at ?? 0);
-      if (from !== undefined) verify(from, at, this.#cursor.missing(following));
-      else checks.push(() => verify(start, this.#cursor.byte));
+      if (from !== undefined && !role.isAround) verify(from, at, this.#cursor.missing(following));
+      // Decoders verify the innermost first.
+      else checks.unshift(() => verify(from ?? start, this.#cursor.byte));
     }
   }
 

@@ -427,9 +427,8 @@ export class FrameWriter {
         const start = this.#out.byte;
         const from = role.from === undefined ? undefined : (sources.starts.get(role.from) ?? 0);
         atEnd.push(() => {
-          const bytes = this.#out.bytes();
-          const sum =
-            from === undefined ? compute(bytes.subarray(start, this.#out.byte)) : compute(bytes.subarray(from, at));
+          const bytes = this.#out.bytes().fill(0, at, start);
+          const sum = compute(bytes.subarray(from ?? start, from === undefined || role.isAround ? this.#out.byte : at));
           this.#computed[later] = sum instanceof Uint8Array ? sum : BigInt(sum);
         });
         break;

@@ -1,4 +1,6 @@
 import { crc32 } from "node:zlib";
+import { checksumAlgorithm, checksumIdentity } from "../model/checksums.ts";
+import { checksumOf } from "./checksums.ts";
 
 /** A function of a schema's custom module that computes a number or bytes from other bytes. */
 export type Checksum = (bytes: Uint8Array) => number | bigint | Uint8Array;
@@ -26,7 +28,9 @@ export function ownType(functions: OwnFunctions, name: string): OwnType {
 
 /** A checksum by its name: one that every schema has, or one of its own. */
 export function checksum(functions: OwnFunctions, name: string): Checksum {
-  if (name === "crc32") return crc32;
+  if (checksumIdentity(name) === "crc32") return crc32;
+  const algorithm = checksumAlgorithm(name);
+  if (algorithm !== undefined) return (bytes) => checksumOf(algorithm, bytes);
   const found = functions[name];
   if (isChecksum(found)) return found;
   throw new Error(`the functions of the schema have no function ${name}`);

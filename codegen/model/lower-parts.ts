@@ -6,6 +6,7 @@ import {
   type Lifetime as LifetimeDefinition,
   type SchemaDocument,
 } from "../schema/document.ts";
+import { checksumAlgorithm } from "./checksums.ts";
 import {
   caseFor,
   conditionOf,
@@ -302,7 +303,9 @@ export class PartLowering {
     if (value !== undefined) return { kind: "constant", value };
     if (type.kind === "length") return { kind: "length", scale: this.#lengthNumber(type.length).scale };
     if (type.kind !== "check") return undefined;
-    return withoutUndefined<Role & { kind: "check" }>({ kind: "check", function: type.function, from: type.from });
+    const { function: name, from, isAround } = type;
+    const algorithm = checksumAlgorithm(name);
+    return withoutUndefined<Role & { kind: "check" }>({ kind: "check", function: name, algorithm, from, isAround });
   }
 
   /** The fields of a struct as parts of the sequence around it. With a length they stay together. */

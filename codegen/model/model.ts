@@ -1,4 +1,5 @@
 import type { SchemaValue } from "../schema/document.ts";
+import type { ChecksumAlgorithm } from "./checksums.ts";
 
 /**
  * A schema as bytes: what is on the wire, step by step, with names, docs, constraints and examples. `lowerSchema` makes it from
@@ -314,7 +315,15 @@ export type Role =
   /**
    * A checksum of other bytes of the sequence: of all that follow, or with `from` of those from the part of this name up to here.
    */
-  | { readonly kind: "check"; readonly function: string; readonly from?: string | undefined };
+  | {
+      readonly kind: "check";
+      /** As the schema writes it. Without an `algorithm` it is a function of the schema's module. */
+      readonly function: string;
+      readonly algorithm?: ChecksumAlgorithm | undefined;
+      readonly from?: string | undefined;
+      /** The bytes from `from` on reach to the end of the sequence, and those of the checksum count as zeros. */
+      readonly isAround?: boolean | undefined;
+    };
 
 /** The number on the wire, `times` over, is `more` than what it counts. */
 export interface Scale {

@@ -40,6 +40,13 @@ class ModelReader {
         return this.#value(value as SchemaValue, (owner as Part).step);
       case "role": {
         const role = value as NonNullable<Part["role"]>;
+        if (role.kind === "check" && role.algorithm?.kind === "crc") {
+          const { poly, init, xorout } = role.algorithm;
+          return {
+            ...role,
+            algorithm: { ...role.algorithm, poly: BigInt(poly), init: BigInt(init), xorout: BigInt(xorout) },
+          };
+        }
         return role.kind === "constant" ? { ...role, value: this.#value(role.value, (owner as Part).step) } : role;
       }
       case "type":

@@ -1,4 +1,6 @@
 import { didYouMean } from "../nearest-name.ts";
+import { crcText } from "./checksums.ts";
+import { parseCrc } from "./crc-parameters.ts";
 
 /** Integer types for a length or a count on the wire. */
 export type LengthType = "u8" | "u16" | "u32" | "i8" | "i16" | "i32";
@@ -67,6 +69,8 @@ export type FieldRole =
       readonly content: TypeExpression;
       readonly function: string;
       readonly from: string | undefined;
+      /** `first..`: the bytes go on behind the checksum, whose own count as zeros. */
+      readonly isAround?: true;
     }
   /** Zeros up to a multiple of so many bytes. */
   | { readonly kind: "align"; readonly to: number };
@@ -330,9 +334,10 @@ class TypeParser {
       case "check": {
         const content = this.#type(depth + 1);
         this.#comma(name);
-        const function_ = this.#word(functionName, "the name of a function", name);
+        const function_ = this.#checksum();
         const from = this.#take(",") ? this.#word(functionName, "the first field that it covers", name) : undefined;
-        return { kind: "check", content, function: function_, from };
+        const isAround = from !== undefined && this.#peek() === "." && this.#word(/^\.\./, "two dots", name) !== "";
+        return { kind: "check", content, function: function_, from, ...(isAround && { isAround }) };
       }
       case "align": {
         const to = Number(this.#word(/^[0-9]{1,5}/, "a number of bytes", name));
@@ -340,6 +345,19 @@ class TypeParser {
         return { kind: "align", to };
       }
     }
+  }
+
+  /** Parses the name of a checksum, or a CRC by its parameters. P005 refuses names that mean nothing. */
+  #checksum(): string {
+    const name = this.#word(/^[A-Za-z][A-Za-z0-9/-]*/, "the name of a function", "check");
+    if (name !== "crc" || !this.#take("(")) return name;
+    const [offset, end] = [this.#at, this.#text.indexOf(")", this.#at)];
+    if (end === -1) throw this.#error('expected ")" to close crc(');
+    const crc = parseCrc(this.#text.slice(offset, end));
+    if ("problem" in crc)
+      throw new TypeSyntaxError(crc.problem, { offset, length: Math.max(1, end - offset) }, crc.hint);
+    this.#at = end + 1;
+    return crcText(crc);
   }
 
   /** Parses `<L>` of a type whose only argument is its length. */

@@ -32,7 +32,7 @@ export function typeText(type: TypeExpression): string {
     case "tag":
       return `tag<${typeText(type.content)}>`;
     case "check": {
-      const from = type.from === undefined ? "" : `, ${type.from}`;
+      const from = type.from === undefined ? "" : `, ${type.from}${type.isAround ? ".." : ""}`;
       return `check<${typeText(type.content)}, ${type.function}${from}>`;
     }
     case "align":

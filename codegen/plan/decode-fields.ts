@@ -193,10 +193,11 @@ export class FieldPlanner {
       body.end = body.span({ name: "body", path }, at, body.length("bodyLength", path, extent), extent);
       body.checked = 0;
     } else if (role?.kind === "check") {
+      const ownSize = role.isAround ? scalarSize(step, body.version) : undefined;
       const verify = (from: Offset, to: Offset) =>
-        body.add({ op: "checksum", name: role.function, found: local, from, to, path, at });
+        body.add({ op: "checksum", name: role.function, found: local, from, to, ownSize, path, at });
       const [from, after] = [this.starts.get(role.from ?? ""), body.at];
-      if (from === undefined) this.checksums.unshift((to) => verify(after, to));
+      if (from === undefined || role.isAround) this.checksums.unshift((to) => verify(from ?? after, to));
       else verify(from, at);
     }
   }

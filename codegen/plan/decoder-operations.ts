@@ -167,7 +167,17 @@ export type ReadOperation = Readonly<
 
 export type ControlOperation = Readonly<
   | (Read & { op: "call"; key: string; end: Offset; outer: readonly Expression[]; isTail: boolean })
-  | { op: "checksum"; name: string; found: Local; from: Offset; to: Offset; path: Path; at: Offset }
+  /** With `ownSize` the checksum is among the bytes, and so many from `at` on count as zeros. */
+  | {
+      op: "checksum";
+      name: string;
+      found: Local;
+      from: Offset;
+      to: Offset;
+      ownSize: number | undefined;
+      path: Path;
+      at: Offset;
+    }
   | { op: "let"; into: Local; value: Expression }
   | { op: "declare"; into: Local; value?: Expression | undefined }
   /** `isOptional`: the local can also be absent or null, which the value cannot. */

@@ -98,8 +98,11 @@ export type WriteOperation =
         })
       /** Sets the length of all that follows the field. A varint moves those bytes, so it is the last operation. */
       | (OfField & { op: "setLength"; step: NumberStep; scale: Scale; checks: readonly EncoderCheck[] })
-      /** Sets a checksum of the bytes from the field `from` up to this one, or without `from` of all that follow it. */
-      | (OfField & { op: "setChecksum"; step: Step; function: string; from: string | undefined })
+      /**
+       * Sets a checksum. Its bytes begin at the field `from`, or without one after the checksum. They end before the checksum, or with
+       * `isToEnd` where the fields do. If they contain the checksum, its room has zeros.
+       */
+      | (OfField & { op: "setChecksum"; step: Step; function: string; from: string | undefined; isToEnd: boolean })
     >;
 
 export type WriteOperationOf<Name extends WriteOperation["op"]> = Extract<WriteOperation, { readonly op: Name }>;

@@ -143,8 +143,8 @@ class EncoderPlanner {
       ...fields,
       ...this.#sizes,
       ...this.#lengths.filter(({ step }) => !isVarint(step)),
-      ...this.#checksums.filter(({ from }) => from !== undefined),
-      ...this.#checksums.filter(({ from }) => from === undefined).reverse(),
+      ...this.#checksums.filter(({ isToEnd }) => !isToEnd),
+      ...this.#checksums.filter(({ isToEnd }) => isToEnd).reverse(),
       ...this.#lengths.filter(({ step }) => isVarint(step)),
     ];
     const sizeFields = this.#sizes.map(({ value, step, isSetOnce }): [string, SizeField] => [
@@ -190,7 +190,9 @@ class EncoderPlanner {
     const base = baseOf(part.step, this.#version);
     if (base.kind === "padding") return { op: "padding", ...field, to: base.to, isKept: base.isKept === true };
     if (role?.kind === "check") {
-      this.#checksums.push({ op: "setChecksum", ...field, step: base, function: role.function, from: role.from });
+      const { function: name, from, isAround = false } = role;
+      const isToEnd = from === undefined || isAround;
+      this.#checksums.push({ op: "setChecksum", ...field, step: base, function: name, from, isToEnd });
       return { op: "reserveChecksum", ...field, size: scalarSize(base, this.#version) ?? 0 };
     }
     if (role?.kind !== "length") return this.#field(part);

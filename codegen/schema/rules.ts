@@ -192,7 +192,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   P005: {
     topic: "function",
-    summary: "The schema names the module of its functions, and uses it. `crc32` is built in.",
+    summary: "The schema names the module of its functions, and uses it. Other checksums are those of the language.",
   },
   P006: { topic: "inline", summary: "`inline` is for a struct, whose fields are known when the message is known." },
   P007: { topic: "constant", summary: "A constant is a number, a text or bytes, and nothing else describes it." },

@@ -12,8 +12,8 @@ export const protocolSchemas: readonly string[] = schemasIn("schema/protocols");
 /** What the language has and no protocol above uses. */
 export const rareSchema = "test/codegen/manual/rare.yaml";
 
-/** Unlisted messages, encodings, imports, outer fields and types that contain themselves. */
-export const composingSchemas: readonly string[] = ["open", "composed", "circles", "headers"].map(
+/** Unlisted messages, encodings, imports, outer fields, types that contain themselves, and checksums. */
+export const composingSchemas: readonly string[] = ["open", "composed", "circles", "headers", "checksums"].map(
   (name) => `test/codegen/emit/steps/${name}.yaml`,
 );
 

@@ -17,7 +17,17 @@ import { seededRandom } from "../support/seeded-random.ts";
 
 /** Small schemas which together have everything that other protocols need. */
 const schemas = join(import.meta.dirname, "emit/steps");
-const names = ["choices", "composed", "ends", "headers", "numbers", "open", "shared-bytes", "strict"] as const;
+const names = [
+  "checksums",
+  "choices",
+  "composed",
+  "ends",
+  "headers",
+  "numbers",
+  "open",
+  "shared-bytes",
+  "strict",
+] as const;
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

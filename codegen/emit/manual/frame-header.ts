@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { fieldsOf, sequencesOf } from "../../model/measure.ts";
 import type { ChoiceStep, Family, Part } from "../../model/model.ts";
 
@@ -46,7 +47,7 @@ function inAll(part: Part, messages: readonly (readonly Part[])[]): Part | undef
   const others = messages.map((parts) => parts.find((one) => isSame(one, part)));
   if (others.includes(undefined)) return undefined;
   // A length that some messages do not use is always 0 in them, which says nothing about the others.
-  const isAlike = others.every((other) => JSON.stringify(other?.role) === JSON.stringify(part.role));
+  const isAlike = others.every((other) => isDeepStrictEqual(other?.role, part.role));
   return isAlike ? part : { ...part, role: { kind: "used" } };
 }
 

@@ -4,6 +4,7 @@ import { baseOf, endsAtZero } from "../../model/measure.ts";
 import type { Decider, Extent, NumberStep, Part, Presence, Scale, ScopeStep, Step } from "../../model/model.ts";
 import { unusedNumber } from "../../model/unused-lengths.ts";
 import { code, joined, type Lines, type Phrase } from "./block.ts";
+import { checksumLines } from "./checksum-lines.ts";
 import type { ManualSource } from "./manual-source.ts";
 import { constantText } from "./notation.ts";
 import { byteCount } from "./sizes.ts";
@@ -62,11 +63,7 @@ function ownRole({ name = "", role, step: own }: Part, siblings: readonly Part[]
     case "length":
       return [scaledPhrase(role.scale, ["the bytes that follow"])];
     case "check":
-      return [
-        role.from === undefined
-          ? [code(role.function), " of all bytes that follow"]
-          : [code(role.function), " of the bytes from ", code(role.from), " up to here"],
-      ];
+      return checksumLines(role);
     case "used": {
       const isAlways = siblings.some(({ step }) => isCountedBy(name, baseOf(step, source.model.all)));
       const uses = siblings.flatMap((sibling) => useLines(name, sibling, source));

@@ -36,6 +36,7 @@ export function emitPython(
     ...json.texts,
     ...streams.texts,
     ...(codec.needsMatcher ? { "pattern.py": runtimeSource("python/runtime/pattern.py") } : {}),
+    ...(codec.needsChecksums ? { "wire_checksums.py": runtimeSource("python/runtime/checksums.py") } : {}),
     ...(python.functions === undefined ? {} : { "functions.py": python.functions }),
     // Says to type checkers that the package has types.
     "py.typed": "",

@@ -10,6 +10,10 @@ export class Imports {
     return name;
   }
 
+  has(name: Imported): boolean {
+    return this.#used.has(name);
+  }
+
   /** `messages` has the names that come from `messages.py`. */
   lines(messages: readonly string[] = []): readonly string[] {
     const from = (module: string) => {
@@ -54,6 +58,7 @@ const modules = {
   functions: ".",
   pattern: ".",
   wire: ".",
+  wire_checksums: ".",
   Null: ".wire",
   UnknownCase: ".wire",
 } as const;

@@ -280,16 +280,22 @@ class Printer {
   }
 
   #setChecksum(one: WriteOperationOf<"setChecksum">): void {
-    const { value, step, function: name, from } = one;
+    const { value, step, function: name, from, isToEnd } = one;
     const { chunks } = this.#values;
     const { file, version } = this.#context;
     const { local, path, at, index } = this.#reserved(value);
     const first = from === undefined ? undefined : this.#starts.get(from);
-    const [start, end] = first === undefined ? [index + 1, chunks.all.length] : [chunks.all.indexOf(first), index];
+    const [start, end] = [
+      first === undefined ? index + 1 : chunks.all.indexOf(first),
+      isToEnd ? chunks.all.length : index,
+    ];
+    const isAround = start <= index && index < end;
+    if (isAround) this.#writer.line(`${local} = ${step.kind === "number" ? 0 : `bytes(${scalarSize(step, version)})`}`);
     const covered = this.#names.declare(`${value.name}Covers`);
     this.#writer.line(`${covered} = ${chunks.joinText(start, end)}`);
     // The chunks are joined once, unless a later operation must still find them.
-    if (this.#plan.operations.at(-1) === one) chunks.splice(start, end - start, { text: covered, size: undefined });
+    if (this.#plan.operations.at(-1) === one && !isAround)
+      chunks.splice(start, end - start, { text: covered, size: undefined });
     const sum = `wire.checksum(${file.checksum(name)}, ${covered}, ${path}, ${at})`;
     const { min, max } = step.kind === "number" ? integerBounds(step) : { min: 0, max: 0 };
     const checked =

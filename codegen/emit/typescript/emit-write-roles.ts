@@ -47,7 +47,7 @@ export function emitConstantWrite(
 export function emitChecksum(
   writer: CodeBlockWriter,
   { file, version }: Context,
-  { value, step, function: name, from }: WriteOperationOf<"setChecksum">,
+  { value, step, function: name, from, isToEnd }: WriteOperationOf<"setChecksum">,
   startOf: (field: string) => Position,
   end: string,
 ): void {
@@ -55,7 +55,9 @@ export function emitChecksum(
   const size = scalarSize(step, version) ?? 0;
   const at = positionText(start);
   const where = `${value.path}, ${at}`;
-  const range = from === undefined ? [positionText(after(start, size)), end] : [positionText(startOf(from)), at];
+  const range = [positionText(from === undefined ? after(start, size) : startOf(from)), isToEnd ? end : at];
+  if (from !== undefined && isToEnd)
+    writer.writeLine(`target.bytes.fill(0, ${at}, ${positionText(after(start, size))});`);
   const sum = `wire.sumOf(${file.checksum(name)}, target.bytes, ${range.join(", ")}, ${where})`;
   if (step.kind === "number") {
     const number = `wire.${step.value === "bigint" ? "sumBigint" : "sumNumber"}(${sum}, ${where})`;

@@ -62,5 +62,5 @@ export function missingVectors(model: Model, functions?: OwnFunctions): readonly
 
 const needsFunctions = stepSearch((step) => {
   if (step.kind !== "sequence") return step.kind === "function" || step.kind === "held";
-  return step.parts.some(({ role }) => role?.kind === "check" && role.function !== "crc32");
+  return step.parts.some(({ role }) => role?.kind === "check" && role.algorithm === undefined);
 });

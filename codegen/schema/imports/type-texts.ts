@@ -22,7 +22,9 @@ export function typesUsedBy(definition: Definition): readonly string[] {
 }
 
 export function usesFunctions(definition: Definition): boolean {
-  return typeTextsOf(definition).some((text) => /\bfunction *<|\bcheck *<[^,]*, *(?! |crc32\b)/.test(text));
+  return typeTextsOf(definition).some((text) =>
+    /\bfunction *<|\bcheck *<[^,]*, *(?!crc32\b)[a-z][A-Za-z0-9]* *[,>]/.test(text),
+  );
 }
 
 /** Whether a definition has numbers that do not fill whole bytes. */

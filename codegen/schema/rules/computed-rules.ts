@@ -80,7 +80,7 @@ function elementProblem(context: RuleContext, type: TypeExpression): Problem | u
 function placeProblem(context: RuleContext, entries: readonly SequenceEntry[], index: number): Problem | undefined {
   const entry = entries[index];
   const type = entry?.field.site.type;
-  const isAboutRest = type?.kind === "length" || (type?.kind === "check" && type.from === undefined);
+  const isAboutRest = type?.kind === "length" || (type?.kind === "check" && (type.from === undefined || type.isAround));
   if (isAboutRest && (entry?.isScoped || (entry?.place === "own" && entries.at(-1)?.place === "tail"))) {
     const message = `it is not clear whether "${entry.field.name}" reaches beyond the fields beside it`;
     return [message, "write it in the header of the frame, or in a struct without inline"];

@@ -1,3 +1,4 @@
+import { checksumAlgorithm, namedChecksums } from "../../model/checksums.ts";
 import { caseFor, conditionOf, isMet } from "../../model/conditions.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
@@ -139,11 +140,18 @@ function checkFunctions(context: RuleContext): void {
   for (const site of context.sites) {
     visitType(site.type, (part) => {
       const name = part.kind === "function" ? part.name : part.kind === "check" ? part.function : undefined;
-      isUsed ||= name !== undefined;
-      if (name === undefined || functions !== undefined) return;
-      if (part.kind === "check" && builtInChecks.includes(name)) return;
+      // Released schemas may name a module although they use only crc32.
+      isUsed ||= name === "crc32" || (name !== undefined && checksumAlgorithm(name) === undefined);
+      if (name === undefined || (part.kind === "check" && checksumAlgorithm(name) !== undefined)) return;
+      if (!/^[a-z][A-Za-z0-9]*$/.test(name)) {
+        const hint =
+          checksumHint(name) ?? "give a CRC by its parameters, as crc(width=16 poly=0x8005 …), or name a function";
+        context.reportType("P005", site, part, `the language has no checksum "${name}"`, hint);
+        return;
+      }
+      if (functions !== undefined) return;
       const message = `nothing says where the function "${name}" is`;
-      const known = part.kind === "check" ? didYouMean(name, builtInChecks) : undefined;
+      const known = part.kind === "check" ? checksumHint(name) : undefined;
       const hint = known ?? "name its module at the root of the schema: functions: ./functions.ts";
       context.reportType("P005", site, part, message, hint);
     });
@@ -152,5 +160,14 @@ function checkFunctions(context: RuleContext): void {
   context.reportKey("P005", "/functions", "no type uses a function of this module", "remove functions");
 }
 
-/** Checksums that generated code has without a module. */
-const builtInChecks = ["crc32"];
+/** What to write in place of a checksum that is neither in the language nor a function. */
+function checksumHint(name: string): string | undefined {
+  const letters = (text: string) => text.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
+  if (/^crc(?:16)?ccitt$/.test(letters(name)))
+    return "several CRCs have this name; for 123456789 crc-16/ccitt-false gives 0x29b1, crc-16/kermit 0x2189, crc-16/xmodem 0x31c3";
+  const names = [...namedChecksums.keys()];
+  const same = names.find((known) => letters(known) === letters(name));
+  if (same !== undefined) return `did you mean "${same}"?`;
+  const longer = letters(name).length < 3 ? [] : names.filter((known) => letters(known).includes(letters(name)));
+  return longer.length === 0 ? didYouMean(name, names) : `the language has ${longer.join(", ")}`;
+}

@@ -1,3 +1,4 @@
+import { checksumAlgorithm } from "../../model/checksums.ts";
 import { numberStep } from "../../model/integers.ts";
 import type { NumberStep } from "../../model/model.ts";
 import { type Length, parseFieldType, type TypeExpression, TypeSyntaxError } from "../../model/type-expression.ts";
@@ -120,8 +121,11 @@ function rangeProblem(context: RuleContext, length: Length): Problem | undefined
 function checksumProblem(context: RuleContext, type: TypeExpression, name: string): Problem | undefined {
   const integer = integerOf(context, type);
   const isFixed = integer === undefined ? context.baseOf(type)?.type.kind === "fixedBytes" : !integer.varies;
-  const hint = name === "crc32" ? "write u32" : "write an integer such as u16, or bytes[n]";
-  const fits = name !== "crc32" || (integer?.step.bits === 32 && !integer.step.isSigned);
+  const width = checksumAlgorithm(name)?.width;
+  const bits = width && Math.ceil(width / 8) * 8;
+  const hint = bits === undefined ? "write an integer such as u16, or bytes[n]" : `write u${bits}`;
+  const step = integer?.step;
+  const fits = bits === undefined || (step?.bits === bits && !step.isSigned && (bits < 64 || step.value === "bigint"));
   return isFixed && fits ? partOfByte(integer, hint) : [`${typeText(type)} cannot hold the checksum ${name}`, hint];
 }
 

@@ -135,18 +135,22 @@ class ReferenceRule {
         if (problem !== undefined) report("P002", ...problem);
         else this.#checkPresence(earlier, (message, hint) => report("P002", message, hint));
       });
-      if (site.type.kind === "check") this.#check(site, site.type.from);
+      if (site.type.kind === "check") this.#check(site, site.type);
     }
   }
 
-  /** Checks what a checksum covers: the bytes from an earlier field on, or all that follow. */
-  #check(site: TypeSite, from: string | undefined): void {
+  /** Checks what a checksum covers: the bytes from an earlier field on, all that follow, or both. */
+  #check(site: TypeSite, { from, isAround }: TypeExpression & { readonly kind: "check" }): void {
     const report = (rule: "P001" | "P002") => (message: string, hint: string) =>
       this.#context.reportType(rule, site, site.type, message, hint);
     const { entries } = this.#sequence;
     const first = from === undefined ? undefined : this.#earlier(from, report("P001"), false);
     if (from !== undefined && first === undefined) return;
-    const covered = first ? entries.slice(entries.indexOf(first), this.#index) : entries.slice(this.#index + 1);
+    const covered = coveredBy(entries, this.#index);
+    const own = entries[this.#index] as SequenceEntry;
+    const other = covered.find((one) => isAround && coveredBy(entries, entries.indexOf(one)).includes(own));
+    if (other !== undefined)
+      report("P002")(`it covers "${other.field.name}", which covers it too`, "let one of them leave the other out");
     const moving = covered.find(({ field }) => this.#isVarintLength(field.site.type));
     if (moving === undefined) return;
     const message = `it covers "${moving.field.name}", which takes more bytes for a greater number and is written last`;
@@ -298,4 +302,14 @@ class ReferenceRule {
     if (!field.site.optional && (when === undefined || when === own?.definition.when)) return;
     report(`"${field.name}" can be absent, and would say nothing then`, "refer to a field that is always there");
   }
+}
+
+/** The other fields that the field at an index covers, if it is a checksum. */
+function coveredBy(entries: readonly SequenceEntry[], index: number): readonly SequenceEntry[] {
+  const type = entries[index]?.field.site.type;
+  if (type?.kind !== "check") return [];
+  const earlier = entries.slice(0, index);
+  const first = earlier.findLastIndex(({ field }) => field.name === type.from);
+  const after = type.from === undefined || type.isAround ? entries.slice(index + 1) : [];
+  return [...(first === -1 ? [] : earlier.slice(first)), ...after];
 }

@@ -55,7 +55,7 @@ const files: readonly string[] = [
   ...["align", "bits", "corners", "costly", "growing", "numbers", "odd-tags"].map(
     (name) => `verify/conformance/schemas/${name}.yaml`,
   ),
-  ...["choices", "circles", "composed", "ends", "headers", "numbers", "open", "strict"].map(
+  ...["checksums", "choices", "circles", "composed", "ends", "headers", "numbers", "open", "strict"].map(
     (name) => `test/codegen/emit/steps/${name}.yaml`,
   ),
   ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
