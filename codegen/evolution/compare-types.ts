@@ -201,6 +201,7 @@ function compareNamed(comparison: Comparison, before: NamedType, after: NamedTyp
     comparison.findings.report("C001", "refused", { ...at, pointer: `${at.pointer}/size` }, change, "put it back");
   }
   compareUnknown(comparison, known, present, at);
+  compareInvalid(comparison, before.step, after.step, at);
   compareTagged(comparison, known, present, at);
 }
 
@@ -273,6 +274,16 @@ function compareUnknown({ findings }: Comparison, before: TaggedType, after: Tag
   } else {
     const hint = "older programs refuse what is not listed, and switches over the type have a new case";
     findings.report("C003", "warning", at, "refused unknown values and keeps them", hint);
+  }
+}
+
+function compareInvalid({ findings }: Comparison, before: Step, after: Step, at: Place): void {
+  const [kept, keeps] = [before, after].map((step) => step.kind === "choice" && step.keepsInvalid === true);
+  if (kept && !keeps) {
+    const hint = "older programs pass such cases on; write invalid: keep again";
+    findings.report("C002", "refused", at, "kept invalid cases and refuses them", hint);
+  } else if (keeps && !kept) {
+    findings.report("C003", "warning", at, "refused invalid cases and keeps them", "older programs refuse them");
   }
 }
 

@@ -93,7 +93,7 @@ export const lockShape: object = {
         }),
         objectOf(
           { union: tagType, cases: mapOf({ $ref: "#/$defs/case" }) },
-          { size: { type: "string" }, unknown: { const: "keep" }, depth },
+          { size: { type: "string" }, unknown: { const: "keep" }, invalid: { const: "keep" }, depth },
         ),
         objectOf({ struct: fields }, { lacks: listOf({ $ref: "#/$defs/lack" }), depth }),
       ],

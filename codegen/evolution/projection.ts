@@ -139,6 +139,7 @@ export interface UnionProjection extends Nesting {
   readonly union: string;
   readonly size?: string;
   readonly unknown?: "keep";
+  readonly invalid?: "keep";
   readonly cases: Readonly<Record<string, MemberProjection>>;
 }
 
@@ -328,6 +329,7 @@ class Projector {
         union: type.union,
         ...(type.size === undefined ? {} : { size: type.size }),
         ...(type.unknown === "keep" ? { unknown: type.unknown } : {}),
+        ...(type.invalid === "keep" ? { invalid: type.invalid } : {}),
         cases: record(cases),
       };
     }

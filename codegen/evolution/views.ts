@@ -111,7 +111,14 @@ function acceptOfBase(step: Step, from: ProjectedVersion): JsonValue[] {
         return isEmpty ? [] : [[is[0] ?? null, acceptOf(one, from)]];
       });
       const unknown = base.keepsUnknown === true ? "keep" : "reject";
-      return [{ tags, unknown, ...(cases.length === 0 ? {} : { cases: sorted(cases) }) }];
+      return [
+        {
+          tags,
+          unknown,
+          ...(base.keepsInvalid && { invalid: "keep" }),
+          ...(cases.length === 0 ? {} : { cases: sorted(cases) }),
+        },
+      ];
     }
     case "sequence":
       return acceptOfParts(base.parts, from);

@@ -40,7 +40,7 @@ import {
   truncatedEntries,
   truncatedValue,
   unknownDiscriminator,
-  type WireProblem,
+  WireProblem,
   wrongBytes,
 } from "./wire-problem.ts";
 
@@ -278,12 +278,31 @@ export class FrameReader {
       this.#cursor.end = outerEnd;
       return { unknown: tag.value, bytes };
     }
-    this.#watch(found, names);
-    const value = this.#sequence(found, path, names);
-    if (count !== undefined && this.#cursor.byte !== this.#cursor.end)
-      throw trailingBytes(path, this.#cursor.byte, this.#cursor.end);
+    const read = () => {
+      this.#watch(found, names);
+      const fields = this.#sequence(found, path, names);
+      if (count !== undefined) this.#requireEnd(path);
+      return fields;
+    };
+    const value = choice.keepsInvalid ? this.#orKept(tag, path, read) : read();
     this.#cursor.end = outerEnd;
     return value;
+  }
+
+  /** Reads a case that fills its scope, or keeps its bytes if they are invalid. */
+  #orKept(tag: Known, path: string, read: () => ValueRecord): ValueRecord {
+    const { bit, end, parts } = this.#cursor;
+    const partCount = parts.length;
+    try {
+      return read();
+    } catch (problem) {
+      if (!(problem instanceof WireProblem)) throw problem;
+      Object.assign(this.#cursor, { bit, end });
+      parts.length = partCount;
+      const bytes = this.#cursor.take(end - this.#cursor.byte);
+      this.#cursor.note(bit, { path, doc: problem.message }, "invalid, kept as bytes");
+      return { unknown: tag.value, bytes };
+    }
   }
 
   /** A message inside another one. */

@@ -1,6 +1,6 @@
 import { type AcceptedValues, acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { isAmong, type Values } from "../model/conditions.ts";
-import { baseOf, fieldsOf, isProperty, leastBits } from "../model/measure.ts";
+import { baseOf, fieldsOf, isProperty, leastBits, refusedAsUnknown } from "../model/measure.ts";
 import type { ChoiceStep, Decider, ListStep, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { propertiesOf } from "../plan/fields.ts";
 import { choiceOf, type MessageStep, messagesIn, messagesOf } from "../plan/frame-parts.ts";
@@ -148,10 +148,7 @@ class Schemas {
     }
     const known = this.references(messagesOf(step));
     if (!step.keepsUnknown || by.tag.kind !== "number") return { oneOf: known };
-    const unknown = integerSchema(
-      integerBounds(by.tag),
-      cases.flatMap(({ is }) => is.map(Number)),
-    );
+    const unknown = integerSchema(integerBounds(by.tag), refusedAsUnknown(step).map(Number));
     return { oneOf: [...known, objectSchema({ unknown, bytes: hexSchema }, ["unknown", "bytes"])] };
   }
 

@@ -85,6 +85,7 @@ function unionStep(context: LoweringContext, name: string, definition: UnionDefi
     cases: cases.filter(({ isPresent }) => isPresent).map(({ one }) => one),
     lacking: lacking.length === 0 ? undefined : lacking,
     size: size === undefined ? undefined : sizeExtent(context, size),
+    keepsInvalid: definition.invalid === "keep" ? true : undefined,
     keepsUnknown: definition.unknown === "keep" ? true : undefined,
   });
 }

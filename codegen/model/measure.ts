@@ -328,3 +328,8 @@ function numberOfKey(key: string): number {
 }
 
 const layoutNumbers = new Map<string, number>();
+
+/** The tags that a case which is given as bytes cannot have, because a decoder never gives it so. */
+export function refusedAsUnknown({ cases, keepsInvalid }: ChoiceStep): readonly Plain[] {
+  return keepsInvalid ? [] : cases.flatMap(({ is }) => is);
+}

@@ -392,6 +392,8 @@ export interface ChoiceStep extends Checked {
   readonly size?: Extent | undefined;
   /** A tag of its own that has no case gives `{ unknown: tag, bytes }`. */
   readonly keepsUnknown?: boolean | undefined;
+  /** So does a case whose bytes are invalid. */
+  readonly keepsInvalid?: boolean | undefined;
   /** For all other numbers of an earlier part. */
   readonly otherwise?: Step | undefined;
   /** Names of cases that only other versions have. */

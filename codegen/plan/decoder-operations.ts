@@ -212,6 +212,8 @@ export type ControlOperation = Readonly<
    * their start, and `from` is added to those of its errors. Later operations can use its locals.
    */
   | { op: "zeroExtended"; from: Offset; to: Offset; size: number; body: readonly Operation[] }
+  /** The body ends with a return. If it fails, the function returns `value` and `end` in place of the error. */
+  | { op: "attempt"; body: readonly Operation[]; value: Expression; end: Offset }
   | { op: "return"; value: Expression; end?: Offset | undefined }
 >;
 

@@ -173,6 +173,8 @@ export interface UnionDefinition extends Nesting, Pick<Lifetime, "since" | "depr
   readonly size?: string;
   /** How a decoder treats a tag without a case: it refuses it (default), or returns `{ unknown: tag, bytes }`. */
   readonly unknown?: "reject" | "keep";
+  /** How a decoder treats a case whose bytes are invalid: it refuses the frame (default), or keeps the case like an unknown one. */
+  readonly invalid?: "reject" | "keep";
   readonly cases: Readonly<Record<string, CaseDefinition>>;
   readonly reserved?: readonly ReservedEntry[];
   readonly example?: SchemaValue;

@@ -199,7 +199,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   P008: {
     topic: "missing part",
     summary:
-      "`by` and `cases` need each other, `fill` and `terminator` a fixed size, `longer` an unsigned integer, `bytesMax` and `overlong` a varint, and `unknown: keep` a `size`.",
+      "`by` and `cases` need each other, `fill` and `terminator` a fixed size, `longer` an unsigned integer, `bytesMax` and `overlong` a varint, `unknown: keep` a `size`, and `invalid: keep` `unknown: keep`.",
   },
   P009: {
     topic: "number",

@@ -4,7 +4,7 @@
 #
 # Covers: access and accounting. Packets with other codes, such as Status-Server, CoA and Disconnect, are `Unlisted`, with
 # their attributes. Attributes that are not listed are kept as bytes, and padding behind a packet is dropped.
-# Texts keep bytes that are not UTF-8.
+# An attribute of a wrong size is kept as bytes too (RFC 6929, 2.8). Texts keep bytes that are not UTF-8.
 # Does not cover: digests and hidden passwords, which need the shared secret, and what is inside a vendor's attribute.
 
 protocol: radius
@@ -62,6 +62,7 @@ types:
     union: u8
     size: u8+2
     unknown: keep
+    invalid: keep
     cases:
       UserName:
         tag: 1

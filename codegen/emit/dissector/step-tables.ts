@@ -64,6 +64,7 @@ export class StepTables {
           by: by.kind === "part" ? { part: by.part, path: by.path } : { name: by.name, tag: this.step(by.tag) },
           size: size && this.#extent(size),
           keeps_unknown: keepsUnknown,
+          keeps_invalid: step.keepsInvalid,
           cases: step.cases.map((one) => this.#case(one)),
           otherwise: otherwise && this.step(otherwise),
         };

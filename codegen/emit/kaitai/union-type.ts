@@ -68,6 +68,9 @@ export function unionType(
     const body: KsyAttribute = {
       id: "body",
       ...where,
+      ...(step.keepsInvalid && {
+        doc: "Decoders keep an invalid case as bytes. Kaitai Struct cannot, and may fail here.",
+      }),
       type: { "switch-on": "tag", cases: Object.fromEntries(bodies) },
     };
     return {

@@ -161,7 +161,7 @@ function unionBlocks(type: NamedType, step: ChoiceStep, anchor: string, source: 
       "On the wire: the tag as ",
       code(tag === undefined ? "" : numberName(tag)),
       ...size,
-      `, then the fields of the case. ${unknown}`,
+      `, then the fields of the case. ${unknown}${step.keepsInvalid ? " It keeps a case whose bytes are invalid in the same way." : ""}`,
     ),
     registryTable(`Cases of ${type.name}`, taken, reserved, tag),
     ...reservedParagraph(reservedNames(reserved)),

@@ -58,7 +58,12 @@ class GoldenValues {
     const absent = site.isOptional ? [golden("absent", undefined, "Absent.")] : [];
     const base = contentOf(site.step, this.#source.version);
     const isNullable = base.kind === "number" ? base.null !== undefined : canBeNull(site.step, this.#source);
-    return [...absent, ...(isNullable ? [golden("null", null, "Null.")] : []), ...this.#present(site)];
+    return [
+      ...absent,
+      ...(isNullable ? [golden("null", null, "Null.")] : []),
+      ...this.#present(site),
+      ...invalidCases(base),
+    ];
   }
 
   #present(site: ValueSite): readonly Golden[] {
@@ -201,6 +206,17 @@ class GoldenValues {
     if (count < 2 || count < extent.min || count > extent.max) return [...empty, ...one];
     return [...empty, ...one, golden("several", several, "Several entries, written in this order.")];
   }
+}
+
+/** Bytes that may be invalid for each case. Of those with one name, the first that is read back as bytes becomes a vector. */
+function invalidCases(step: Step): readonly Golden[] {
+  if (step.kind !== "choice" || !step.keepsInvalid) return [];
+  return step.cases.flatMap(({ is: [tag = 0] }) =>
+    [1, 0, 17].map((size) => {
+      const value = { unknown: tag, bytes: new Uint8Array(size).fill(0xff) };
+      return golden(`invalid-${tag}-${size < 2 ? "short" : "long"}`, value, "A case with invalid bytes is kept.");
+    }),
+  );
 }
 
 function ofSample({ name, value, note }: { name: string; value: Value; note: string }): Golden {

@@ -107,6 +107,7 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "size",
     "struct",
     "unknown",
+    "invalid",
     "values",
     "cases",
     "reserved",

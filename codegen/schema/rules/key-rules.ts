@@ -191,6 +191,10 @@ function checkType(context: RuleContext, name: string, definition: TypeDefinitio
       const message = `"${definition.size}" is not a length that could come between the tag and the case`;
       context.reportValue("P008", `${pointer}/size`, message, "write an integer type: u8, u16+4");
     }
+    if (definition.invalid === "keep" && definition.unknown !== "keep") {
+      const message = `an invalid case is kept like an unknown one, which ${name} refuses`;
+      context.reportKey("P008", `${pointer}/invalid`, message, "add unknown: keep");
+    }
     if (definition.unknown !== "keep" || definition.size !== undefined) return;
     const message = `nothing says how long a case is that ${name} does not know`;
     context.reportKey("P008", `${pointer}/unknown`, message, "add size: and the type of the length, or reject them");

@@ -253,10 +253,20 @@ function readers.choice(walk, node, tree, path)
   local item = walk:add(tree, node.field, walk:covered(at), tag)
   local case = node.cases[tag]
   if not case and not node.keeps_unknown then unknown(path, at, tag, node.type_name) end
+  local function read_case() apart(walk, function() walk:parts(case.parts, item, path) end) end
   local function read()
-    if case then return apart(walk, function() walk:parts(case.parts, item, path) end) end
+    local note = ""
+    if case and not node.keeps_invalid then return read_case() end
+    if case then
+      local from, last, values, open = walk.at, walk.last, walk.values, walk.open
+      local ok, found = pcall(read_case)
+      if ok and walk.at == last then return end
+      if not ok and not (type(found) == "table" and found.code) then error(found, 0) end
+      walk.at, walk.bit, walk.last, walk.values, walk.open = from, 0, last, values, open
+      note = " (invalid, kept as bytes: " .. (ok and "bytes follow the last field" or found.text) .. ")"
+    end
     local _, range = walk:take(walk.last - walk.at, path)
-    walk:add(item, node.unknown, range)
+    walk:add(item, node.unknown, range):append_text(note)
   end
   if node.size then walk:within((read_size(walk, node.size, path, at)), path, at, read) else read() end
   item:set_len(walk.at - at)
