@@ -18,8 +18,12 @@ const pointer = 0xc0
 var escapedLetter = regexp.MustCompile(`\\([.\\])`)
 var firstLabel = regexp.MustCompile(`^((?:[^.\\]|\\[.\\])*)(\.|$)`)
 
-func lettersOf(text string) []rune {
-	return []rune(escapedLetter.ReplaceAllString(text, "$1"))
+// labelEncoding is utf-8-escaped, so any bytes come back as they were.
+const labelEncoding = escapedEncoding(0x10fe00)
+
+func lettersOf(text string) []byte {
+	letters, _ := labelEncoding.bytes(escapedLetter.ReplaceAllString(text, "$1"))
+	return letters
 }
 
 // expandName reads labels with their lengths, up to an empty one. The last ones can be a pointer to where the same stand already.
@@ -84,14 +88,18 @@ func readDomainName(frame []byte, at, end int) (DomainNameValue, int, error) {
 			if char == '.' || char == '\\' {
 				name = append(name, '\\')
 			}
-			name = utf8.AppendRune(name, rune(char))
+			name = append(name, char)
 		}
 	}
-	return string(name), after, nil
+	text, _ := labelEncoding.text(name)
+	return text, after, nil
 }
 
 // appendDomainName remembers where the names stand that the frame has already.
 func appendDomainName(frame []byte, value DomainNameValue, memory map[string]int) ([]byte, error) {
+	if !utf8.ValidString(value) {
+		return frame, errors.New("is not valid UTF-8")
+	}
 	if len(lettersOf(value)) > 253 {
 		return frame, errors.New("has more than 253 characters")
 	}
@@ -113,13 +121,7 @@ func appendDomainName(frame []byte, value DomainNameValue, memory map[string]int
 		if hasDot && others == "" {
 			return frame, errors.New("ends with a dot; leave it out")
 		}
-		frame = append(frame, byte(len(letters)))
-		for _, letter := range letters {
-			if letter > 0xff {
-				return frame, errors.New("has letters beyond Latin-1; encode them with Punycode")
-			}
-			frame = append(frame, byte(letter))
-		}
+		frame = append(append(frame, byte(len(letters))), letters...)
 		rest = others
 	}
 	return append(frame, 0), nil

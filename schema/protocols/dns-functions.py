@@ -4,6 +4,8 @@ import re
 from collections.abc import Callable
 from typing import TypeAlias
 
+from .wire import escaped_text, write_text
+
 DomainName: TypeAlias = str
 FullName: TypeAlias = str
 DataWithName: TypeAlias = bytes
@@ -26,7 +28,7 @@ def read_domain_name(frame: bytes, at: int, end: int) -> tuple[str, int]:
     name = b".".join(labels)
     if b"\\" in name or name.count(b".") >= len(labels):
         name = b".".join([label.replace(b"\\", b"\\\\").replace(b".", b"\\.") for label in labels])
-    return name.decode("latin-1"), after
+    return escaped_text(name), after
 
 
 def _read_labels(frame: bytes, at: int, end: int) -> tuple[list[bytes], int]:
@@ -68,6 +70,9 @@ def _read_labels(frame: bytes, at: int, end: int) -> tuple[list[bytes], int]:
 
 def write_domain_name(value: str, at: int, memory: dict[str, int]) -> bytes:
     """`memory` has the names that the frame has already, and their offsets."""
+    if not value.isascii():
+        # From here on each character is one byte.
+        value = write_text(value, "utf-8-escaped", "the name", at).decode("latin-1")
     if len(ESCAPED.sub(r"\1", value)) > 253:
         raise ValueError("has more than 253 characters")
     data = b""

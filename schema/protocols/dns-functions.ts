@@ -1,15 +1,16 @@
-import { type OwnType, readTextTag, type WrittenFrame } from "hawser/wire";
+import { escapedUtf8, type OwnType, readTextTag, type WrittenFrame } from "hawser/wire";
 
 /**
  * A name: labels with their lengths, up to an empty one. The last labels can be a pointer to where the same ones stand
  * already. The writer uses one wherever it can. In the text, a backslash comes before each dot or backslash within a
- * label, as in zone files.
+ * label, as in zone files. Labels are in the encoding `utf-8-escaped`, so any bytes come back as they were.
  */
 export const domainName: OwnType<string> = {
   read(frame, start, end) {
     let count = 0;
     let nameLength = -1;
     let pointers = 0;
+    let allBits = 0;
     let at = start;
     let limit = end;
     /** Where the name ends in its own place, once a pointer has led elsewhere. */
@@ -17,7 +18,11 @@ export const domainName: OwnType<string> = {
     for (;;) {
       if (at >= limit) throw new Error("does not end");
       const length = frame[at] as number;
-      if (length === 0) return { value: readTextTag(characters, 0, count), end: after === -1 ? at + 1 : after };
+      if (length === 0) {
+        const value =
+          allBits < 0x80 ? readTextTag(characters, 0, count) : (escapedUtf8.read(characters, 0, count) as string);
+        return { value, end: after === -1 ? at + 1 : after };
+      }
       if (length >= pointer) {
         if (at + 2 > limit) throw new Error("does not end");
         const target = ((length & 0x3f) << 8) | (frame[at + 1] as number);
@@ -40,19 +45,19 @@ export const domainName: OwnType<string> = {
         const character = frame[at] as number;
         if (character === dot || character === backslash) characters[count++] = backslash;
         characters[count++] = character;
+        allBits |= character;
       }
     }
   },
 
-  sizeMax: (name) => name.length + 2,
+  sizeMax: (name) => 3 * name.length + 2,
 
   write(name, target, start, frame) {
     if (typeof name !== "string") throw new Error("is not a string");
     // Most messages have one name. So the first is not remembered until a second one comes.
     if (start === frame.start + headerBytes) return writeLabels(name, target, start);
     rememberFirstName(target, start, frame);
-    const known = frame.memory.get(name);
-    return known === undefined ? writeShortened(name, target, start, frame) : writePointer(known, target, start);
+    return writeShortened(name, target, start, frame);
   },
 };
 
@@ -64,7 +69,7 @@ export const fullName: OwnType<string> = {
     rememberFirstName(target, start, frame);
     const end = writeLabels(name, target, start);
     for (let at = start; target[at] !== 0 && at - frame.start <= pointerMax; at += 1 + (target[at] as number)) {
-      const ending = domainName.read(target, at, end).value;
+      const ending = bytewise(domainName.read(target, at, end).value);
       if (!frame.memory.has(ending)) frame.memory.set(ending, at - frame.start);
     }
     return end;
@@ -126,7 +131,8 @@ function rememberFirstName(target: Uint8Array, end: number, frame: WrittenFrame)
 }
 
 /** Writes a whole name without a pointer, and returns where it ends. */
-function writeLabels(name: string, target: Uint8Array, start: number): number {
+function writeLabels(text: string, target: Uint8Array, start: number): number {
+  const name = bytewise(text);
   const { length } = name;
   let lengthAt = start;
   let at = start + 1;
@@ -142,7 +148,6 @@ function writeLabels(name: string, target: Uint8Array, start: number): number {
       if (character !== dot && character !== backslash)
         throw new Error("has a backslash that no dot or backslash follows");
     }
-    if (character > 0xff) throw new Error("has letters beyond Latin-1; encode them with Punycode");
     target[at] = character;
   }
   if (at - start - 1 > nameLengthMax)
@@ -150,6 +155,15 @@ function writeLabels(name: string, target: Uint8Array, start: number): number {
   if (length > 0) lengthAt = endLabel(target, lengthAt, at);
   target[lengthAt] = 0;
   return lengthAt + 1;
+}
+
+/** A name with one character for each of its bytes. The memory of a frame has names in this form. */
+function bytewise(name: string): string {
+  if (!beyondAscii.test(name)) return name;
+  if (halfPair.test(name)) throw new Error("has half of a surrogate pair");
+  if (name.length > characters.length) throw new Error(`has more than ${nameLengthMax} bytes`);
+  const bytes = new Uint8Array(3 * name.length);
+  return String.fromCharCode(...bytes.subarray(0, escapedUtf8.write(bytes, 0, name)));
 }
 
 function endLabel(target: Uint8Array, lengthAt: number, end: number): number {
@@ -164,8 +178,11 @@ function endLabel(target: Uint8Array, lengthAt: number, end: number): number {
  * Writes a name with a pointer for the longest ending that the frame has already, and remembers the longer
  * endings. Returns where the name ends.
  */
-function writeShortened(name: string, target: Uint8Array, start: number, frame: WrittenFrame): number {
-  writeLabels(name, labels, 0);
+function writeShortened(text: string, target: Uint8Array, start: number, frame: WrittenFrame): number {
+  const name = bytewise(text);
+  const whole = frame.memory.get(name);
+  if (whole !== undefined) return writePointer(whole, target, start);
+  writeLabels(text, labels, 0);
   let at = start;
   for (let index = 0; index < name.length; index++) {
     const ending = name.slice(index);
@@ -190,6 +207,8 @@ function writePointer(place: number, target: Uint8Array, at: number): number {
   return at + 2;
 }
 
+const beyondAscii = /[\u0080-\uffff]/;
+const halfPair = /\p{Surrogate}/u;
 const dot = 0x2e;
 const backslash = 0x5c;
 

@@ -54,8 +54,7 @@ types:
     example: www.example.com
     doc: >-
       A name, without a dot at its end. The root is empty. A backslash comes before a dot or a backslash within a label.
-      Each character is one byte, as in Latin-1. So the UTF-8 in a name of multicast DNS must be decoded from these
-      bytes.
+      Labels are UTF-8, as in multicast DNS. Any other byte b is the private character U+10FE00 + b.
 
   ResponseCode:
     doc: Whether the query succeeded.
@@ -251,6 +250,11 @@ messages:
           type: "list<additionalCount, ResourceRecord>"
           doc: What may also help, such as the servers' addresses.
         z: { type: function<isSet>, when: zFlag, example: true, doc: "Is there if the reserved bit Z is set." }
+      examples:
+        Multicast:
+          questions:
+            - { name: Büro.local, recordType: A, recordClass: 1 }
+            - { name: "􏻼.Büro.local", recordType: A, recordClass: 1 }
 
   update:
     Update:

@@ -10,8 +10,23 @@ test("a dot within a label stays within it", () => {
   expect(domainName.read(frame, HEADER_BYTES, frame.length).value).toBe("first\\.last.org");
 });
 
+test("labels are UTF-8, as in multicast DNS, and keep other bytes", () => {
+  const frame = written(["B\u00fcro.local", "\u{10fefc}.B\u00fcro.local"]);
+  expect(frame.toString("latin1", HEADER_BYTES)).toBe("\x05B\xc3\xbcro\x05local\0\x01\xfc\xc0\x0c");
+  expect(domainName.read(frame, 25, frame.length).value).toBe("\u{10fefc}.B\u00fcro.local");
+});
+
 test("names come back as they were, and a repeated one takes two bytes", () => {
-  const label = fc.constantFrom("a", "b", "a\\.b", "\\\\", "\u00c3\u00a9", "\\.".repeat(60), "x".repeat(30));
+  const label = fc.constantFrom(
+    "a",
+    "b",
+    "a\\.b",
+    "\\\\",
+    "\u00c3\u00a9",
+    "\u20ac\u{10feff}",
+    "\\.".repeat(60),
+    "x".repeat(30),
+  );
   const name = fc.array(label, { maxLength: 4 }).map((labels) => labels.join("."));
   fc.assert(
     fc.property(fc.array(name), (names) => {
@@ -34,7 +49,8 @@ test.each([
   [`${"a.".repeat(150)}a`, "has 301 characters"],
   ["a\\b", "a backslash"],
   ["a\\", "a backslash"],
-  ["\u20ac", "Punycode"],
+  ["\u20ac".repeat(22), "a label of 66"],
+  ["\ud800", "surrogate"],
 ])("a wrong name is refused in any place (%#)", (name, problem) => {
   expect(() => written([name])).toThrow(problem);
   expect(() => written(["org", name])).toThrow(problem);

@@ -15,6 +15,8 @@ const records = [
   "--naptr-record=example.test,100,10,S,SIP+D2U,,_sip._udp.example.test",
   // An MB record whose name is a pointer to the question.
   "--dns-rr=box.example.test,7,c00c",
+  // A PTR record with the name Büro.local in UTF-8.
+  "--dns-rr=office.example.test,12,0542c3bc726f056c6f63616c00",
 ];
 const questions = [
   ...["A", "AAAA"].flatMap((type) => [`www.example.test ${type}`, `shop.example.test ${type}`]),
@@ -56,6 +58,13 @@ describe.skipIf(lacks("dnsmasq", "dig", "nsupdate"))("dnsmasq, dig and nsupdate"
     expect(direct).toMatch(/MB\s+box\.example\.test\./);
     expect(await dig(port)).toBe(direct);
     expect([proxy.errors, proxy.messages.length]).toEqual([[], 28]);
+  });
+
+  test("a name in UTF-8 is read as its text, and reaches dig with the same bytes", async () => {
+    const { proxy, port } = await proxied("UDP");
+    const answer = await run("dig", ["@127.0.0.1", "-p", String(port), "-r", "+short", "office.example.test", "PTR"]);
+    expect(answer).toBe("B\\195\\188ro.local.\n");
+    expect(proxy.messages[1]).toMatchObject({ answers: [{ data: "Büro.local" }] });
   });
 
   test.each(["UDP", "TCP"])("nsupdate gets its answer over %s", async (transport) => {
