@@ -84,11 +84,11 @@ function instructionsOf(model: Model, family: Family, options: FrameEndOptions):
 /** Bytes of a frame in a stream, if the schema has no `maxSize`: the same as `frameSizeMax` of the runtime for TypeScript. */
 export const defaultMaxSize = 67_108_864;
 
-/** The families whose frames end where their fields do. Python and Go have readers for these, and none for a line. */
+/** The families whose frames have an end. */
 export function familiesWithEnds(model: Model): readonly { readonly family: Family; readonly end: FrameEnd }[] {
   return model.all.families.flatMap((family) => {
     const end = frameEnd(model, family);
-    return "reason" in end || end.line !== undefined ? [] : [{ family, end }];
+    return "reason" in end ? [] : [{ family, end }];
   });
 }
 

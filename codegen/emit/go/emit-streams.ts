@@ -8,6 +8,7 @@ import { goName, type PackageNames } from "./names.ts";
 
 /** Emits `codec_stream.go`, with a `ClientMessageDecoder` for each family whose frames have an end. `free` avoids the names of the schema. */
 export function emitStreams(model: Model, names: PackageNames, free: (name: string) => string): GoAddition | undefined {
+  if (model.line !== undefined) return undefined;
   const decoders = familiesWithEnds(model).map(({ family, end }) => decoderText(model, family, end, names, free));
   return decoders.length === 0
     ? undefined

@@ -2,6 +2,7 @@ import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
+import { unlistedOf } from "../../stream/frame-marker.ts";
 import { runtimeSource } from "../runtime-source.ts";
 import { jsonLiteral, type PythonModules } from "./emit-json.ts";
 import { className, snakeCase } from "./names.ts";
@@ -15,47 +16,69 @@ export function emitStreams(model: Model): PythonModules {
 from __future__ import annotations
 
 import json
-from collections.abc import AsyncIterator
 
 from . import codec, messages
-from .stream_decoder import ChunkSource, StreamDecoder, messages_of
-${families.map(({ family, end }) => familyFunctions(model, family, end)).join("")}`;
+from .stream_decoder import ChunkSource, MessageReader, StreamDecoder
+${model.line === undefined ? "" : "from .stream_line import frame_on_line\n"}from .stream_search import SkipListener
+${families.map(({ family, end }) => familyFunctions(model, family, end)).join("")}${lineFunction(model)}`;
   return {
-    texts: { "streams.py": text, "stream_decoder.py": runtimeSource("python/runtime/stream_decoder.py") },
-    exported: families.flatMap(({ family: { typeName } }) => [
-      `${snakeCase(typeName)}_decoder`,
-      `read_${snakeCase(typeName)}s`,
-    ]),
+    texts: {
+      "streams.py": text,
+      ...Object.fromEntries(runtimeFiles.map((name) => [name, runtimeSource(`python/runtime/${name}`)])),
+    },
+    exported: families
+      .flatMap(({ family: { typeName } }) => [`${snakeCase(typeName)}_decoder`, `read_${snakeCase(typeName)}s`])
+      .concat(model.line === undefined ? [] : ["to_line"]),
   };
 }
 
-function familyFunctions(
-  model: Model,
-  { typeName }: Family,
-  { instructions, maxSize = defaultMaxSize }: FrameEnd,
-): string {
+function familyFunctions(model: Model, family: Family, { maxSize = defaultMaxSize, ...end }: FrameEnd): string {
+  const { typeName } = family;
+  const unlisted = unlistedOf(family, model.all);
   const [name, message] = [snakeCase(typeName), `messages.${className(typeName)}`];
   const type = isVersioned(model) ? `tuple[${message}, messages.ProtocolVersion]` : message;
   const table = `_${name.toUpperCase()}_END`;
   return `
 
-${table} = json.loads(${jsonLiteral(jsonLines(instructions, 114))})
+${table} = json.loads(${jsonLiteral(jsonLines(end, 114))})
 
 
 def ${name}_decoder(
-    *, max_size: int = ${maxSize}
+    *, max_size: int = ${maxSize}, on_skip: SkipListener | None = None
 ) -> StreamDecoder[${type}]:
-    """A decoder that is fed the bytes of a stream. It refuses a frame above \`\`max_size\`\` before it collects it."""
-    return StreamDecoder(${table}, codec.decode_${name}, max_size)
+    """A decoder that is fed the bytes of a stream. It refuses a frame above \`\`max_size\`\` before it collects it.
+
+    With \`\`on_skip(count, offset, reason)\`\` it reports bytes that are no message there, and finds the next frame.
+    """
+    return StreamDecoder(
+        ${table}, codec.decode_${name}, max_size, on_skip${unlisted === undefined ? "" : `, messages.${className(unlisted.typeName)}`}
+    )
 
 
 def read_${name}s(
-    source: ChunkSource, *, max_size: int = ${maxSize}
-) -> AsyncIterator[${type}]:
+    source: ChunkSource, *, max_size: int = ${maxSize}, on_skip: SkipListener | None = None
+) -> MessageReader[${type}]:
     """The messages of an \`\`asyncio.StreamReader\`\`, or of any asynchronous iterable of chunks.
 
     A bad frame, or an end within a frame, raises WireError after all earlier messages.
     """
-    return messages_of(source, ${name}_decoder(max_size=max_size))
+    return MessageReader(
+        source, ${name}_decoder(max_size=max_size, on_skip=on_skip)
+    )
 `;
 }
+
+function lineFunction({ line }: Model): string {
+  if (line === undefined) return "";
+  return `
+
+_LINE = json.loads(${jsonLiteral(jsonLines(line, 114))})
+
+
+def to_line(frame: bytes) -> bytes:
+    """The bytes that carry an encoded frame on the line. Raises WireError if the line cannot carry it."""
+    return frame_on_line(_LINE, frame)
+`;
+}
+
+const runtimeFiles: readonly string[] = ["stream_decoder.py", "stream_line.py", "stream_search.py"];

@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterable, AsyncIterator, Callable, Generator, Iterator, Mapping, Sequence
-from typing import Any, Generic, Protocol, TypeAlias, TypeVar
+import asyncio
+import contextlib
+import weakref
+from collections.abc import AsyncIterable, Callable, Generator, Iterator, Mapping, Sequence
+from functools import partial
+from typing import Any, Generic, Protocol, TypeAlias, TypeVar, cast
 
+from .stream_line import LineCutter, too_large
+from .stream_search import Format, SkipListener, Walk
 from .wire import Buffer, WireError, invalid_value, length_out_of_range
 
 Message = TypeVar("Message")
+Other = TypeVar("Other")
 Instruction: TypeAlias = Mapping[str, Any]
 
 
@@ -20,85 +27,249 @@ class AsyncReader(Protocol):
 ChunkSource: TypeAlias = AsyncReader | AsyncIterable[Buffer]
 
 
+class _Stream:
+    """The bytes that no message has taken, and how far a family has got in them."""
+
+    def __init__(self) -> None:
+        self.data = bytearray()
+        self.count = 0
+        self.end = "arrival"
+        self.family: tuple[int, int] | None = None
+        self.finder: _EndFinder | None = None
+        self.walk: Walk | None = None
+        self.line: LineCutter | None = None
+        self.error: WireError | None = None
+        # The first frame was reported already, and is dropped when it is complete.
+        self.is_refused = False
+        self.pending: asyncio.Future[None] | None = None
+
+
 class StreamDecoder(Generic[Message]):
     """Turns the chunks of a stream into messages, without any I/O: ``for message in decoder.feed(data)``."""
 
     def __init__(
-        self, instructions: Sequence[Instruction], decode: Callable[[bytes], Message], max_size: int
+        self,
+        frame_end: Mapping[str, Any],
+        decode: Callable[[bytes], Message],
+        max_size: int,
+        on_skip: SkipListener | None = None,
+        unlisted: type | None = None,
     ) -> None:
         if not isinstance(max_size, int) or max_size < 1:
             raise invalid_value("max_size", 0, max_size, "a number of bytes")
+        if on_skip is not None and not callable(on_skip):
+            raise invalid_value("on_skip", 0, on_skip, "a function")
+        self._frame_end = frame_end
         self._decode = decode
-        self._data = bytearray()
-        self._finder = _EndFinder(instructions, self._data, max_size)
-        self._error: WireError | None = None
-        # The first frame was reported already, and is dropped when it is complete.
-        self._is_refused = False
+        self._max_size = max_size
+        self._on_skip = on_skip
+        self._unlisted = unlisted
+        self._stream = _Stream()
 
     def feed(self, data: Buffer) -> Iterator[Message]:
         """Copies the next bytes of the stream. The result reads the messages that are complete."""
         try:
-            self._data += memoryview(data).cast("B")
+            view = memoryview(data).cast("B")
         except TypeError:
             raise invalid_value("data", 0, data, "bytes") from None
+        self._stream.data += view
+        self._stream.count += len(view)
+        if view:
+            self._stream.end = "arrival"
         return iter(self.read, None)
 
     def read(self) -> Message | None:
         """The next message; None until its frame is complete.
 
-        Raises WireError for a bad frame. If the end of this frame is known, the next call goes on after it.
-        Otherwise each later call raises the same error.
+        Without ``on_skip`` it raises WireError for a bad frame. If the end of this frame is known, the next call goes
+        on after it. Otherwise each later call raises the same error.
         """
-        size = self._frame_size()
-        if size is None:
-            return None
-        self._finder.begin()
-        with memoryview(self._data) as view:
-            frame = view[:size].tobytes()
-        del self._data[:size]
-        return self._decode(frame)
+        return self._read(self)
+
+    def read_as(self, family: Callable[[], StreamDecoder[Other]]) -> Other | None:
+        """Like ``read``, for a frame of another family: ``decoder.read_as(server_message_decoder)``."""
+        return self._read(family())
+
+    def pause(self) -> Iterator[Message]:
+        """Says that the sender has fallen silent. With ``on_skip`` this gives the messages that damage held up."""
+        if self._stream.end == "arrival":
+            self._stream.end = "pause"
+        return iter(self.read, None)
+
+    def finish(self) -> Iterator[Message]:
+        """Says that the stream has ended. The result reads the last messages, and reports an end within a frame."""
+        self._stream.end = "stream"
+        return iter(self.read, None)
 
     def end(self) -> None:
         """Says that the stream has ended, after its messages were read. Raises WireError if a frame is cut off."""
-        if self._frame_size() is not None:
+        if self._on_skip is None and "line" not in self._frame_end:
+            is_unread = self._frame_size(self) is not None
+            if not is_unread:
+                self._refuse_rest()
+        else:
+            is_unread = next(self.finish(), None) is not None
+        if is_unread:
             raise WireError("ERR_WIRE_TRAILING_BYTES", "frame", 0, "was not read before the end of the stream")
-        if self._data:
-            size = self._finder.size or f"at least {self._finder.needed}"
-            problem = f"needs {size} bytes, the stream ends after {len(self._data)}"
-            raise WireError("ERR_WIRE_TRUNCATED", "frame", 0, problem)
 
     def rest(self) -> bytes:
-        """The bytes that no message has taken. Feed them to another decoder if the family changes."""
-        return bytes(self._data)
+        """The bytes that no message has taken."""
+        return bytes(self._stream.data)
 
-    def _frame_size(self) -> int | None:
-        if self._error is not None:
-            raise self._error
+    def _read(self, family: StreamDecoder[Other]) -> Other | None:
+        stream = self._stream
+        if "line" in family._frame_end:
+            return self._read_line(family)
+        if self._on_skip is not None:
+            return cast("Other | None", self._walk(family).read(stream.end, self._on_skip))
+        size = self._frame_size(family)
+        if size is None or stream.finder is None:
+            if stream.end == "stream":
+                self._refuse_rest()
+            return None
+        stream.finder.begin()
+        with memoryview(stream.data) as view:
+            frame = view[:size].tobytes()
+        del stream.data[:size]
+        return family._decode(frame)
+
+    def _refuse_rest(self) -> None:
+        data, finder = self._stream.data, self._stream.finder
+        if data and finder is not None:
+            size = finder.size or f"at least {finder.needed}"
+            problem = f"needs {size} bytes, the stream ends after {len(data)}"
+            raise WireError("ERR_WIRE_TRUNCATED", "frame", 0, problem)
+
+    def _frame_size(self, family: StreamDecoder[Any]) -> int | None:
+        stream, key = self._stream, (id(family._frame_end), self._max_size)
+        if stream.finder is None or (stream.family != key and not stream.is_refused):
+            stream.family, stream.error, stream.walk = key, None, None
+            stream.finder = _EndFinder(family._frame_end["instructions"], stream.data, self._max_size)
+        if stream.error is not None:
+            raise stream.error
         try:
-            size = self._finder.find() if self._data else None
+            size = stream.finder.find() if stream.data else None
         except WireError as error:
-            self._is_refused = self._finder.size is not None
-            self._error = None if self._is_refused else error
+            stream.is_refused = stream.finder.size is not None
+            stream.error = None if stream.is_refused else error
             raise
-        if size is None or not self._is_refused:
+        if size is None or not stream.is_refused:
             return size
-        self._is_refused = False
-        self._finder.begin()
-        del self._data[:size]
-        return self._frame_size()
+        stream.is_refused = False
+        stream.finder.begin()
+        del stream.data[:size]
+        return self._frame_size(family)
+
+    def _walk(self, family: StreamDecoder[Any]) -> Walk:
+        stream, key = self._stream, (id(family._frame_end), self._max_size)
+        if stream.walk is None or stream.family != key:
+            signs = family._frame_end["search"]
+            new_finder = partial(_EndFinder, signs.get("instructions") or family._frame_end["instructions"])
+            format = Format(signs, self._max_size, family._decode, family._unlisted, new_finder)
+            stream.walk = stream.walk or Walk(stream.data, stream.count - len(stream.data), format)
+            stream.walk.follow(format)
+            stream.family, stream.finder, stream.is_refused = key, None, False
+        return stream.walk
+
+    def _read_line(self, family: StreamDecoder[Other]) -> Other | None:
+        stream = self._stream
+        line = stream.line = stream.line or LineCutter(family._frame_end["line"], stream.data)
+        while True:
+            piece = line.next(self._max_size)
+            if piece is None and line.dropped and not stream.is_refused and self._on_skip is None:
+                stream.is_refused = True
+                raise too_large(self._max_size)
+            if piece is None:
+                cut = line.truncated() if stream.end == "stream" else None
+                if cut is None:
+                    return None
+                if self._on_skip is None:
+                    raise cut
+                piece = line.cut(len(stream.data)), cut
+            (size, frame), is_reported, stream.is_refused = piece, stream.is_refused, False
+            try:
+                if isinstance(frame, bytes):
+                    return family._decode(frame)
+                if frame is not None and not is_reported:
+                    raise frame
+            except WireError as error:
+                if self._on_skip is None:
+                    raise
+                self._on_skip(size, stream.count - len(stream.data) - size, str(error))
 
 
-async def messages_of(source: ChunkSource, decoder: StreamDecoder[Message]) -> AsyncIterator[Message]:
-    # Iterating over a StreamReader would give lines, so `read` comes first.
-    async for chunk in _chunks_of(source) if hasattr(source, "read") else source:
-        for message in decoder.feed(chunk):
-            yield message
-    decoder.end()
+class MessageReader(Generic[Message]):
+    """The messages of a source. A timeout, a cancellation or a ``break`` loses no byte.
+
+    All readers of one source share the bytes that they have read ahead, so each frame can be of another family.
+    """
+
+    def __init__(self, source: ChunkSource, decoder: StreamDecoder[Message]) -> None:
+        # Iterating over a StreamReader would give lines, so `read` comes first.
+        self._source: Any = source if hasattr(source, "read") else aiter(source)
+        self._decoder = decoder
+        self._is_over = False
+        # A source without weak references shares nothing.
+        with contextlib.suppress(TypeError):
+            decoder._stream = _streams.setdefault(self._source, decoder._stream)
+
+    def __aiter__(self) -> MessageReader[Message]:
+        return self
+
+    async def __anext__(self) -> Message:
+        stream = self._decoder._stream
+        while not self._is_over:
+            try:
+                message = self._decoder.read()
+            except WireError:
+                if stream.error is not None or (stream.end == "stream" and stream.data):
+                    await self.aclose()
+                raise
+            if message is not None:
+                return message
+            if stream.end == "stream":
+                await self.aclose()
+            else:
+                await self._fill(stream)
+        raise StopAsyncIteration
+
+    def pause(self) -> None:
+        """Says that the sender has fallen silent. With ``on_skip`` the messages come that damage held up."""
+        self._decoder.pause()
+
+    def rest(self) -> bytes:
+        """The bytes that have come from the source, and that no message has taken."""
+        return self._decoder.rest()
+
+    async def aclose(self) -> None:
+        """Ends the iteration. The source stays open, and its next reader begins without ``rest()``."""
+        self._is_over = True
+        if self._decoder._stream.pending is not None:
+            self._decoder._stream.pending.cancel()
+        with contextlib.suppress(TypeError):
+            _streams.pop(self._source, None)
+
+    async def _fill(self, stream: _Stream) -> None:
+        if stream.pending is None and not hasattr(self._source, "read"):
+            # A cancellation would finish an asynchronous generator, so under asyncio a task waits for its chunk.
+            with contextlib.suppress(RuntimeError):
+                stream.pending = asyncio.get_running_loop().create_task(self._pull())
+        if stream.pending is None:
+            return await self._pull()
+        await asyncio.wait([stream.pending])
+        done, stream.pending = stream.pending, None
+        return done.result()
+
+    async def _pull(self) -> None:
+        source = self._source
+        chunk = (await source.read(65536) or None) if hasattr(source, "read") else await anext(source, None)
+        if chunk is None:
+            self._decoder.finish()
+        else:
+            self._decoder.feed(chunk)
 
 
-async def _chunks_of(reader: Any) -> AsyncIterator[Buffer]:
-    while chunk := await reader.read(65536):
-        yield chunk
+_streams: weakref.WeakKeyDictionary[Any, _Stream] = weakref.WeakKeyDictionary()
 
 
 class _FrameEnds(Exception):
