@@ -21,7 +21,16 @@ const folder = [...files.keys()][0]?.split("/")[0] ?? "";
 test("tools take the files of a package for generated ones", () => {
   const json = ["codec_json", ...["own", "read", "shapes", "text", "write"].map((name) => `wire_json_${name}`)];
   expect([...files.keys()]).toEqual(
-    ["messages", "codec", "wire", ...json, "codec_stream", "wire_stream_reader"].map((name) => `${folder}/${name}.go`),
+    [
+      "messages",
+      "codec",
+      "wire",
+      ...json,
+      "codec_stream",
+      "wire_stream_line",
+      "wire_stream_reader",
+      "wire_stream_search",
+    ].map((name) => `${folder}/${name}.go`),
   );
   for (const text of files.values()) {
     expect(text).toMatch(/^\/\/ Generated from small\.yaml by "hawser generate"\./);

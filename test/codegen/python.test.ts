@@ -21,9 +21,18 @@ const folder = [...files.keys()][0]?.split("/")[0] ?? "";
 test("the files of a package begin with the header of generated files", () => {
   const json = ["codec", "own", "shapes", "text"].map((name) => `json_${name}.py`);
   expect([...files.keys()]).toEqual(
-    ["__init__.py", "messages.py", "codec.py", "wire.py", ...json, "streams.py", "stream_decoder.py", "py.typed"].map(
-      (name) => `${folder}/${name}`,
-    ),
+    [
+      "__init__.py",
+      "messages.py",
+      "codec.py",
+      "wire.py",
+      ...json,
+      "streams.py",
+      "stream_decoder.py",
+      "stream_line.py",
+      "stream_search.py",
+      "py.typed",
+    ].map((name) => `${folder}/${name}`),
   );
   for (const text of files.values()) {
     expect(text).toMatch(/^# Generated from small\.yaml by "hawser generate"\./);

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
@@ -83,4 +83,30 @@ const has = (command: string) =>
 
 test.runIf(has("python3"))(`Python skips what TypeScript skips, and survives timeouts (HAWSER_SEED=${seed})`, () => {
   check("python3", join(import.meta.dirname, "skipping.py"), folder);
+});
+
+test.runIf(has("go"))(`Go skips what TypeScript skips (HAWSER_SEED=${seed})`, () => {
+  const entries = schemas.map(
+    ({
+      model: { protocol, line },
+    }) => `"${protocol}": func(r io.Reader, onSkip func(int64, int64, string)) (func() ([]byte, error), func()) {
+      d := ${protocol}.NewPacketMessageDecoder(r)
+      d.OnSkip = onSkip
+      return func() ([]byte, error) {
+        message, err := ${protocol}.NextPacketMessage(d)
+        if err != nil { return nil, err }
+        frame, _ := ${protocol}.AppendPacketMessage(nil, message)
+        return ${line === undefined ? "frame, nil" : `${protocol}.ToLine(frame)`}
+      }, d.Pause
+    },\n`,
+  );
+  const imports = schemas.map(({ model }) => `import "check/${model.protocol}"\n`).join("");
+  const table = `package main\nimport "io"\n${imports}var protocols = map[string]opener{\n${entries.join("")}}\n`;
+  writeFileSync(join(folder, "protocols.go"), table);
+  writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
+  copyFileSync(join(import.meta.dirname, "skipping.go"), join(folder, "main.go"));
+  check("go", "run", "-trimpath", "main.go", "protocols.go");
+  expect(execFileSync("gofmt", ["-l", ...schemas.map(({ model }) => model.protocol)], { cwd: folder }).toString()).toBe(
+    "",
+  );
 });

@@ -58,6 +58,65 @@ type wireStream struct {
 	registers map[int]int64
 
 	stack []int64
+
+	// count is the number of bytes that the reader has given.
+	count int64
+
+	isPaused, isEnded bool
+
+	walk *wireStreamWalk
+
+	// On a line no delimiter begins in data before searched, and the first bytes of a piece that is too large are only counted.
+	searched int
+
+	dropped int64
+}
+
+// wireStreamFamily says how the frames of a family end, and what tells them from other bytes. The generator writes it.
+type wireStreamFamily struct {
+	// searchSteps also measure a frame with an unknown tag.
+	steps, searchSteps []wireStreamStep
+
+	line *wireStreamLine
+
+	marker []byte
+
+	markerOffset int64
+
+	checkedBits int
+
+	check func(frame []byte) (isUnlisted bool, err error)
+}
+
+type wireStreamSkip = func(count, offset int64, reason string)
+
+// next returns the next frame of a family.
+func (s *wireStream) next(family *wireStreamFamily, maxSize int, onSkip wireStreamSkip) ([]byte, error) {
+	if family.line != nil {
+		return s.lineFrame(family, min(int64(maxSize), maxSafe), onSkip)
+	}
+	if onSkip == nil {
+		s.steps, s.walk = family.steps, nil
+		return s.frame(maxSize)
+	}
+	if s.walk == nil {
+		s.walk, s.isRefused, s.isEnded = &wireStreamWalk{wireStream: s}, false, false
+	}
+	return s.walk.nextFrame(family, min(int64(maxSize), maxSafe), onSkip)
+}
+
+// offset is where data begins in the stream.
+func (s *wireStream) offset() int64 {
+	return s.count - int64(len(s.data))
+}
+
+// more reads at least one byte, or notes the end of the stream.
+func (s *wireStream) more() error {
+	s.size, s.maxSize = -1, maxSafe
+	if err := s.fill(int64(len(s.data)) + 1); !s.isEnded {
+		return err
+	}
+	return nil
 }
 
 // wireStreamBlock is the smallest buffer. Small frames share one.
@@ -336,8 +395,9 @@ func (s *wireStream) fill(needed int64) error {
 		var count int
 		count, s.readErr = s.reader.Read(s.data[len(s.data):cap(s.data)])
 		s.data = s.data[:len(s.data)+count]
+		s.count += int64(count)
 		if idle++; count > 0 {
-			idle = 0
+			idle, s.isPaused = 0, false
 		} else if idle == 100 && s.readErr == nil {
 			return io.ErrNoProgress
 		}
@@ -357,7 +417,7 @@ func (s *wireStream) grow() {
 
 // ended tells an end within a frame from one between frames.
 func (s *wireStream) ended(err error, needed int64) error {
-	if err != io.EOF || len(s.data) == 0 {
+	if s.isEnded = err == io.EOF; !s.isEnded || len(s.data) == 0 {
 		return err
 	}
 	size := "at least " + shown(needed)
