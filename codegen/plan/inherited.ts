@@ -92,14 +92,18 @@ function limitedTypesOf(step: Step, version: VersionModel): readonly NamedType[]
 }
 
 /** A property of a struct. */
-export interface Member {
+export interface StructProperty {
   /** The struct with the fields of all versions, which decide their names in a language. */
   readonly owner: SequenceStep;
   readonly name: string;
 }
 
 /** The properties that lead from an earlier field of the type `step` to the value that decides. */
-export function membersOf(step: Step, { path = [] }: Pick<Decider, "path">, all: VersionModel): readonly Member[] {
+export function membersOf(
+  step: Step,
+  { path = [] }: Pick<Decider, "path">,
+  all: VersionModel,
+): readonly StructProperty[] {
   let next = step;
   return path.map((name) => {
     let owner = baseOf(next, all);

@@ -46,24 +46,24 @@ function codecName({ typeName }: Family): string {
 }
 
 /** One member of a codec: its name, its type and its value. */
-interface Member {
+interface CodecMember {
   readonly name: string;
   readonly type: string;
   readonly value: string;
 }
 
-function encodeMember({ typeName }: Family, hasVersion: boolean): Member {
+function encodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
   const value = hasVersion ? `(message) => encode${typeName}(message, version)` : `encode${typeName}`;
   return { name: "encode", type: `(message: ${typeName}) => Uint8Array`, value };
 }
 
-function decodeMember({ typeName }: Family, hasVersion: boolean): Member {
+function decodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
   const value = hasVersion ? `(frame) => decode${typeName}(frame).message` : `decode${typeName}`;
   return { name: "decode", type: `(frame: Uint8Array) => ${typeName}`, value };
 }
 
 /** A member that is a codec itself. */
-function partMember(family: Family, part: Part, hasVersion: boolean, calls: readonly Call[]): Member {
+function partMember(family: Family, part: Part, hasVersion: boolean, calls: readonly Call[]): CodecMember {
   if (part === "both") {
     const name = codecName(family);
     const type = hasVersion ? `ReturnType<typeof ${name}>` : `typeof ${name}`;
@@ -79,7 +79,7 @@ function partMember(family: Family, part: Part, hasVersion: boolean, calls: read
 }
 
 /** A worker names the versions that it reads, so that the leader writes its pieces in one of them. */
-function workMember(family: Family, model: Model): Member {
+function workMember(family: Family, model: Model): CodecMember {
   const { name, type, value } = decodeMember(family, true);
   const reword = rewordMember(family, model);
   const versions = model.versions.map(({ number }) => number).join(", ");
@@ -91,7 +91,7 @@ function workMember(family: Family, model: Model): Member {
 }
 
 /** Lets a worker answer in the version of its piece, which a server with older code reads. One version leaves no choice. */
-function rewordMember(work: Family, { versions, all }: Model): Member | undefined {
+function rewordMember(work: Family, { versions, all }: Model): CodecMember | undefined {
   const result = all.families.find(({ name }) => name === "workResult")?.typeName;
   if (result === undefined || versions.length === 1) return undefined;
   const lines = [
@@ -120,7 +120,7 @@ function answerTypes(family: Family, calls: readonly Call[]): readonly string[] 
 }
 
 /** Declares a constant. If frames carry their version, declares a function whose argument is the version to write. */
-function declaration(name: string, doc: string, members: readonly Member[], hasVersion: boolean): string {
+function declaration(name: string, doc: string, members: readonly CodecMember[], hasVersion: boolean): string {
   const type = ["{", ...members.map((member) => `  readonly ${member.name}: ${member.type};`), "}"].join("\n");
   const values = members.map((member) => `${member.name}: ${member.value},`);
   if (!hasVersion) {
