@@ -1,4 +1,5 @@
 import { Fifo } from "../collections/fifo.ts";
+import { type HeapRules, sift } from "../collections/sift.ts";
 
 /** An item of a `Schedule`. */
 export interface Scheduled<Name> {
@@ -56,7 +57,7 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
   set(item: Item): Item | undefined {
     const replaced = this.#byName.get(item.name);
     this.#byName.set(item.name, item);
-    this.#settle(item, replaced?.position ?? this.#heap.length);
+    sift(this.#heap, item, replaced?.position ?? this.#heap.length, BY_TIME_AND_NAME);
     return replaced;
   }
 
@@ -65,7 +66,7 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     const item = this.#byName.get(name);
     if (item === undefined) return undefined;
     const last = this.#heap.pop() as Item;
-    if (last !== item) this.#settle(last, item.position);
+    if (last !== item) sift(this.#heap, last, item.position, BY_TIME_AND_NAME);
     this.#byName.set(name, undefined);
     this.#vacant.push(name);
     while (this.#vacant.size > this.#heap.length / VACANT_SHARE) {
@@ -86,35 +87,14 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     this.#byName.clear();
     this.#vacant.clear();
   }
+}
 
-  /** Puts an item into a free place of the heap, and moves it up or down from there. */
-  #settle(item: Item, from: number): void {
-    const heap = this.#heap;
-    let position = from;
-    while (position > 0) {
-      const above = (position - 1) >> 1;
-      if (!isBefore(item, heap[above] as Item)) break;
-      this.#place(heap[above] as Item, position);
-      position = above;
-    }
-    for (let below = 2 * position + 1; below < heap.length; below = 2 * position + 1) {
-      if (below + 1 < heap.length && isBefore(heap[below + 1] as Item, heap[below] as Item)) below += 1;
-      if (!isBefore(heap[below] as Item, item)) break;
-      this.#place(heap[below] as Item, position);
-      position = below;
-    }
-    this.#place(item, position);
-  }
-
-  #place(item: Item, position: number): void {
-    this.#heap[position] = item;
+const BY_TIME_AND_NAME: HeapRules<Scheduled<string | number>> = {
+  isBefore: (one, other) => one.atUnixMs < other.atUnixMs || (one.atUnixMs === other.atUnixMs && one.name < other.name),
+  setPosition: (item, position) => {
     item.position = position;
-  }
-}
-
-function isBefore<Name>(one: Scheduled<Name>, other: Scheduled<Name>): boolean {
-  return one.atUnixMs < other.atUnixMs || (one.atUnixMs === other.atUnixMs && one.name < other.name);
-}
+  },
+};
 
 /** The map keeps one vacant name for this many items. */
 const VACANT_SHARE = 16;
