@@ -1,6 +1,7 @@
-/** Entry point `hawser/run`: one call that runs a server in production, with its settings from flags and environment. */
+/** Entry point `hawser/run`: one call that runs a server in production, as the job of its process or as a part of a program. */
 export type { FindUser, Visitor, WebSocketUser } from "../access/visitor.ts";
-export type { OptionsFromSettings, RunOptions } from "./options.ts";
-export { type RunningService, runService } from "./run-service.ts";
+export type { OptionsFromSettings, RunOptions, StartServiceOptions } from "./options.ts";
+export { runService } from "./run-service.ts";
 export type { SettingName } from "./setting-table.ts";
-export type { SettingDefaults } from "./settings.ts";
+export type { SettingDefaults, SettingValues } from "./settings.ts";
+export { type RunningService, type StartedService, startService } from "./start-service.ts";

@@ -5,8 +5,6 @@ import type { Settings } from "./settings.ts";
 export function lineLogger(settings: Settings, output: NodeJS.WriteStream): Logger {
   const lowest = LEVELS.indexOf(settings.text("logLevel")?.toLowerCase() as Level);
   if (lowest === -1) throw settings.wrong("logLevel", "it must be debug, info, warn or error");
-  // A reader of the log that has gone away must not end the service.
-  output.on("error", () => {});
   const format = output.isTTY ? textLine : jsonLine;
   const writer = (level: Level) => (fields: object, message: string) => {
     if (LEVELS.indexOf(level) >= lowest) output.write(`${format(level, fields, message)}\n`);

@@ -26,7 +26,9 @@ async function memberOfCluster(settings: Settings, endpoints: readonly string[])
   const memberId = settings.text("member");
   const members = membersOf(settings);
   if (memberId === undefined || members.size === 0) {
-    throw new InvalidArgumentError(`${etcd} needs --member and --members`);
+    throw new InvalidArgumentError(
+      `${etcd} needs ${settings.usualNameOf("member")} and ${settings.usualNameOf("members")}`,
+    );
   }
   const announced = members.get(memberId);
   if (announced === undefined)

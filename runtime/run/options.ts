@@ -4,11 +4,11 @@ import type { HttpApiOptions } from "../http/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { ServerOptions } from "../server/options.ts";
-import { checkKeys, describe, flag } from "../shell/check-options.ts";
+import { describe, flag } from "../shell/check-options.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
-import type { SettingDefaults } from "./settings.ts";
+import type { SettingDefaults, SettingValues } from "./settings.ts";
 
-/** The options of `startServer` that are settings of `runService`. */
+/** The options of `startServer` that are settings of `runService` and `startService`. */
 export type OptionsFromSettings =
   | "memberId"
   | "address"
@@ -38,18 +38,22 @@ export interface RunOptions
   readonly args?: readonly string[] | undefined;
 }
 
-/** Checks the options that `createServer` does not get. Throws `InvalidArgumentError`. */
-export function checkRunOptions(options: RunOptions): void {
+/** Options of `startService`. */
+export interface StartServiceOptions extends Omit<RunOptions, "defaults" | "args"> {
+  /** The settings that `runService` takes from flags and variables, with the same defaults: `{ data: "shop-data" }`. */
+  readonly settings?: SettingValues | undefined;
+}
+
+/** The options that `runService` and `startService` share. */
+export type ProgramOptions = Omit<StartServiceOptions, "settings">;
+
+/** Checks the options that `createServer` does not get. `cure` says how to give a setting. Throws `InvalidArgumentError`. */
+export function checkOptions(options: ProgramOptions, caller: string, cure: string): void {
   if (typeof options !== "object" || options === null) {
-    throw new InvalidArgumentError(`the options of runService are ${describe(options)}, they must be an object`);
+    throw new InvalidArgumentError(`the options of ${caller} are ${describe(options)}, they must be an object`);
   }
   const setting = FROM_SETTINGS.find((name) => name in options);
-  if (setting !== undefined) {
-    throw new InvalidArgumentError(
-      `runService takes "${setting}" from its settings: give it by a flag, or in defaults`,
-    );
-  }
-  checkKeys(options.defaults ?? {}, settingNames, "defaults");
+  if (setting !== undefined) throw new InvalidArgumentError(`${caller} takes "${setting}" from its settings: ${cure}`);
   flag("webSocket", options.webSocket);
   for (const name of ["user", "onRequest"] as const) {
     if (options[name] === undefined || typeof options[name] === "function") continue;
@@ -71,7 +75,7 @@ export function defaultsFor(options: RunOptions): SettingDefaults {
   return { ...DEFAULTS, ...Object.fromEntries(own.map(([name, value]) => [name, String(value)])) };
 }
 
-const DEFAULTS: SettingDefaults = {
+export const DEFAULTS: SettingDefaults = {
   address: "tcp://127.0.0.1:7000",
   httpAddress: "http://127.0.0.1:8080",
   adminAddress: "http://127.0.0.1:7001",

@@ -3,10 +3,14 @@ import { parseArgs } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { reworded } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
+import { checkKeys, describe } from "../shell/check-options.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
 
 /** Values for settings that neither a flag nor a variable gives, written as on a command line. */
 export type SettingDefaults = Readonly<Partial<Record<SettingName, string | undefined>>>;
+
+/** The settings of `startService`. A list is one text with commas, as on a command line. */
+export type SettingValues = Readonly<Partial<Record<SettingName, string | number | boolean | undefined>>>;
 
 /** The setting that gives each option. */
 type OptionNames = Readonly<Record<string, SettingName>>;
@@ -23,6 +27,7 @@ export class Settings {
   readonly #given = new Map<SettingName, Given>();
   readonly #defaults: SettingDefaults;
   readonly #named = new WeakSet<Error>();
+  #usualName = flagOf;
 
   constructor(args: readonly string[], environment: NodeJS.ProcessEnv, defaults: SettingDefaults) {
     const flags = parseFlags(args);
@@ -36,14 +41,36 @@ export class Settings {
     }
   }
 
-  /** Whether a flag or a variable gives the setting. */
+  /** Takes the settings from an object instead of flags and variables. Messages then call them like `settings.data`. */
+  static of(values: SettingValues, defaults: SettingDefaults): Settings {
+    checkKeys(values, settingNames, "settings");
+    const settings = new Settings([], {}, defaults);
+    settings.#usualName = (name) => `settings.${name}`;
+    for (const name of settingNames) {
+      const [value, by] = [values[name], settings.nameOf(name)];
+      if (value === undefined) continue;
+      if (value === "" || !["string", "number", "boolean"].includes(typeof value)) {
+        const rule = "it must be a string that is not empty, a number or a boolean";
+        throw Object.assign(new InvalidArgumentError(`${by} is ${describe(value)}, ${rule}`), { option: name });
+      }
+      settings.#given.set(name, { text: String(value), by });
+    }
+    return settings;
+  }
+
+  /** Whether the setting is given, and does not come from the defaults. */
   has(name: SettingName): boolean {
     return this.#given.has(name);
   }
 
-  /** The flag or variable that has given the setting, or else its flag. */
+  /** The name by which messages ask for a setting: its flag, or its place in the object. */
+  usualNameOf(name: SettingName): string {
+    return this.#usualName(name);
+  }
+
+  /** The flag or variable that has given the setting, or else its usual name. */
   nameOf(name: SettingName): string {
-    return this.#given.get(name)?.by ?? flagOf(name);
+    return this.#given.get(name)?.by ?? this.#usualName(name);
   }
 
   text(name: SettingName): string | undefined {
@@ -85,7 +112,7 @@ export class Settings {
   /** Throws if one of `names` is given without `needed`. */
   require(needed: SettingName, names: readonly SettingName[]): void {
     const stray = this.text(needed) === undefined ? names.find((name) => this.has(name)) : undefined;
-    if (stray !== undefined) throw new InvalidArgumentError(`${this.nameOf(stray)} needs ${flagOf(needed)}`);
+    if (stray !== undefined) throw new InvalidArgumentError(`${this.nameOf(stray)} needs ${this.nameOf(needed)}`);
   }
 
   wrong(name: SettingName, rule: string): InvalidArgumentError {

@@ -10,7 +10,7 @@ import type { ListeningPlace } from "../server/listening.ts";
 import type { Server } from "../server/server.ts";
 import { webSocketServer } from "../transport/websocket/server.ts";
 import type { Credentials } from "./credentials.ts";
-import { type RunOptions, servesHttp } from "./options.ts";
+import { type ProgramOptions, servesHttp } from "./options.ts";
 import { settingNames } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
 
@@ -25,13 +25,13 @@ interface WebAccess {
 
 /** Everything at the HTTP address: the API, WebSocket, and the program's own routes. */
 export class WebFront {
-  readonly #options: RunOptions;
+  readonly #options: ProgramOptions;
   readonly #listener: HttpListener;
   readonly #access: WebAccess;
   #places: readonly ListeningPlace[] = [];
   #api: HttpApi | undefined;
 
-  private constructor(options: RunOptions, settings: Settings, access: WebAccess) {
+  private constructor(options: ProgramOptions, settings: Settings, access: WebAccess) {
     this.#options = options;
     this.#access = access;
     const tls = certificateOf(settings);
@@ -41,7 +41,7 @@ export class WebFront {
 
   /** Resolves with `undefined` if the program or the settings want no HTTP. Rejects for a wrong setting. */
   static async listen(
-    options: RunOptions,
+    options: ProgramOptions,
     settings: Settings,
     credentials: Credentials,
   ): Promise<WebFront | undefined> {
@@ -70,7 +70,12 @@ export class WebFront {
       await listener.listen((reach) => {
         if (options.api !== undefined || options.webSocket === true) assertProtected(reach, access);
       });
-      if (options.webSocket === true) front.#acceptWebSockets();
+      try {
+        if (options.webSocket === true) front.#acceptWebSockets();
+      } catch (error) {
+        await listener.stop();
+        throw error;
+      }
       return front;
     }, NAMES);
   }

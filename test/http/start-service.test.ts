@@ -1,0 +1,137 @@
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { freePort } from "../support/child-server.ts";
+import { bank } from "./bank.ts";
+import { api } from "./generated/http.ts";
+
+let directory = "";
+const stops: (() => Promise<void>)[] = [];
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "hawser-start-"));
+});
+afterEach(async () => {
+  await Promise.all(stops.splice(0).map((stop) => stop()));
+  rmSync(directory, { recursive: true, maxRetries: 5 });
+});
+
+const logger = { debug() {}, info() {}, warn() {}, error() {} };
+
+async function start(settings: SettingValues, options: Partial<StartServiceOptions> = {}) {
+  const started = await startService({ stateMachine: bank(), api, webSocket: true, logger, settings, ...options });
+  stops.push(started.stop);
+  return started;
+}
+
+/** A directory and three ports. A second start with them succeeds only if the first has released all of them. */
+async function place(name = "data") {
+  return {
+    data: join(directory, name),
+    address: `tcp://127.0.0.1:${await freePort()}`,
+    httpAddress: `http://127.0.0.1:${await freePort()}`,
+    adminAddress: `http://127.0.0.1:${await freePort()}`,
+  };
+}
+
+async function deposit(url: string | undefined, amount: number, headers = {}): Promise<unknown> {
+  const body = JSON.stringify({ account: "a", amount });
+  const init = {
+    method: "POST",
+    body,
+    headers: { "content-type": "application/json", connection: "close", ...headers },
+  };
+  return (await fetch(`${url}/commands/Deposit`, init)).json();
+}
+
+test("two services run in one process, and each stops alone and keeps its data", async () => {
+  const own = await place("one");
+  const anyPort = {
+    address: "tcp://127.0.0.1:0",
+    httpAddress: "http://127.0.0.1:0",
+    adminAddress: "http://127.0.0.1:0",
+  };
+  const [one, two] = await Promise.all([start(own), start({ ...anyPort, data: join(directory, "two") })]);
+  expect(own).toMatchObject({ address: one.address, httpAddress: one.httpAddress, adminAddress: one.adminAddress });
+  expect(await deposit(one.httpAddress, 5)).toMatchObject({ balance: 5 });
+  expect(await deposit(two.httpAddress, 7)).toMatchObject({ balance: 7 });
+  await Promise.all([one.stop(), one[Symbol.asyncDispose]()]);
+  const again = await start({ ...own, mustExist: true });
+  expect(await deposit(again.httpAddress, 1)).toMatchObject({ balance: 6 });
+  expect(await deposit(two.httpAddress, 1)).toMatchObject({ balance: 8 });
+  expect((await fetch(`${two.adminAddress}/readyz`)).status).toBe(200);
+});
+
+test("the process keeps its signals and its output, and its variables are not read", async () => {
+  vi.stubEnv("MUST_EXIST", "true");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const listeners = () => [
+    ...["SIGINT", "SIGTERM", "SIGHUP"].map((signal) => process.listenerCount(signal)),
+    process.stdout.listenerCount("error"),
+  ];
+  const before = listeners();
+  await start({ ...(await place()), logLevel: "error" }, { logger: undefined });
+  expect(listeners()).toEqual(before);
+});
+
+test.each(["address", "httpAddress", "adminAddress"] as const)("a taken %s leaves nothing running", async (name) => {
+  const settings = await place();
+  const other = createServer().listen(Number(new URL(settings[name]).port), "127.0.0.1");
+  await once(other, "listening");
+  const error = await start(settings).catch((error: unknown) => error);
+  await once(other.close(), "close");
+  expect(error).toMatchObject({ name: "ListenError" });
+  expect(await deposit((await start(settings)).httpAddress, 5)).toMatchObject({ balance: 5 });
+});
+
+test.each<[SettingValues, string, string]>([
+  [{ mustExist: true }, "ERR_STORE_REPLACED", "store"],
+  [{ httpOrigins: "nonsense" }, "ERR_INVALID_ARGUMENT", "settings.httpOrigins"],
+  [{ logFormatMax: 9 }, "ERR_INVALID_ARGUMENT", "settings.logFormatMax is 9"],
+  [{ httpCert: "cert.pem" }, "ERR_INVALID_ARGUMENT", "settings.httpCert needs settings.httpKey"],
+  [
+    { data: undefined, etcd: "http://127.0.0.1:1" },
+    "ERR_INVALID_ARGUMENT",
+    "needs settings.member and settings.members",
+  ],
+  [{ data: "" }, "ERR_INVALID_ARGUMENT", 'settings.data is ""'],
+  [{ members: {} as never }, "ERR_INVALID_ARGUMENT", "settings.members is an object"],
+  [{ date: "x" } as SettingValues, "ERR_INVALID_ARGUMENT", 'there is no option "date"'],
+])("the settings %j are refused, and leave nothing running", async (wrong, code, text) => {
+  const settings = await place();
+  await expect(start({ ...settings, ...wrong })).rejects.toMatchObject({
+    code,
+    message: expect.stringContaining(text),
+  });
+  await start(settings);
+});
+
+test.each(["address", "args", "defaults"])("the option %s is refused", async (name) => {
+  const refusal = { code: "ERR_INVALID_ARGUMENT", message: expect.stringContaining(`"${name}"`) };
+  await expect(start(await place(), { [name]: [] })).rejects.toMatchObject(refusal);
+});
+
+test("HTTP stops when the server has stopped", async () => {
+  const settings = await place();
+  await (await start(settings)).server.stop();
+  const status = () =>
+    fetch(settings.httpAddress, { method: "HEAD" }).then(
+      ({ status }) => status,
+      ({ cause }) => cause.code,
+    );
+  await expect.poll(status, { timeout: 10_000 }).toBe("ECONNREFUSED");
+});
+
+test("reload reads the users again", async () => {
+  const httpUsers = join(directory, "users");
+  writeFileSync(httpUsers, `ann ${"a".repeat(16)}\n`);
+  const { httpAddress, reload } = await start({ ...(await place()), httpUsers });
+  writeFileSync(httpUsers, `bob ${"b".repeat(16)}\n`);
+  const asBob = () => deposit(httpAddress, 5, { authorization: `Bearer ${"b".repeat(16)}` });
+  expect(await asBob()).not.toHaveProperty("balance");
+  reload();
+  expect(await asBob()).toMatchObject({ balance: 5 });
+});
