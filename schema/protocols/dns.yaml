@@ -6,6 +6,7 @@
 # Covers: queries and answers with any type of record, in the family `message`. Types that are not listed keep their
 # data as bytes, with compressed names in them expanded. UPDATE has the family `update`, because its records can lack
 # their data: read a message as `update` if `(frame[2] >> 3 & 15) === 5`. Over TCP, read with `lengthPrefix(2)`.
+# An answer with `tc` can be cut within a record, which `message` refuses. The family `truncated` reads its header.
 #
 # Does not cover: the compression of other programs. The encoder compresses each name as far as it may, so a message can
 # come back as other bytes with the same meaning. Pass on the received bytes of a message with a signature (TSIG).
@@ -45,6 +46,16 @@ frame:
       prerequisiteCount: { type: u16, doc: "How many prerequisites." }
       updateCount: { type: u16, doc: "How many changes." }
       additionalCount: { type: u16, doc: "How many additional records." }
+    truncated:
+      id: { type: u16, example: 4660, doc: "That of the query." }
+      qr: { type: u1, value: 1, doc: "An answer." }
+      opcode: { type: u4, example: 0, doc: "That of the query." }
+      aa: { type: bit, example: false, doc: "Whether the server is responsible for the name." }
+      tc: { type: u1, value: 1, doc: "The answer did not fit." }
+      rd: { type: bit, example: true, doc: "As in the query." }
+      ra: { type: bit, example: false, doc: "Whether the server asks other servers." }
+      flags: { type: u3, example: 0, doc: "The bits Z, AD and CD." }
+      rcode: ResponseCode
 
 functions: ./dns-functions.ts
 
@@ -264,3 +275,13 @@ messages:
         prerequisites: { type: "list<prerequisiteCount, UpdateRecord>", doc: "What must exist, or must not." }
         updates: { type: "list<updateCount, UpdateRecord>", doc: "What to add and to delete." }
         additionals: { type: "list<additionalCount, ResourceRecord>", doc: "Such as a signature." }
+
+  truncated:
+    Truncated:
+      doc: An answer that did not fit, wherever it was cut. The client asks again over TCP.
+      fields:
+        counts:
+          type: "list[4, u16]"
+          example: [1, 1, 0, 0]
+          doc: How many questions, answers, authorities and additional records the server has announced.
+        content: { type: bytes<rest>, example: { hex: 00 00 01 00 01 c0 }, doc: "As much of them as has arrived." }

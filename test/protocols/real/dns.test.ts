@@ -1,4 +1,6 @@
-import { beforeAll, describe, expect, test } from "vitest";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { lengthPrefix } from "../../../runtime/wire/index.ts";
 import { freePort } from "../../support/child-server.ts";
 import { shippedCodecs } from "../../support/shipped-codecs.ts";
@@ -15,6 +17,7 @@ const records = [
   "--naptr-record=example.test,100,10,S,SIP+D2U,,_sip._udp.example.test",
   // An MB record whose name is a pointer to the question.
   "--dns-rr=box.example.test,7,c00c",
+  ...["a", "b", "c"].map((letter) => `--txt-record=long.example.test,${letter.repeat(250)}`),
   // A PTR record with the name Büro.local in UTF-8.
   "--dns-rr=office.example.test,12,0542c3bc726f056c6f63616c00",
 ];
@@ -65,6 +68,19 @@ describe.skipIf(lacks("dnsmasq", "dig", "nsupdate"))("dnsmasq, dig and nsupdate"
     const answer = await run("dig", ["@127.0.0.1", "-p", String(port), "-r", "+short", "office.example.test", "PTR"]);
     expect(answer).toBe("B\\195\\188ro.local.\n");
     expect(proxy.messages[1]).toMatchObject({ answers: [{ data: "Büro.local" }] });
+  });
+
+  test("an answer that did not fit shows its header, wherever it is cut", async () => {
+    const codecs = await shippedCodecs("dns");
+    const socket = createSocket("udp4");
+    onTestFinished(() => void socket.close());
+    const query = "\0\x07\0\0\0\x01\0\0\0\0\0\0\x04long\x07example\x04test\0\0\x10\0\x01";
+    socket.send(Buffer.from(query, "latin1"), serverPort, "127.0.0.1");
+    const [answer] = (await once(socket, "message")) as [Buffer];
+    expect(() => codecs.named("message").decode(answer.subarray(0, -1))).toThrow();
+    for (let end = 12; end <= answer.length; end++)
+      expect(codecs.named("truncated").decode(answer.subarray(0, end)).message).toMatchObject({ id: 7 });
+    expect(() => codecs.named("truncated").decode(Buffer.from(query, "latin1"))).toThrow("Truncated.qr");
   });
 
   test.each(["UDP", "TCP"])("nsupdate gets its answer over %s", async (transport) => {
