@@ -15,7 +15,7 @@ import { brokenJson, changedJson, damagedStream, pick } from "./hostile-input.ts
 import { answersOf, type Task } from "./other-languages.ts";
 import { readChunks } from "./properties.ts";
 import { jsonAnswers, sampleSchema, streamAnswers } from "./sample.ts";
-import { outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
+import { inStream, outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
 /** Python and Go must give the same JSON as TypeScript, character by character, and refuse the same inputs at the same places. */
 const folders = [
@@ -99,8 +99,9 @@ function tasksOf(subject: Subject, random: () => number): readonly Task[] {
       brokenJson(text, random),
     ];
   });
-  const damaged = frames.map((frame) => damagedStream(Uint8Array.from([...frame, ...frame]), random));
-  const streams = subject.stream === undefined ? [] : [Buffer.concat(frames), ...damaged];
+  const sent = frames.map((frame) => inStream(subject, frame));
+  const damaged = sent.map((frame) => damagedStream(Uint8Array.from([...frame, ...frame]), random));
+  const streams = subject.stream === undefined ? [] : [Buffer.concat(sent), ...damaged];
   return [
     ...frames.map((bytes): Task => ({ subject, kind: "frame", bytes })),
     ...texts.map((text): Task => ({ subject, kind: "json", bytes: Buffer.from(text) })),

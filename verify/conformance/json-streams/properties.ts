@@ -4,7 +4,7 @@ import { jsonSchemaDefinitions } from "../../../codegen/json/json-schema.ts";
 import type { Model } from "../../../codegen/model/model.ts";
 import { FrameCutter, type MessageStream, WireError } from "../../../runtime/wire/index.ts";
 import { brokenJson, changedJson, chunksOf, damagedStream } from "./hostile-input.ts";
-import { outcome, type Subject, withoutVersion } from "./subjects.ts";
+import { inStream, outcome, type Subject, withoutVersion } from "./subjects.ts";
 
 /** What must hold for the JSON and the streams of any family in TypeScript. Each function throws if it does not. */
 
@@ -53,22 +53,23 @@ export function checkStream(
   const cutter = new FrameCutter(stream.frameEnd);
   for (const frame of frames) {
     const hex = Buffer.from(frame).toString("hex");
-    for (const [at, byte] of frame.entries()) {
+    const sent = inStream(subject, frame);
+    for (const [at, byte] of sent.entries()) {
       cutter.push(Uint8Array.of(byte));
       const read = cutter.read();
       equal(
         read && Buffer.from(read).toString("hex"),
-        at === frame.length - 1 ? hex : undefined,
+        at === sent.length - 1 ? hex : undefined,
         `byte ${at} of ${hex}`,
       );
     }
   }
   cutter.end();
-  const whole = Uint8Array.from(Buffer.concat(frames));
+  const whole = Uint8Array.from(Buffer.concat(frames.map((frame) => inStream(subject, frame))));
   const expected = frames.map((frame) => subject.json.toJson(subject.codec.decode(frame)));
   for (const sizeMax of [3, 50, 5000])
     deepStrictEqual(readChunks(subject, stream, chunksOf(whole, sizeMax, random)), expected);
-  for (const frame of frames) {
+  for (const frame of frames.map((one) => inStream(subject, one))) {
     const damaged = damagedStream(Uint8Array.from([...frame, ...frame]), random);
     const atOnce = readChunks(subject, stream, [damaged], undefined, 3);
     deepStrictEqual(readChunks(subject, stream, chunksOf(damaged, 3, random), undefined, 3), atOnce);

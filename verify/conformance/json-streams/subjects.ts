@@ -4,7 +4,7 @@ import { generate } from "../../../codegen/generate.ts";
 import type { Family } from "../../../codegen/model/model.ts";
 import { camelCase } from "../../../codegen/model/naming.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
-import { type JsonCodec, type MessageStream, WireError } from "../../../runtime/wire/index.ts";
+import { frameOnLine, type JsonCodec, type MessageStream, WireError } from "../../../runtime/wire/index.ts";
 import { type BuiltCodec, codecsOf } from "../../../test/support/build-codec.ts";
 import { RandomMessages } from "../../../test/support/random-message.ts";
 import { type CheckedSchema, root } from "../codecs/schemas.ts";
@@ -66,4 +66,9 @@ export function outcome<Result>(call: () => Result): Result | WireError {
     if (error instanceof WireError) return error;
     throw error;
   }
+}
+
+/** The bytes that carry a frame in a stream. */
+export function inStream({ schema: { model } }: Subject, frame: Uint8Array): Uint8Array {
+  return model.line === undefined ? frame : frameOnLine(model.line, frame);
 }
