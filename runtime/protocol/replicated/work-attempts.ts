@@ -18,7 +18,7 @@ export interface AttemptParts {
 }
 
 /**
- * Ends the attempts at work that was added with options: by the worker's report, by the time limit, or with the worker's
+ * Ends the attempts at jobs: by the worker's report, by the time limit, or with the worker's
  * session. A piece that is not cancelled ends in one call of `workDone` that returns, or in one call of `workFailed`.
  */
 export class WorkAttempts {
@@ -86,7 +86,7 @@ export class WorkAttempts {
   /** A worker that can report, and closes in good order, has reported on all that it has begun. */
   sessionEnded(session: SessionInfo, reason: EndReason): void {
     const { work } = this.#parts;
-    const hasReported = reason === "ClientShutdown" && work.routes.loadOf(session.sessionId)?.heldMax !== undefined;
+    const hasReported = reason === "ClientShutdown" && work.routes.loadOf(session.sessionId)?.way === "pushed";
     for (const piece of work.sessionEnded(session)) {
       // `workFailed` of an earlier piece may have cancelled this one.
       if (work.get(piece.workId) === undefined) continue;

@@ -8,7 +8,7 @@ export interface Piece {
   readonly workId: WorkId;
   readonly capability: string;
   readonly payload: Uint8Array;
-  /** The rules for its attempts; `undefined` for work without options, whose attempts are not counted. */
+  /** The rules for the attempts at a job; `undefined` for work whose attempts are not counted. */
   readonly policy: WorkPolicy | undefined;
   stage: WorkStage;
   /** The session that has the piece. A piece that a gateway has taken may outlive it. */
@@ -25,7 +25,7 @@ export interface WorkPlan {
   readonly delayMs: number;
 }
 
-/** Checks the options of `work.add`, and fills in the defaults. */
+/** Checks the options of a job, and fills in the defaults. */
 export function planOf(options: WorkOptions): WorkPlan {
   if (typeof options !== "object" || options === null) throw new TypeError("the options of work must be an object");
   for (const name in options) {

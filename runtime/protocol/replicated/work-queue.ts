@@ -38,10 +38,7 @@ export interface Restoring<Record> {
 
 /**
  * The unfinished pieces of work, with their stages and deadlines. `WorkRoutes` chooses the session for each piece, and
- * `WorkAttempts` decides what follows an attempt.
- *
- * A piece reaches its session as a server request. If its attempts are counted and the session can report on them, it
- * needs no place in the outbox: the leader sends it from here for as long as the attempt runs.
+ * `WorkAttempts` decides what follows an attempt. `Worker` names the ways in which a piece reaches its session.
  *
  * Everything here is replicated and deterministic.
  */
@@ -116,7 +113,7 @@ export class WorkQueue {
   attemptsOf(sessionId: SessionId): readonly RunningAttempt[] {
     const load = this.routes.loadOf(sessionId);
     if (load === undefined) return [];
-    const pieces = [...load.taken, ...(load.heldMax === undefined ? [] : load.held)];
+    const pieces = [...load.taken, ...(load.way === "pushed" ? load.held : [])];
     return pieces.sort(byId).flatMap(({ workId }) => this.attempt(workId) ?? []);
   }
 
@@ -132,7 +129,7 @@ export class WorkQueue {
     this.#lastWorkId += count;
   }
 
-  /** Adds a piece of work without options. Returns its id, or `undefined` if too much work is pending. */
+  /** Adds a piece whose attempts are not counted. Returns its id, or `undefined` if too much work is pending. */
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array): WorkId | undefined {
     const { limits } = this.#parts;
     checkCapability(capability);
@@ -271,22 +268,18 @@ export class WorkQueue {
     if (pauseMs === 0) this.routes.enqueue(piece);
   }
 
-  #give(piece: Piece, { load, wanted }: Worker): boolean {
-    const { sessionId } = load;
-    const { policy } = piece;
+  #give(piece: Piece, worker: Worker): boolean {
+    const { sessions, send, entry } = this.#parts;
+    const { sessionId } = worker.load;
+    const { policy, workId } = piece;
     // While the state machine hears of a session's end, the session still has its turn.
-    if (!this.#parts.sessions.has(sessionId)) return false;
-    const isReported = policy !== undefined && (wanted !== undefined || load.heldMax !== undefined);
-    if (!isReported && !this.#parts.send(sessionId, piece.payload)) return false;
+    if (!sessions.has(sessionId)) return false;
+    const way = policy === undefined ? "request" : worker.way;
+    if (way === "request" && !send(sessionId, piece.payload)) return false;
     if (policy !== undefined) piece.begun += 1;
-    this.#move(piece, wanted === undefined ? "Held" : "Taken", sessionId, policy?.timeoutMs);
-    if (isReported) {
-      this.#parts.entry.effects.push({
-        type: "assigned",
-        sessionId,
-        attempt: this.attempt(piece.workId) as RunningAttempt,
-      });
-    }
+    this.#move(piece, way === "pulled" ? "Taken" : "Held", sessionId, policy?.timeoutMs);
+    if (way === "request") return true;
+    entry.effects.push({ type: "assigned", sessionId, attempt: this.attempt(workId) as RunningAttempt });
     return true;
   }
 

@@ -7,7 +7,7 @@ import type { SessionInfo, WorkId } from "./state-machine.ts";
 import { type Line, lineOf, WaitingWork } from "./work-lines.ts";
 import type { Piece } from "./work-piece.ts";
 import { WorkTurns } from "./work-turns.ts";
-import { Worker, Workload } from "./workers.ts";
+import { GatewayWorker, SessionWorker, type Worker, Workload } from "./workers.ts";
 
 /** What `WorkRoutes` needs from the replicated state. */
 export interface RouteParts {
@@ -21,12 +21,12 @@ export interface RouteParts {
   readonly limits: ReplicatedLimits;
 }
 
-/** A piece with options that has left its line or its holder. */
+/** A job that has left its line or its holder. */
 export interface Withdrawal {
   readonly workId: WorkId;
   /** The number of its newest attempt. */
   readonly attempt: number;
-  /** The worker that had got it as `WorkRequest`, unless that was a gateway. */
+  /** The session to which it was pushed. */
   readonly heldBy: SessionId | undefined;
 }
 
@@ -166,7 +166,7 @@ export class WorkRoutes {
   formatChanged(): void {
     for (const sessionId of this.#parts.sessions.keys()) {
       const load = this.#loads.get(sessionId);
-      if (load?.heldMax !== undefined) this.#updateTurns(load);
+      if (load?.way === "pushed") this.#updateTurns(load);
     }
     for (const capability of [...this.#routes.keys()].sort()) this.assign(capability);
   }
@@ -210,7 +210,10 @@ export class WorkRoutes {
   *snapshot(): Generator<RouteRecord> {
     for (const [capability, { turns }] of [...this.#routes].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const workers = [...turns];
-      for (const { load, wanted } of workers) yield { type: "Worker", capability, sessionId: load.sessionId, wanted };
+      for (const worker of workers) {
+        const wanted = worker.way === "pulled" ? worker.wanted : undefined;
+        yield { type: "Worker", capability, sessionId: worker.load.sessionId, wanted };
+      }
       if (workers.length === 0 && this.#parts.service.format > 1) yield { type: "Route", capability };
     }
     for (const sessionId of [...this.#silent].sort()) yield { type: "SilentWorker", sessionId };
@@ -235,21 +238,25 @@ export class WorkRoutes {
       const holder = piece.holder === undefined ? undefined : sessions.get(piece.holder);
       if (piece.stage === "Waiting") this.enqueue(piece);
       else if (holder !== undefined && piece.stage === "Taken") this.#load(holder).taken.add(piece);
-      else if (holder !== undefined) hold(this.#route(piece.capability).workers.get(holder.sessionId) as Worker, piece);
+      else if (holder !== undefined) hold(this.#workerOf(holder, piece.capability), piece);
     }
   }
 
   #noteWithdrawal({ workId, begun, stage }: Piece, load: Workload | undefined): void {
     const { index } = this.#parts.entry;
     if (this.#withdrawn.index !== index) this.#withdrawn = { index, all: [] };
-    const heldBy = stage === "Held" && load?.heldMax !== undefined ? load.sessionId : undefined;
+    const heldBy = stage === "Held" && load?.way === "pushed" ? load.sessionId : undefined;
     this.#withdrawn.all.push({ workId, attempt: begun, heldBy });
   }
 
   #restoreTurn({ capability, wanted }: RouteRecord & { type: "Worker" }, session: SessionInfo): void {
     const route = this.#route(capability);
-    if (wanted === undefined) route.turns.add(route.workers.get(session.sessionId) as Worker);
+    if (wanted === undefined) route.turns.add(this.#workerOf(session, capability));
     else this.#addDemand(route, session, capability).wanted = wanted;
+  }
+
+  #workerOf({ sessionId }: SessionInfo, capability: string): SessionWorker {
+    return this.#route(capability).workers.get(sessionId) as SessionWorker;
   }
 
   #assignPiece(route: Route, piece: Piece): boolean {
@@ -258,7 +265,7 @@ export class WorkRoutes {
       if (!worker.accepts(line) || !this.#give(piece, worker)) continue;
       route.waiting.delete(piece);
       route.turns.remove(worker);
-      if (worker.wanted === undefined) {
+      if (worker.way !== "pulled") {
         hold(worker, piece);
         this.#updateTurns(worker.load);
       } else {
@@ -277,7 +284,7 @@ export class WorkRoutes {
   }
 
   /** Keeps a worker in the order of turns exactly while it has room. */
-  #updateTurn(worker: Worker): void {
+  #updateTurn(worker: SessionWorker): void {
     const { load } = worker;
     const heldMax = this.#heldMaxOf(load);
     const hasRoom =
@@ -304,8 +311,8 @@ export class WorkRoutes {
   }
 
   /** Notes the capabilities of a session, and returns its new places in the routes that exist. */
-  #join(session: SessionInfo): readonly Worker[] {
-    const workers: Worker[] = [];
+  #join(session: SessionInfo): readonly SessionWorker[] {
+    const workers: SessionWorker[] = [];
     for (const capability of Object.keys(session.capabilities)) {
       const capable = this.#capable.get(capability);
       if (capable === undefined) this.#capable.set(capability, new Set([session.sessionId]));
@@ -316,15 +323,15 @@ export class WorkRoutes {
     return workers;
   }
 
-  #admit(route: Route, session: SessionInfo, capability: string): Worker {
-    const worker = new Worker(this.#load(session), capability);
+  #admit(route: Route, session: SessionInfo, capability: string): SessionWorker {
+    const worker = new SessionWorker(this.#load(session), capability);
     worker.load.workers.add(worker);
     route.workers.set(session.sessionId, worker);
     return worker;
   }
 
-  #addDemand(route: Route, session: SessionInfo, capability: string): Worker {
-    const worker = new Worker(this.#load(session), capability);
+  #addDemand(route: Route, session: SessionInfo, capability: string): GatewayWorker {
+    const worker = new GatewayWorker(this.#load(session), capability);
     worker.load.demands.add(worker);
     route.demands.set(session.sessionId, worker);
     route.turns.add(worker);
@@ -341,9 +348,9 @@ export class WorkRoutes {
 /** The work of one capability. */
 interface Route {
   /** Every session with the capability. */
-  readonly workers: Map<SessionId, Worker>;
+  readonly workers: Map<SessionId, SessionWorker>;
   /** The gateways that want pieces. */
-  readonly demands: Map<SessionId, Worker>;
+  readonly demands: Map<SessionId, GatewayWorker>;
   /** The workers and gateways that can take another piece. */
   readonly turns: WorkTurns;
   readonly waiting: WaitingWork;
@@ -353,13 +360,13 @@ function newRoute(): Route {
   return { workers: new Map(), demands: new Map(), turns: new WorkTurns(), waiting: new WaitingWork() };
 }
 
-function hold(worker: Worker, piece: Piece): void {
+function hold(worker: SessionWorker, piece: Piece): void {
   worker.heldCount += 1;
   worker.load.held.add(piece);
   if (piece.lost > 0) worker.load.suspects.add(piece);
 }
 
-function dropDemand(route: Route, worker: Worker): void {
+function dropDemand(route: Route, worker: GatewayWorker): void {
   route.turns.remove(worker);
   route.demands.delete(worker.load.sessionId);
   worker.load.demands.delete(worker);

@@ -4,35 +4,43 @@ import type { SessionInfo } from "./state-machine.ts";
 import { type Line, lineOf } from "./work-lines.ts";
 import type { Piece } from "./work-piece.ts";
 
+/**
+ * A taker of the work of one capability. Its `way` says how a job reaches it:
+ *
+ * - `request`: as a server request in the session's outbox. A command ends the piece. Work without counted attempts
+ *   takes this way to every session, and never goes to a gateway.
+ * - `pushed`: the leader sends it from the queue for as long as the attempt runs. `FinishWork` ends the attempt.
+ * - `pulled`: like `pushed`, but a gateway has asked for it by `TakeWork`, and the attempt outlives the gateway's session.
+ */
+export type Worker = SessionWorker | GatewayWorker;
+
 /** The work of one session, over all capabilities. */
 export class Workload {
   readonly sessionId: SessionId;
-  /** How many pieces the session takes at once, if it has said so. Such a session ends attempts by `FinishWork`. */
+  /** How many pieces the session takes at once, if it has said so. Jobs are pushed to such a session. */
   readonly heldMax: number | undefined;
+  readonly way: "request" | "pushed";
   /** The session's place in the work of each capability that it has. */
-  readonly workers: Set<Worker> = new Set();
+  readonly workers: Set<SessionWorker> = new Set();
   /** The pieces that end with the session. */
   readonly held: Set<Piece> = new Set();
   /** Held pieces that may have killed a worker. */
   readonly suspects: Set<Piece> = new Set();
   /** The capabilities of which the session wants work as a gateway, and the pieces that it has taken so. */
-  readonly demands: Set<Worker> = new Set();
+  readonly demands: Set<GatewayWorker> = new Set();
   readonly taken: Set<Piece> = new Set();
 
   constructor({ sessionId, capabilities }: SessionInfo) {
     this.sessionId = sessionId;
     this.heldMax = askedWorkMax(capabilities);
+    this.way = this.heldMax === undefined ? "request" : "pushed";
   }
 }
 
-/** A session that can do the work of one capability, or a gateway that wants some. */
-export class Worker {
+/** A place in the order of turns of one capability. */
+class Turn {
   readonly load: Workload;
   readonly capability: string;
-  /** How many more pieces a gateway wants; `undefined` for a session with the capability. */
-  wanted: number | undefined = undefined;
-  /** Number of pieces of this capability that the session holds. */
-  heldCount = 0;
   /** Whether the worker is in the order of turns, and its neighbours there. Only `WorkTurns` uses these fields. */
   inTurn = false;
   before: Worker | undefined = undefined;
@@ -42,12 +50,29 @@ export class Worker {
     this.load = load;
     this.capability = capability;
   }
+}
 
-  /** Whether a piece from this line may go to the worker. Only a time limit could get a piece back from a gateway. */
+/** A session that has the capability. */
+export class SessionWorker extends Turn {
+  readonly way: Workload["way"] = this.load.way;
+  /** Number of pieces of this capability that the session holds. */
+  heldCount = 0;
+
   accepts(line: Line): boolean {
-    if (this.wanted !== undefined) return line !== "uncounted";
     if (line === "uncounted" || line === "counted") return true;
     const [suspect] = this.load.suspects;
     return suspect === undefined || (line === "suspect" && lineOf(suspect) === "suspect");
+  }
+}
+
+/** A gateway that wants pieces of the capability. */
+export class GatewayWorker extends Turn {
+  readonly way = "pulled";
+  /** How many more pieces the gateway wants. */
+  wanted = 0;
+
+  /** Only a time limit could get a piece back from a gateway, so it takes no piece without one. */
+  accepts(line: Line): boolean {
+    return line !== "uncounted";
   }
 }

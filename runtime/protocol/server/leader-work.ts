@@ -381,8 +381,8 @@ export class LeaderWork {
 
   #idlePolls(capability: string): number {
     let count = 0;
-    for (const { load, wanted = 0 } of this.#parts.replicated.work.routes.takersOf(capability)) {
-      if (!this.owns(load.sessionId)) count += wanted;
+    for (const worker of this.#parts.replicated.work.routes.takersOf(capability)) {
+      if (worker.way === "pulled" && !this.owns(worker.load.sessionId)) count += worker.wanted;
     }
     return Math.min(count, OTHER_POLLS_MAX);
   }
