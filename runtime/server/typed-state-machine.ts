@@ -13,7 +13,6 @@ import type {
   WorkId,
   WorkOptions,
 } from "../protocol/replicated/state-machine.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type {
   Decoded,
   Encoded,
@@ -22,7 +21,7 @@ import type {
   PayloadEncoder,
 } from "../protocol/shared/payload-codec.ts";
 import { UnusableResult } from "../protocol/shared/refusal.ts";
-import { checkKeys, describe } from "../shell/check-options.ts";
+import { checkKeys } from "../shell/check-options.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
 
 /**
@@ -115,33 +114,28 @@ export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "
 /**
  * Converts a state machine with the application's own types into one for `startServer`. Throws `InvalidArgumentError`
  * if an argument is not a codec or not a state machine.
+ *
+ * When a release writes results, server requests or snapshots in a new version of the schema, give a function that
+ * returns the codec for each version of the state machine: `(version) => serverCodec(version < 3 ? 1 : 2)`. The bytes then
+ * change at the same entry on every member, and a replay writes what was answered.
  */
 export function typed<const Codec extends StateMachineCodec, Snapshot = SnapshotOf<Codec>>(
-  codec: Codec & WithSnapshot<Codec, Snapshot>,
+  codec: (Codec & WithSnapshot<Codec, Snapshot>) | ((version: number) => Codec),
   machine: TypedStateMachine<Codec> & { snapshot(context?: SnapshotContext): Snapshot },
 ): StateMachine {
-  checkKeys(codec, PARTS, "the codec of a state machine");
-  return withCodecs(() => codec, machine);
-}
-
-/**
- * Like `typed`, with a codec for each version of the state machine: `(version) => serverCodec(version < 3 ? 1 : 2)`. Use it
- * when a release writes results, server requests or snapshots in a new version of the schema. The bytes then change at the
- * same entry on every member, and a replay writes what was answered.
- */
-export function typedByVersion<const Codec extends StateMachineCodec>(
-  codecOf: (version: number) => Codec,
-  machine: TypedStateMachine<Codec>,
-): StateMachine {
-  if (typeof codecOf !== "function") {
-    throw new InvalidArgumentError(`typedByVersion needs a function that returns a codec, not ${describe(codecOf)}`);
-  }
   return withCodecs((version) => {
-    const codec = codecOf(version);
-    checkKeys(codec, PARTS, `the codec of version ${version}`);
-    return codec;
+    const isChosen = typeof codec === "function";
+    const chosen = isChosen ? codec(version) : codec;
+    checkKeys(chosen, PARTS, isChosen ? `the codec of version ${version}` : "the codec of a state machine");
+    return chosen;
   }, machine);
 }
+
+/** @deprecated Use `typed`, which takes the same function. */
+export const typedByVersion: <const Codec extends StateMachineCodec>(
+  codecOf: (version: number) => Codec,
+  machine: TypedStateMachine<Codec>,
+) => StateMachine = typed;
 
 function withCodecs<Codec extends StateMachineCodec>(
   codecOf: (version: number) => StateMachineCodec,

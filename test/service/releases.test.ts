@@ -8,6 +8,7 @@ import {
   type ServerReport,
   type StateMachine,
   startServer,
+  typed,
   typedByVersion,
 } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -188,13 +189,16 @@ test("a version begins at upgrade, and can be taken back", async () => {
   expect(await buy(await start(shop(() => -40, { version: 1 })), "back")).toBe("60 old,new,back");
 });
 
-test("the codec of answers changes with the version in force, also in a replay", async () => {
+test.each([
+  ["typed", typed],
+  ["typedByVersion", typedByVersion],
+])("with %s, the codec of answers changes with the version in force, also in a replay", async (_name, convert) => {
   const codecOf = (version: number) => {
     const encoder = { encode: (answer: Uint8Array) => bytes(`v${version} ${text(answer)}`) };
     return { result: encoder, queryResult: encoder };
   };
   const machine = (versions: Partial<StateMachine>) =>
-    typedByVersion(
+    convert(
       codecOf,
       shop(() => -40, versions),
     );

@@ -127,6 +127,19 @@ test("what is no codec, or no state machine, is refused at once", () => {
   expect(() => typed(codec, JSON.parse("{}"))).toThrow("the state machine must be an object with a method apply()");
 });
 
+test("a function chooses the codec, which gives the state machine its types and is checked", () => {
+  const doubler = typed(() => codec, {
+    apply: (command) => 2 * command,
+    query: (query) => 2 * query,
+    snapshot: () => [],
+    restore: async () => {},
+  });
+  expect(text(doubler.query(Buffer.from("4")))).toBe("8");
+  // @ts-expect-error Without a codec for them, commands are bytes.
+  typed(() => ({ snapshot: number }), new Sum());
+  expect(() => typed(() => ({ ...codec, answer: number }), new Sum())).toThrow(/codec of version \d+: .* "answer"/);
+});
+
 test("kinds of payload without a codec are bytes", () => {
   const echo = typed(
     {},
