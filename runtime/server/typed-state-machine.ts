@@ -37,9 +37,9 @@ export interface StateMachineCodec {
   readonly result?: PayloadEncoder<never> | undefined;
   readonly query?: PayloadDecoder<unknown> | undefined;
   readonly queryResult?: PayloadEncoder<never> | undefined;
-  /** Encodes the payloads of `send`, and those of `work.add` without options. */
+  /** Encodes the payloads of `send`, and those of `work.add`. */
   readonly serverRequest?: PayloadEncoder<never> | undefined;
-  /** Encodes the payloads of `work.add` with options, and decodes them for `workDone` and `workFailed`. */
+  /** Encodes the pieces of jobs, and decodes them for `workDone` and `workFailed`. */
   readonly work?: (PayloadEncoder<never> & PayloadDecoder<unknown>) | undefined;
   /** Decodes the results that workers report. */
   readonly workResult?: PayloadDecoder<unknown> | undefined;
@@ -103,7 +103,7 @@ export interface TypedCommandContext<Codec extends StateMachineCodec>
 export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "add"> {
   /** Like `Work.add`. Throws every error of the encoder. */
   add(capability: string, requestOf: (workId: WorkId) => Encoded<Codec["serverRequest"]>): WorkId | undefined;
-  /** Like `Work.add` with options. The piece is a message of the codec's part `work`. */
+  /** @deprecated Use `jobsOf(context).add`, which this call equals. */
   add(
     capability: string,
     pieceOf: (workId: WorkId) => Encoded<Codec["work"]>,

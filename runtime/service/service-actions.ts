@@ -1,6 +1,7 @@
 import { limitError, moreRoom } from "../protocol/replicated/limits.ts";
 import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
+import { jobsOf } from "../protocol/replicated/work-jobs.ts";
 import type { Message, ServiceDefinition, ServiceTypes, TimerDefinition } from "./definition.ts";
 import type { ServiceContext } from "./handlers.ts";
 import type { ServiceMessages } from "./service-messages.ts";
@@ -57,7 +58,7 @@ export class ServiceActions implements Actions {
   }
 
   #addWork(piece: Message, options: WorkOptions | undefined): WorkId {
-    const { work } = this.#running();
+    const jobs = jobsOf(this.#running());
     const payload = this.#messages.codec("work").encode(piece, this.#schemaVersion);
     const usual = this.#workOptions.get(piece.type) ?? {};
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
@@ -66,7 +67,7 @@ export class ServiceActions implements Actions {
       limit = "workPendingBytesMax";
       return payload;
     };
-    const workId = work.add(piece.type, payloadOf, options === undefined ? usual : overridden(usual, options));
+    const workId = jobs.add(piece.type, payloadOf, options === undefined ? usual : overridden(usual, options));
     if (workId !== undefined) return workId;
     const advice = moreRoom(limitsOf(this.#running()), "workPendingMax");
     throw limitError(

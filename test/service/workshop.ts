@@ -1,6 +1,7 @@
 import { type Client, type ConnectOptions, connect, type WorkerOptions } from "hawser/client";
 import {
   type CommandContext,
+  jobsOf,
   type QueryContext,
   type ServerOptions,
   type StateMachine,
@@ -22,7 +23,7 @@ export class Workshop implements StateMachine {
 
   apply(command: Uint8Array, { work, changed }: CommandContext): Uint8Array {
     const [verb, name = "", text = "", options = ""] = textOf(command).split(" ");
-    if (verb === "work") return bytesOf(work.add(name, () => bytesOf(text), JSON.parse(options)));
+    if (verb === "work") return bytesOf(jobsOf({ work }).add(name, () => bytesOf(text), JSON.parse(options)));
     if (verb === "cancel") return bytesOf(work.cancel(Number(name)));
     changed("count");
     return bytesOf(++this.count);

@@ -1,4 +1,4 @@
-import type { ApplyContext, QueryContext, TypedCommandContext } from "hawser/server";
+import { type ApplyContext, jobsOf, type QueryContext, type TypedCommandContext } from "hawser/server";
 import type { serverCodec } from "./generated/codec.ts";
 import type {
   ChoreEvent,
@@ -32,13 +32,13 @@ export class Chores {
     context: TypedCommandContext<typeof serverCodec>,
   ): ResultMessage {
     const { serial } = command;
-    const { id, atUnixMs, timers, work } = context;
+    const { id, atUnixMs, timers } = context;
     if (command.type === "Cancel") {
       if (timers.cancel(String(serial))) this.note({ serial, kind: "Cancelled", value: atUnixMs }, context);
       return { type: "Written" };
     }
     timers.set(String(serial), atUnixMs + command.afterMs);
-    work.add("Chore", () => ({ type: "Chore", serial, job: command.job }), WORK_OPTIONS);
+    jobsOf(context).add("Chore", () => ({ type: "Chore", serial, job: command.job }), WORK_OPTIONS);
     this.note({ serial, kind: "Planned", value: atUnixMs + command.afterMs }, context);
     return { type: "Planned", id };
   }

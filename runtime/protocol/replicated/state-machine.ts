@@ -69,7 +69,7 @@ export interface StateMachine {
    */
   timerFired?(name: string, context: ApplyContext): void;
   /**
-   * Called when a worker has done a piece of work that was added with options. Throw an error to reject the result: the
+   * Called when a worker has done a job, which `jobsOf` adds. Throw an error to reject the result: the
    * attempt has failed then, and the call's sends, work and timers are dropped.
    */
   workDone?(payload: Uint8Array, result: Uint8Array, context: WorkDoneContext): void;
@@ -172,16 +172,15 @@ export type WorkId = number;
  */
 export interface Work {
   /**
-   * Adds a piece of work. `payloadOf` creates the server request for it. Include the work's id, because the client
-   * needs it.
+   * Adds a piece of work whose attempts are not counted; `jobsOf` adds the other kind. `payloadOf` creates the server
+   * request for it. Include the work's id, because the client needs it.
    *
    * Returns the id. Returns `undefined` if `limits.workPendingMax` pieces, or `limits.workPendingBytesMax` bytes of
    * them, are not done yet; throw an error then, to refuse the command. Throws `RangeError` for a payload over
    * `limits.payloadBytesMax`.
-   *
-   * With `options`, even empty ones, the cluster counts the attempts, and the piece ends in `workDone` or `workFailed`
-   * unless it is completed or cancelled.
    */
+  add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, options?: undefined): WorkId | undefined;
+  /** @deprecated Use `jobsOf(context).add`. With `options`, even empty ones, this call adds a job. */
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, options?: WorkOptions): WorkId | undefined;
   /**
    * Ends a piece of work that the session of this command holds. Returns false, and does nothing, if the session does
@@ -194,7 +193,7 @@ export interface Work {
 }
 
 /**
- * How a piece of work is attempted. An attempt fails when the worker says so, when its time is over, or when the
+ * How a job is attempted. An attempt fails when the worker says so, when its time is over, or when the
  * worker's session expires. Times are milliseconds.
  */
 export interface WorkOptions {
