@@ -120,35 +120,41 @@ export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "
  * change at the same entry on every member, and a replay writes what was answered.
  */
 export function typed<const Codec extends StateMachineCodec, Snapshot = SnapshotOf<Codec>>(
-  codec: (Codec & WithSnapshot<Codec, Snapshot>) | ((version: number) => Codec),
+  // The function leaves the union if `snapshot` is missing, so that the compiler names that mistake first.
+  codec:
+    | (Codec & WithSnapshot<Codec, Snapshot>)
+    | (unknown extends WithSnapshot<Codec, Snapshot> ? (version: number) => Codec : never),
   machine: TypedStateMachine<Codec> & { snapshot(context?: SnapshotContext): Snapshot },
 ): StateMachine {
-  return withCodecs((version) => {
-    const isChosen = typeof codec === "function";
-    const chosen = isChosen ? codec(version) : codec;
-    checkKeys(chosen, PARTS, isChosen ? `the codec of version ${version}` : "the codec of a state machine");
-    return chosen;
-  }, machine);
+  return withCodecs(codec, machine);
 }
 
 /** @deprecated Use `typed`, which takes the same function. */
-export const typedByVersion: <const Codec extends StateMachineCodec>(
+export function typedByVersion<const Codec extends StateMachineCodec>(
   codecOf: (version: number) => Codec,
   machine: TypedStateMachine<Codec>,
-) => StateMachine = typed;
-
-function withCodecs<Codec extends StateMachineCodec>(
-  codecOf: (version: number) => StateMachineCodec,
-  machine: TypedStateMachine<Codec>,
 ): StateMachine {
+  return withCodecs(codecOf, machine);
+}
+
+type Codecs = StateMachineCodec | ((version: number) => StateMachineCodec);
+
+function codecOf(codecs: Codecs, version: number): StateMachineCodec {
+  const isChosen = typeof codecs === "function";
+  const codec = isChosen ? codecs(version) : codecs;
+  checkKeys(codec, PARTS, isChosen ? `the codec of version ${version}` : "the codec of a state machine");
+  return codec;
+}
+
+function withCodecs<Codec extends StateMachineCodec>(codecs: Codecs, machine: TypedStateMachine<Codec>): StateMachine {
   checkStateMachine("the state machine", machine);
   const { snapshotView } = machine;
   // The context of a query has no version, so it takes the codec of the last call that had one.
   let inForce = versionsOf(machine).version;
-  let codec = codecOf(inForce);
+  let codec = codecOf(codecs, inForce);
   const codecIn = (context: SnapshotContext | undefined) => {
     if (context?.version === undefined || context.version === inForce) return codec;
-    codec = codecOf(context.version);
+    codec = codecOf(codecs, context.version);
     inForce = context.version;
     return codec;
   };

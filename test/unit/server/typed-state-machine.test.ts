@@ -128,7 +128,7 @@ test("what is no codec, or no state machine, is refused at once", () => {
 });
 
 test("a function chooses the codec, which gives the state machine its types and is checked", () => {
-  const doubler = typed(() => codec, {
+  const doubler = typed((version) => (version < 9 ? codec : { ...codec }), {
     apply: (command) => 2 * command,
     query: (query) => 2 * query,
     snapshot: () => [],
