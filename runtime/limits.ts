@@ -1,9 +1,11 @@
 import { type AdminLimits, limits as adminLimits } from "./admin/limits.ts";
 import { type ClientLimits, limits as clientLimits } from "./client/limits.ts";
 import { type EtcdLimits, limits as etcdLimits } from "./engine/etcd/limits.ts";
+import { type EngineLimits, limits as engineLimits } from "./engine/limits.ts";
 import { type LmdbLimits, lmdbLimits } from "./engine/lmdb/limits.ts";
 import { type HttpLimits, limits as httpLimits } from "./http/limits.ts";
 import { type ClientSessionLimits, limits as clientSessionLimits } from "./protocol/client/limits.ts";
+import { type MemberLimits, limits as memberLimits } from "./protocol/member/limits.ts";
 import { type ReplicatedLimits, limits as replicatedLimits } from "./protocol/replicated/limits.ts";
 import { type ServerEndpointLimits, limits as serverEndpointLimits } from "./protocol/server/limits.ts";
 import { type SharedLimits, limits as sharedLimits } from "./protocol/shared/limits.ts";
@@ -19,7 +21,9 @@ export interface Limits
   extends AdminLimits,
     ClientLimits,
     ClientSessionLimits,
+    EngineLimits,
     EtcdLimits,
+    MemberLimits,
     HttpLimits,
     LmdbLimits,
     ServerEndpointLimits,
@@ -39,7 +43,9 @@ export const limits: Limits = Object.create(Object.prototype, {
       adminLimits,
       clientLimits,
       clientSessionLimits,
+      engineLimits,
       etcdLimits,
+      memberLimits,
       httpLimits,
       lmdbLimits,
       serverEndpointLimits,

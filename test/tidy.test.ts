@@ -44,12 +44,12 @@ const layers: readonly Layer[] = [
   {
     folder: "runtime/protocol/collections",
     mayImport: ["generated"],
-    why: "collections know names of ids and no behaviour, so that every room can use them",
+    why: "collections know names of ids and no behaviour, so that every part can use them",
   },
   {
     folder: "runtime/protocol/shared",
     mayImport: ["runtime/protocol/shared", "runtime/wire", "generated"],
-    why: "both sides rest on the shared room, so it knows neither",
+    why: "both sides rest on the shared code, so it knows neither",
   },
   {
     folder: "runtime/protocol/client",
@@ -84,6 +84,18 @@ const layers: readonly Layer[] = [
       "generated",
     ],
     why: "a server never needs the code of a client",
+  },
+  {
+    folder: "runtime/protocol/member",
+    mayImport: [
+      "runtime/protocol/server",
+      "runtime/protocol/replicated",
+      "runtime/protocol/collections",
+      "runtime/protocol/shared",
+      "runtime/wire",
+      "generated",
+    ],
+    why: "a member joins the endpoint and the replicated state, and knows no engine and no client",
   },
   {
     folder: "runtime/shell",
@@ -150,7 +162,6 @@ const layers: readonly Layer[] = [
       "runtime/access",
       "runtime/protocol",
       "runtime/security",
-      "runtime/server/limits.ts",
       "runtime/shell",
       "runtime/wire",
       "generated",

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { isBytes } from "../protocol/shared/own-bytes.ts";
-import { limits } from "../server/limits.ts";
+import { limits } from "./limits.ts";
 
 /** The problem with a payload that is proposed to an engine; `undefined` if there is none. */
 export function payloadProblem(payload: unknown): InvalidArgumentError | undefined {

@@ -1,7 +1,7 @@
 import { Fifo } from "../protocol/collections/fifo.ts";
-import { limits } from "../server/limits.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import type { Entry } from "./consensus.ts";
+import { limits } from "./limits.ts";
 
 /**
  * Delivers committed entries to the application, in order and one at a time, and waits for the promise of each.

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { limits } from "../server/limits.ts";
 import {
   AmbiguousCommitError,
   type Application,
@@ -15,6 +14,7 @@ import {
 } from "./consensus.ts";
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery, nextTurn } from "./entry-delivery.ts";
+import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { RoomForSnapshot } from "./room-for-snapshot.ts";
 
@@ -166,7 +166,7 @@ export class SingleMemberEngine implements ConsensusEngine {
       this.#assertStarting();
       const batch: Entry[] = [];
       let bytes = 0;
-      for (let index = this.#delivery.appliedIndex + 1; index <= lastIndex && bytes < limits.batchBytesMax; index++) {
+      for (let index = this.#delivery.appliedIndex + 1; index <= lastIndex && bytes < REPLAY_BATCH_BYTES; index++) {
         const entry = this.#store.entry(index);
         const entryBytes = heldBytesOf(entry.payload);
         bytes += entryBytes;
@@ -316,6 +316,7 @@ interface Proposal {
 
 /** A snapshot that found no room has cost much work, and the next one is likely to fail too. */
 const SNAPSHOT_RETRY_MS = 5_000;
+const REPLAY_BATCH_BYTES = 2 ** 20;
 const HAS_FAILED = "the engine has failed; onFatal or start said why";
 
 /** The memory that a waiting payload counts for. Empty payloads count too, so that their number is limited. */

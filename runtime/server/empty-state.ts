@@ -1,13 +1,7 @@
+import { SnapshotSkippedError } from "../protocol/member/snapshots.ts";
 import type { SnapshotView } from "./snapshot.ts";
 
-/** The state machine has returned no byte of state, so its `snapshot` may not be written yet. */
-export class EmptyStateError extends Error {
-  constructor() {
-    super("the state machine has returned no state, so the log is kept");
-  }
-}
-
-/** The same view, which throws `EmptyStateError` at its end if the state machine has returned no byte. */
+/** The same view, which fails at its end if the state machine has returned no byte, because its `snapshot` may not be written yet. */
 export function refusingEmptyState(view: SnapshotView): SnapshotView {
   const { application } = view;
   return { ...view, application: Symbol.iterator in application ? checked(application) : checkedLater(application) };
@@ -20,7 +14,7 @@ function* checked(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
     yield chunk;
     isEmpty &&= chunk.length === 0;
   }
-  if (isEmpty) throw new EmptyStateError();
+  if (isEmpty) throw new SnapshotSkippedError(EMPTY);
 }
 
 async function* checkedLater(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -29,5 +23,7 @@ async function* checkedLater(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
     yield chunk;
     isEmpty &&= chunk.length === 0;
   }
-  if (isEmpty) throw new EmptyStateError();
+  if (isEmpty) throw new SnapshotSkippedError(EMPTY);
 }
+
+const EMPTY = "the state machine has returned no state, so the log is kept";

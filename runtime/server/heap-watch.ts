@@ -3,7 +3,7 @@ import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { HeapBudget, type TableSizes } from "../protocol/server/heap-budget.ts";
-import { limits, type ServerEndpointLimits } from "../protocol/server/limits.ts";
+import type { ServerEndpointLimits } from "../protocol/server/limits.ts";
 import { LoadGuard } from "../protocol/server/load-guard.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "../shell/heap-gauge.ts";
@@ -14,7 +14,7 @@ import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "
  */
 export class HeapWatch {
   readonly budget: HeapBudget;
-  /** The limits of the process, with less room for watches and sessions if the heap is small. */
+  /** The server's limits, with less room for watches and sessions if the heap is small. */
   readonly endpointLimits: ServerEndpointLimits;
   readonly #limitBytes = heapLimitBytes();
   readonly #replicated: ReplicatedState;
@@ -24,7 +24,12 @@ export class HeapWatch {
   /** The share of its room at which the heap is reported next. */
   #reportAt = FIRST_REPORT_AT;
 
-  constructor(replicated: ReplicatedState, machine: StateMachine, onReport: (report: ServerReport) => void) {
+  constructor(
+    replicated: ReplicatedState,
+    machine: StateMachine,
+    limits: ServerEndpointLimits,
+    onReport: (report: ServerReport) => void,
+  ) {
     this.#replicated = replicated;
     this.#machine = machine;
     this.#onReport = onReport;

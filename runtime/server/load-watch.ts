@@ -1,5 +1,6 @@
 import type { LoadProgress, SnapshotRef } from "../engine/consensus.ts";
 import { nextTurn } from "../engine/entry-delivery.ts";
+import { limits as engineLimits } from "../engine/limits.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { limits } from "./limits.ts";
@@ -48,7 +49,7 @@ export class LoadWatch {
       doneBytes += chunk.length;
       if (this.#progress !== undefined) this.advanced({ step: "restoring", doneBytes });
       yield chunk;
-      if (performance.now() - burstBegan < limits.applyBurstMs) continue;
+      if (performance.now() - burstBegan < engineLimits.applyBurstMs) continue;
       await nextTurn();
       burstBegan = performance.now();
     }

@@ -1,7 +1,6 @@
 import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { Member, MemberId, ProtocolVersion, ServerReport, StateMachine } from "../protocol/index.ts";
 import { needsFormat2, versionsOf } from "../protocol/replicated/machine-versions.ts";
-import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { Admission } from "../protocol/server/rates.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
@@ -26,6 +25,7 @@ import { type AdmissionOptions, type Authorize, checkAdmission, checkAuthorize }
 import { checkStateMachine } from "./check-state-machine.ts";
 import { limits } from "./limits.ts";
 import type { ListeningPlace } from "./listening.ts";
+import { checkLimits, type GivenLimits, type OwnLimits } from "./own-limits.ts";
 import { refusingEntries } from "./refused-entries.ts";
 import { deliverReports } from "./report-delivery.ts";
 
@@ -130,6 +130,8 @@ export interface ServerOptions extends ObservationOptions {
    * as 127.0.0.1. Default: false.
    */
   readonly insecure?: boolean | undefined;
+  /** Limits in which this server differs from the exported `limits` of the process: `{ sessionsMax: 100 }`. Default: none. */
+  readonly limits?: GivenLimits | undefined;
   /**
    * Called with reports of events: sessions that begin and end, refused commands, misbehaving peers, a full disk.
    * Without this function and without `logger`, problems of the server are written to standard error, once for each
@@ -140,7 +142,10 @@ export interface ServerOptions extends ObservationOptions {
 
 /** The options of `startServer`, with every default filled in. */
 export type CheckedServerOptions = {
-  readonly [Key in Exclude<keyof ServerOptions, "curve" | "logger" | "logSessionIds">]-?: Key extends "transport"
+  readonly [Key in Exclude<
+    keyof ServerOptions,
+    "curve" | "limits" | "logger" | "logSessionIds"
+  >]-?: Key extends "transport"
     ? Transport
     : Key extends "members"
       ? readonly Member[]
@@ -154,6 +159,7 @@ export type CheckedServerOptions = {
               ? number | undefined
               : Exclude<ServerOptions[Key], undefined>;
 } & {
+  readonly limits: OwnLimits;
   /** How many times `snapshotEntries` a large state may wait for its next snapshot. */
   readonly snapshotStretchMax: number;
   /** Writes the counts of the lines that the log has left out. */
@@ -192,6 +198,7 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     throw wrongOption("onReport", `is ${describe(onReport)}, it must be a function`);
   }
   const { telemetry, logging } = checkObservation(options, { member: memberId });
+  const own = checkLimits(options.limits);
   const log = logging && serverLog(logging);
   return {
     memberId,
@@ -210,17 +217,19 @@ export function checkServerOptions(options: ServerOptions): CheckedServerOptions
     sessionTimeoutMinMs,
     sessionTimeoutMaxMs,
     resendAfterMs: duration("resendAfterMs", options.resendAfterMs, sharedLimits.resendAfterMs),
-    idempotencyKeptMs: count("idempotencyKeptMs", options.idempotencyKeptMs, endpointLimits.idempotencyKeptMs),
-    snapshotEntries: count("snapshotEntries", options.snapshotEntries, limits.snapshotEntries),
+    idempotencyKeptMs: count("idempotencyKeptMs", options.idempotencyKeptMs, own.endpoint.idempotencyKeptMs),
+    snapshotEntries: count("snapshotEntries", options.snapshotEntries, own.member.snapshotEntries),
     // etcd keeps the log of a cluster in its memory, so that log stays short.
-    snapshotStretchMax: (options.snapshotEntries ?? options.engine.notes) === undefined ? limits.snapshotStretchMax : 1,
-    snapshotBytes: count("snapshotBytes", options.snapshotBytes, limits.snapshotBytes),
+    snapshotStretchMax:
+      (options.snapshotEntries ?? options.engine.notes) === undefined ? own.member.snapshotStretchMax : 1,
+    snapshotBytes: count("snapshotBytes", options.snapshotBytes, own.member.snapshotBytes),
     protocolVersionMax: protocolVersion(options.protocolVersionMax),
     transport,
     alsoAt: checkPlaces(options.alsoAt ?? []),
     authorize: checkAuthorize(options.authorize),
     admission: checkAdmission(options.admission),
     insecure: flag("insecure", options.insecure),
+    limits: own,
     telemetry,
     onReport: deliverReports(options.onReport, log),
     flushLog: log?.flush,
@@ -316,6 +325,7 @@ const KEYS: readonly (keyof ServerOptions)[] = [
   "authorize",
   "admission",
   "insecure",
+  "limits",
   "telemetry",
   "logger",
   "logSessionIds",

@@ -7,6 +7,7 @@ import type { Traffic } from "../shell/traffic.ts";
 import type { AttributesOf } from "../telemetry/metrics.ts";
 import type { Observe, Recorder, Telemetry } from "../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../transport/transport.ts";
+import type { OwnLimits } from "./own-limits.ts";
 import { RequestTracing } from "./request-tracing.ts";
 import type { ServerStatus } from "./server-status.ts";
 import { collectService } from "./service-figures.ts";
@@ -19,6 +20,7 @@ export interface MeasuredServer {
   sessionCount(): number;
   /** The version that the state machine declares. */
   newestVersion(): number;
+  limits(): OwnLimits;
   status(): ServerStatus;
   serviceStatus(): ServiceStatus;
   tally(): Readonly<ServerTally>;
@@ -90,7 +92,13 @@ export class ServerTelemetry {
     this.#collectLog(observe);
     this.#collectHealth(observe);
     this.#collectConnections(observe);
-    collectService(observe, this.#server.serviceStatus(), tally, Date.now() + (this.#server.status().timeAheadMs ?? 0));
+    collectService(
+      observe,
+      this.#server.serviceStatus(),
+      tally,
+      Date.now() + (this.#server.status().timeAheadMs ?? 0),
+      this.#server.limits(),
+    );
     this.#counts.collect(observe);
     for (const outcome of keysOf(tally.requests)) {
       observe("hawser.server.requests", tally.requests[outcome], { outcome });

@@ -1,7 +1,6 @@
-import { limits as tableLimits } from "../protocol/replicated/limits.ts";
-import { limits as endpointLimits } from "../protocol/server/limits.ts";
 import type { ServerTally } from "../protocol/server/server-tally.ts";
 import type { Observe } from "../telemetry/telemetry.ts";
+import type { OwnLimits } from "./own-limits.ts";
 import type { ServiceStatus } from "./service-status.ts";
 
 /** Reads the metrics of timers, work, idempotency keys and watches. `nowUnixMs`: the service's time. */
@@ -10,6 +9,7 @@ export function collectService(
   status: ServiceStatus,
   tally: Readonly<ServerTally>,
   nowUnixMs: number,
+  { replicated, endpoint }: OwnLimits,
 ): void {
   for (const state of ["delayed", "waiting", "running"] as const) {
     const count = status.work.reduce((sum, work) => sum + work[state], 0);
@@ -29,9 +29,9 @@ export function collectService(
   observe("hawser.server.watches.answers", tally.watchAnswers, { outcome: "result" });
   observe("hawser.server.watches.answers", tally.watchErrors, { outcome: "error" });
   for (const [part, size, limit] of [
-    ["timers", status.timerBytes, tableLimits.timersBytesMax],
-    ["idempotency_keys", status.keyBytes, tableLimits.idempotencyKeysBytesMax],
-    ["watches", status.watchBytes, endpointLimits.watchBytesMax],
+    ["timers", status.timerBytes, replicated.timersBytesMax],
+    ["idempotency_keys", status.keyBytes, replicated.idempotencyKeysBytesMax],
+    ["watches", status.watchBytes, endpoint.watchBytesMax],
     ...(status.tables === undefined ? [] : [["tables", status.tables.bytes, status.tables.bytesMax] as const]),
     ...(status.heap === undefined ? [] : [["heap", status.heap.bytes, status.heap.bytesMax] as const]),
   ] as const) {

@@ -72,7 +72,8 @@ export class ServiceMonitor {
     const work = Array.from(figures.work, ([capability, { delayed, waiting, running }]) => {
       return { capability, delayed, waiting, running };
     });
-    const tables = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
+    const memory = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
+    const tables = memory && { ...memory, bytesMax: this.#replicated.limits.own.tablesBytesMax };
     const heap = this.#heap.load;
     return { ...figures, ...watches, nextDeadlineUnixMs, tables, heap, work, failedAttempts: this.#failures };
   }

@@ -2,28 +2,16 @@ import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import { EngineError, type SnapshotRef } from "../engine/consensus.ts";
 import { readSnapshotChunk } from "../engine/log-reading.ts";
+import type { MemberState } from "../protocol/member/member-events.ts";
+import { assertOwnService } from "../protocol/member/own-service.ts";
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
-import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
-import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import type { LogFormat } from "../protocol/replicated/service-state.ts";
-import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { StateView } from "../protocol/replicated/state-view.ts";
 import { identityIn } from "../protocol/replicated/store-identity.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { isBytes, keptBytes } from "../protocol/shared/own-bytes.ts";
 import { limits } from "./limits.ts";
-import { assertOwnService } from "./releases/own-service.ts";
-
-/** The two parts of the replicated state. */
-export interface MemberState {
-  readonly replicated: ReplicatedState;
-  readonly stateMachine: StateMachine;
-  /** The versions that the state machine had when the server was created. */
-  readonly versions: MachineVersions;
-  /** See `assertOwnService`. */
-  readonly serviceNames?: readonly string[];
-}
 
 /** The replicated state at one moment. */
 export interface SnapshotView {

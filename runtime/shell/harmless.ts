@@ -1,4 +1,7 @@
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { withoutSecrets } from "../protocol/shared/without-secrets.ts";
+
+export { textOfThrown };
 
 /**
  * Calls a function of the application on whose success nothing depends. Errors that it throws, and rejections of its
@@ -39,13 +42,4 @@ export function warnOnceOf(object: object, what: string, error: unknown): void {
   if (faulty.has(object)) return;
   faulty.add(object);
   warn(`${what}: ${textOfThrown(error)}`);
-}
-
-/** Describes a thrown value in words, whatever its type. */
-export function textOfThrown(error: unknown): string {
-  try {
-    return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  } catch {
-    return "something without a text";
-  }
 }

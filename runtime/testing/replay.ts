@@ -3,17 +3,15 @@ import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { BytesCodec, ClientCodec } from "../client/codec.ts";
 import { EngineError } from "../engine/consensus.ts";
 import { openDirectorySource, readLog } from "../engine/inspection/index.ts";
-import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
-import { divergence, inability } from "../protocol/server/release-rules.ts";
-import { refusalOfStart } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { type BackupBytes, readBackup } from "../server/backup/backup-file.ts";
-import { restoreSnapshot, viewOf } from "../server/snapshot.ts";
+import { restoreSnapshot } from "../server/snapshot.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
+import { TestLog } from "./test-log.ts";
 import { firstMember, Machine, type TestMachine, type TestMachineOptions, twinOf } from "./test-machine.ts";
-import { snapshotOf, type TestMember } from "./test-member.ts";
+import type { TestMember } from "./test-member.ts";
 
 /** Options of `replay`. Give either `directory` or `backup`. */
 export interface ReplayOptions<Codec extends ClientCodec = BytesCodec>
@@ -54,20 +52,18 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
     throw new InvalidArgumentError("give either directory or backup");
   const member = firstMember(make);
   const twin = twinOf(member, make, options);
+  const log = new TestLog(member, 0);
   const replayed =
-    backup === undefined ? await loadDirectory(member, text("directory", directory)) : await loadBackup(member, backup);
-  const { replicated, versions } = member;
+    backup === undefined ? await loadDirectory(log, text("directory", directory)) : await loadBackup(member, backup);
+  const { replicated } = member;
   // A final backup is made to be served again.
   replicated.service.isRetired = false;
-  const first = replicated.service.version < versions.oldestVersion ? versions.version : replicated.service.version;
-  const migrator = first === replicated.service.version ? migratorOf(member.stateMachine) : undefined;
-  // The entry changes the format, and leaves a version that the code can no longer run, as a leader does.
-  const refusal =
-    (migrator && refusalOfStart(migrator, replicated, Date.now())) ??
-    (await new Machine(member, undefined, replicated.newestUnixMs, options).change(first, false));
-  if (refusal !== undefined) throw new EngineError("ERR_STATE_MACHINE_VERSION", refusal.text, { cause: refusal.cause });
-  await twin?.restart(await snapshotOf(viewOf(member)));
-  const machine = new Machine<Codec>(member, twin, replicated.newestUnixMs, options);
+  log.nowUnixMs = replicated.newestUnixMs;
+  await log.start();
+  // Timers and work need format 2, which this entry begins.
+  if (replicated.service.format === 1) await log.change({ to: replicated.service.version, acceptsLoss: false });
+  await log.compareWith(twin);
+  const machine = new Machine<Codec>(log, options);
   return Object.assign(machine, { replayed });
 }
 
@@ -87,7 +83,8 @@ async function loadBackup(member: TestMember, backup: string | BackupBytes): Pro
   return { snapshotIndex: index, entries: 0, comparedEntries: 0 };
 }
 
-async function loadDirectory(member: TestMember, directory: string): Promise<Replayed> {
+async function loadDirectory(log: TestLog, directory: string): Promise<Replayed> {
+  const { member } = log;
   const { replicated } = member;
   const source = await openDirectorySource(directory);
   try {
@@ -101,8 +98,7 @@ async function loadDirectory(member: TestMember, directory: string): Promise<Rep
         const problem = `the server has replaced entry ${item.from} by a snapshot during the replay`;
         throw new EngineError("ERR_STORE_FAILED", `${problem}: try again, or replay a copy`);
       }
-      refuseIfWrong(member, item.entry, directory);
-      member.apply(item.entry);
+      load(log, item.entry, directory);
       if (replicated.service.format === 1) uncomparedIndex = item.entry.index;
     }
     const comparedEntries = Math.max(0, replicated.service.checks.checkedIndex - uncomparedIndex);
@@ -112,22 +108,22 @@ async function loadDirectory(member: TestMember, directory: string): Promise<Rep
   }
 }
 
-function refuseIfWrong({ replicated, versions }: TestMember, entry: AppliedEntry, directory: string): void {
-  const index = divergence(replicated, entry);
-  if (index !== undefined) {
-    throw new EngineError(
-      "ERR_DIVERGED",
-      `this code decides entry ${index} otherwise than clients were told: give the new behaviour a new version. ` +
-        `To see the entry, run: hawser log ${directory} --from ${index} --to ${index}`,
-    );
+/** The advice in a server's errors is for its operator, so these errors get advice for a developer. */
+function load(log: TestLog, entry: AppliedEntry, directory: string): void {
+  try {
+    log.load(entry);
+  } catch (error) {
+    const { replicated, versions } = log.member;
+    const index = log.core.divergedIndex;
+    if (index !== undefined) {
+      throw new EngineError(
+        "ERR_DIVERGED",
+        `this code decides entry ${index} otherwise than clients were told: give the new behaviour a new version. ` +
+          `To see the entry, run: hawser log ${directory} --from ${index} --to ${index}`,
+      );
+    }
+    if (!(error instanceof EngineError) || replicated.service.version >= versions.oldestVersion) throw error;
+    const advice = "A deployment begins with a clean stop, which leaves no such entries, so replay a backup instead";
+    throw new EngineError(error.code, `${error.message}. ${advice}`);
   }
-  const objection = inability(replicated, entry, versions);
-  if (objection?.type === "restoring")
-    throw new EngineError("ERR_RESTORE_UNFINISHED", "a restore into this store has not finished");
-  if (objection === undefined) return;
-  const own = `${versions.oldestVersion} to ${versions.version}`;
-  const problem = `entry ${entry.index} needs version ${objection.version} of the state machine, and this code has ${own}`;
-  const advice = "a deployment begins with a clean stop, which leaves no such entries, so replay a backup instead";
-  const isOlder = objection.version < versions.oldestVersion;
-  throw new EngineError("ERR_STATE_MACHINE_VERSION", isOlder ? `${problem}: ${advice}` : problem);
 }

@@ -1,15 +1,16 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
-import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
+import type { LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
+import { limits } from "../protocol/member/limits.ts";
+import { MemberCore } from "../protocol/member/member-core.ts";
+import type { MemberCall, MemberEvent, MemberRequest } from "../protocol/member/member-events.ts";
+import type { Outcome } from "../protocol/member/procedures.ts";
 import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
-import type { StateEffect } from "../protocol/replicated/replicated-state.ts";
+import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
-import { LeaderLimits } from "../protocol/server/limit-rules.ts";
-import { entryHead } from "../protocol/server/release-rules.ts";
-import { ReportRoom } from "../protocol/server/report-room.ts";
-import { type Refusal, refusalOfVersion, roomForMigration } from "../protocol/server/version-trial.ts";
 import { viewOf } from "../server/snapshot.ts";
+import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
 import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";
 import type { Twin } from "./twin.ts";
@@ -21,33 +22,43 @@ interface Listener {
   entryApplied(serverRequests: readonly Uint8Array[]): void;
 }
 
-/** The log and the clock of a test. It does what a leader does, one step after the other. */
+/** The engine and the clock of a test: a shell of `MemberCore` that performs one step of the test after the other. */
 export class TestLog {
   readonly member: TestMember;
+  readonly core: MemberCore;
+  nowUnixMs: number;
   readonly #listeners = new Map<SessionId, Listener>();
-  readonly #limits: LeaderLimits;
+  readonly #requests: { readonly requestId: number; readonly request: MemberRequest }[] = [];
   #twin: Twin | undefined;
-  #nowUnixMs: number;
+  /** The effects of the entries of the present step. */
+  #effects: StateEffect[] = [];
+  /** The answer to the last call, or the error with which the member has stopped. */
+  #outcome: Outcome | undefined;
   #lastStep: Promise<unknown> = Promise.resolve();
   /** The entry that has not begun, and that further records join. */
   #open: { readonly records: LogRecord[]; readonly effects: Promise<readonly StateEffect[]> } | undefined;
   /** After a fault the members may differ, so every later step would only show its consequences. */
   #fault: unknown;
 
-  constructor(member: TestMember, twin: Twin | undefined, nowUnixMs: number) {
+  constructor(member: TestMember, nowUnixMs: number) {
     this.member = member;
-    const migrator = migratorOf(member.stateMachine);
-    const reportRoom = new ReportRoom(member.replicated, migrator);
-    this.#limits = new LeaderLimits(member.replicated, [
-      roomForMigration(member.replicated, migrator),
-      reportRoom.rule,
-    ]);
-    this.#twin = twin;
-    this.#nowUnixMs = nowUnixMs;
-  }
-
-  get nowUnixMs(): number {
-    return this.#nowUnixMs;
+    this.nowUnixMs = nowUnixMs;
+    const never = Number.POSITIVE_INFINITY;
+    this.core = new MemberCore({
+      ...member,
+      // A server only reports a difference of code without a version, and a test would not notice that.
+      versions: { ...member.versions, isDeclared: true },
+      engine: {},
+      clocks: () => [this.nowUnixMs, this.nowUnixMs],
+      newEpoch: () => 1,
+      // A test expects all records of a step in one entry.
+      limits: { ...limits, batchBytesMax: never, batchRecordsMax: never, proposalQueueBytesMax: never },
+      logFormatMax: 2,
+      snapshotEntries: never,
+      snapshotBytes: never,
+      snapshotStretchMax: 1,
+      snapshotAtStop: false,
+    });
   }
 
   /** Informs a session that has just begun, now and until it ends. */
@@ -70,44 +81,55 @@ export class TestLog {
     return this.#open.effects;
   }
 
-  /** Puts the first version in force. With `chunks`, the state machine begins from that snapshot, as at the start of a server. */
-  begin(version: number, chunks?: Iterable<Uint8Array>): Promise<unknown> {
+  /** Applies an entry of a store, as a start does. Throws the error that would end that start. */
+  load(entry: AppliedEntry): void {
+    this.#tell({ type: "entry", entry, byteLength: 0 });
+    if (this.#outcome !== undefined) throwError(this.#outcome);
+  }
+
+  /** Lets the member lead, with the state that it has loaded. Rejects with the error that would end the start of a server. */
+  async start(): Promise<void> {
+    this.#tell({ type: "role", role: { role: "leader", term: 1 } });
+    throwError(await this.#call({ type: "start" }));
+  }
+
+  /** Puts the first version in force. With `chunks`, the state machine begins from that snapshot, as after a deployment. */
+  begin(version: number, twin: Twin | undefined, chunks?: Iterable<Uint8Array>): Promise<unknown> {
     return this.#step(async () => {
-      const { stateMachine, versions } = this.member;
-      const record = { type: "Version", version } as const;
-      if (chunks === undefined) return this.#commit([], [record]);
-      // The twin begins afterwards, because code cannot write the snapshot of a version that it no longer has.
-      const twin = this.#twin;
-      this.#twin = undefined;
-      await this.#commit([], [record]);
-      await stateMachine.restore(asynchronous(chunks), { version });
-      const refusal = await this.#change({ to: Math.max(version, versions.oldestVersion), acceptsLoss: false });
-      if (refusal !== undefined) throw new StateMachineFault(refusal.text, { cause: refusal.cause });
-      await twin?.restart(await snapshotOf(viewOf(this.member)));
-      this.#twin = twin;
-      return undefined;
+      // With rows the twin begins afterwards, because code cannot write the snapshot of a version that it no longer has.
+      if (chunks === undefined) this.#twin = twin;
+      await this.start();
+      throwError(await this.#call({ type: "changeVersion", change: { to: version, acceptsLoss: false } }));
+      if (chunks === undefined) return;
+      await this.member.stateMachine.restore(asynchronous(chunks), { version });
+      this.#outcome = undefined;
+      await this.#run({ type: "role", role: { role: "leader", term: 2 } });
+      if (this.#outcome !== undefined) throwFault(this.#outcome);
+      await this.compareWith(twin);
     });
   }
 
-  /** Puts a version in force, unless its trial fails. The test can go on in both cases. */
-  change(change: VersionChange): Promise<Refusal | undefined> {
-    return this.#step(() => this.#change(change));
+  /** From now on the twin gets every entry and query too. */
+  async compareWith(twin: Twin | undefined): Promise<void> {
+    await twin?.restart(await snapshotOf(viewOf(this.member)));
+    this.#twin = twin;
+  }
+
+  /** Puts a version in force. Rejects with `StateMachineFault` if its trial fails; the test can go on then. */
+  async change(change: VersionChange): Promise<void> {
+    throwFault(await this.#step(() => this.#call({ type: "changeVersion", change })));
   }
 
   /** Moves the clock, with one entry at each deadline on the way. */
   advance(ms: number): Promise<void> {
     return this.#step(async () => {
       const { replicated } = this.member;
-      const endUnixMs = this.#nowUnixMs + ms;
-      for (
-        let next = replicated.nextDeadlineUnixMs;
-        next !== undefined && next <= endUnixMs;
-        next = replicated.nextDeadlineUnixMs
-      ) {
-        this.#nowUnixMs = Math.max(this.#nowUnixMs, next);
-        await this.#commit([], [{ type: "Wake" }]);
+      const endUnixMs = this.nowUnixMs + ms;
+      while (replicated.nextDeadlineUnixMs !== undefined && replicated.nextDeadlineUnixMs <= endUnixMs) {
+        this.nowUnixMs = Math.max(this.nowUnixMs, replicated.nextDeadlineUnixMs);
+        await this.#commit([]);
       }
-      this.#nowUnixMs = endUnixMs;
+      this.nowUnixMs = endUnixMs;
     });
   }
 
@@ -128,31 +150,57 @@ export class TestLog {
     return result;
   }
 
-  async #change(change: VersionChange): Promise<Refusal | undefined> {
-    const { replicated, stateMachine } = this.member;
-    const isChange = replicated.appliedIndex > 0 && replicated.service.version !== change.to;
-    const trial = isChange ? await migratorOf(stateMachine)?.beginTrial(change) : undefined;
-    const refusal = trial && refusalOfVersion(trial, { replicated, limits: this.#limits }, change.to, this.#nowUnixMs);
-    if (refusal === undefined) await this.#commit([], [{ type: "Version", version: change.to }]);
-    return refusal;
-  }
-
-  async #commit(own: readonly LogRecord[], ownService?: readonly ServiceRecord[]): Promise<readonly StateEffect[]> {
-    const { replicated, versions } = this.member;
+  async #commit(own: readonly LogRecord[]): Promise<readonly StateEffect[]> {
     const acknowledgements = [...this.#listeners.keys()].flatMap((sessionId): LogRecord[] => {
-      const requestId = replicated.sessions.get(sessionId)?.outbox.at(-1)?.requestId;
+      const requestId = this.member.replicated.sessions.get(sessionId)?.outbox.at(-1)?.requestId;
       return requestId === undefined ? [] : [{ type: "AckServerRequest", sessionId, requestId }];
     });
-    const records = [...acknowledgements, ...own];
-    const limitsOf = () => this.#limits.next({ records, service: ownService });
-    const { check, service } = entryHead(replicated, versions, 2, ownService, limitsOf);
-    const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: this.#nowUnixMs, records, check, service }, 2);
-    const index = replicated.appliedIndex + 1;
+    await this.#run({ type: "records", records: [...acknowledgements, ...own] });
+    return this.#effects;
+  }
+
+  async #call(call: MemberCall): Promise<Outcome> {
+    await this.#run({ type: "call", callId: 1, call });
+    return this.#outcome as Outcome;
+  }
+
+  /** Gives the member an event, and performs all requests that follow from it. */
+  async #run(event: MemberEvent): Promise<void> {
+    this.#effects = [];
+    this.#tell(event);
+    for (let next = this.#requests.shift(); next !== undefined; next = this.#requests.shift()) {
+      this.#tell({ type: "settled", requestId: next.requestId, outcome: { value: await this.#perform(next.request) } });
+    }
+  }
+
+  /** The member gets no `deadline`, so it adds no entry that the test has not caused. Returns the effects of an entry. */
+  #tell(event: MemberEvent): readonly StateEffect[] {
+    let applied: readonly StateEffect[] = [];
+    for (const effect of withoutChance(() => this.core.step(event, 0), 0)) {
+      if (effect.type === "request") this.#requests.push(effect);
+      else if (effect.type === "told" && effect.event.type === "applied") applied = effect.event.effects;
+      else if (effect.type === "answer") this.#outcome = effect.outcome;
+      else if (effect.type === "refuse") this.#outcome = effect;
+      else if (effect.type === "report" && effect.report.type === "failed") this.#outcome = effect.report;
+    }
+    return applied;
+  }
+
+  async #perform(request: MemberRequest): Promise<unknown> {
+    const migrator = migratorOf(this.member.stateMachine);
+    if (request.type === "beginTrial") return migrator?.beginTrial(request.change);
+    if (request.type === "leftBehind") return migrator?.leftBehind(request.version);
+    // Every entry is applied before the next request, so a read barrier has nothing to wait for.
+    if (request.type !== "append") return undefined;
+    const bytes = encodeLogMessage(request.entry, request.format);
+    const index = this.member.replicated.appliedIndex + 1;
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
-    const effects = this.#twin === undefined ? this.member.apply(read()) : await this.#twin.apply(read);
+    const apply = (entry: AppliedEntry) => this.#tell({ type: "entry", entry, byteLength: bytes.length });
+    const effects = this.#twin === undefined ? apply(read()) : await this.#twin.apply(read, apply);
     throwMistake(effects);
+    this.#effects = this.#effects.concat(effects);
     for (const listener of this.#listeners.values()) this.#inform(listener);
-    return effects;
+    return { index };
   }
 
   #inform(listener: Listener): void {
@@ -164,6 +212,14 @@ export class TestLog {
 
 async function* asynchronous(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield* chunks;
+}
+
+function throwError(outcome: Outcome): void {
+  if ("error" in outcome) throw outcome.error;
+}
+
+function throwFault(outcome: Outcome): void {
+  if ("error" in outcome) throw new StateMachineFault(textOf(outcome.error), { cause: (outcome.error as Error).cause });
 }
 
 /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */

@@ -2,10 +2,8 @@ import { type BytesCodec, type ClientCodec, checkCodec } from "../client/codec.t
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { StateFigures } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
-import type { Refusal } from "../protocol/server/version-trial.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { checkKeys, count, describe, flag } from "../shell/check-options.ts";
-import { StateMachineFault } from "./fault.ts";
 import { TestLog } from "./test-log.ts";
 import { TestMember } from "./test-member.ts";
 import { Session, shortText, type TestSession } from "./test-session.ts";
@@ -75,14 +73,10 @@ export function testMachine<const Codec extends ClientCodec = BytesCodec>(
   );
   const member = firstMember(make);
   const { nowUnixMs = Date.UTC(2030, 0), version = member.versions.version } = options;
-  const machine = new Machine<Codec>(
-    member,
-    twinOf(member, make, options),
-    milliseconds("nowUnixMs", nowUnixMs),
-    options,
-  );
+  const twin = twinOf(member, make, options);
+  const machine = new Machine<Codec>(new TestLog(member, milliseconds("nowUnixMs", nowUnixMs)), options);
   // The log keeps a failure of its first entry, and every later step rejects with it.
-  machine.begin(version, options.rows).catch(() => {});
+  machine.begin(version, twin, options.rows).catch(() => {});
   return machine;
 }
 
@@ -106,8 +100,8 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
   readonly #keptFor: number;
   #sessionCount = 0;
 
-  constructor(member: TestMember, twin: Twin | undefined, nowUnixMs: number, options: SharedOptions) {
-    this.#log = new TestLog(member, twin, nowUnixMs);
+  constructor(log: TestLog, options: SharedOptions) {
+    this.#log = log;
     this.#codec = checkCodec(options.codec);
     this.#keptFor = count("idempotencyKeptMs", options.idempotencyKeptMs, 86_400_000);
   }
@@ -147,23 +141,18 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
     ...[version = this.#log.member.versions.version, options = {}]: Parameters<TestMachine["upgrade"]>
   ): Promise<void> {
     checkKeys(options, ["acceptLoss"], "the options of upgrade");
-    const refusal = await this.change(version, flag("acceptLoss", options.acceptLoss ?? false));
-    if (refusal !== undefined) throw new StateMachineFault(refusal.text, { cause: refusal.cause });
-  }
-
-  /** Like `upgrade`, but resolves with the reason for a refusal. */
-  change(version: number, acceptsLoss: boolean): Promise<Refusal | undefined> {
+    const acceptsLoss = flag("acceptLoss", options.acceptLoss ?? false);
     this.#checkVersion(version, this.#log.member.versions.oldestVersion);
-    return this.#log.change({ to: version, acceptsLoss });
+    await this.#log.change({ to: version, acceptsLoss });
   }
 
   /** Begins the log. Throws at once for a wrong argument. */
-  begin(version: number, rows: TestMachineOptions["rows"]): Promise<unknown> {
+  begin(version: number, twin: Twin | undefined, rows: TestMachineOptions["rows"]): Promise<unknown> {
     const { stateMachine, versions } = this.#log.member;
     const migrator = migratorOf(stateMachine);
     if (rows !== undefined && migrator === undefined) throw new InvalidArgumentError("only a service has rows");
     this.#checkVersion(version, rows === undefined ? versions.oldestVersion : 1);
-    return this.#log.begin(version, rows && migrator?.snapshotOf(rows, version));
+    return this.#log.begin(version, twin, rows && migrator?.snapshotOf(rows, version));
   }
 
   #checkVersion(version: number, least: number): void {

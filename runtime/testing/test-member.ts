@@ -1,9 +1,10 @@
 import { readSnapshotChunk } from "../engine/log-reading.ts";
+import type { MemberState } from "../protocol/member/member-events.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { type AppliedEntry, ReplicatedState, type StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { checkStateMachine } from "../server/check-state-machine.ts";
-import { type MemberState, restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshot.ts";
+import { restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshot.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
 

@@ -28,14 +28,14 @@ export class Twin {
     this.#straggler = this.#newMember();
   }
 
-  /** Applies an entry on both members, and returns the effects of the first. Each gets bytes of its own from `read`. */
-  async apply(read: () => AppliedEntry): Promise<readonly StateEffect[]> {
+  /** Applies an entry on both members, and returns the effects of `applyFirst`. Each gets bytes of its own from `read`. */
+  async apply(read: () => AppliedEntry, applyFirst: TestMember["apply"]): Promise<readonly StateEffect[]> {
     const first = this.#first;
     const before = this.#snapshot;
     const entry = read();
     const hasDeadline = (first.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) <= entry.proposedAt;
     const view = before !== undefined && first.stateMachine.snapshotView !== undefined ? viewOf(first) : undefined;
-    const effects = first.apply(entry);
+    const effects = applyFirst(entry);
     this.#compareOutcomes(effects, this.#twin.apply(read()));
     if (view !== undefined) expectSame(before, await snapshotOf(view), VIEW_CHANGED);
     const after = await snapshotOf(viewOf(first));

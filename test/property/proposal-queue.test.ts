@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../generated/log/messages.ts";
 import { limits } from "../../runtime/limits.ts";
-import { ProposalQueue } from "../../runtime/server/proposal-queue.ts";
+import { ProposalQueue } from "../../runtime/protocol/member/proposal-queue.ts";
 
 const MIB = 1_024 * 1_024;
 const long = new Uint8Array(0.7 * MIB);
@@ -24,7 +24,7 @@ const step = fc.oneof(
 test("every record comes out once, those of a session in their order, in batches that are within their bounds", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
-      const queue = new ProposalQueue();
+      const queue = new ProposalQueue(limits);
       const sent = new Map<string, number>();
       const taken = new Map<string, number>();
       let waiting = 0;
@@ -59,7 +59,7 @@ test("every record comes out once, those of a session in their order, in batches
 });
 
 test("a session that sends one command waits for one batch, however many commands of another wait", () => {
-  const queue = new ProposalQueue();
+  const queue = new ProposalQueue(limits);
   for (let index = 0; index < 40; index++) queue.add(run("greedy", index, limits.runCommandsMax, short), index);
   expect(commandsOf(queue.take().records)).toBe(limits.batchRecordsMax);
 
@@ -75,7 +75,7 @@ test("a session that sends one command waits for one batch, however many command
 });
 
 test("sessions that all want more than there is have equal shares", () => {
-  const queue = new ProposalQueue();
+  const queue = new ProposalQueue(limits);
   const sessions = ["a", "b", "c", "d", "e"];
   for (let index = 0; index < 100; index++) {
     for (const sessionId of sessions) queue.add(run(sessionId, index, limits.runCommandsMax, short), index);
@@ -91,7 +91,7 @@ test("sessions that all want more than there is have equal shares", () => {
 });
 
 test("what does not fit is refused, and taken again when there is room", () => {
-  const queue = new ProposalQueue();
+  const queue = new ProposalQueue(limits);
   let accepted = 0;
   while (queue.add(run("s", accepted, 1, long), 0)) accepted += 1;
   expect(accepted).toBe(Math.floor(limits.proposalQueueBytesMax / (long.length + 68)));

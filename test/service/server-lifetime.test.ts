@@ -75,14 +75,14 @@ describe("a server that stops", () => {
   });
 
   test("does not wait for ever for an engine whose hand-over hangs", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setImmediate", "performance"] });
     const handOver = vi.fn(() => new Promise<undefined>(() => {}));
     const server = await start({}, Object.assign(memoryEngine(), { handOver }));
     const peer = await attachedPeer(server);
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     const stopped = server.stop();
     await vi.advanceTimersByTimeAsync(0);
     expect(handOver).toHaveBeenCalledWith(limits.handOverTimeoutMs);
-    await vi.advanceTimersByTimeAsync(2 * limits.handOverTimeoutMs);
+    await vi.advanceTimersByTimeAsync(2 * limits.handOverTimeoutMs + TIMER_SLACK_MS);
     await stopped;
     expect(await peer.rest).toEqual([]);
   });
@@ -334,3 +334,6 @@ async function attachedPeer(server: Server): Promise<Peer> {
   expect(peer.messages.splice(0)).toMatchObject([{ type: "SessionCreated" }]);
   return peer;
 }
+
+/** An alarm rings a little after its deadline. */
+const TIMER_SLACK_MS = 10;

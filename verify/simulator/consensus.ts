@@ -1,7 +1,8 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
-import type { LogRecord } from "../../generated/log/messages.ts";
-import type { EntryHead } from "../../runtime/protocol/server/release-rules.ts";
-import type { ProposalFailure } from "../../runtime/protocol/server/server-events.ts";
+import type { LogEntry, ServiceRecord } from "../../generated/log/messages.ts";
+import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
+import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
+import type { LogFormat } from "../../runtime/protocol/replicated/service-state.ts";
 import type { MemberProcess } from "./member-process.ts";
 import { check } from "./violation.ts";
 import type { World } from "./world.ts";
@@ -14,17 +15,17 @@ export interface CommittedEntry {
   readonly proposedAfter: number;
 }
 
-/** A record that a leader has proposed. */
+/** An entry that a leader has proposed. */
 export interface Proposal {
   readonly member: MemberProcess;
   readonly incarnation: number;
   /** The term in which it was proposed. */
   readonly term: number;
-  readonly proposedAt: number;
   /** The last entry that the member had applied then. */
   readonly proposedAfter: number;
-  readonly records: readonly LogRecord[];
-  readonly head: EntryHead;
+  readonly entry: LogEntry;
+  readonly format: LogFormat;
+  ended(outcome: Outcome): void;
   /** `limbo`: the proposer was told that the result is uncertain, and the record may still enter the log. */
   state: "open" | "limbo" | "settled";
 }
@@ -37,6 +38,7 @@ export interface Proposal {
  */
 export class Consensus {
   readonly log: CommittedEntry[] = [];
+  readonly notes: Map<string, Uint8Array> = new Map();
   term = 0;
   /** The real leader; undefined until the next election. */
   leader: MemberProcess | undefined;
@@ -58,13 +60,20 @@ export class Consensus {
     return this.leader === member && this.term === term;
   }
 
+  /** Writes the first entry, before any member has started. */
+  begin(service: readonly ServiceRecord[]): void {
+    const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: 0, records: [], service }, 2);
+    this.log.push({ index: 1, proposedAfter: 0, bytes });
+    this.#world.truth.committed(1, 0, []);
+  }
+
   propose(proposal: Proposal): void {
     const { chance, profile } = this.#world;
     if (proposal.term < this.term) {
       // The proposal comes from a former leader, so its quorum refuses it.
       proposal.state = "settled";
       const failure = this.#failureOfLost();
-      this.#world.after(chance.around(profile.commitMs * 4), () => proposal.member.proposalSettled(proposal, failure));
+      this.#world.after(chance.around(profile.commitMs * 4), () => proposal.ended({ error: failure }));
       return;
     }
     this.#open.push(proposal);
@@ -112,6 +121,11 @@ export class Consensus {
     return true;
   }
 
+  /** Lets another member lead in place of one that stops, and returns its name. */
+  handOver(member: MemberProcess): string | undefined {
+    return this.leader === member && this.elect({ isFormerToldLate: false }) ? this.leader.memberId : undefined;
+  }
+
   /** Ends the faults: decides all uncertain proposals, and tells every member who leads. */
   settleAll(): void {
     for (const proposal of [...this.#open]) this.#settleLimbo(proposal);
@@ -139,14 +153,14 @@ export class Consensus {
     if (!isCalm && chance.happens(profile.unavailable)) {
       this.#world.count("proposal unavailable");
       this.#settle(proposal);
-      member.proposalSettled(proposal, { type: "unavailable" });
+      proposal.ended({ error: new UnavailableError() });
     } else if (!isCalm && chance.happens(profile.ambiguous)) {
       proposal.state = "limbo";
-      member.proposalSettled(proposal, { type: "ambiguous" });
+      proposal.ended({ error: new AmbiguousCommitError(0) });
       this.#world.after(chance.around(chance.oneOf(5, 2_000)), () => this.#settleLimbo(proposal));
     } else {
       this.#commit(proposal);
-      member.proposalSettled(proposal, undefined);
+      proposal.ended({ value: { index: this.committedIndex } });
     }
   }
 
@@ -160,38 +174,32 @@ export class Consensus {
 
   /** Decides whether a new leader finds a proposal of its predecessor in enough logs. */
   #inherit(proposal: Proposal): void {
-    const { member, state } = proposal;
+    const { state } = proposal;
     const { chance } = this.#world;
     const isCommitted = chance.happens(0.5);
     this.#world.count(isCommitted ? "ambiguous, committed" : "ambiguous, lost");
     if (isCommitted) this.#commit(proposal);
     else proposal.state = "settled";
     if (state === "limbo") return;
-    const failure = isCommitted ? ({ type: "ambiguous" } as const) : this.#failureOfLost();
-    this.#world.after(chance.around(chance.oneOf(5, 1_000)), () => member.proposalSettled(proposal, failure));
+    const failure = isCommitted ? new AmbiguousCommitError(0) : this.#failureOfLost();
+    this.#world.after(chance.around(chance.oneOf(5, 1_000)), () => proposal.ended({ error: failure }));
   }
 
-  #failureOfLost(): ProposalFailure {
+  #failureOfLost(): Error {
     const { chance, members } = this.#world;
     const leader = chance.pickIfAny([undefined, ...members.map(({ memberId }) => memberId)]);
-    return chance.oneOf<ProposalFailure>({ type: "ambiguous" }, { type: "unavailable" }, { type: "notLeader", leader });
+    return chance.oneOf<Error>(new AmbiguousCommitError(0), new UnavailableError(), new NotLeaderError(leader));
   }
 
   #commit(proposal: Proposal): void {
     this.#settle(proposal);
-    const { proposedAt, records, member, term } = proposal;
-    const { format, ...head } = proposal.head;
+    const { entry, format, member, proposedAfter } = proposal;
+    const { proposedAt } = entry;
     const backMs = this.#newestUnixMs - proposedAt;
     check(backMs <= 0, "steady time", () => `the time of ${member.memberId}'s entry goes back by ${backMs} ms`);
     this.#newestUnixMs = proposedAt;
-    // No store of this world is restored, so a term is as unique as a random epoch.
-    const epoch = format > 1 ? term : undefined;
     const index = this.log.length + 1;
-    this.log.push({
-      index,
-      proposedAfter: proposal.proposedAfter,
-      bytes: encodeLogMessage({ type: "LogEntry", proposedAt, records, ...head, epoch }, format),
-    });
+    this.log.push({ index, proposedAfter, bytes: encodeLogMessage(entry, format) });
     this.#world.committed(index, proposal);
     for (const each of this.#world.members) {
       const delayMs = each === member ? 0 : this.#world.chance.around(this.#world.profile.followerDelayMs);

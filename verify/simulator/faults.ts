@@ -46,6 +46,9 @@ function inject(world: World, kind: FaultKind): boolean {
       member.crash();
       world.after(chance.around(chance.oneOf(100, 3_000)), () => world.revive(member));
       return true;
+    case "member stop":
+      if (member.isUp) member.stop();
+      return member.isUp;
     case "member pause":
       member.pause(chance.around(chance.oneOf(50, 3_000, 40_000)));
       return true;

@@ -1,25 +1,24 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
-import type { LogRecord, ServiceRecord, SnapshotRecord } from "../../generated/log/messages.ts";
+import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
+import { NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
-import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
-import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
-import { holdsCommands } from "../../runtime/protocol/server/commands.ts";
-import { LeaderLimits, type LimitRule } from "../../runtime/protocol/server/limit-rules.ts";
-import { divergence, entryHead } from "../../runtime/protocol/server/release-rules.ts";
-import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
+import { MemberCore } from "../../runtime/protocol/member/member-core.ts";
 import type {
-  ProposalFailure,
-  Role,
-  ServerEffect,
-  ServerEvent,
-  ServerReport,
-} from "../../runtime/protocol/server/server-events.ts";
+  MemberCall,
+  MemberEffect,
+  MemberEvent,
+  MemberRequest,
+} from "../../runtime/protocol/member/member-events.ts";
+import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
+import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
+import { type Migrator, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
+import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
+import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
 import type { SkewedClock } from "./clock.ts";
-import type { Proposal } from "./consensus.ts";
 import { decide } from "./decide.ts";
 import { describe } from "./describe.ts";
 import { Leases } from "./leases.ts";
@@ -36,10 +35,9 @@ export interface StoredSnapshot {
   readonly application: readonly Uint8Array[];
 }
 
-/**
- * A member of the simulated cluster: the real replicated state and endpoint, in a shell like that of `runtime/server`. It
- * batches proposals, applies entries at its own pace, takes snapshots, and can crash and restart.
- */
+type Settle = (outcome: Outcome) => void;
+
+/** A member of the simulated cluster: a shell of the real core, with an engine that applies entries at its own pace. */
 export class MemberProcess extends SimulatedProcess {
   readonly memberId: string;
   readonly versionMax: ProtocolVersion;
@@ -50,8 +48,7 @@ export class MemberProcess extends SimulatedProcess {
   stored: StoredSnapshot | undefined;
   application!: SimulatedApplication;
   replicated!: ReplicatedState;
-  #limits!: LeaderLimits;
-  #endpoint!: ServerEndpoint;
+  core!: MemberCore;
   #rates: RateWatch | undefined;
   /** Set if the member behaves like a deployed server. */
   #manner: DeployedServerManner | undefined;
@@ -60,19 +57,21 @@ export class MemberProcess extends SimulatedProcess {
   #role: Role = { role: "follower" };
   /** The newest term that the member knows. */
   #term = 0;
-  #waiting: LogRecord[] = [];
-  #inFlight: Proposal | undefined;
+  /** Number of appends and calls that have not ended. */
+  #openCount = 0;
+  /** Whether records wait for the next entry. */
+  #hasRecords = false;
+  /** The last entry that was committed at the start; `undefined` once the member has applied it. */
+  #startIndex: number | undefined;
+  #isListening = true;
   #knownIndex = 0;
   /** A former leader learns nothing about entries of the next term before it knows about its successor. */
   #fenceIndex = Number.POSITIVE_INFINITY;
   #isApplying = false;
-  #isSaving = false;
   #elected: { readonly term: number; readonly index: number } | undefined;
-  #barriers: { readonly readId: number; readonly index: number }[] = [];
-  /** Whether the endpoint has asked for an entry in which deadlines pass. */
-  #wantsWake = false;
-  /** Whether the proposal in progress is that entry. */
-  #isWaking = false;
+  #barriers: { readonly index: number; readonly settle: Settle }[] = [];
+  /** The deadline for which the endpoint has asked for an entry. */
+  #wakeUnixMs = 0;
   #hasWatchTurn = false;
 
   constructor(world: World, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {
@@ -91,12 +90,12 @@ export class MemberProcess extends SimulatedProcess {
 
   /** Whether the member has applied all committed entries, and has no pending work. */
   get isSettled(): boolean {
-    const isIdle = this.#waiting.length === 0 && this.#inFlight === undefined;
+    const isIdle = !this.#hasRecords && this.#openCount === 0 && this.core.phase === "serving";
     return this.isUp && isIdle && this.replicated.appliedIndex === this.world.consensus.committedIndex;
   }
 
   get watchCount(): number {
-    return this.#endpoint.watchLoad.watches;
+    return this.core.endpoint?.watchLoad.watches ?? 0;
   }
 
   // ---------------------------------------------------------------- the life of the process
@@ -114,6 +113,16 @@ export class MemberProcess extends SimulatedProcess {
     this.world.consensus.crashed(this);
   }
 
+  /** Stops in good order, and starts again soon. */
+  stop(): void {
+    this.arrives(() => this.#step({ type: "stop" }));
+  }
+
+  call(call: MemberCall): void {
+    this.#openCount += 1;
+    this.arrives(() => this.#step({ type: "call", callId: 0, call }));
+  }
+
   restart(): void {
     this.reborn();
     this.world.note(() => `${this.memberId} restarts from ${this.stored?.index ?? 0}`);
@@ -125,53 +134,59 @@ export class MemberProcess extends SimulatedProcess {
   /** Gives a follower that is behind the snapshot of another member. Returns false if this would change nothing. */
   install(snapshot: StoredSnapshot): boolean {
     const isBehind = snapshot.index > this.replicated.appliedIndex && snapshot.index <= this.#fenceIndex;
-    if (!isBehind || this.#role.role === "leader" || this.#isApplying) return false;
+    if (!isBehind || this.#role.role === "leader" || this.#isApplying || this.core.phase !== "serving") return false;
     this.#load(snapshot, () => this.learn(snapshot.index));
     return true;
   }
 
   #boot(): void {
+    const { profile, members, consensus, chance } = this.world;
     this.application = this.world.newApplication();
     this.replicated = new ReplicatedState(this.application.machine);
-    const { profile, members } = this.world;
     this.#rates = profile.access === undefined ? undefined : new RateWatch(profile.access);
     this.#manner = profile.hasDeployedMembers ? new DeployedServerManner() : undefined;
-    this.#endpoint = new ServerEndpoint({
-      table: this.replicated,
-      memberId: this.memberId,
-      members: this.world.addresses,
-      protocolVersionMax: this.versionMax,
-      sessionTimeoutMs: profile.serverSessionTimeoutMs,
-      sessionTimeoutMinMs: limits.sessionTimeoutMinMs,
-      sessionTimeoutMaxMs: limits.sessionTimeoutMaxMs,
-      resendAfterMs: profile.resendAfterMs,
-      admission: profile.access?.admission,
-      authorizes: profile.access?.authorizes ?? false,
-      unixMs: () => this.wallClock.unixMs,
-      entryUnixMs: () => this.wallClock.read(),
-      idempotencyKeptMs: profile.idempotencyKeptMs,
-      isSending: () => !this.world.isCalm && this.world.chance.happens(profile.sendingShare ?? 0),
-      isGateway: (_, capabilities) => "gateway" in capabilities,
-      newSessionId: () => `s${this.world.newId()}`,
+    this.#startIndex = consensus.committedIndex;
+    this.wallClock.booted(consensus.committedIndex);
+    this.core = new MemberCore({
+      ...profile,
+      replicated: this.replicated,
+      stateMachine: this.application.machine,
+      versions: versionsOf(this.application.machine),
+      engine: { hasNotes: profile.hasNotes, savesOnEveryMember: true, handsOver: true, expectsPauses: true },
+      clocks: () => [this.wallClock.unixMs, this.nowMs],
+      newEpoch: () => this.world.newId(),
+      limits,
+      snapshotBytes: limits.snapshotBytes,
+      snapshotStretchMax: 1,
+      snapshotAtStop: true,
+      endpoint: {
+        memberId: this.memberId,
+        members: this.world.addresses,
+        protocolVersionMax: this.versionMax,
+        sessionTimeoutMs: profile.serverSessionTimeoutMs,
+        sessionTimeoutMinMs: limits.sessionTimeoutMinMs,
+        sessionTimeoutMaxMs: limits.sessionTimeoutMaxMs,
+        resendAfterMs: profile.resendAfterMs,
+        admission: profile.access?.admission,
+        authorizes: profile.access?.authorizes ?? false,
+        unixMs: () => this.wallClock.unixMs,
+        idempotencyKeptMs: profile.idempotencyKeptMs,
+        isSending: () => !this.world.isCalm && chance.happens(profile.sendingShare ?? 0),
+        isGateway: (_, capabilities) => "gateway" in capabilities,
+        newSessionId: () => `s${this.world.newId()}`,
+      },
     });
-    const grace: LimitRule = (own, { records }) =>
-      this.#endpoint.holdsDeadlines(this.nowMs, records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
-    this.#limits = new LeaderLimits(this.replicated, [grace], { service: undefined, epoch: () => 1 });
     this.#role = { role: "follower" };
-    this.#waiting = [];
-    this.#inFlight = undefined;
-    this.#knownIndex = 0;
+    this.#openCount = this.#knownIndex = this.#wakeUnixMs = 0;
+    this.#hasRecords = this.#isApplying = this.#hasWatchTurn = false;
+    this.#isListening = true;
     this.#fenceIndex = Number.POSITIVE_INFINITY;
-    this.#isApplying = false;
-    this.wallClock.booted(members.length === 0 ? 0 : this.world.consensus.committedIndex);
-    this.#wantsWake = false;
-    this.#hasWatchTurn = false;
-    this.#isSaving = false;
     this.#elected = undefined;
     this.#barriers = [];
     this.leases.clear();
+    this.#term = members.length === 0 ? 0 : consensus.term;
     if (this.stored !== undefined) this.#load(this.stored);
-    this.#term = members.length === 0 ? 0 : this.world.consensus.term;
+    else this.#applyNext();
   }
 
   // ---------------------------------------------------------------- connections
@@ -191,7 +206,8 @@ export class MemberProcess extends SimulatedProcess {
   received(link: Link, frame: Uint8Array): void {
     if (link.incarnation !== this.incarnation || !this.isUp) return;
     this.arrives(() => {
-      if (!link.isOpenAtServer) return;
+      if (!this.#isListening) link.cut();
+      if (!link.isOpenAtServer || !this.#isListening) return;
       if (!this.links.has(link.id)) this.#connected(link);
       if (!link.isOpenAtServer) return;
       const { version, message } = decodeClientMessage(frame);
@@ -205,7 +221,7 @@ export class MemberProcess extends SimulatedProcess {
       this.leases.heard(link, message);
       this.#limited = [];
       this.#step({ type: "received", connectionId: link.id, version, message, byteLength: frame.length });
-      if (this.leadsInTerm === undefined) return;
+      if (this.leadsInTerm === undefined || this.core.phase !== "serving") return;
       this.#rates?.received(link.client.identity, message, frame.length, this.#limited, this.nowMs);
     });
   }
@@ -261,35 +277,13 @@ export class MemberProcess extends SimulatedProcess {
     if (this.isUp) this.arrives(() => this.#applyNext());
   }
 
-  /** Reports the result of a proposal. `failure` is undefined if it is in the log. */
-  proposalSettled(proposal: Proposal, failure: ProposalFailure | undefined): void {
-    if (proposal.incarnation !== this.incarnation || !this.isUp) return;
-    this.arrives(() => {
-      if (this.#inFlight !== proposal) return;
-      this.#inFlight = undefined;
-      if (failure !== undefined && proposal.term === this.leadsInTerm) {
-        this.world.note(() => `${this.memberId}: ${proposal.records.length} records failed: ${failure.type}`);
-        const behind = this.#takeBehind(proposal.records);
-        for (const record of proposal.records) this.#step({ type: "proposalFailed", record, failure });
-        for (const record of behind) this.#step({ type: "proposalFailed", record, failure: { type: "unavailable" } });
-        if (this.#isWaking) this.#step({ type: "wakeFailed" });
-      }
-      this.#proposeNext();
-    });
-  }
-
-  /** After a failed command, waiting commands of the same session fail too, as in the real batcher. */
-  #takeBehind(failed: readonly LogRecord[]): readonly LogRecord[] {
-    const sessionIds = new Set(failed.filter(holdsCommands).map(({ sessionId }) => sessionId));
-    const isBehind = (record: LogRecord) => holdsCommands(record) && sessionIds.has(record.sessionId);
-    const behind = this.#waiting.filter(isBehind);
-    this.#waiting = this.#waiting.filter((record) => !isBehind(record));
-    return behind;
-  }
-
   #applyNext(): void {
     const { consensus, chance, profile, isCalm } = this.world;
-    while (!this.#isApplying && this.replicated.appliedIndex < Math.min(this.#knownIndex, this.#fenceIndex)) {
+    while (
+      this.isUp &&
+      !this.#isApplying &&
+      this.replicated.appliedIndex < Math.min(this.#knownIndex, this.#fenceIndex)
+    ) {
       if (!isCalm && chance.happens(profile.applySlow)) {
         this.world.count("slow apply");
         this.#isApplying = true;
@@ -302,6 +296,12 @@ export class MemberProcess extends SimulatedProcess {
       }
       this.#apply();
     }
+    if (this.#startIndex !== undefined && this.replicated.appliedIndex >= this.#startIndex) {
+      this.#startIndex = undefined;
+      this.wallClock.loaded();
+      this.#openCount += 1;
+      this.#step({ type: "call", callId: 0, call: { type: "start" } });
+    }
     const elected = this.#elected;
     if (elected === undefined || this.replicated.appliedIndex < elected.index) return;
     this.#elected = undefined;
@@ -313,39 +313,32 @@ export class MemberProcess extends SimulatedProcess {
     if (entry === undefined) return;
     const { index } = entry;
     const decoded = readLogEntry({ index, term: this.#term, payload: entry.bytes });
-    const differing = divergence(this.replicated, decoded);
+    const effects = this.core.step({ type: "entry", entry: decoded, byteLength: entry.bytes.length }, this.nowMs);
     check(
-      differing === undefined,
+      this.replicated.appliedIndex === index && this.core.divergedIndex === undefined,
       "equal outcomes pass",
-      () => `${this.memberId} finds a difference in entry ${differing}`,
+      () => {
+        return `${this.memberId} refuses entry ${index}, or finds a difference in entry ${this.core.divergedIndex}`;
+      },
     );
-    const effects = this.replicated.applyEntry(decoded);
     this.world.checks.applied(this, index);
     this.wallClock.applied();
-    this.#step({ type: "applied", effects });
-    if (index % this.world.profile.snapshotEntries === 0) this.#save();
+    this.#performAll(effects);
     const ready = this.#barriers.filter((barrier) => barrier.index <= index);
-    if (ready.length === 0) return;
-    this.#barriers = this.#barriers.filter((barrier) => barrier.index > index);
-    for (const { readId } of ready) this.#step({ type: "readReady", readId });
+    if (ready.length > 0) this.#barriers = this.#barriers.filter((barrier) => barrier.index > index);
+    for (const { settle } of ready) settle(DONE);
   }
 
   #lead(role: Role): void {
     this.#role = role;
-    this.wallClock.roleChanged(role.role === "leader");
     this.world.note(() => `${this.memberId} is told: ${JSON.stringify(role)}`);
-    this.#barriers = [];
-    // Waiting records belong to the previous term. As in the real batcher, their failure is not reported.
-    this.#waiting = [];
-    this.#wantsWake = false;
-    this.leases.begin();
-    this.#step({ type: "leadership", leadership: role });
+    if (role.role === "leader" && this.wallClock.correct()) this.#step({ type: "look" });
+    this.#step({ type: "role", role });
+    for (const { settle } of this.#barriers.splice(0)) settle({ error: new NotLeaderError() });
   }
 
   /** Writes a snapshot piece by piece, as the real server does, while later entries are applied. */
-  #save(): void {
-    if (this.#isSaving) return;
-    this.#isSaving = true;
+  #save(settle: Settle): void {
     const { appliedIndex: index } = this.replicated;
     const { format } = this.replicated.service;
     const application = this.application.view();
@@ -357,18 +350,23 @@ export class MemberProcess extends SimulatedProcess {
         this.after(this.world.profile.commitMs, write);
         return;
       }
-      this.#isSaving = false;
       const sessions = encodeSnapshotMessage({ type: "SnapshotChunk", records }, format);
-      this.stored = { index, sessions, application: [...application] };
+      // An engine loads a snapshot in format 1 only if an entry follows it, because it lacks the time.
+      if (format > 1 || this.world.consensus.committedIndex > index)
+        this.stored = { index, sessions, application: [...application] };
+      this.#step({ type: "stateRead", byteLength: sessions.length });
+      settle(DONE);
     };
-    write();
+    this.after(0, write);
   }
 
   #load({ index, sessions, application }: StoredSnapshot, then?: () => void): void {
+    this.#step({ type: "restoring" });
     this.replicated.restore(index, decodeSnapshotMessage(sessions).message.records);
     this.#knownIndex = Math.max(this.#knownIndex, index);
     this.world.afterPromise(this.application.load(application), () => {
       this.world.checks.loaded(this, index);
+      this.#step({ type: "restored", engineIndex: index });
       then?.();
     });
   }
@@ -376,18 +374,22 @@ export class MemberProcess extends SimulatedProcess {
   // ---------------------------------------------------------------- what the core wants
 
   protected get nextDeadline(): number | undefined {
-    return this.#endpoint.nextDeadline;
+    return this.core.nextDeadline;
   }
 
   protected wake(): void {
     this.#step({ type: "deadline", isBehind: this.isBehind });
   }
 
-  #step(event: ServerEvent): void {
+  #step(event: MemberEvent): void {
+    this.#performAll(this.core.step(event, this.nowMs));
+  }
+
+  #performAll(effects: readonly MemberEffect[]): void {
     this.world.steps += 1;
-    for (const effect of this.#endpoint.step(event, this.nowMs)) this.#perform(effect);
+    for (const effect of effects) this.#perform(effect);
     this.arm();
-    if (this.#hasWatchTurn || !this.#endpoint.hasWatchesToServe) return;
+    if (this.#hasWatchTurn || !this.core.endpoint?.hasWatchesToServe) return;
     this.#hasWatchTurn = true;
     this.after(this.world.chance.around(this.world.profile.commitMs), () => {
       this.#hasWatchTurn = false;
@@ -395,21 +397,46 @@ export class MemberProcess extends SimulatedProcess {
     });
   }
 
-  #perform(effect: ServerEffect): void {
+  #perform(effect: MemberEffect): void {
     switch (effect.type) {
       case "send":
         this.#send(effect);
         return;
       case "propose":
         this.leases.proposed(effect.record);
-        this.#waiting.push(effect.record);
-        this.after(0, () => this.#proposeNext());
+        this.#hasRecords = true;
+        check(effect.record.type !== "Commands" || this.core.phase !== "draining", "orderly stop", () => {
+          return `${this.memberId} accepts a command while it stops`;
+        });
         return;
       case "wake":
-        this.#wakeSoon();
+        this.#wakeUnixMs = this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY;
+        return;
+      case "awaitTurn":
+        this.after(0, () => this.#step({ type: "turn" }));
         return;
       case "read":
-        this.#read(effect.readId);
+        this.#read((outcome) =>
+          this.#step({ type: "error" in outcome ? "readFailed" : "readReady", readId: effect.readId }),
+        );
+        return;
+      case "request":
+        this.#request(effect.request, (outcome) =>
+          this.#step({ type: "settled", requestId: effect.requestId, outcome }),
+        );
+        return;
+      case "told":
+        if (effect.event.type !== "leadership" && effect.event.type !== "shutdown") return;
+        this.leases.begin();
+        this.#hasRecords = false;
+        this.#wakeUnixMs = 0;
+        return;
+      case "answer":
+        this.#openCount -= 1;
+        return;
+      case "stopped":
+        this.crash();
+        this.world.after(this.world.chance.around(100), () => this.world.revive(this));
         return;
       case "drop": {
         const link = this.links.get(effect.connectionId);
@@ -435,6 +462,8 @@ export class MemberProcess extends SimulatedProcess {
   #reported(report: ServerReport): void {
     if (report.type === "rateLimited") this.#limited.push(report);
     if ("error" in report && report.error instanceof Violation) throw report.error;
+    if (report.type === "failed") throw report.error;
+    if (report.type === "versionChanged") this.world.count("upgrade of a service");
     if (report.type === "overloaded") this.world.count("overload");
     if (report.type === "rateLimited") this.world.count(`over ${report.rate}`);
     if (report.type === "notOwner" || report.type === "authorizationFailed") this.world.count(report.type);
@@ -442,13 +471,6 @@ export class MemberProcess extends SimulatedProcess {
     check(problem === undefined, "no fault of ours", () => {
       return `${this.memberId} complains of what a client of ours sent: ${problem}`;
     });
-  }
-
-  #wakeSoon(): void {
-    const earlyMs = (this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) - this.wallClock.read();
-    check(earlyMs <= 0, "no ticks", () => `${this.memberId} wants an entry ${earlyMs} ms before the next deadline`);
-    this.#wantsWake = true;
-    this.after(0, () => this.#proposeNext());
   }
 
   #send({ connectionId, version, message: own }: ServerEffect & { type: "send" }): void {
@@ -470,46 +492,55 @@ export class MemberProcess extends SimulatedProcess {
     decide(this, link, request, (answer) => this.#step({ ...answer, authorizationId }));
   }
 
-  /** Only one batch is in progress at a time. Records that arrive meanwhile go together into the next one. */
-  #proposeNext(): void {
-    if (this.#inFlight !== undefined || (this.#waiting.length === 0 && !this.#wantsWake)) return;
-    const records = this.#waiting;
-    this.#waiting = [];
-    this.#isWaking = this.#wantsWake;
-    this.#wantsWake = false;
-    if (this.#role.role === "follower") {
-      const failure = { type: "notLeader", leader: this.#role.leader } as const;
-      for (const record of records) this.#step({ type: "proposalFailed", record, failure });
-      return;
-    }
-    const { term } = this.#role;
-    const { incarnation } = this;
-    const proposedAt = this.wallClock.next();
-    const firstFormat = this.world.profile.format2From === 1 ? 2 : 1;
-    const service = records.length === 0 ? ([{ type: "Wake" }] as const) : this.#upgrade();
-    const head = entryHead(this.replicated, versionsOf({}), firstFormat, service, () =>
-      this.#limits.next({ records, service }),
-    );
-    const proposedAfter = this.replicated.appliedIndex;
-    this.#inFlight = { member: this, incarnation, term, proposedAt, proposedAfter, records, head, state: "open" };
-    this.world.consensus.propose(this.#inFlight);
+  #request(request: MemberRequest, settle: Settle): void {
+    const { consensus, chance, profile, isCalm } = this.world;
+    const migrator = migratorOf(this.application.machine) as Migrator;
+    const later = (act: () => unknown, ms = profile.commitMs) =>
+      this.after(chance.around(ms), () => settle({ value: act() }));
+    const awaited = (promise: Promise<unknown>) => this.world.afterPromise(promise, (value) => later(() => value));
+    if (request.type === "append") this.#append(request, settle);
+    else if (request.type === "readBarrier") this.#read(settle);
+    else if (request.type === "saveSnapshot") this.#save(settle);
+    else if (request.type === "readNotes") later(() => new Map(consensus.notes));
+    else if (request.type === "postNote")
+      later(() => consensus.notes.set(this.memberId, request.note), isCalm ? 1 : chance.oneOf(1, 1, 2_000));
+    else if (request.type === "beginTrial") awaited(migrator.beginTrial(request.change));
+    else if (request.type === "leftBehind") awaited(migrator.leftBehind(request.version));
+    else if (request.type === "handOver") later(() => consensus.handOver(this));
+    else if (request.type === "closeListener") later(() => this.#closeListener());
   }
 
-  /** The record that changes the format of the log or the version of the application, if it is time for one. */
-  #upgrade(): readonly ServiceRecord[] | undefined {
-    const { format2From, version2From = Number.POSITIVE_INFINITY } = this.world.profile;
-    const { service, appliedIndex } = this.replicated;
-    if (service.format === 1 && format2From > 1 && appliedIndex + 1 >= format2From) {
-      return [{ type: "Version", version: 1 }];
-    }
-    return service.version === 1 && appliedIndex + 1 >= version2From ? [{ type: "Version", version: 2 }] : undefined;
+  #closeListener(): void {
+    this.#isListening = false;
+    for (const link of this.links.values()) link.closeFromServer();
+    this.links.clear();
+  }
+
+  #append({ entry, format }: MemberRequest & { type: "append" }, settle: Settle): void {
+    const { memberId, incarnation } = this;
+    this.wallClock.check(entry.proposedAt);
+    const earlyMs = this.#wakeUnixMs - entry.proposedAt;
+    check(earlyMs <= 0, "no ticks", () => `${memberId} wants an entry ${earlyMs} ms before the next deadline`);
+    if (entry.records.length > 0) this.#hasRecords = false;
+    this.#openCount += 1;
+    const ended: Settle = (outcome) => {
+      if (incarnation !== this.incarnation || !this.isUp) return;
+      this.arrives(() => {
+        this.#openCount -= 1;
+        settle(outcome);
+      });
+    };
+    const role = this.#role;
+    const proposal = { member: this, incarnation, entry, format, proposedAfter: this.replicated.appliedIndex, ended };
+    if (role.role === "leader") this.world.consensus.propose({ ...proposal, term: role.term, state: "open" });
+    else this.after(0, () => ended({ error: new NotLeaderError(role.leader) }));
   }
 
   /**
    * A read barrier asks a quorum whether this member still leads, and waits for the entries that were committed at that
    * time.
    */
-  #read(readId: number): void {
+  #read(settle: Settle): void {
     const { consensus, chance, profile, isCalm } = this.world;
     const isGranted = this.#role.role === "leader" && consensus.isLed(this, this.#role.term);
     const index = consensus.committedIndex;
@@ -518,12 +549,13 @@ export class MemberProcess extends SimulatedProcess {
     if (isFailed) this.world.count("read barrier failed");
     if (isSlow) this.world.count("read barrier slow");
     this.after(chance.around(isSlow ? 1_500 : profile.commitMs), () => {
-      if (!isGranted || isFailed) this.#step({ type: "readFailed", readId });
-      else if (this.replicated.appliedIndex >= index) this.#step({ type: "readReady", readId });
-      else this.#barriers.push({ readId, index });
+      if (!isGranted || isFailed) settle({ error: new UnavailableError() });
+      else if (this.replicated.appliedIndex >= index) settle(DONE);
+      else this.#barriers.push({ index, settle });
     });
   }
 }
 
 /** Number of records that a member writes before it applies other entries. */
 const RECORDS_AT_ONCE = 2;
+const DONE: Outcome = { value: undefined };

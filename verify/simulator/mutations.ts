@@ -1,5 +1,6 @@
 import type { Edit } from "../shared/mutated-copy.ts";
 import { clientMutations } from "./mutations/client.ts";
+import { memberMutations } from "./mutations/member.ts";
 import { releaseMutations } from "./mutations/releases.ts";
 import { replicatedMutations } from "./mutations/replicated.ts";
 import { serverMutations } from "./mutations/server.ts";
@@ -21,6 +22,7 @@ export const mutations: readonly Mutation[] = [
   ...replicatedMutations,
   ...serverMutations,
   ...clientMutations,
+  ...memberMutations,
   ...releaseMutations,
   ...serviceMutations,
 ];

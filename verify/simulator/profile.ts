@@ -12,6 +12,7 @@ export type FaultKind =
   | "partition"
   | "garbage frame"
   | "member crash"
+  | "member stop"
   | "member pause"
   | "client pause"
   | "client crash"
@@ -31,9 +32,10 @@ export type FaultKind =
 
 /** The properties of a world: its participants, speeds and faults. All durations are in milliseconds. */
 export interface Profile {
-  /** The entry from which leaders change the log to format 2. With 1 it begins so. */
-  readonly format2From: number;
-  /** The entry from which leaders change the application to version 2. Default: never. */
+  readonly logFormatMax: 1 | 2;
+  /** Whether members can leave notes. A new cluster then begins in format 1, until all have said that they have format 2. */
+  readonly hasNotes: boolean;
+  /** The entry after which an operator asks for version 2 of the application. Default: never. */
   readonly version2From?: number;
   readonly idempotencyKeptMs?: number;
   /** The probability that a connection still carries earlier frames when a member asks. Default: 0. */
@@ -109,7 +111,8 @@ export function drawProfile(
   const newest = chanceOfAge.oneOf(0, 0.5, 1);
   const renewed = (version: ProtocolVersion) => (version === 2 && chanceOfAge.happens(newest) ? 3 : version);
   return {
-    format2From: chanceOfAge.oneOf(1, 1, 2 + chanceOfAge.below(60), Number.POSITIVE_INFINITY),
+    logFormatMax: chanceOfAge.oneOf(1, 2, 2, 2),
+    hasNotes: chanceOfAge.happens(0.5),
     memberVersions: Array.from({ length: members }, () => chance.oneOf<ProtocolVersion>(1, 2, 2, 2)).map((version) =>
       hasDeployedMembers ? 1 : renewed(version),
     ),
@@ -168,6 +171,8 @@ function drawLimits(chance: Chance): LoweredLimits {
   if (chance.happens(0.2)) limits.queriesPendingMax = chance.oneOf(1, 4);
   if (chance.happens(0.2)) limits.frameMessagesMax = chance.oneOf(1, 2, 5);
   if (chance.happens(0.2)) limits.backoffMaxMs = 1_000;
+  if (chance.happens(0.2)) limits.batchRecordsMax = chance.oneOf(1, 4);
+  if (chance.happens(0.1)) limits.proposalQueueBytesMax = 1_000;
   return limits;
 }
 
@@ -190,4 +195,5 @@ const TIMED_FAULTS: readonly (readonly [FaultKind, number])[] = [
   ["leader deposed unawares", 4_000],
   ["wall clock set", 3_000],
   ["snapshot installed", 3_000],
+  ["member stop", 6_000],
 ];

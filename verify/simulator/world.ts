@@ -73,8 +73,8 @@ export abstract class World {
   readonly #trace: ((line: string) => void) | undefined;
   readonly #partitions = new Map<string, number>();
   readonly #links = new Set<Link>();
-  /** A restore that the world waits for. */
-  #pending: Promise<void> | undefined;
+  /** The restores and trials that the world waits for. */
+  readonly #pending: (() => Promise<void>)[] = [];
   #lastId = 0;
   #lastOrder = 0;
 
@@ -127,9 +127,9 @@ export abstract class World {
   }
 
   /** Continues after a promise, before any other event. Without a promise it continues at once. */
-  afterPromise(promise: Promise<void> | undefined, run: () => void): void {
+  afterPromise(promise: Promise<unknown> | undefined, run: (value?: unknown) => void): void {
     if (promise === undefined) run();
-    else this.#pending = promise.then(run);
+    else this.#pending.push(() => promise.then(run));
   }
 
   /** `unrest`: what is wrong if the time runs out. */
@@ -143,8 +143,7 @@ export abstract class World {
       check(next !== undefined && next.atMs <= untilMs, "quiescence", unrest);
       this.nowMs = next.atMs;
       next.run();
-      if (this.#pending !== undefined) await this.#pending;
-      this.#pending = undefined;
+      while (this.#pending.length > 0) await this.#pending.shift()?.();
       check(this.steps < STEPS_MAX, "quiescence", () => `there is no end to it: ${unrest()}`);
     }
   }
@@ -200,7 +199,7 @@ export abstract class World {
   }
 
   /** An entry was committed. */
-  committed(index: number, { member, term, proposedAt, records }: Proposal): void {
+  committed(index: number, { member, term, entry: { proposedAt, records } }: Proposal): void {
     this.note(
       () => `entry ${index} of ${member.memberId}, term ${term}: ${records.map(({ type }) => type).join(", ")}`,
     );

@@ -41,9 +41,10 @@ export class LoggedLimits {
     return areSame(own, this.logged) ? undefined : own;
   }
 
-  /** A state with limits of its own, and not those of the process, begins with them. */
+  /** A server's limits inherit from those of the process, and count only through the log. Any others are in force at once. */
   #logged(name: Name): number {
-    return this.#service.limits?.[name] ?? (this.#own === processLimits ? FIRST_VALUES : this.#own)[name];
+    const isOfServer = this.#own === processLimits || Object.getPrototypeOf(this.#own) === processLimits;
+    return this.#service.limits?.[name] ?? (isOfServer ? FIRST_VALUES : this.#own)[name];
   }
 }
 

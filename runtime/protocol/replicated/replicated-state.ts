@@ -256,7 +256,7 @@ export class ReplicatedState {
     return load === undefined ? 0 : load.held.size + load.taken.size;
   }
 
-  /** The attempt that runs at a piece of work with options. */
+  /** The attempt that runs at a job. */
   attempt(workId: WorkId): RunningAttempt | undefined {
     return this.#work.attempt(workId);
   }

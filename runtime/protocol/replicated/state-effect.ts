@@ -36,7 +36,7 @@ export type StateEffect =
   | StateMachineReport
   | { readonly type: "ended"; readonly sessionId: SessionId; readonly reason: EndReason };
 
-/** An attempt at a piece of work that was added with options. */
+/** An attempt at a job. */
 export interface RunningAttempt {
   readonly workId: WorkId;
   readonly attempt: number;

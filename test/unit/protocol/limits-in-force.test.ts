@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
+import { entryHead } from "../../../runtime/protocol/member/release-rules.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
-import { entryHead } from "../../../runtime/protocol/server/release-rules.ts";
 import { answersOf, ScriptedTable, session } from "../../support/scripted-table.ts";
 
 /** A table with the limits of the process, like that of a server. `setTimer` writes an entry as its leader would. */

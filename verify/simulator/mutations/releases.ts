@@ -6,9 +6,9 @@ const state = "replicated/service-state.ts";
 const calls = "replicated/machine-calls.ts";
 const staged = "replicated/staged-changes.ts";
 const checks = "replicated/outcome-checks.ts";
-const rules = "server/release-rules.ts";
-const guard = "../server/releases/entry-guard.ts";
-const roll = "../server/releases/roll-call.ts";
+const rules = "member/release-rules.ts";
+const guard = "member/entry-guard.ts";
+const roll = "member/roll-call.ts";
 
 /** Planted bugs in digests, versions, restores, and what a refused command leaves behind. */
 export const releaseMutations: readonly Mutation[] = [

@@ -1,4 +1,5 @@
 import type { MachineVersions } from "../../../runtime/protocol/replicated/machine-versions.ts";
+import { MIGRATOR, type Migrator } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { ApplyContext, CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { check, Violation } from "../violation.ts";
 import type { Facts } from "./store.ts";
@@ -12,7 +13,7 @@ export interface Code extends MachineVersions {
   readonly formatMax: 1 | 2;
 }
 
-export const flaws = ["result", "payload", "recipient", "refusal", "work", "cancel"] as const;
+export const flaws = ["result", "payload", "recipient", "refusal", "work", "cancel", "migration"] as const;
 type Flaw = (typeof flaws)[number];
 
 /** A command names what it does, in order. */
@@ -56,6 +57,7 @@ export class Ledger implements StateMachine {
 
   constructor(code: Code) {
     this.#code = code;
+    Object.assign(this, { [MIGRATOR]: NOTHING_TO_CARRY });
   }
 
   /** Begins an entry. The result is filled while the entry is applied. */
@@ -100,6 +102,7 @@ export class Ledger implements StateMachine {
   /** A migration is work like any other. */
   versionChanged(from: number, context: ApplyContext): void {
     this.#called(context);
+    if (this.#code.flaw === "migration") throw new Error("the migration fails");
     this.#noting(() => this.#add(`from ${from}`, context));
   }
 
@@ -177,6 +180,9 @@ export class Ledger implements StateMachine {
     }
   }
 }
+
+/** With a migrator, a leader asks for trials. The member answers them, because it knows the flaws of its code. */
+const NOTHING_TO_CARRY: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], rewording: () => undefined };
 
 function works(context: ApplyContext): boolean {
   try {

@@ -1,7 +1,6 @@
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
-import type { LogRecord, MemberNote } from "../../../generated/log/messages.ts";
+import type { LogEntry } from "../../../generated/log/messages.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
-import type { EntryHead } from "../../../runtime/protocol/server/release-rules.ts";
 import type { LedgerState } from "./ledger.ts";
 
 /** What holds at an entry. It is computed from the log alone, without the replicated state. */
@@ -41,7 +40,7 @@ export interface Snapshot {
 /** A log that all members share, with the leader's snapshot and the members' notes. */
 export class Store {
   snapshot: Snapshot | undefined;
-  readonly notes: Map<string, MemberNote> = new Map();
+  readonly notes: Map<string, Uint8Array> = new Map();
   lastIndex: number;
   /** What holds at the last entry. */
   facts: Facts;
@@ -59,11 +58,10 @@ export class Store {
   }
 
   /** `appliedIndex` and `answered`: how far the leader has applied the log, and with which outcomes. */
-  append(head: EntryHead, records: readonly LogRecord[], appliedIndex: number, answered: Outcomes): void {
-    const { format, ...fields } = head;
+  append(entry: LogEntry, format: LogFormat, appliedIndex: number, answered: Outcomes): void {
     let facts: Facts = { ...this.facts, format: this.facts.format === 2 ? 2 : format };
-    if (head.check !== undefined) facts = { ...facts, checkedIndex: Math.max(facts.checkedIndex, appliedIndex) };
-    for (const record of head.service ?? []) {
+    if (entry.check !== undefined) facts = { ...facts, checkedIndex: Math.max(facts.checkedIndex, appliedIndex) };
+    for (const record of entry.service ?? []) {
       if (record.type === "Version") facts = { ...facts, version: record.version };
       else if (record.type === "Retire") facts = { ...facts, isRetired: true };
       else if (record.type === "EndSessions") facts = { ...facts, owesEnd: false };
@@ -71,7 +69,7 @@ export class Store {
     }
     this.facts = facts;
     this.lastIndex += 1;
-    const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: this.lastIndex, records, ...fields }, format);
+    const bytes = encodeLogMessage(entry, format);
     this.#entries.set(this.lastIndex, { bytes, facts, answered });
   }
 }

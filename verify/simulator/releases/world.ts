@@ -1,14 +1,12 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
-import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { LogRecord } from "../../../generated/log/messages.ts";
+import { readNotes, wantedIndex } from "../../../runtime/protocol/member/note-board.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
-import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
-import { entryHead } from "../../../runtime/protocol/server/release-rules.ts";
 import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";
-import { rollOf } from "../../../runtime/server/releases/roll-call.ts";
 import type { Chance } from "../../shared/chance.ts";
 import { check } from "../violation.ts";
 import { type Code, flaws, type LedgerCommand, WORKER } from "./ledger.ts";
-import { Member, type Surroundings } from "./member.ts";
+import { ReleaseMember, type Surroundings } from "./release-member.ts";
 import { type Snapshot, Store } from "./store.ts";
 
 /** Where a world's events go. */
@@ -16,7 +14,7 @@ export type Observer = Pick<Surroundings, "count" | "note">;
 
 /**
  * The life of a service over many releases: deployments of right and wrong code, upgrades and their way back, crashes,
- * backups, restores and moves. It has no clients and no clock. Each step is one action of a leader, a member or the operator,
+ * backups, restores and moves. It has no clients. Each step is one action of a leader, a member or the operator,
  * who keeps none of the manual's rules. Then the operator deploys right code, and the service must come back.
  */
 export class ReleaseWorld implements Surroundings {
@@ -24,36 +22,35 @@ export class ReleaseWorld implements Surroundings {
   readonly limits: ReplicatedLimits;
   readonly count: Observer["count"];
   readonly note: Observer["note"];
+  readonly memberIds: readonly string[];
+  readonly keepsOwnSnapshots: boolean;
+  readonly snapshotEntries: number;
+  nowMs = 1;
   readonly #chance: Chance;
-  readonly #firstFormat: LogFormat;
+  readonly #beginsInFormat1: boolean;
   readonly #declaresVersions: boolean;
-  /** Whether each member keeps snapshots on its own disk. */
-  readonly #keepsOwnSnapshots: boolean;
-  readonly #members: Member[];
+  readonly #members: ReleaseMember[];
   readonly #ownSnapshots = new Map<string, Snapshot>();
-  #leader: Member | undefined;
+  #leader: ReleaseMember | undefined;
   #backup: Backup | undefined;
-  /** An upgrade that waits for answers, with the members that have run fitting code since its call. */
-  #upgrade: { readonly version: number; readonly index: number; readonly able: Set<string> } | undefined;
+  /** The last upgrade, with the members that have run fitting code since its call. */
+  #upgrade: { readonly version: number; readonly able: Set<string> } | undefined;
   /** The greatest ids that any leader has given out. */
   #given = { lastId: 0, lastWorkId: 0 };
   #lastNumber = 0;
-  /** Each step takes a millisecond. */
-  #nowUnixMs = 0;
 
   constructor(chance: Chance, { count, note }: Observer) {
     this.#chance = chance;
     this.count = count;
     this.note = note;
-    this.#firstFormat = chance.oneOf<LogFormat>(1, 2, 2);
+    this.#beginsInFormat1 = chance.happens(0.33);
     this.#declaresVersions = chance.happens(0.8);
-    this.#keepsOwnSnapshots = chance.happens(0.5);
+    this.keepsOwnSnapshots = chance.happens(0.5);
+    this.snapshotEntries = chance.oneOf(8, 1_000);
+    this.memberIds = chance.oneOf(["r1"], ["r1", "r2", "r3"], ["r1", "r2", "r3"]);
     this.limits = { ...limits, serverRequestsPendingMax: chance.oneOf(2, 4, 100), workHeldMax: chance.oneOf(1, 16) };
-    const code = { ...this.#drawCode(1), flaw: undefined };
-    this.#members = Array.from(
-      { length: chance.oneOf(1, 3, 3) },
-      (_, at) => new Member(this, `r${at + 1}`, code, undefined),
-    );
+    const code: Code = { ...this.#drawCode(1), flaw: undefined, formatMax: this.#beginsInFormat1 ? 1 : 2 };
+    this.#members = this.memberIds.map((memberId) => new ReleaseMember(this, memberId, code, undefined));
   }
 
   run(): void {
@@ -63,11 +60,32 @@ export class ReleaseWorld implements Surroundings {
     const actions = kinds.flatMap(([weight, act]) => Array<() => void>(weight).fill(act));
     for (let step = 0; step < STEPS; step++) {
       if (this.#leader?.isUp !== true) this.#elect();
-      this.#nowUnixMs += 1;
       chance.pick(actions)();
-      this.#watchUpgrade();
+      this.#pass(0.7);
     }
     this.#recover();
+  }
+
+  keep(member: ReleaseMember, snapshot: Snapshot | undefined): void {
+    this.note(() => `${member.memberId} keeps entry ${snapshot?.index}`);
+    if (snapshot === undefined) this.#ownSnapshots.delete(member.memberId);
+    else if (this.keepsOwnSnapshots) this.#ownSnapshots.set(member.memberId, snapshot);
+    if (member === this.#leader) this.store.snapshot = snapshot ?? this.store.snapshot;
+  }
+
+  /** Lets some time pass, in which each member's engine works with this probability. */
+  #pass(share = 1): void {
+    this.nowMs += STEP_MS;
+    for (const member of this.#members) {
+      if (this.#chance.happens(share)) member.work();
+      if (member !== this.#leader) continue;
+      if (this.#chance.happens(share)) member.applyUpTo(this.store.lastIndex);
+      const { lastId, lastWorkId } = member.ledger.state;
+      this.#given = {
+        lastId: Math.max(this.#given.lastId, lastId),
+        lastWorkId: Math.max(this.#given.lastWorkId, lastWorkId),
+      };
+    }
   }
 
   /** Each action with its frequency. */
@@ -76,9 +94,8 @@ export class ReleaseWorld implements Surroundings {
     const anybody = () => chance.pick(this.#members);
     return [
       [30, () => this.#serve()],
-      [25, () => this.#applySome(anybody())],
-      [4, () => this.#propose([], [])],
-      [6, () => this.#save(anybody())],
+      [25, () => this.#advance(anybody(), 1 + chance.below(12))],
+      [6, () => anybody().call({ type: "snapshot" })],
       [3, () => this.#elect()],
       [4, () => this.#restart(anybody())],
       [6, () => this.#deploy(anybody())],
@@ -91,30 +108,20 @@ export class ReleaseWorld implements Surroundings {
 
   // ---------------------------------------------------------------- leaders
 
-  /** A member leads once it has applied the log, and has done what a new leader must do before it serves. */
-  #elect(candidate: Member = this.#chance.pick(this.#members)): void {
+  #elect(candidate: ReleaseMember = this.#chance.pick(this.#members)): void {
+    this.#leader?.lead(false);
+    this.#leader = undefined;
     const leader = candidate.isUp ? candidate : this.#deploy(candidate);
-    this.#upgrade = undefined;
+    this.#advance(leader, this.store.lastIndex);
+    if (leader.replicated.appliedIndex < this.store.lastIndex) return;
     this.#leader = leader;
-    this.#applyAll(leader);
-    const { replicated, code, guard } = leader;
-    const lacksVersion = replicated.appliedIndex > 0 && replicated.service.version < code.oldestVersion;
-    if (lacksVersion) this.#commit({ type: "Version", version: code.oldestVersion });
-    const idGap = replicated.service.owedGap ?? (guard.hasAccepted ? GAP : undefined);
-    if (idGap === undefined || replicated.service.isRetired) return;
-    // A snapshot may come between a restore and the end of its sessions.
-    if (this.#chance.happens(0.3) && !guard.hasAccepted) {
-      this.#save(leader);
-      leader.stop();
-    }
-    this.#commit({ type: "EndSessions", idGap });
-    if (guard.hasAccepted) this.#save(leader);
-    guard.hasAccepted = false;
+    leader.lead(true);
   }
 
   #serve(): void {
     const chance = this.#chance;
-    const sessions = [...(this.#leader?.replicated.sessions.values() ?? [])];
+    if (this.#leader?.isServing !== true) return;
+    const sessions = [...this.#leader.replicated.sessions.values()];
     const session = chance.pickIfAny(sessions);
     if (session === undefined || (sessions.length < 4 && chance.happens(0.2))) {
       const number = ++this.#lastNumber;
@@ -147,123 +154,91 @@ export class ReleaseWorld implements Surroundings {
     return Buffer.from(JSON.stringify(command));
   }
 
-  /** Adds an entry. The leader may add more before it has applied this one. */
-  #propose(records: readonly LogRecord[], service?: readonly ServiceRecord[]): void {
-    const leader = this.#leader;
-    if (leader?.isUp !== true) return;
-    const { replicated, code, outcomes } = leader;
-    const head = entryHead(replicated, code, this.#firstFormat, service?.length === 0 ? undefined : service);
-    this.store.append(head, records, replicated.appliedIndex, outcomes);
-    const types = () => [...(head.service ?? []), ...records].map((record) => JSON.stringify(record, short));
-    this.note(() => `entry ${this.store.lastIndex} of ${leader.memberId}, format ${head.format}: ${types().join(" ")}`);
-    if (this.#chance.happens(0.6)) this.#applyAll(leader);
-  }
-
-  #commit(record: ServiceRecord): void {
-    this.#propose([], [record]);
-    if (this.#leader !== undefined) this.#applyAll(this.#leader);
+  #propose(records: readonly LogRecord[]): void {
+    this.#leader?.step({ type: "records", records });
   }
 
   #beginUpgrade(): void {
     const leader = this.#leader;
-    if (leader?.isUp !== true || leader.code.formatMax === 1) return;
+    if (leader?.isUp !== true) return;
     const version = this.#chance.wholeBetween(leader.code.oldestVersion, leader.code.version);
-    this.#upgrade = { version, index: this.store.lastIndex + 1, able: new Set() };
-    this.#propose([], leader.replicated.service.format === 1 ? [] : [{ type: "RollCall" }]);
+    const { format, version: from } = this.store.facts;
+    const able = new Set<string>();
+    const upgrade = { version, able };
+    this.#upgrade = upgrade;
+    this.#noteAble();
+    leader.call({ type: "upgrade", version, timeoutMs: 30 * STEP_MS, acceptsLoss: false }, (outcome) => {
+      const kind = format === 1 ? "upgrade to format 2" : version < from ? "upgrade back" : "upgrade";
+      this.count("error" in outcome ? "upgrade refused" : kind);
+      const isAgreed = "error" in outcome || this.#upgrade !== upgrade || able.size === this.memberIds.length;
+      check(isAgreed, "upgrade agreed", () => `version ${version} begins, and only [${[...able]}] have it`);
+    });
   }
 
-  /** Reads the notes, and puts the version in force if the real rule allows it. */
-  #watchUpgrade(): void {
-    if (this.#upgrade === undefined || this.#leader?.isUp !== true) return;
-    const { version, index, able } = this.#upgrade;
+  #noteAble(): void {
+    const version = this.#upgrade?.version ?? 0;
     for (const { memberId, isUp, code } of this.#members) {
-      if (isUp && code.formatMax > 1 && code.oldestVersion <= version && version <= code.version) able.add(memberId);
+      if (isUp && code.formatMax > 1 && code.oldestVersion <= version && version <= code.version)
+        this.#upgrade?.able.add(memberId);
     }
-    const memberIds = this.#members.map(({ memberId }) => memberId);
-    const { unable, silent } = rollOf(this.store.notes, memberIds, version, index);
-    if (unable.length === 0 && silent.length > 0) return;
-    this.#upgrade = undefined;
-    if (unable.length > 0) {
-      this.count("upgrade refused");
-      return;
-    }
-    check(
-      able.size === memberIds.length,
-      "upgrade agreed",
-      () => `version ${version} begins, and only [${[...able]}] have it`,
-    );
-    const { format, version: from } = this.store.facts;
-    this.count(format === 1 ? "upgrade to format 2" : version < from ? "upgrade back" : "upgrade");
-    this.#commit({ type: "Version", version });
-    if (version < from) this.#save(this.#leader);
   }
 
   // ---------------------------------------------------------------- members
 
-  #applySome(member: Member): void {
-    this.#applyUpTo(member, member.replicated.appliedIndex + 1 + this.#chance.below(12));
+  /** Lets a member apply some entries. It has loaded its store when it reaches the end of the log. */
+  #advance(member: ReleaseMember, entries: number): void {
+    member.applyUpTo(member.replicated.appliedIndex + entries);
+    const isLoaded = member.replicated.appliedIndex === this.store.lastIndex;
+    if (isLoaded && member.core.phase === "starting") member.call({ type: "start" });
+    member.work();
   }
 
-  #applyAll(member: Member): void {
-    this.#applyUpTo(member, this.store.lastIndex);
-  }
-
-  #applyUpTo(member: Member, index: number): void {
-    member.applyUpTo(index);
-    if (member !== this.#leader) return;
-    const { lastId, lastWorkId } = member.ledger.state;
-    this.#given = {
-      lastId: Math.max(this.#given.lastId, lastId),
-      lastWorkId: Math.max(this.#given.lastWorkId, lastWorkId),
-    };
-  }
-
-  #save(member: Member): void {
-    const snapshot = member.isUp ? member.snapshot() : undefined;
-    if (snapshot === undefined) return;
-    this.note(() => `${member.memberId} saves entry ${snapshot.index}`);
-    if (this.#keepsOwnSnapshots) this.#ownSnapshots.set(member.memberId, snapshot);
-    if (member === this.#leader) this.store.snapshot = snapshot;
-  }
-
-  #deploy(member: Member): Member {
-    if (this.#chance.happens(0.5)) this.#save(member);
+  #deploy(member: ReleaseMember): ReleaseMember {
+    if (this.#chance.happens(0.5)) member.stop();
     const inForce = this.store.facts.version;
     return this.#restart(member, this.#drawCode(Math.max(1, inForce + this.#chance.oneOf(-1, 0, 0, 0, 1, 1, 2))));
   }
 
   /** Kills a member and starts it. After trouble it prefers the leader's snapshot, if that has the entry which it refused. */
-  #restart(former: Member, code: Code = former.code, acceptDivergence?: number): Member {
+  #restart(former: ReleaseMember, code: Code = former.code, acceptDivergence?: number): ReleaseMember {
     const { memberId } = former;
-    const { snapshot, notes } = this.store;
+    const { notes } = this.store;
+    const snapshot = this.#offered;
     former.isUp = false;
-    const refusedIndex = notes.get(memberId)?.refusedIndex;
-    const isHealed = refusedIndex !== undefined && snapshot !== undefined && snapshot.index >= refusedIndex;
-    const from = isHealed ? snapshot : (this.#ownSnapshots.get(memberId) ?? snapshot);
+    const wanted = wantedIndex(readNotes(notes).get(memberId));
+    const isHealed = wanted > 0 && snapshot !== undefined && snapshot.index >= wanted;
+    const from = isHealed ? snapshot : (this.#ownSnapshots.get(memberId) ?? this.store.snapshot);
     if (isHealed) {
       this.count("member healed");
       this.#ownSnapshots.delete(memberId);
     }
     this.note(() => `${memberId} starts from ${from?.index ?? 0} with ${JSON.stringify(code)}`);
-    const member = new Member(this, memberId, code, from, acceptDivergence);
+    const member = new ReleaseMember(this, memberId, code, from, acceptDivergence);
     this.#members[this.#members.indexOf(former)] = member;
+    this.#noteAble();
     // A start can take long, and meanwhile the note of the former process stays.
-    if (acceptDivergence === undefined && this.#chance.happens(0.3)) return member;
-    member.applyUpTo(this.store.lastIndex, true);
-    if (member.isUp) member.post();
+    if (this.#chance.happens(0.7)) this.#advance(member, this.store.lastIndex);
     return member;
+  }
+
+  /** The snapshot that a member can get from the leader. */
+  get #offered(): Snapshot | undefined {
+    const own = this.#leader?.isServing === true ? this.#ownSnapshots.get(this.#leader.memberId) : undefined;
+    return (own?.index ?? 0) > (this.store.snapshot?.index ?? 0) ? own : this.store.snapshot;
   }
 
   #drawCode(version: number): Code {
     const chance = this.#chance;
     const isDeclared = this.#declaresVersions;
     const newest = isDeclared ? version : 1;
-    const mayBeOld = newest === 1 && this.#firstFormat === 1 && this.store.facts.format === 1;
+    const mayBeOld = newest === 1 && this.#beginsInFormat1 && this.store.facts.format === 1;
     return {
       isDeclared,
       version: newest,
       oldestVersion: Math.max(1, newest - chance.oneOf(0, 1, 1, 2)),
-      flaw: chance.happens(0.3) ? chance.pick(flaws) : undefined,
+      flaw: chance.happens(0.3)
+        ? chance.pick(newest === this.store.facts.version ? flaws : MIGRATING_FLAWS)
+        : undefined,
       refusal: chance.oneOf("no", "refused"),
       formatMax: mayBeOld && chance.happens(0.3) ? 1 : 2,
     };
@@ -272,8 +247,10 @@ export class ReleaseWorld implements Surroundings {
   // ---------------------------------------------------------------- backups
 
   #takeBackup(): void {
-    const snapshot = this.#leader?.isUp === true ? this.#leader.snapshot() : undefined;
-    if (snapshot !== undefined) this.#backup = { ...snapshot, takenAtUnixMs: this.#nowUnixMs };
+    const leader = this.#leader;
+    leader?.call({ type: "backup", copyId: 0 }, (outcome) => {
+      if ("value" in outcome && leader.copy?.index) this.#backup = { ...leader.copy, takenAtUnixMs: this.nowMs };
+    });
   }
 
   /** Fills a new store from the last backup, perhaps not for the first time. The first attempt breaks off, and no member may start from that. */
@@ -281,8 +258,8 @@ export class ReleaseWorld implements Surroundings {
     const backup = this.#backup;
     if (backup === undefined) return;
     this.store = new Store();
-    this.store.append({ format: 2, service: [{ type: "Restoring" }] }, [], 0, []);
-    new Member(this, "early", this.#drawCode(1), undefined).applyUpTo(1, true);
+    this.store.append({ type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] }, 2, 0, []);
+    new ReleaseMember(this, "early", this.#drawCode(1), undefined).applyUpTo(1);
     this.count(backup.facts.format === 1 ? "restore from format 1" : "restore");
     this.#replaceStore(backup, { keepSessions: false });
   }
@@ -290,20 +267,23 @@ export class ReleaseWorld implements Surroundings {
   /** Retires the store, and goes on in another one with the same sessions. Commands may still be on their way. */
   #move(): void {
     const leader = this.#leader;
-    if (leader?.isUp !== true || leader.facts.format === 1) return;
-    this.#propose([], [{ type: "Retire" }]);
+    if (leader?.isServing !== true || !leader.isUp || leader.facts.format === 1 || leader.code.formatMax === 1) return;
+    leader.call({ type: "retire" });
     this.#serve();
-    this.#applyAll(leader);
-    const backup = leader.snapshot();
-    check(leader.isUp && backup !== undefined, "equal outcomes pass", () => "a leader refuses its own entries");
+    this.#pass();
+    this.#backup = undefined;
+    this.#takeBackup();
+    this.#pass();
+    const backup = this.#backup as Backup | undefined;
+    check(backup !== undefined, "retired", () => "a retired store gives no final backup");
     this.count("move");
-    this.#replaceStore({ ...backup, takenAtUnixMs: this.#nowUnixMs }, { keepSessions: true });
+    this.#replaceStore(backup, { keepSessions: true });
   }
 
   #replaceStore(backup: Backup, { keepSessions }: { readonly keepSessions: boolean }): void {
     const { records } = decodeSnapshotMessage(backup.replicated).message;
     const service = records.find((record) => record.type === "Service");
-    const [start, ...head] = restoredHead({ ...backup, service }, { keepSessions, nowUnixMs: this.#nowUnixMs });
+    const [start, ...head] = restoredHead({ ...backup, service }, { keepSessions, nowUnixMs: this.nowMs });
     check(start?.type === "Start", "no fault of ours", () => "a restored snapshot has no start");
     const index = start.appliedIndex;
     const rest = records.filter((record) => record !== service);
@@ -323,34 +303,52 @@ export class ReleaseWorld implements Surroundings {
   #recover(): void {
     const code: Code = { ...this.#drawCode(1), oldestVersion: 1, flaw: undefined, formatMax: 2 };
     const right = this.#declaresVersions ? { ...code, version: STEPS } : code;
-    const [first, ...others] = this.#members;
-    if (first === undefined) return;
+    const [first, ...others] = this.#members as [ReleaseMember, ...ReleaseMember[]];
+    for (const member of others) member.isUp = false;
     let leader = this.#restart(first, right);
-    this.#applyAll(leader);
-    if (!leader.isUp) {
+    // Each start may find a difference, because the one before has deleted a wrong snapshot.
+    for (let start = 1; ; start++) {
+      this.#advance(leader, this.store.lastIndex);
+      if (leader.isUp) this.#elect(leader);
+      this.#pass();
+      if ((leader.isUp && leader.isServing) || start === 4) break;
       this.count("divergence accepted");
-      leader = this.#restart(leader, right, leader.guard.divergedIndex);
-    }
-    this.#elect(leader);
-    // The leader may have been stopped before it ended the sessions of a restore.
-    while (!leader.isUp && leader.facts.owesEnd) {
-      leader = this.#restart(leader, right);
-      this.#elect(leader);
+      leader = this.#restart(leader, right, leader.core.divergedIndex);
     }
     this.#serve();
-    this.#propose([], []);
-    this.#applyAll(leader);
-    check(leader.isUp, "healing", () => `${leader.memberId} cannot serve, although its code is right`);
+    for (let step = 0; step < 4; step++) this.#pass();
+    check(
+      leader.isUp && leader.isServing,
+      "healing",
+      () => `${leader.memberId} cannot serve, although its code is right`,
+    );
+    const { index = 0, format = 1 } = leader.outcomes.at(-1) ?? {};
+    check(
+      format === 1 || index <= this.store.facts.checkedIndex,
+      "divergence found",
+      () => `entry ${index} gets no check`,
+    );
     for (const former of others) {
-      let member = this.#restart(former, right);
-      this.#applyAll(member);
-      if (!member.isUp) {
-        this.#save(leader);
-        member = this.#restart(member, right);
-        this.#applyAll(member);
-      }
-      check(member.isUp, "healing", () => `${member.memberId} does not start from the leader's snapshot`);
+      // The first of these starts may get wrong code once more, and the second may find a wrong snapshot of its own.
+      const flawed = this.#awaitHealing(this.#restart(former, { ...right, flaw: this.#chance.pick(flaws) }));
+      const member = this.#awaitHealing(this.#restart(this.#awaitHealing(this.#restart(flawed, right)), right));
+      const isHealed = member.isUp && member.core.divergedIndex === undefined;
+      check(isHealed, "healing", () => `${member.memberId} does not start from the leader's snapshot`);
     }
+  }
+
+  /** Lets a member apply the log. If it diverges, the leader must store a snapshot for it without an operator. */
+  #awaitHealing(member: ReleaseMember): ReleaseMember {
+    this.#advance(member, this.store.lastIndex);
+    if (member.core.divergedIndex === undefined) return member;
+    for (let step = 0; step < 2_000 / STEP_MS; step++) this.#pass();
+    const wanted = wantedIndex(readNotes(this.store.notes).get(member.memberId));
+    check(
+      (this.#offered?.index ?? 0) >= wanted,
+      "healing",
+      () => `no snapshot has entry ${wanted} for ${member.memberId}`,
+    );
+    return member;
   }
 }
 
@@ -358,11 +356,7 @@ interface Backup extends Snapshot {
   readonly takenAtUnixMs: number;
 }
 
-function short(key: string, value: unknown): unknown {
-  if (key === "nonce") return undefined;
-  return key === "payloads" ? (value as Buffer[]).map((payload) => JSON.parse(payload.toString())) : value;
-}
-
+/** Half of the flaws of code with another version lie in its migration. */
+const MIGRATING_FLAWS = [...flaws, ...flaws.map(() => "migration" as const)];
 const STEPS = 150;
-/** More ids than a world gives out. */
-const GAP = 100_000_000;
+const STEP_MS = 100;

@@ -77,11 +77,13 @@ export class ServiceTruth implements SessionTruth {
     const entry = { index, atUnixMs, effects };
     this.#state = this.#state.copy();
     this.#checkContexts();
-    this.#fireTimers(atUnixMs);
+    // Entries for checks and versions let no deadline pass, and no command sees their state.
+    const passesDeadlines = records.length > 0 || logged.service?.at(-1)?.type === "Wake";
+    if (passesDeadlines) this.#fireTimers(atUnixMs);
     const expired = records.filter((record) => this.#record(record, entry)).map(({ sessionId }) => sessionId);
     this.#endWork();
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
-    this.#attempts.committed(atUnixMs, records, effects, this.#state.pieces);
+    if (passesDeadlines) this.#attempts.committed(atUnixMs, records, effects, this.#state.pieces);
     this.chances.committed(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);

@@ -27,6 +27,8 @@ export class ServiceWorld extends World {
   constructor(seed: number, trace?: (line: string) => void) {
     const chance = new Chance(seed ^ SERVICE);
     super(chance, drawServiceProfile(chance), trace);
+    // Code with only version 1 has begun the log.
+    this.consensus.begin([{ type: "Version", version: 1 }]);
   }
 
   newApplication(): Depot {
@@ -46,6 +48,17 @@ export class ServiceWorld extends World {
       const publicKey = this.chance.oneOf(undefined, "a", "b");
       this.clients.push(new ServiceClient(this, `${role}${at + 1}`, role, publicKey, this.newClock()));
     }
+    this.#upgrade();
+  }
+
+  /** Asks for version 2 until it is in force. */
+  #upgrade(): void {
+    const { consensus, profile } = this;
+    if (this.isCalm || this.truth.replicated.service.version === 2) return;
+    this.after(this.chance.around(200), () => this.#upgrade());
+    if (consensus.committedIndex < (profile.version2From ?? Number.POSITIVE_INFINITY) || !consensus.leader?.isUp)
+      return;
+    consensus.leader.call({ type: "upgrade", version: 2, timeoutMs: 1_000, acceptsLoss: false });
   }
 
   protected get settling(): readonly ServiceClient[] {
@@ -118,8 +131,9 @@ function drawServiceProfile(chance: Chance): Profile {
   const { sessionsMax: _, ...limits } = drawn.limits;
   return {
     ...drawn,
-    format2From: 1,
-    version2From: chance.oneOf(Number.POSITIVE_INFINITY, 2 + chance.below(100)),
+    logFormatMax: 2,
+    hasNotes: true,
+    version2From: chance.oneOf(Number.POSITIVE_INFINITY, 2 + chance.below(60)),
     idempotencyKeptMs: chance.oneOf(300, 3_000, 1_000_000),
     sendingShare: chance.oneOf(0, 0.5),
     memberVersions: drawn.memberVersions.map(() => 3),

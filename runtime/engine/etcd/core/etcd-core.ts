@@ -1,6 +1,6 @@
 import { aboutOption, type Wording } from "../../../protocol/shared/option-errors.ts";
-import { limits as serverLimits } from "../../../server/limits.ts";
 import { EngineError, type Entry, type Leadership, NotLeaderError, UnavailableError } from "../../consensus.ts";
+import { limits as engineLimits } from "../../limits.ts";
 import type { KeyValue, Transaction } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
@@ -308,10 +308,10 @@ export class EtcdCore {
 
   #overflow(payload: Uint8Array): UnavailableError | undefined {
     const heldBytes = this.#appender.heldBytes + this.#follower.waitingBytes;
-    if (heldBytes + heldBytesOf(payload) <= serverLimits.proposalBytesMax) return undefined;
+    if (heldBytes + heldBytesOf(payload) <= engineLimits.proposalBytesMax) return undefined;
     const waiting = `${heldBytes} bytes wait to be written or applied`;
     return new UnavailableError(
-      `${waiting}, the limit is ${serverLimits.proposalBytesMax} (proposalBytesMax); propose less at a time`,
+      `${waiting}, the limit is ${engineLimits.proposalBytesMax} (proposalBytesMax); propose less at a time`,
     );
   }
 

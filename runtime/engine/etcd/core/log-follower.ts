@@ -1,5 +1,5 @@
-import { limits as serverLimits } from "../../../server/limits.ts";
 import { EngineError, type Entry } from "../../consensus.ts";
+import { limits as engineLimits } from "../../limits.ts";
 import type { ClusterSnapshot } from "../../stored-records.ts";
 import type { KeyValue, RequestFailure, Transaction, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
@@ -234,7 +234,7 @@ export class LogFollower {
         if (this.#output.now >= state.untilMs) state.then();
         return;
       case "loading":
-        if (!state.isAsking && this.#waitingBytes <= serverLimits.proposalBytesMax / 2) this.#load(state.goal);
+        if (!state.isAsking && this.#waitingBytes <= engineLimits.proposalBytesMax / 2) this.#load(state.goal);
         return;
       case "finding":
         this.#finder?.tick();
@@ -244,7 +244,7 @@ export class LogFollower {
         return;
       case "watching":
         this.#watch.tick();
-        if (this.#waitingBytes + this.#watch.heldBytes > serverLimits.proposalBytesMax) this.#reload();
+        if (this.#waitingBytes + this.#watch.heldBytes > engineLimits.proposalBytesMax) this.#reload();
         else this.#sayStarted();
         return;
       default:

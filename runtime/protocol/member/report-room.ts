@@ -2,8 +2,8 @@ import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { LoggedValues } from "../replicated/limits-in-force.ts";
 import type { Migrator } from "../replicated/migrator.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
+import type { LimitRule } from "../server/limit-rules.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
-import type { LimitRule } from "./limit-rules.ts";
 
 /**
  * Keeps room for what follows a worker's report. If a limit stopped `workDone`, the worker would have to repeat its effect,

@@ -1,8 +1,8 @@
-import type { Capabilities, LogRecord } from "../../generated/log/messages.ts";
-import type { SessionId } from "../../generated/protocol/messages.ts";
-import { Fifo } from "../protocol/collections/fifo.ts";
-import { holdsCommands } from "../protocol/server/commands.ts";
-import { limits } from "./limits.ts";
+import type { Capabilities, LogRecord } from "../../../generated/log/messages.ts";
+import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { Fifo } from "../collections/fifo.ts";
+import { holdsCommands } from "../server/commands.ts";
+import type { MemberLimits } from "./limits.ts";
 
 /** Records that are proposed together. */
 export interface Batch {
@@ -27,6 +27,11 @@ export class ProposalQueue {
   /** Waiting records by session, in the order of the sessions' turns. No line is empty. */
   readonly #lines = new Map<SessionId, Fifo<Waiting>>();
   #byteLength = 0;
+  readonly #limits: MemberLimits;
+
+  constructor(limits: MemberLimits) {
+    this.#limits = limits;
+  }
 
   get isEmpty(): boolean {
     return this.#arrived.length === 0 && this.#lines.size === 0;
@@ -35,13 +40,13 @@ export class ProposalQueue {
   /** Adds a record. Returns false if there is no room. `now`: monotonic milliseconds. */
   add(record: LogRecord, now: number): boolean {
     const byteLength = this.#byteLength + weight(record);
-    if (byteLength > limits.proposalQueueBytesMax) return false;
+    if (byteLength > this.#limits.proposalQueueBytesMax) return false;
     this.#byteLength = byteLength;
     const commands = this.#arrivedCommands + commandCount(record);
     const isFirst = this.#arrived.length === 0;
     if (this.#lines.size > 0) {
       this.#queue(record, now);
-    } else if (isFirst || (byteLength <= limits.batchBytesMax && commands <= limits.batchRecordsMax)) {
+    } else if (isFirst || (byteLength <= this.#limits.batchBytesMax && commands <= this.#limits.batchRecordsMax)) {
       if (isFirst) this.#arrivedAt = now;
       this.#arrived.push(record);
       this.#arrivedCommands = commands;
@@ -108,7 +113,7 @@ export class ProposalQueue {
       const { record, since: recordSince } = line.first as Waiting;
       byteLength += weight(record);
       commands += commandCount(record);
-      const isTooMuch = byteLength > limits.batchBytesMax || commands > limits.batchRecordsMax;
+      const isTooMuch = byteLength > this.#limits.batchBytesMax || commands > this.#limits.batchRecordsMax;
       if (isTooMuch && records.length > 0) break;
       records.push(record);
       since = Math.min(since, recordSince);

@@ -2,7 +2,7 @@ import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { type Migrator, REWRITE_TIMER, type VersionTrial } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
-import type { LeaderLimits, LimitRule } from "./limit-rules.ts";
+import type { LeaderLimits, LimitRule } from "../server/limit-rules.ts";
 
 /** Why a version cannot begin, or a start cannot go on. */
 export interface Refusal {

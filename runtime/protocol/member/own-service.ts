@@ -1,5 +1,5 @@
-import { EngineError } from "../../engine/consensus.ts";
-import type { StoreIdentity } from "../../protocol/replicated/store-identity.ts";
+import type { StoreIdentity } from "../replicated/store-identity.ts";
+import { EngineError } from "./engine-errors.ts";
 
 /**
  * Throws if a store belongs to another service, whose rows this code might read as its own. `names`: the name of this

@@ -1,0 +1,87 @@
+import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
+import type { ServerReport } from "../server/server-events.ts";
+import type { Leadership, LeadingParts } from "./leadership.ts";
+
+/** Brings the engine's entries and snapshots into the replicated state, and tells the other parts of them. */
+export class EntryApplier {
+  readonly #parts: LeadingParts;
+  readonly #leadership: Leadership;
+  /** Whether this process has acted on the record `Retire`. */
+  #isRetired = false;
+
+  constructor(parts: LeadingParts, leadership: Leadership) {
+    this.#parts = parts;
+    this.#leadership = leadership;
+  }
+
+  apply(entry: AppliedEntry, byteLength: number): void {
+    const { member, guard, time, changes, snapshots, notes } = this.#parts;
+    const { replicated, heap, clocks, refuseEntries } = member.options;
+    const isStarting = member.phase === "starting";
+    // Entries that a start applies again were already reported. Those that it adds as the leader are new.
+    const isPast = isStarting && !member.isLeader;
+    if (!guard.admits(entry)) return;
+    const effects = replicated.applyEntry(entry);
+    heap?.changed();
+    time.clock.applied(...clocks());
+    member.tell({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
+    changes.applied(entry, effects, isPast);
+    if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
+    // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.
+    if (!isWake(entry)) this.#leadership.applied();
+    if (entry.service !== undefined) this.#noteRetirement();
+    if (isChange(entry)) snapshots.changed(byteLength);
+    else if (!isStarting && isRollCall(entry)) notes.post(member.phase !== "serving");
+    snapshots.takeIfDue();
+  }
+
+  restored(engineIndex: number): void {
+    const { member, guard, snapshots } = this.#parts;
+    guard.hasAccepted = false;
+    member.options.heap?.changed();
+    member.indexBase = member.replicated.appliedIndex - engineIndex;
+    snapshots.restored();
+    this.#noteRetirement();
+  }
+
+  #noteRetirement(): void {
+    const { member, commits } = this.#parts;
+    if (this.#isRetired || !member.replicated.service.isRetired) return;
+    this.#isRetired = true;
+    member.report({ type: "retired" });
+    if (!member.isLeader) return;
+    // Clients learn that there is no leader, so they keep their sessions and commands for the new store.
+    commits.discard();
+    member.tell({ type: "leadership", leadership: { role: "follower" } });
+  }
+
+  #refused(index: number, effects: readonly StateEffect[]): void {
+    const { member, snapshots } = this.#parts;
+    member.report(entryRefused(index, effects));
+    this.#leadership.refusedIndex = index;
+    if (member.phase !== "starting" || member.options.engine.savesOnEveryMember === true) snapshots.request();
+  }
+}
+
+/** Whether an entry changes more than the time, the checks and the limits. */
+function isChange({ records, service }: AppliedEntry): boolean {
+  return records.length > 0 || (service?.some(({ type }) => type !== "RollCall" && type !== "Limits") ?? false);
+}
+
+function isWake({ service }: AppliedEntry): boolean {
+  return service?.at(-1)?.type === "Wake";
+}
+
+/** Whether an entry without changes asks for notes. Format 1 has no record for that, so there each such entry does. */
+function isRollCall({ format, service }: AppliedEntry): boolean {
+  return format === 1 || service !== undefined;
+}
+
+/** Reports of errors that the state machine threw for earlier commands. */
+const PAST: ReadonlySet<string> = new Set(["requestRefused", "stateMachineError"]);
+
+function entryRefused(index: number, effects: readonly StateEffect[]): ServerReport {
+  const sessionIdsOf = (type: "created" | "ended") =>
+    effects.flatMap((effect) => (effect.type === type ? [effect.sessionId] : []));
+  return { type: "entryRefused", index, created: sessionIdsOf("created"), ended: sessionIdsOf("ended") };
+}

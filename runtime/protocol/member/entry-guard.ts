@@ -1,0 +1,120 @@
+import type { MachineVersions } from "../replicated/machine-versions.ts";
+import type { AppliedEntry } from "../replicated/replicated-state.ts";
+import { identityIn } from "../replicated/store-identity.ts";
+import { EngineError } from "./engine-errors.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { NoteBoard } from "./note-board.ts";
+import { assertOwnService } from "./own-service.ts";
+import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
+import { divergence, inability } from "./release-rules.ts";
+
+/**
+ * Keeps a member from applying an entry that its code cannot run, that belongs to another service, or that shows its outcomes
+ * to be wrong. Without a declared version a member goes on after such an outcome, but in a cluster it then stands aside.
+ */
+export class EntryGuard {
+  /** Whether the operator has accepted a difference that this start has found, and the sessions have not ended yet. */
+  hasAccepted = false;
+  /** The first entry whose outcome differs here from that of the leader who answered it. */
+  divergedIndex: number | undefined;
+  /** Why this member must not lead or store a snapshot: it has diverged, and other members have the right state. */
+  asideError: EngineError | undefined;
+  readonly #member: MemberContext;
+  readonly #notes: NoteBoard;
+  /** Ends when the engine has deleted the snapshots with the wrong state. */
+  #disowned: Pending | undefined;
+  #reportDueAt = Number.NEGATIVE_INFINITY;
+
+  constructor(member: MemberContext, notes: NoteBoard) {
+    this.#member = member;
+    this.#notes = notes;
+  }
+
+  /** Whether this member may apply the entry. If not, the effect `refuse` follows. */
+  admits(entry: AppliedEntry): boolean {
+    const member = this.#member;
+    try {
+      for (const record of entry.service ?? NONE) {
+        if (record.type === "Limits") assertOwnService(identityIn(record.values), member.options.serviceNames ?? NONE);
+      }
+    } catch (error) {
+      // No note is posted, because a member of the other service may have this one's name.
+      member.emit({ type: "refuse", error });
+      return false;
+    }
+    const differing = divergence(member.replicated, entry);
+    const error =
+      (differing === undefined ? undefined : this.#diverged(differing, entry)) ??
+      this.#unable(entry, member.options.versions);
+    if (error !== undefined) member.procedures.run(this.#refuse(entry, error));
+    return error === undefined;
+  }
+
+  *#refuse({ index }: AppliedEntry, error: EngineError): Procedure {
+    this.#notes.noteTrouble(index - this.#member.indexBase, this.divergedIndex);
+    this.#notes.post(true);
+    yield* this.#notes.posted();
+    if (this.#disowned !== undefined) yield* outcomeOf(this.#disowned);
+    this.#member.emit({ type: "refuse", error });
+  }
+
+  #diverged(index: number, entry: AppliedEntry): EngineError | undefined {
+    const member = this.#member;
+    const { versions, acceptDivergence } = member.options;
+    if (member.phase === "starting" && (this.hasAccepted || acceptDivergence === index)) {
+      if (!this.hasAccepted) member.report({ type: "divergenceAccepted", index });
+      this.hasAccepted = true;
+      return undefined;
+    }
+    const isFirst = this.divergedIndex === undefined;
+    this.divergedIndex ??= index;
+    if (isFirst && this.#notes.isShared && member.memberIds.length !== 1) {
+      this.asideError = divergedError(index);
+      this.#disowned = member.ask({ type: "standAside", index: index - member.indexBase });
+    }
+    // A state machine that is not deterministic differs in every entry.
+    if (member.now >= this.#reportDueAt) {
+      this.#reportDueAt = member.now + REPORT_EVERY_MS;
+      member.report({ type: "diverged", index });
+    }
+    if (versions.isDeclared) return divergedError(index);
+    if (isFirst) {
+      this.#notes.noteTrouble(entry.index - member.indexBase, index);
+      this.#notes.post();
+    }
+    return undefined;
+  }
+
+  #unable(entry: AppliedEntry, { oldestVersion, version }: MachineVersions): EngineError | undefined {
+    const objection = inability(this.#member.replicated, entry, this.#member.options.versions);
+    if (objection === undefined) return undefined;
+    if (objection.type === "restoring") {
+      const advice = "restore again, or if the backup went onto the disk of one member, start that member first";
+      return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
+    }
+    const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
+    const keep = `keep the former behaviour and set oldestVersion: ${objection.version}`;
+    // A hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of their own.
+    const remedy =
+      entry.format === 1
+        ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
+        : `start the former code once and stop it cleanly, or ${keep}`;
+    const advice = objection.version > version ? "start the newer code" : remedy;
+    return new EngineError(
+      "ERR_STATE_MACHINE_VERSION",
+      `entry ${entry.index} needs version ${objection.version} of the state machine, and this code has ${own}: ${advice}`,
+    );
+  }
+}
+
+function divergedError(index: number): EngineError {
+  return new EngineError(
+    "ERR_DIVERGED",
+    `the state machine decides entry ${index} otherwise than clients were told. In a cluster with a leader, start ` +
+      "this member again, and it gets the leader's state. Otherwise start the code that answered, and stop it " +
+      `cleanly. To go on with this code's decisions and end all sessions, set acceptDivergence: ${index}`,
+  );
+}
+
+const NONE: readonly never[] = [];
+const REPORT_EVERY_MS = 60_000;

@@ -1,0 +1,82 @@
+import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { needsFormat2 } from "../replicated/machine-versions.ts";
+import { migratorOf } from "../replicated/migrator.ts";
+import type { LogFormat } from "../replicated/service-state.ts";
+import type { EntryClock } from "../server/entry-clock.ts";
+import { LeaderLimits, type LimitRule } from "../server/limit-rules.ts";
+import type { ServerEndpoint } from "../server/server-endpoint.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { MemberRequest } from "./member-events.ts";
+import { entryHead } from "./release-rules.ts";
+import { ReportRoom, reportsApart } from "./report-room.ts";
+import { roomForMigration } from "./version-trial.ts";
+
+/** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits and epoch. */
+export class EntryMaker {
+  readonly limits: LeaderLimits;
+  readonly #member: MemberContext;
+  readonly #clock: EntryClock;
+  readonly #endpoint: ServerEndpoint | undefined;
+  readonly #reportRoom: ReportRoom;
+  /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
+  #epoch: number;
+
+  constructor(member: MemberContext, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
+    const { replicated, stateMachine, serviceNames, heap, newEpoch } = member.options;
+    const migrator = migratorOf(stateMachine);
+    this.#member = member;
+    this.#clock = clock;
+    this.#endpoint = endpoint;
+    this.#reportRoom = new ReportRoom(replicated, migrator);
+    this.#epoch = newEpoch();
+    const grace: LimitRule = (own, { records }) =>
+      this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
+    // The last rule has the last word.
+    const rules = [
+      grace,
+      heap?.budget.share,
+      roomForMigration(replicated, migrator),
+      this.#reportRoom.rule,
+      heap?.budget.cap,
+    ];
+    const naming = { service: serviceNames?.[0], epoch: () => this.#epoch };
+    this.limits = new LeaderLimits(
+      replicated,
+      rules.filter((rule) => rule !== undefined),
+      naming,
+      clock,
+    );
+  }
+
+  /** Members of a new cluster may still run a released hawser, unless the program needs format 2. They are asked first. */
+  get firstFormat(): LogFormat {
+    const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
+    const asksFirst = engine.hasNotes && !needsFormat2(stateMachine, versions) && this.#member.memberIds.length > 1;
+    return asksFirst ? 1 : logFormatMax;
+  }
+
+  renewEpoch(): void {
+    this.#epoch = this.#member.options.newEpoch();
+  }
+
+  /** Whether the leader keeps deadlines from passing, for the reports of workers that return from an outage. */
+  holdsDeadlines(records?: readonly LogRecord[]): boolean {
+    return this.#endpoint?.holdsDeadlines(this.#member.now, records) === true;
+  }
+
+  /** Divides a batch into entries. */
+  divide(records: readonly LogRecord[], isHeld: boolean): readonly (readonly LogRecord[])[] {
+    if (isHeld) return reportsApart(records);
+    return this.#reportRoom.entriesOf(records, () => this.limits.of({ records, service: undefined }));
+  }
+
+  next(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined): MemberRequest & { type: "append" } {
+    const { replicated, versions, clocks } = this.#member.options;
+    const proposedAt = this.#clock.next(...clocks());
+    const firstFormat = replicated.appliedIndex === 0 ? this.firstFormat : 1;
+    const limitsOf = () => this.limits.next({ records, service: own });
+    const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
+    const epoch = format === 1 ? undefined : this.#epoch;
+    return { type: "append", entry: { type: "LogEntry", proposedAt, records, check, service, epoch }, format };
+  }
+}

@@ -1,0 +1,238 @@
+import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { holdsCommands } from "../server/commands.ts";
+import type { ProposalFailure } from "../server/server-events.ts";
+import { STORAGE_FULL } from "../server/server-handshakes.ts";
+import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
+import type { EntryMaker } from "./entry-maker.ts";
+import type { MemberContext } from "./member-context.ts";
+import { type Pending, type Procedure, until } from "./procedures.ts";
+import { ProposalQueue } from "./proposal-queue.ts";
+
+/**
+ * Group commit: one batch is in flight at a time. Records that arrive meanwhile form the next batch, with all
+ * sessions taking turns if they do not fit. Under load each commit thus carries the commands that arrived during the
+ * previous one. Otherwise a record waits for the end of the present turn of the event loop, and at most for
+ * `limits.batchWaitMaxMs`. It does not wait while a single session sends one command after the other.
+ *
+ * No client waits for the acknowledgement of a server request, and an entry of its own would delay the command that often
+ * follows. So it waits for the next entry, and at most for `limits.acknowledgementWaitMaxMs`.
+ *
+ * The commands of a session are committed in order: if one fails, the later ones fail too.
+ */
+export class GroupCommit {
+  readonly #member: MemberContext;
+  readonly #entries: EntryMaker;
+  readonly #queue: ProposalQueue;
+  /** The records that have found no room in the present step. */
+  #refused: LogRecord[] = [];
+  /** When the next batch begins, even if its turn has not ended. */
+  #beginsAt = NEVER;
+  /** Since when the queue has had records that call for an entry; undefined while it has only acknowledgements. */
+  #dueSince: number | undefined;
+  #acknowledgementsDueAt = NEVER;
+  /** The session of the last batch, if that batch was one command. */
+  #loneSessionId: string | undefined;
+  #inFlight = false;
+  /** Number of calls of `alone` that run or wait. */
+  #holds = 0;
+  #isAlone = false;
+  #wantsWake = false;
+  /** Number of changes of role so far. */
+  #roles = 0;
+
+  constructor(member: MemberContext, entries: EntryMaker) {
+    this.#member = member;
+    this.#entries = entries;
+    this.#queue = new ProposalQueue(member.options.limits);
+  }
+
+  get nextDeadline(): number {
+    return this.#dueSince === undefined ? this.#acknowledgementsDueAt : NEVER;
+  }
+
+  /** Adds a record to the next batch. It fails in this step if the queue is over `limits.proposalQueueBytesMax`. */
+  add(record: LogRecord): void {
+    const { now, options } = this.#member;
+    // Once a command has found no room, later ones must be refused too until the sender knows of it. Otherwise
+    // they would be applied out of order.
+    if ((this.#refused.length > 0 && holdsCommands(record)) || !this.#queue.add(record, now)) {
+      this.#refused.push(record);
+    } else if (record.type === "AckServerRequest") {
+      this.#acknowledgementsDueAt = Math.min(
+        this.#acknowledgementsDueAt,
+        now + options.limits.acknowledgementWaitMaxMs,
+      );
+    } else {
+      this.#dueSince ??= now;
+      // No other record is likely to come after a lone command, so its batch begins at the end of this step.
+      const isLone = record.sessionId === this.#loneSessionId && isOneCommand(record);
+      if (isLone && this.#beginsAt === NEVER) this.#beginsAt = now;
+      else this.#awaitTurn();
+    }
+  }
+
+  /** Ensures that another entry follows in which deadlines pass. It is an entry of its own only if no record waits. */
+  wake(): void {
+    this.#wantsWake = true;
+    this.#awaitTurn();
+  }
+
+  /** Ends the wait of acknowledgements. Otherwise an outbox could be full of requests that its client has long had. */
+  hurryAcknowledgements(): void {
+    if (this.#acknowledgementsDueAt === NEVER || this.#dueSince !== undefined) return;
+    this.#dueSince = this.#member.now;
+    this.#awaitTurn();
+  }
+
+  deadline(): void {
+    if (this.#member.now < this.nextDeadline) return;
+    this.#dueSince = this.#member.now;
+    this.begin();
+  }
+
+  /**
+   * Fails the records that have found no room, and begins a batch that has waited too long. When thousands of clients
+   * connect at once, one turn of the event loop can take more than a second.
+   */
+  stepEnded(): void {
+    if (this.#refused.length > 0) {
+      for (const record of this.#refused.splice(0)) {
+        this.#member.report({ type: "overloaded", limit: "proposalQueueBytesMax" });
+        this.#member.tell({ type: "proposalFailed", record, failure: { type: "unavailable" } });
+      }
+    }
+    if (this.#member.now >= this.#beginsAt) this.begin();
+  }
+
+  /** Begins the next batch, unless one is in flight. */
+  begin(): void {
+    this.#beginsAt = NEVER;
+    if (!this.#inFlight && this.#isDue) this.#member.procedures.run(this.#run());
+  }
+
+  /**
+   * Drops everything that waits, because the member's role has changed. The endpoint is not told of it. A record is
+   * valid only in the leadership that proposed it: for example, the end of a session belongs to a lease that the next
+   * leader has renewed.
+   */
+  discard(): void {
+    this.#roles += 1;
+    this.#entries.renewEpoch();
+    this.#wantsWake = false;
+    this.#queue.clear();
+    this.#emptied();
+  }
+
+  /** Waits until no record waits and no batch is in flight. */
+  *drain(): Procedure {
+    this.hurryAcknowledgements();
+    this.begin();
+    yield* until(() => this.#queue.isEmpty && !this.#inFlight);
+  }
+
+  /** Runs a procedure when no batch is in flight, and begins none until it has ended. Records wait meanwhile. */
+  *alone<Result>(procedure: Procedure<Result>): Procedure<Result> {
+    this.#holds += 1;
+    yield* until(() => !this.#inFlight && !this.#isAlone);
+    this.#isAlone = true;
+    try {
+      return yield* procedure;
+    } finally {
+      this.#isAlone = false;
+      this.#holds -= 1;
+      this.begin();
+    }
+  }
+
+  /** Adds an entry without records of sessions, without waiting for batches. Returns its index when it is applied. */
+  *commit(...service: readonly ServiceRecord[]): Procedure<number> {
+    const member = this.#member;
+    const { index } = yield* this.#append([], service.length === 0 ? undefined : service);
+    if (member.replicated.appliedIndex < member.indexBase + index) yield* member.ask({ type: "readBarrier" });
+    return member.indexBase + index;
+  }
+
+  get #isDue(): boolean {
+    const isWanted = this.#dueSince !== undefined || this.#wantsWake;
+    return isWanted && this.#holds === 0 && this.#member.phase !== "stopped";
+  }
+
+  /** The batch begins after this turn of the event loop, so that it includes everything that arrives in the same turn. */
+  #awaitTurn(): void {
+    if (this.#inFlight || this.#beginsAt !== NEVER) return;
+    this.#beginsAt = this.#member.now + this.#member.options.limits.batchWaitMaxMs;
+    this.#member.emit(AWAIT_TURN);
+  }
+
+  #emptied(): void {
+    this.#dueSince = undefined;
+    this.#acknowledgementsDueAt = NEVER;
+  }
+
+  *#run(): Procedure {
+    const member = this.#member;
+    this.#inFlight = true;
+    while (this.#isDue) {
+      const { records, since: oldestAt } = this.#queue.take();
+      const since = Math.max(oldestAt, this.#dueSince ?? member.now);
+      if (this.#queue.isEmpty) this.#emptied();
+      else this.#dueSince ??= since;
+      const [first] = records;
+      const isWake = this.#wantsWake;
+      this.#wantsWake = false;
+      this.#loneSessionId = records.length === 1 && first && isOneCommand(first) ? first.sessionId : undefined;
+      const roles = this.#roles;
+      const isHeld = this.#entries.holdsDeadlines();
+      const entries = this.#entries.divide(records, isHeld);
+      let committed = 0;
+      try {
+        for (; committed < entries.length; committed++) {
+          // Whether a timer is due shows only in a state that has the entries before this one.
+          if (isHeld) yield* member.ask({ type: "readBarrier" });
+          if (roles !== this.#roles) break;
+          yield* this.#append(entries[committed] as readonly LogRecord[], first === undefined ? WAKE : undefined);
+        }
+        if (first !== undefined) member.emit({ type: "committed", waitedMs: member.now - since });
+      } catch (error) {
+        if (roles !== this.#roles) continue;
+        // Even if the records were committed, no client was answered. Clients send the commands again, and the
+        // replicated state applies each only once.
+        this.#fail(entries.slice(committed).flat(), error);
+        if (isWake) member.tell({ type: "wakeFailed" });
+      }
+    }
+    this.#inFlight = false;
+  }
+
+  #fail(records: readonly LogRecord[], error: unknown): void {
+    const member = this.#member;
+    const sessionIds = new Set(records.filter(holdsCommands).map(({ sessionId }) => sessionId));
+    const behind = this.#queue.takeCommandsOf(sessionIds);
+    if (this.#queue.isEmpty) this.#emptied();
+    if (!(error instanceof NotLeaderError)) member.report({ type: "commitFailed", error });
+    const failure = failureOf(error);
+    const consequence = failure.type === "unavailable" ? failure : ({ type: "unavailable" } as const);
+    for (const record of records) member.tell({ type: "proposalFailed", record, failure });
+    for (const record of behind) member.tell({ type: "proposalFailed", record, failure: consequence });
+  }
+
+  #append(records: readonly LogRecord[], service?: readonly ServiceRecord[]): Pending<{ readonly index: number }> {
+    return this.#member.ask(this.#entries.next(records, service));
+  }
+}
+
+function isOneCommand(record: LogRecord): boolean {
+  return record.type === "Commands" && record.payloads.length === 1;
+}
+
+/** Converts the error of a failed proposal to the form that the endpoint needs to answer clients. */
+function failureOf(error: unknown): ProposalFailure {
+  if (error instanceof NotLeaderError) return { type: "notLeader", leader: error.leader };
+  if (!(error instanceof UnavailableError)) return { type: "ambiguous" };
+  // The text of the error is not sent to clients, because it may name directories and endpoints.
+  return error.isStorageFull ? { type: "unavailable", detail: STORAGE_FULL } : { type: "unavailable" };
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+const AWAIT_TURN = { type: "awaitTurn" } as const;
+const WAKE: readonly ServiceRecord[] = [{ type: "Wake" }];

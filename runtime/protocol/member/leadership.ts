@@ -1,0 +1,213 @@
+import type { MemberNote } from "../../../generated/log/messages.ts";
+import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { needsFormat2 } from "../replicated/machine-versions.ts";
+import { EngineError } from "./engine-errors.ts";
+import type { EntryGuard } from "./entry-guard.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Notes } from "./note-board.ts";
+import { outcomeOf, type Procedure, until } from "./procedures.ts";
+import type { ChangingParts, VersionChanges } from "./version-changes.ts";
+
+export interface LeadingParts extends ChangingParts {
+  readonly guard: EntryGuard;
+  readonly changes: VersionChanges;
+}
+
+/** One time in which this member leads. */
+interface Term {
+  readonly beganAt: number;
+  /** Whether the member has another role by now, or is about to leave. */
+  isOver(): boolean;
+  isReady: boolean;
+  isChecking: boolean;
+}
+
+/**
+ * Decides when a leader may serve, and does what keeps its answers true: it writes checks of its outcomes, heals members that
+ * differ, and changes the format when all members can.
+ */
+export class Leadership {
+  /** The last entry that the option `refuseEntries` has hidden from the state machine, or 0. */
+  refusedIndex = 0;
+  readonly #parts: LeadingParts;
+  readonly #member: MemberContext;
+  /** The last difference that was reported for each member. */
+  readonly #diverged = new Map<MemberId, number>();
+  #term: Term | undefined;
+  /** Whether this process has seen the log empty, so that no released hawser depends on its format. */
+  #isNewStore = false;
+
+  constructor(parts: LeadingParts) {
+    this.#parts = parts;
+    this.#member = parts.member;
+  }
+
+  /** Whether this member leads, and must change the log before it serves. */
+  get isPreparing(): boolean {
+    return this.#term?.isReady === false;
+  }
+
+  /** Whether a new cluster is about to begin format 2, because its members are still starting. */
+  get expectsFormat2(): boolean {
+    const { options, now } = this.#member;
+    const isWanted = this.#isNewStore && options.logFormatMax > 1;
+    return isWanted && now - (this.#term?.beganAt ?? now) < options.limits.newStoreFormatWaitMs;
+  }
+
+  /** Notes that the member has loaded its store. */
+  loaded(): void {
+    this.#isNewStore ||= this.#member.replicated.appliedIndex === 0;
+  }
+
+  /** Tells clients the engine's new role. While a new leader prepares, they learn that there is no leader. */
+  roleChanged(): void {
+    const member = this.#member;
+    this.rest();
+    if (!member.isLeader || member.isStopping) {
+      this.#announce();
+      return;
+    }
+    const isOver = () => this.#term !== term || member.phase === "stopped";
+    const term: Term = { beganAt: member.now, isOver, isReady: false, isChecking: false };
+    this.#term = term;
+    member.procedures.run(this.#lead(term));
+    if (!term.isReady) member.tell({ type: "leadership", leadership: { role: "follower" } });
+  }
+
+  /** Ends the leader's own work. */
+  rest(): void {
+    this.#term = undefined;
+  }
+
+  /** Notes that an entry was applied. If no other follows soon, an empty one carries its check. */
+  applied(): void {
+    if (this.#term?.isChecking === false && this.#hasUnchecked)
+      this.#member.procedures.run(this.#checkWhenIdle(this.#term));
+  }
+
+  /** Waits until checks cover all that this leader has answered. */
+  *checkAll(): Procedure {
+    while (this.#hasUnchecked) yield* this.#parts.commits.commit();
+  }
+
+  get #hasUnchecked(): boolean {
+    return this.#member.replicated.service.checks.unchecked.length > 0;
+  }
+
+  #announce(): void {
+    const { role, isLeader, replicated } = this.#member;
+    const isHidden = isLeader && replicated.service.isRetired;
+    this.#member.tell({ type: "leadership", leadership: isHidden ? { role: "follower" } : role });
+  }
+
+  *#lead(term: Term): Procedure {
+    const outcome = yield* outcomeOf(this.#prepare(term));
+    if (term.isOver() || this.#member.isStopping) return;
+    if ("error" in outcome) {
+      this.#member.fail(outcome.error as Error);
+      return;
+    }
+    term.isReady = true;
+    this.#announce();
+  }
+
+  *#prepare(term: Term): Procedure {
+    const { member, notes, guard, changes, snapshots } = this.#parts;
+    const { service } = member.replicated;
+    // Only an engine without `standAside` elects such a member.
+    if (guard.asideError !== undefined) throw guard.asideError;
+    this.loaded();
+    const [from, to] = [service.checks.unchecked[0]?.index, service.checks.unchecked.at(-1)?.index];
+    if (from !== undefined && to !== undefined) member.report({ type: "entriesUnchecked", from, to });
+    this.applied();
+    if (notes.isShared) member.procedures.run(this.#watchNotes(term));
+    const unfit = changes.checkStart();
+    if (unfit !== undefined) throw unfit;
+    if (!service.isRetired) {
+      if (!changes.lacksVersion) changes.led();
+      if (changes.lacksVersion || service.owedGap !== undefined || guard.hasAccepted) yield* this.#changeLog(term);
+      else if (service.format === 1 && member.options.logFormatMax > 1 && !this.#isNewStore) this.#leaveFormat1();
+    }
+    // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
+    if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));
+  }
+
+  /** A cluster tries again after a failed commit, because its store may be back soon. A start on one machine fails. */
+  *#changeLog(term: Term): Procedure {
+    const { member, notes, changes } = this.#parts;
+    while (!term.isOver()) {
+      try {
+        if (changes.lacksVersion) yield* changes.leaveOldVersion();
+        if (!term.isOver()) yield* this.#endSessionsIfOwed();
+        return;
+      } catch (error) {
+        if (error instanceof EngineError || !notes.isShared) throw error;
+        yield* until(term.isOver, member.now + RETRY_MS);
+      }
+    }
+  }
+
+  *#endSessionsIfOwed(): Procedure {
+    const { member, guard, commits, snapshots } = this.#parts;
+    const idGap = member.replicated.service.owedGap ?? (guard.hasAccepted ? ACCEPTED_ID_GAP : undefined);
+    if (idGap === undefined) return;
+    const index = yield* commits.commit({ type: "EndSessions", idGap });
+    // The snapshot replaces the entries that this code decides otherwise, so no member needs the option again.
+    if (guard.hasAccepted) yield* snapshots.saveAnswered(index);
+    guard.hasAccepted = false;
+  }
+
+  #leaveFormat1(): void {
+    const { stateMachine, versions } = this.#member.options;
+    // On one machine, a program that needs format 2 has replaced the last one that needed format 1.
+    if (needsFormat2(stateMachine, versions) && !this.#parts.notes.isShared) this.#beginFormat2();
+    else this.#member.report({ type: "logUnchecked" });
+  }
+
+  /** Clients need not wait for this. If it fails, the log stays in format 1, and a later attempt is made. */
+  #beginFormat2(): void {
+    this.#member.procedures.start(this.#parts.commits.commit({ type: "Version", version: 1 }));
+  }
+
+  *#checkWhenIdle(term: Term): Procedure {
+    const { member, commits } = this.#parts;
+    term.isChecking = true;
+    while (this.#hasUnchecked) {
+      const { appliedIndex } = member.replicated;
+      if (yield* until(term.isOver, member.now + member.options.limits.lastCheckAfterMs)) return;
+      if (member.replicated.appliedIndex !== appliedIndex || !this.#hasUnchecked) continue;
+      if ("error" in (yield* outcomeOf(commits.commit()))) yield* until(term.isOver, member.now + RETRY_MS);
+    }
+    term.isChecking = false;
+  }
+
+  *#watchNotes(term: Term): Procedure {
+    const { member, entries } = this.#parts;
+    const { replicated, logFormatMax, limits } = member.options;
+    while (!term.isOver()) {
+      const read = yield* outcomeOf(this.#parts.notes.read());
+      if (term.isOver()) return;
+      const notes: Notes = "value" in read ? read.value : new Map();
+      for (const [memberId, note] of notes) member.procedures.run(this.#heal(memberId, note));
+      const wantsFormat2 = this.#isNewStore && replicated.service.format === 1 && logFormatMax > 1;
+      const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || entries.firstFormat === 1);
+      const isAble = (memberId: MemberId) => (notes.get(memberId)?.formatMax ?? 1) > 1;
+      if (isAsking && member.memberIds.length > 0 && member.memberIds.every(isAble)) this.#beginFormat2();
+      yield* until(term.isOver, member.now + (isAsking ? NEW_STORE_READ_MS : limits.readNotesEveryMs));
+    }
+  }
+
+  /** The member's next start loads this snapshot, and so gets the state from which clients were answered. */
+  *#heal(memberId: MemberId, { divergedIndex: index, index: appliedIndex }: MemberNote): Procedure {
+    if (index === undefined || this.#diverged.get(memberId) === index) return;
+    this.#diverged.set(memberId, index);
+    this.#member.report({ type: "memberDiverged", memberId, index });
+    if ("error" in (yield* outcomeOf(this.#parts.snapshots.saveAnswered(appliedIndex + 1))))
+      this.#diverged.delete(memberId);
+  }
+}
+
+const NEW_STORE_READ_MS = 200;
+const RETRY_MS = 1_000;
+/** The code that answered may have added more work than this code has, and workers have seen those ids. */
+const ACCEPTED_ID_GAP = 100_000_000;

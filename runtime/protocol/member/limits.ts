@@ -1,0 +1,66 @@
+/** Limits of a member: batches, snapshots, upgrades and the stop. */
+export class MemberLimits {
+  /**
+   * Greatest number of bytes of records in one batch, even if more records wait. 1 MiB suits the store of every engine.
+   */
+  readonly batchBytesMax: number = 1 * MiB;
+  /**
+   * Number of commands at which a batch is proposed even if more commands wait. This bounds the time to apply one
+   * entry.
+   */
+  readonly batchRecordsMax: number = 1024;
+  /**
+   * How long a record waits for others from the same turn of the event loop. A turn takes longer only when thousands of
+   * clients connect at once.
+   */
+  readonly batchWaitMaxMs: number = 5;
+  /**
+   * How long the acknowledgement of a server request waits for the next log entry before it gets one of its own. If the
+   * leader fails meanwhile, the next one sends the request again.
+   */
+  readonly acknowledgementWaitMaxMs: number = 20;
+  /**
+   * Bytes of records that may wait to be proposed. Further commands are refused (in version 1: dropped), and clients
+   * send them again.
+   */
+  readonly proposalQueueBytesMax: number = 64 * MiB;
+  /** Number of log entries after which the server takes a snapshot. This bounds the time of a restart. */
+  readonly snapshotEntries: number = 10_000;
+  /**
+   * On one machine, and without the option `snapshotEntries`, a larger state than this waits for as many times more entries,
+   * up to `snapshotStretchMax` times. Otherwise the cost of each entry would grow with the state.
+   */
+  readonly snapshotStretchBytes: number = 4 * MiB;
+  readonly snapshotStretchMax: number = 10;
+  /** Bytes of log entries after which the server takes a snapshot. This bounds the size of the store. */
+  readonly snapshotBytes: number = 64 * MiB;
+  /** A leader that is idle for this time, or at most twice as long, adds an entry with the check of its last outcomes. */
+  readonly lastCheckAfterMs: number = 50;
+  /** How often the leader of a cluster looks whether another member has diverged. */
+  readonly readNotesEveryMs: number = 1_000;
+  /**
+   * How long the leader of a new cluster lets requests wait that need format 2, which begins when all members have
+   * started. Later such requests are refused.
+   */
+  readonly newStoreFormatWaitMs: number = 10_000;
+  /** Default of how long an upgrade waits for the answers of all members. */
+  readonly rollCallTimeoutMs: number = 30_000;
+  /** How long a stopping server waits for its last snapshot. */
+  readonly stopSnapshotTimeoutMs: number = 20_000;
+  /** The same wait if the snapshot delays the hand-over to another member that runs. */
+  readonly handOverSnapshotTimeoutMs: number = 200;
+  /** How long a stopping server waits until all proposed commands are applied and answered. */
+  readonly drainTimeoutMs: number = 5_000;
+  /**
+   * How long a stopping leader waits to learn its successor, if it has clients of version 1. A change of leaders takes a
+   * tenth of this, and zio-raft's clients depend on the name.
+   */
+  readonly handOverTimeoutMs: number = 2_000;
+  /** The same wait if all clients speak a later version. They find the leader by themselves, so the name only saves time. */
+  readonly handOverShortTimeoutMs: number = 500;
+}
+
+const KiB = 1024;
+const MiB = 1024 * KiB;
+
+export const limits: MemberLimits = new MemberLimits();

@@ -1,0 +1,244 @@
+import { ServerEndpoint } from "../server/server-endpoint.ts";
+import type { ServerEvent } from "../server/server-events.ts";
+import { InvalidArgumentError } from "../shared/errors.ts";
+import { UnavailableError } from "./engine-errors.ts";
+import { EntryApplier } from "./entry-applier.ts";
+import { EntryGuard } from "./entry-guard.ts";
+import { EntryMaker } from "./entry-maker.ts";
+import { GroupCommit } from "./group-commit.ts";
+import { Leadership } from "./leadership.ts";
+import { MemberContext } from "./member-context.ts";
+import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
+import { NoteBoard } from "./note-board.ts";
+import { type StoppingParts, stopInOrder } from "./orderly-stop.ts";
+import { outcomeOf, type Procedure, until } from "./procedures.ts";
+import { ServiceTime } from "./service-time.ts";
+import { Snapshots } from "./snapshots.ts";
+import { VersionChanges } from "./version-changes.ts";
+
+/**
+ * One member of a service: everything between its connections, its engine and its operator. The server, the simulator and
+ * `hawser/testing` are its shells.
+ *
+ * Theory of operation. `ServerEndpoint` turns clients' messages into records. `GroupCommit` gathers them into entries, whose
+ * heads `EntryMaker` writes. The engine returns committed entries in order, to every member. `EntryApplier` gives each to
+ * `ReplicatedState`, unless `EntryGuard` objects, and the endpoint answers from the effects.
+ *
+ * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version that this
+ * code can run, and no sessions from before a restore. `VersionChanges` puts a version in force when all members can run it and
+ * its trial has passed. `Snapshots` decides when the state is stored, and `stopInOrder` how a member leaves.
+ *
+ * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
+ *
+ * Invariants: (1) the phases follow each other: starting, serving, draining, stopped; (2) operators are answered only while the
+ * member serves; (3) a record enters the log only in the leadership that proposed it; (4) nothing with records of sessions is
+ * proposed between the trial of a version and its record; (5) a member that knows its state to be wrong stores no snapshot and
+ * does not serve, if it has peers; (6) a stopped member still applies entries, but tells no client and needs no timer.
+ */
+export class MemberCore {
+  /** For figures and for the turns of watches. Its events go through `step`. */
+  readonly endpoint: ServerEndpoint | undefined;
+  readonly #member: MemberContext;
+  readonly #parts: StoppingParts;
+  readonly #applier: EntryApplier;
+
+  constructor(options: MemberOptions) {
+    const member = new MemberContext(options, (event) => {
+      if (member.phase !== "stopped") member.emit({ type: "told", event });
+      this.#toEndpoint(event);
+    });
+    member.memberIds = options.endpoint?.members.map(({ memberId }) => memberId) ?? [];
+    const time = new ServiceTime(member);
+    const expectsFormat2 = (): boolean => leadership.expectsFormat2;
+    const endpoint =
+      options.endpoint &&
+      new ServerEndpoint({ ...options.endpoint, table: options.replicated, entryUnixMs: time.read, expectsFormat2 });
+    const notes = new NoteBoard(member);
+    const guard = new EntryGuard(member, notes);
+    const entries = new EntryMaker(member, time.clock, endpoint);
+    const commits = new GroupCommit(member, entries);
+    const snapshots = new Snapshots(member, guard, commits);
+    const basics = { member, time, notes, guard, entries, commits, snapshots };
+    const parts = { ...basics, changes: new VersionChanges(basics) };
+    const leadership = new Leadership(parts);
+    this.endpoint = endpoint;
+    this.#member = member;
+    this.#parts = { ...parts, leadership, endpoint };
+    this.#applier = new EntryApplier(parts, leadership);
+  }
+
+  get phase(): Phase {
+    return this.#member.phase;
+  }
+
+  /** The state's index minus the engine's. */
+  get indexBase(): number {
+    return this.#member.indexBase;
+  }
+
+  get divergedIndex(): number | undefined {
+    return this.#parts.guard.divergedIndex;
+  }
+
+  /** By how much the service's time is ahead of the wall clock; `undefined` while it follows that clock. */
+  get timeAheadMs(): number | undefined {
+    return this.#parts.time.clock.aheadMs;
+  }
+
+  /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
+  get nextDeadline(): number | undefined {
+    const own = Math.min(this.#member.procedures.nextDeadline, this.#parts.commits.nextDeadline);
+    const first = Math.min(own, this.endpoint?.nextDeadline ?? own);
+    return first === Number.POSITIVE_INFINITY || this.#member.phase === "stopped" ? undefined : first;
+  }
+
+  /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
+  step(event: MemberEvent, now: number): readonly MemberEffect[] {
+    const { member, commits } = this.#parts;
+    member.now = now;
+    this.#handle(event);
+    // Time limits end only at a deadline, because before it the shell reads what has arrived.
+    const dueAt = event.type === "deadline" ? now : Number.NEGATIVE_INFINITY;
+    do commits.stepEnded();
+    while (member.procedures.resumeOne(dueAt));
+    return member.take();
+  }
+
+  #handle(event: MemberEvent): void {
+    const { member, commits, snapshots, time } = this.#parts;
+    switch (event.type) {
+      case "entry":
+        this.#applier.apply(event.entry, event.byteLength);
+        return;
+      case "settled":
+        member.settled(event.requestId, event.outcome);
+        return;
+      case "turn":
+        commits.begin();
+        return;
+      case "records":
+        for (const record of event.records) commits.add(record);
+        commits.wake();
+        commits.begin();
+        return;
+      case "role":
+        member.role = { ...event.role };
+        commits.discard();
+        time.clock.roleChanged(member.isLeader, ...member.options.clocks());
+        this.#parts.leadership.roleChanged();
+        return;
+      case "restoring":
+        snapshots.isRestoring = true;
+        return;
+      case "restored":
+        this.#applier.restored(event.engineIndex);
+        return;
+      case "snapshotWanted":
+        snapshots.request();
+        return;
+      case "stateRead":
+        snapshots.stateRead(event.byteLength);
+        return;
+      case "look":
+        time.look(commits);
+        return;
+      case "call":
+        member.procedures.run(this.#answer(event.callId, event.call));
+        return;
+      case "stop":
+        if (member.phase === "serving") member.procedures.run(stopInOrder(this.#parts));
+        else if (member.phase === "starting") member.stop();
+        return;
+      case "failed":
+        member.fail(event.error);
+        return;
+      default:
+        this.#passOn(event);
+    }
+  }
+
+  #passOn(event: ServerEvent): void {
+    const { member, commits } = this.#parts;
+    if (event.type === "deadline") commits.deadline();
+    else if (event.type === "members") member.memberIds = event.members.map(({ memberId }) => memberId);
+    else if (member.phase === "draining" && (event.type === "received" || event.type === "tooLong")) {
+      // A client that the former leader has just sent here must get its session, so that it can be sent on.
+      if (event.type === "tooLong" || event.message.type !== "ContinueSession" || !member.isLeader) {
+        // Any other frame is only a sign of life, without which a short lease would end during the stop.
+        this.#toEndpoint({ type: "progressed", connectionId: event.connectionId });
+        return;
+      }
+    }
+    this.#toEndpoint(event);
+  }
+
+  #toEndpoint(event: ServerEvent): void {
+    const { member, commits, endpoint } = this.#parts;
+    if (endpoint === undefined || member.phase === "stopped") return;
+    for (const effect of endpoint.step(event, member.now)) {
+      member.emit(effect);
+      if (effect.type === "propose") commits.add(effect.record);
+      else if (effect.type === "wake") commits.wake();
+    }
+    if (endpoint.hasQueuedAcks) commits.hurryAcknowledgements();
+  }
+
+  *#answer(callId: number, call: MemberCall): Procedure {
+    const outcome = yield* outcomeOf(this.#called(call));
+    this.#member.emit({ type: "answer", callId, outcome });
+  }
+
+  *#called(call: MemberCall): Procedure<Answers[keyof Answers]> {
+    const { member, snapshots, changes, time, commits } = this.#parts;
+    if (call.type === "start") return yield* this.#start();
+    if (member.phase !== "serving") throw new UnavailableError(`the server is ${member.phase}`);
+    switch (call.type) {
+      case "snapshot":
+        return { index: yield* snapshots.saveAnswered() };
+      case "upgrade":
+        return yield* changes.upgrade(call);
+      case "changeVersion":
+        return yield* changes.change(call.change);
+      case "backup":
+        return yield* this.#backup(call.copyId);
+      case "retire":
+        return yield* this.#retire();
+      case "setTime":
+        return yield* time.set(call.force, commits);
+    }
+  }
+
+  *#start(): Procedure<undefined> {
+    const { member, changes, notes, leadership, time } = this.#parts;
+    const unfit = member.isStopping ? undefined : changes.checkStart();
+    if (unfit !== undefined) member.fail(unfit);
+    // The leader of a cluster may wait for members that are started after it.
+    if (!notes.isShared) yield* until(() => !leadership.isPreparing || member.isStopping);
+    if (member.isStopping) throw member.failure ?? new UnavailableError("the server was stopped before it had started");
+    member.phase = "serving";
+    time.clock.loaded(...member.options.clocks());
+    leadership.loaded();
+    notes.post();
+    return undefined;
+  }
+
+  *#backup(copyId: number): Procedure<Answers["backup"]> {
+    const { member, commits, snapshots } = this.#parts;
+    member.assertLeader();
+    yield* member.ask({ type: "readBarrier" });
+    // Only the first entry puts the code's version in force.
+    if (member.replicated.appliedIndex === 0 && member.options.versions.oldestVersion > 1) yield* commits.commit();
+    return { index: yield* snapshots.copy(copyId) };
+  }
+
+  *#retire(): Procedure<Answers["retire"]> {
+    const { member, commits, leadership } = this.#parts;
+    const { replicated, logFormatMax } = member.options;
+    member.assertLeader();
+    if (logFormatMax === 1) throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
+    // No entry that calls the state machine may follow the record, so a new leader's work and a change of version end first.
+    yield* until(() => !leadership.isPreparing || member.isStopping);
+    if (replicated.service.isRetired) return { index: replicated.appliedIndex };
+    return { index: yield* commits.alone(commits.commit({ type: "Retire" })) };
+  }
+}

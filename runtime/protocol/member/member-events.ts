@@ -1,0 +1,162 @@
+import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
+import type { MemberId } from "../../../generated/protocol/messages.ts";
+import type { MachineVersions } from "../replicated/machine-versions.ts";
+import type { VersionChange, VersionTrial } from "../replicated/migrator.ts";
+import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
+import type { LogFormat } from "../replicated/service-state.ts";
+import type { StateMachine } from "../replicated/state-machine.ts";
+import type { HeapBudget } from "../server/heap-budget.ts";
+import type { Role, ServerEffect, ServerEndpointOptions, ServerEvent } from "../server/server-events.ts";
+import type { MemberLimits } from "./limits.ts";
+import type { Outcome } from "./procedures.ts";
+
+/** The replicated state with its state machine. */
+export interface MemberState {
+  readonly replicated: ReplicatedState;
+  readonly stateMachine: StateMachine;
+  /** The versions that the state machine had when the member was created. */
+  readonly versions: MachineVersions;
+  /** See `assertOwnService`. */
+  readonly serviceNames?: readonly string[];
+}
+
+/** Options of `MemberCore`. Those without a comment are options of a server. */
+export interface MemberOptions extends MemberState {
+  /** How this member treats its clients. Without it, records come by the event `records`. */
+  readonly endpoint?: Omit<ServerEndpointOptions, "table" | "entryUnixMs" | "expectsFormat2">;
+  /** What the engine can do. `ConsensusEngine` explains each ability. */
+  readonly engine: {
+    readonly hasNotes?: boolean;
+    readonly savesOnEveryMember?: boolean;
+    readonly handsOver?: boolean;
+    readonly expectsPauses?: boolean;
+  };
+  /** Reads the wall clock, and a monotonic clock that also counts the time for which the machine was suspended. */
+  readonly clocks: () => [wallUnixMs: number, now: number];
+  /** Creates a random number from 1 to 2 ** 48. */
+  readonly newEpoch: () => number;
+  /** What lowers the limits to the size of the heap. `changed` is called after each change of the state. */
+  readonly heap?: { readonly budget: HeapBudget; changed(): void };
+  readonly limits: MemberLimits;
+  readonly logFormatMax: LogFormat;
+  readonly snapshotEntries: number;
+  readonly snapshotBytes: number;
+  /** How many times `snapshotEntries` a large state may wait for its next snapshot. */
+  readonly snapshotStretchMax: number;
+  readonly snapshotAtStop: boolean;
+  readonly acceptDivergence?: number | undefined;
+  readonly refuseEntries?: readonly number[];
+}
+
+/** `draining`: the member accepts no new commands, and answers the proposed ones before it stops. */
+export type Phase = "starting" | "serving" | "draining" | "stopped";
+
+/** An event that `MemberCore.step` handles. Those of connections, and `deadline`, are events of `ServerEndpoint`. */
+export type MemberEvent =
+  | Exclude<ServerEvent, { readonly type: OwnEvent["type"] }>
+  /** The engine delivers an entry of this length. A member that does not apply it ends with the effect `refuse`. */
+  | { readonly type: "entry"; readonly entry: AppliedEntry; readonly byteLength: number }
+  /** The engine has a new role. */
+  | { readonly type: "role"; readonly role: Role }
+  /** A snapshot is about to replace the state. */
+  | { readonly type: "restoring" }
+  /** The state is that of a snapshot, which has this index in the engine. */
+  | { readonly type: "restored"; readonly engineIndex: number }
+  /** The engine asks for a snapshot although none is due. */
+  | { readonly type: "snapshotWanted" }
+  /** The state machine has returned all of its state, for a snapshot or a copy. */
+  | { readonly type: "stateRead"; readonly byteLength: number }
+  /** Records for the log that come from no connection. They form one batch, if they fit. */
+  | { readonly type: "records"; readonly records: readonly LogRecord[] }
+  /** The turn that the effect `awaitTurn` has asked for has come. */
+  | { readonly type: "turn" }
+  /** The member may compare its clocks. Repeat this every `limits.deadlineLookMs`. */
+  | { readonly type: "look" }
+  /** A request has ended, with the result that `Results` names or with an error. */
+  | { readonly type: "settled"; readonly requestId: number; readonly outcome: Outcome }
+  /** The shell or an operator wants something. The effect `answer` follows, once. */
+  | { readonly type: "call"; readonly callId: number; readonly call: MemberCall }
+  /** The member must stop, in good order if it serves. */
+  | { readonly type: "stop" }
+  /** The engine or a listener has failed for good. */
+  | { readonly type: "failed"; readonly error: Error };
+
+/** The events that the member itself gives its endpoint. */
+export type OwnEvent = ServerEvent & {
+  readonly type: "applied" | "proposalFailed" | "wakeFailed" | "leadership" | "leaving" | "shutdown";
+};
+
+/** A call to a member. The methods of `Server` explain those of operators. */
+export type MemberCall =
+  /** The engine has loaded its store. The answer comes when the member serves. */
+  | { readonly type: "start" }
+  | { readonly type: "snapshot" }
+  | {
+      readonly type: "upgrade";
+      readonly version: number | undefined;
+      readonly timeoutMs: number;
+      readonly acceptsLoss: boolean;
+    }
+  /** Tries a version and puts it in force, without a roll call, and without waiting for rows to be written anew. */
+  | { readonly type: "changeVersion"; readonly change: VersionChange }
+  /** `copyId` comes back in the request `copyState`. */
+  | { readonly type: "backup"; readonly copyId: number }
+  | { readonly type: "retire" }
+  | { readonly type: "setTime"; readonly force: boolean };
+
+export interface Answers {
+  readonly start: undefined;
+  readonly snapshot: { readonly index: number };
+  readonly upgrade: { readonly index: number; readonly version: number };
+  readonly changeVersion: number;
+  readonly backup: { readonly index: number };
+  readonly retire: { readonly index: number };
+  readonly setTime: { readonly index: number; readonly movedMs: number };
+}
+
+/** An action of the shell. Actions are performed in order. Of the endpoint's, `propose` and `wake` need nothing more. */
+export type MemberEffect =
+  | ServerEffect
+  /** Do this, then report `settled`. */
+  | { readonly type: "request"; readonly requestId: number; readonly request: MemberRequest }
+  | { readonly type: "answer"; readonly callId: number; readonly outcome: Outcome }
+  /** Report `turn` when everything is read that has arrived by now. */
+  | { readonly type: "awaitTurn" }
+  /** Fail the engine's delivery of the last entry. */
+  | { readonly type: "refuse"; readonly error: unknown }
+  | { readonly type: "expectPause"; readonly forMs: number }
+  /** End the reading of the state that is under way. */
+  | { readonly type: "abandonSnapshot" }
+  /** The member has stopped: release all resources. */
+  | { readonly type: "stopped" }
+  /** For observers: the endpoint has got this event. */
+  | { readonly type: "told"; readonly event: OwnEvent }
+  /** For observers: a batch is committed, whose oldest record has waited this long. */
+  | { readonly type: "committed"; readonly waitedMs: number };
+
+/** Something that takes time. `ConsensusEngine` and `Migrator` explain most of these. Indexes are the engine's. */
+export type MemberRequest =
+  | { readonly type: "append"; readonly entry: LogEntry; readonly format: LogFormat }
+  | { readonly type: "readBarrier" }
+  /** Store the state as it is now. `isLast`: whether the member stops. */
+  | { readonly type: "saveSnapshot"; readonly index: number; readonly isLast: boolean }
+  /** Pass the state, as it is now, to the caller of `backup`. */
+  | { readonly type: "copyState"; readonly copyId: number }
+  | { readonly type: "postNote"; readonly note: Uint8Array }
+  | { readonly type: "readNotes" }
+  | { readonly type: "standAside"; readonly index: number }
+  | { readonly type: "handOver"; readonly timeoutMs: number }
+  | { readonly type: "closeListener" }
+  | { readonly type: "beginTrial"; readonly change: VersionChange }
+  | { readonly type: "leftBehind"; readonly version: number };
+
+/** The results of the requests that have one. */
+export interface Results {
+  readonly append: { readonly index: number };
+  readonly readNotes: ReadonlyMap<MemberId, Uint8Array>;
+  readonly handOver: MemberId | undefined;
+  readonly beginTrial: VersionTrial;
+  readonly leftBehind: readonly string[];
+}
+
+export type ResultOf<Type> = Type extends keyof Results ? Results[Type] : unknown;

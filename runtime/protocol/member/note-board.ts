@@ -1,0 +1,80 @@
+import { decodeStoreMessage, encodeStoreMessage } from "../../../generated/log/codec.ts";
+import type { MemberNote } from "../../../generated/log/messages.ts";
+import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { WireError } from "../../wire/index.ts";
+import type { MemberContext } from "./member-context.ts";
+import { outcomeOf, type Pending, type Procedure, valueBy } from "./procedures.ts";
+
+/** What a member can run. */
+export type Abilities = Pick<MemberNote, "formatMax" | "oldestVersion" | "version">;
+
+export type Notes = ReadonlyMap<MemberId, MemberNote>;
+
+/** This member's note, and those of the others. With an engine that has no notes, there are none. */
+export class NoteBoard {
+  readonly abilities: Abilities;
+  /** Whether the engine has other members. */
+  readonly isShared: boolean;
+  readonly #member: MemberContext;
+  /** Stays in every note of this process. */
+  #trouble: Pick<MemberNote, "divergedIndex" | "refusedIndex"> = {};
+  #lastWrite: Pending | undefined;
+
+  constructor(member: MemberContext) {
+    const { engine, logFormatMax, versions } = member.options;
+    this.#member = member;
+    this.isShared = engine.hasNotes === true;
+    this.abilities = { formatMax: logFormatMax, oldestVersion: versions.oldestVersion, version: versions.version };
+  }
+
+  /** Writes how far this member has applied the log. A lost note delays an upgrade or a healing, and harms nothing. */
+  post(isStopped = false): void {
+    if (!this.isShared) return;
+    const { replicated, procedures } = this.#member;
+    const index = replicated.appliedIndex;
+    const note = encodeStoreMessage({ type: "MemberNote", index, isStopped, ...this.abilities, ...this.#trouble }, 2);
+    this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
+  }
+
+  /** Waits briefly until the last note is written. */
+  *posted(): Procedure {
+    if (this.#lastWrite !== undefined) yield* valueBy(this.#lastWrite, this.#member.now + POST_WAIT_MS);
+  }
+
+  /** Says in all later notes that this member needs a snapshot with the entry `refusedIndex`. */
+  noteTrouble(refusedIndex: number, divergedIndex: number | undefined): void {
+    this.#trouble = { refusedIndex, divergedIndex };
+  }
+
+  *read(): Procedure<Notes> {
+    return readNotes(this.isShared ? yield* this.#member.ask({ type: "readNotes" }) : new Map());
+  }
+
+  /** Notes are written in order, so that an older one never replaces a newer one. */
+  *#write(note: Uint8Array, before: Pending | undefined): Procedure {
+    if (before !== undefined) yield* outcomeOf(before);
+    yield* this.#member.ask({ type: "postNote", note });
+  }
+}
+
+/** The notes that this version of hawser can read. */
+export function readNotes(stored: ReadonlyMap<MemberId, Uint8Array>): Notes {
+  const notes = new Map<MemberId, MemberNote>();
+  for (const [memberId, bytes] of stored) {
+    try {
+      const { message } = decodeStoreMessage(bytes);
+      if (message.type === "MemberNote") notes.set(memberId, message);
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+    }
+  }
+  return notes;
+}
+
+/** The entry, as the engine counts, that the snapshot from which a member starts should contain. */
+export function wantedIndex(ownNote: MemberNote | undefined): number {
+  // A new member prefers any snapshot to the first entry, which in a restored store only stands for a snapshot.
+  return ownNote === undefined ? 1 : (ownNote.refusedIndex ?? 0);
+}
+
+const POST_WAIT_MS = 500;

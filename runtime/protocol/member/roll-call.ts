@@ -1,0 +1,81 @@
+import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { EngineError, UnavailableError } from "./engine-errors.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Abilities, NoteBoard, Notes } from "./note-board.ts";
+import { type Procedure, until } from "./procedures.ts";
+
+/** What the members have said to a roll call. */
+export interface Roll {
+  readonly unable: readonly MemberId[];
+  readonly silent: readonly MemberId[];
+}
+
+export function canRun({ formatMax, oldestVersion, version }: Abilities, wanted: number): boolean {
+  return formatMax >= 2 && oldestVersion <= wanted && wanted <= version;
+}
+
+/** Asks the members whether they can run a version, until all have answered, one has said no, or the time is over. */
+export function* callRoll(
+  {
+    member,
+    notes,
+    commits,
+  }: { readonly member: MemberContext; readonly notes: NoteBoard; readonly commits: GroupCommit },
+  version: number,
+  timeoutMs: number,
+): Procedure<Roll> {
+  if (!notes.isShared) return { unable: [], silent: [] };
+  const { role } = member;
+  const isOver = () => member.role !== role || member.isStopping;
+  // Format 1 has no record for a roll call, so there members answer every empty entry.
+  const call = () => (member.replicated.service.format === 1 ? commits.commit() : commits.commit({ type: "RollCall" }));
+  const endsAt = member.now + timeoutMs;
+  const index = yield* call();
+  for (let round = 1; ; round++) {
+    const roll = rollOf(yield* notes.read(), member.memberIds, version, index);
+    // The answers may be out of date when this member leads again.
+    if (isOver()) {
+      member.assertLeader();
+      throw new UnavailableError("this member has stopped leading during the roll call; ask the next leader");
+    }
+    if (roll.unable.length > 0 || roll.silent.length === 0 || member.now >= endsAt) return roll;
+    yield* until(isOver, member.now + READ_EVERY_MS);
+    // An answer can be lost.
+    if (round % READS_PER_CALL === 0) yield* call();
+  }
+}
+
+/**
+ * What the notes say to the roll call of entry `index`. Only notes about entries from that one on count, because a member may
+ * have got older code since it wrote an earlier one.
+ */
+function rollOf(notes: Notes, memberIds: readonly MemberId[], version: number, index: number): Roll {
+  const answers = [...notes].filter(([, note]) => note.index >= index && !note.isStopped);
+  const unable = answers.filter(([, note]) => !canRun(note, version)).map(([memberId]) => memberId);
+  const silent = memberIds.filter((memberId) => !answers.some(([answered]) => answered === memberId));
+  return { unable, silent };
+}
+
+export function refuseUnless({ unable, silent }: Roll, version: number): void {
+  if (unable.length === 0 && silent.length === 0) return;
+  const problem = unable.length > 0 ? `${unable.join(", ")} cannot run it` : `no answer came from ${silent.join(", ")}`;
+  throw new EngineError(
+    "ERR_MEMBERS_NOT_READY",
+    `version ${version} cannot begin, because ${problem}: run the new release on all members first`,
+  );
+}
+
+/** Without a version the operator means the newest one, and that is not the leader's if its own code is still old. */
+export function refuseNewer(notes: Notes, memberIds: readonly MemberId[], version: number): void {
+  const newer = memberIds.find((memberId) => (notes.get(memberId)?.version ?? 0) > version);
+  if (newer === undefined) return;
+  const problem = `${newer} has version ${notes.get(newer)?.version}, and the leader's code only ${version}`;
+  throw new EngineError(
+    "ERR_MEMBERS_NOT_READY",
+    `${problem}: run the new release on all members first, or name the version`,
+  );
+}
+
+const READ_EVERY_MS = 50;
+const READS_PER_CALL = 20;

@@ -1,0 +1,57 @@
+import { EntryClock } from "../server/entry-clock.ts";
+import { limits as processLimits, type ServerEndpointLimits } from "../server/limits.ts";
+import { effectOfMove } from "../server/time-setting.ts";
+import { InvalidArgumentError } from "../shared/errors.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Answers } from "./member-events.ts";
+import type { Pending, Procedure } from "./procedures.ts";
+
+/** Reads `EntryClock` with the member's clocks, and tells the log of a step of the wall clock. */
+export class ServiceTime {
+  readonly clock: EntryClock;
+  readonly #member: MemberContext;
+  readonly #limits: ServerEndpointLimits;
+  #noting: Pending | undefined;
+
+  constructor(member: MemberContext) {
+    const { replicated, endpoint, clocks } = member.options;
+    this.#member = member;
+    this.#limits = endpoint?.limits ?? processLimits;
+    this.clock = new EntryClock(
+      { replicated, limits: this.#limits, report: (report) => member.report(report) },
+      clocks()[1],
+    );
+  }
+
+  /** The time that an entry would get now. */
+  readonly read = (): number => this.clock.read(...this.#member.options.clocks());
+
+  /** Lets an idle member report a step too, and tell the next start of it. After a failure the next look tries again. */
+  look(commits: GroupCommit): void {
+    const { replicated, isLeader, phase, procedures } = this.#member;
+    this.read();
+    const { format, isRetired } = replicated.service;
+    if (!this.clock.isNoteDue || this.#noting?.isOver() === false || format === 1 || isRetired) return;
+    if (isLeader && phase === "serving") this.#noting = procedures.start(commits.commit());
+  }
+
+  /** Sets the time to the wall clock. An entry tells the other members and the next start. */
+  *set(force: boolean, commits: GroupCommit): Procedure<Answers["setTime"]> {
+    const member = this.#member;
+    member.assertLeader();
+    const [wallUnixMs, now] = member.options.clocks();
+    this.clock.read(wallUnixMs, now);
+    const movedMs = 0 - (this.clock.aheadMs ?? 0);
+    const isLarge = Math.abs(movedMs) > this.#limits.clockCatchUpMaxMs;
+    const effect = isLarge ? effectOfMove(movedMs, member.replicated.figures) : undefined;
+    if (effect !== undefined && !force) {
+      const wall = new Date(wallUnixMs).toISOString();
+      throw new InvalidArgumentError(`${effect}. The leader's clock says ${wall}: if that is right, repeat with force`);
+    }
+    if (movedMs !== 0) this.clock.set(wallUnixMs, now);
+    const index = yield* commits.commit();
+    if (movedMs !== 0) member.report({ type: "timeSet", index, movedMs });
+    return { index, movedMs };
+  }
+}

@@ -1,0 +1,194 @@
+import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
+import type { EntryGuard } from "./entry-guard.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { MemberRequest } from "./member-events.ts";
+import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
+
+/** Ends a snapshot that a stopping member can do without, because the log still has everything. */
+export class SnapshotSkippedError extends Error {}
+
+/** The state machine did not return its whole state in time. */
+export class SilentStateMachineError extends Error {
+  constructor(silentMs: number) {
+    const silence = `the state machine has returned no chunk of its state for ${Math.round(silentMs)} ms`;
+    super(`${silence}. Without snapshotView() no command is applied until it ends, so it must not wait for anything`);
+  }
+}
+
+/** Decides when a member stores or copies its state. The state is read for one purpose at a time. */
+export class Snapshots {
+  isRestoring = false;
+  readonly #member: MemberContext;
+  readonly #guard: EntryGuard;
+  readonly #commits: GroupCommit;
+  /** The entries since the last snapshot, and their bytes. */
+  #entries = 0;
+  #bytes = 0;
+  /** The length of the state when it was last read to its end. */
+  #stateBytes = 0;
+  #running: Pending | undefined;
+  /** Whether an entry must follow the snapshot that is being read. */
+  #needsEntry = false;
+  /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
+  #changedIndex = 0;
+  #savedIndex = 0;
+  #isLeaving = false;
+  #isRequested = false;
+  /** The next requested snapshot is not taken before this instant. */
+  #requestDueAt = Number.NEGATIVE_INFINITY;
+  /** No snapshot is due before this instant, so that long snapshots do not follow each other at once. */
+  #restsUntil = Number.NEGATIVE_INFINITY;
+
+  constructor(member: MemberContext, guard: EntryGuard, commits: GroupCommit) {
+    this.#member = member;
+    this.#guard = guard;
+    this.#commits = commits;
+  }
+
+  /** Notes that an entry of this length was applied, and has changed the state. */
+  changed(byteLength: number): void {
+    this.#entries += 1;
+    this.#bytes += byteLength;
+    this.#changedIndex = this.#member.replicated.appliedIndex;
+  }
+
+  /** Begins to count again, because the present state is that of a snapshot. */
+  restored(): void {
+    this.isRestoring = false;
+    this.#entries = 0;
+    this.#bytes = 0;
+    this.#savedIndex = this.#member.replicated.appliedIndex;
+  }
+
+  stateRead(byteLength: number): void {
+    this.#stateBytes = byteLength;
+    if (this.#needsEntry && this.#member.isLeader) this.#member.procedures.start(this.#commits.commit());
+  }
+
+  takeIfDue(): void {
+    const { options, phase, now, procedures } = this.#member;
+    const { snapshotEntries, snapshotBytes, snapshotStretchMax, limits } = options;
+    const stretch = Math.min(snapshotStretchMax, Math.max(1, this.#stateBytes / limits.snapshotStretchBytes));
+    if (this.#entries < snapshotEntries * stretch && this.#bytes < snapshotBytes) return;
+    if (phase === "serving" && now >= this.#restsUntil && this.#isIdle() && this.#maySave)
+      procedures.start(this.#take());
+  }
+
+  /** Takes a snapshot soon, or after the start, although none is due and no entry may follow. */
+  request(): void {
+    if (this.#isRequested) return;
+    this.#isRequested = true;
+    this.#member.procedures.start(this.#takeRequested());
+  }
+
+  /**
+   * Waits until a stored snapshot contains the entry `index`, by default the last one that has changed the state. Returns
+   * the index of that snapshot.
+   */
+  *save(index: number = this.#changedIndex): Procedure<number> {
+    yield* until(this.#isIdle);
+    if (this.#contains(index)) return this.#savedIndex;
+    if (!this.#maySave) throw new UnavailableError("this member cannot store a snapshot now");
+    yield* this.#take();
+    return this.#savedIndex;
+  }
+
+  /** Like `save`, after the member has applied everything that was answered. */
+  *saveAnswered(index?: number): Procedure<number> {
+    const member = this.#member;
+    if (member.isLeader || member.options.engine.savesOnEveryMember !== true)
+      yield* member.ask({ type: "readBarrier" });
+    return yield* this.save(index);
+  }
+
+  /** Notes that the member stops, and is about to hand its leadership over. */
+  leaving(): void {
+    this.#isLeaving = true;
+  }
+
+  /** Like `save`, but gives this snapshot and one that is under way up after `timeoutMs`. Returns whether it is stored. */
+  *saveWithin(timeoutMs: number): Procedure<boolean> {
+    const member = this.#member;
+    const [index, endsAt] = [this.#changedIndex, member.now + timeoutMs];
+    if ((yield* until(this.#isIdle, endsAt)) && !this.#contains(index) && this.#maySave) {
+      const taken = member.procedures.start(this.#take());
+      yield* until(() => taken.isOver(), endsAt);
+    }
+    if (!this.#isIdle()) member.emit({ type: "abandonSnapshot" });
+    return this.#contains(index);
+  }
+
+  /** Passes the state to the caller of a backup. Returns the last entry that it contains. */
+  *copy(copyId: number): Procedure<number> {
+    yield* until(this.#isIdle);
+    if (!this.#maySave) throw new UnavailableError("this member cannot copy its state now");
+    const { appliedIndex } = this.#member.replicated;
+    this.#needsEntry = false;
+    yield* this.#read({ type: "copyState", copyId });
+    return appliedIndex;
+  }
+
+  readonly #isIdle = (): boolean => this.#running === undefined;
+
+  get #maySave(): boolean {
+    const { phase, isLeader, options } = this.#member;
+    if (this.#guard.asideError !== undefined || this.isRestoring || phase === "stopped") return false;
+    return isLeader || options.engine.savesOnEveryMember === true;
+  }
+
+  /** No snapshot can contain more than was applied. */
+  #contains(index: number): boolean {
+    return Math.min(index, this.#member.replicated.appliedIndex) <= this.#savedIndex;
+  }
+
+  *#takeRequested(): Procedure {
+    const member = this.#member;
+    if (member.now < this.#requestDueAt) yield* until(() => member.isStopping, this.#requestDueAt);
+    yield* until(() => member.phase !== "starting" && this.#isIdle());
+    this.#isRequested = false;
+    if (member.isStopping || member.replicated.appliedIndex === 0 || !this.#maySave) return;
+    this.#requestDueAt = member.now + SHORT_MS;
+    yield* this.#take();
+  }
+
+  /** Stores the present state. A failure is reported, and thrown. */
+  *#take(): Procedure {
+    const member = this.#member;
+    const { appliedIndex: index, service } = member.replicated;
+    const began = member.now;
+    this.#entries = 0;
+    this.#bytes = 0;
+    // A snapshot in format 1 does not hold the time of its last entry. One more entry does, so the next leader's time cannot
+    // begin earlier.
+    this.#needsEntry = service.format === 1;
+    const request = { type: "saveSnapshot", index: index - member.indexBase, isLast: this.#isLeaving } as const;
+    const outcome = yield* outcomeOf(this.#read(request));
+    this.#restsUntil = member.now + Math.max(0, member.now - began - SHORT_MS);
+    if ("value" in outcome) {
+      this.#savedIndex = Math.max(this.#savedIndex, index);
+      return;
+    }
+    if (!this.#isInterruption(outcome.error)) member.report({ type: "snapshotFailed", index, error: outcome.error });
+    throw outcome.error;
+  }
+
+  *#read(request: MemberRequest): Procedure {
+    this.#running = this.#member.ask(request);
+    try {
+      yield* this.#running;
+    } finally {
+      this.#running = undefined;
+    }
+  }
+
+  /** A snapshot that the member's stop has interrupted is no failure, because the log still has everything. */
+  #isInterruption(error: unknown): boolean {
+    if (error instanceof SilentStateMachineError) return false;
+    if (error instanceof SnapshotSkippedError || this.#member.phase === "stopped") return true;
+    return this.#isLeaving && error instanceof NotLeaderError;
+  }
+}
+
+/** A snapshot that takes longer than this is followed by a rest of about the same length. */
+const SHORT_MS = 1_000;

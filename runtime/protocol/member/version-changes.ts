@@ -1,0 +1,212 @@
+import { isVersion } from "../replicated/machine-versions.ts";
+import { type Migrator, migratorOf, type VersionChange, type VersionTrial } from "../replicated/migrator.ts";
+import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
+import { InvalidArgumentError } from "../shared/errors.ts";
+import { textOfThrown } from "../shared/thrown-text.ts";
+import { EngineError, UnavailableError } from "./engine-errors.ts";
+import type { EntryMaker } from "./entry-maker.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Answers, MemberCall } from "./member-events.ts";
+import type { NoteBoard } from "./note-board.ts";
+import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
+import { callRoll, canRun, refuseNewer, refuseUnless } from "./roll-call.ts";
+import type { ServiceTime } from "./service-time.ts";
+import type { Snapshots } from "./snapshots.ts";
+import { pauseAfter, type Refusal, refusalOfStart, refusalOfVersion, TRIAL_BEGINS } from "./version-trial.ts";
+
+/** The parts of a member that a change of version needs. */
+export interface ChangingParts {
+  readonly member: MemberContext;
+  readonly notes: NoteBoard;
+  readonly entries: EntryMaker;
+  readonly commits: GroupCommit;
+  readonly snapshots: Snapshots;
+  readonly time: ServiceTime;
+}
+
+/** Asks all members about a change of version, tries it before it is proposed, and follows it until all rows are written anew. */
+export class VersionChanges {
+  readonly #parts: ChangingParts;
+  readonly #member: MemberContext;
+  readonly #migrator: Migrator | undefined;
+  #isChecked = false;
+  /** Whether the engine has been told to expect a pause of the leader. */
+  #isPaused = false;
+  /** The last error of the state machine's `versionChanged`. */
+  #thrown: { readonly index: number | undefined; readonly error: unknown } | undefined;
+  /** What the rewriting has left behind, as the leader of one role has found it. */
+  #completion:
+    | { readonly version: number; readonly role: object; readonly problems: Pending<readonly string[]> }
+    | undefined;
+
+  constructor(parts: ChangingParts) {
+    this.#parts = parts;
+    this.#member = parts.member;
+    this.#migrator = migratorOf(parts.member.options.stateMachine);
+  }
+
+  /** Whether the version in force is one that this code no longer has. */
+  get lacksVersion(): boolean {
+    const { replicated, versions } = this.#member.options;
+    return replicated.appliedIndex > 0 && replicated.service.version < versions.oldestVersion;
+  }
+
+  /** The error for code that cannot read what the store keeps. Only the first call looks. */
+  checkStart(): EngineError | undefined {
+    const { replicated, versions } = this.#member.options;
+    // The trial of the change that must follow finds the same, and lets `versionChanged` mend it first.
+    if (this.#isChecked || replicated.service.isRetired || replicated.service.version < versions.oldestVersion)
+      return undefined;
+    this.#isChecked = true;
+    const refusal = this.#migrator && refusalOfStart(this.#migrator, replicated, this.#parts.time.read());
+    return refusal && errorOf(refusal);
+  }
+
+  *upgrade(call: MemberCall & { readonly type: "upgrade" }): Procedure<Answers["upgrade"]> {
+    const { member, notes } = this.#parts;
+    const { oldestVersion, version: newest, formatMax } = notes.abilities;
+    const { version = newest, timeoutMs, acceptsLoss } = call;
+    if (!isVersion(version) || !canRun(notes.abilities, version)) {
+      const own = formatMax === 1 ? "logFormatMax is 1" : `its state machine has ${oldestVersion} to ${newest}`;
+      throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}`);
+    }
+    member.assertLeader();
+    if (notes.isShared && member.memberIds.length === 0) {
+      throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
+    }
+    // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
+    yield* this.#rewritten();
+    refuseUnless(yield* callRoll(this.#parts, version, timeoutMs), version);
+    if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
+    const index = yield* this.#putInForce({ to: version, acceptsLoss });
+    const thrown = this.#thrown?.index === index ? this.#thrown : undefined;
+    const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#follow();
+    if (problems.length === 0) return { index, version };
+    const text = `version ${version} is in force, but its change is not complete: ${problems.join(". Also, ")}`;
+    throw errorOf({ text, cause: thrown?.error });
+  }
+
+  /** Puts the oldest version of this code in force. */
+  *leaveOldVersion(): Procedure {
+    const { replicated, versions, limits } = this.#member.options;
+    const version = versions.oldestVersion;
+    // This leader cannot serve in the old version, so it does not wait long for members that are away: they are refused
+    // if they return with old code. In format 1 a member is also silent if it runs a released hawser.
+    const mustAnswer = replicated.service.format === 1;
+    const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
+    refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, version);
+    yield* this.#putInForce({ to: version, acceptsLoss: false });
+    this.#follow();
+  }
+
+  /** Returns the entry at which the version begins. Throws `EngineError`, and changes nothing, if its trial fails. */
+  *change(change: VersionChange): Procedure<number> {
+    const { member, commits } = this.#parts;
+    // Most rows are looked at while the service goes on.
+    const trial = this.#needsTrial(change) ? yield* member.ask({ type: "beginTrial", change }) : undefined;
+    return yield* commits.alone(this.#tryAndPropose(change, trial));
+  }
+
+  /** Reports what a new leader finds: a change that is under way or has left rows behind, and a version that waits. */
+  led(): void {
+    const { replicated, versions } = this.#member.options;
+    const { version } = replicated.service;
+    if (replicated.appliedIndex === 0) return;
+    if (version < versions.version)
+      this.#member.report({ type: "upgradePending", version, newestVersion: versions.version });
+    if (replicated.isRewriting) this.#follow();
+    else this.#member.procedures.start(this.#leftBehind(version));
+  }
+
+  /** `isPast`: whether a start applies the entry again. */
+  applied(entry: AppliedEntry, effects: readonly StateEffect[], isPast: boolean): void {
+    if (entry.service === undefined && !this.#isPaused) return;
+    const { replicated } = this.#member;
+    const forMs =
+      this.#migrator === undefined || isPast ? 0 : pauseAfter(entry, replicated, this.#migrator, this.#isPaused);
+    if (forMs > 0 || this.#isPaused) this.#member.emit({ type: "expectPause", forMs });
+    this.#isPaused = forMs > 0;
+    for (const effect of effects) {
+      if (effect.type === "stateMachineError" && effect.event === "versionChanged") {
+        this.#thrown = { index: effect.index, error: effect.error };
+      }
+    }
+  }
+
+  #needsTrial({ to }: VersionChange): boolean {
+    const { appliedIndex, service } = this.#member.replicated;
+    return this.#migrator !== undefined && appliedIndex > 0 && service.version !== to;
+  }
+
+  *#putInForce(change: VersionChange): Procedure<number> {
+    const isBack = change.to < this.#member.replicated.service.version;
+    const index = yield* this.change(change);
+    this.#member.report({ type: "versionChanged", index, version: change.to });
+    // Older code can start only from a snapshot after the last entry of the newer version.
+    if (isBack) yield* this.#parts.snapshots.saveAnswered(index);
+    return index;
+  }
+
+  *#tryAndPropose(change: VersionChange, begun: VersionTrial | undefined): Procedure<number> {
+    const { member, commits, entries, time } = this.#parts;
+    const { replicated, engine } = member.options;
+    const record = { type: "Version", version: change.to } as const;
+    yield* member.ask({ type: "readBarrier" });
+    if (replicated.service.isRetired)
+      throw new InvalidArgumentError(
+        "the service has moved, and its final backup must not change: upgrade the new store",
+      );
+    this.#completion = undefined;
+    if (!this.#needsTrial(change)) return yield* commits.commit(record);
+    const trial = begun ?? (yield* member.ask({ type: "beginTrial", change }));
+    const announces = engine.expectsPauses === true && engine.hasNotes === true;
+    if (announces) yield* commits.commit(...TRIAL_BEGINS);
+    try {
+      const refusal = refusalOfVersion(trial, { replicated, limits: entries.limits }, change.to, time.read());
+      if (refusal !== undefined) throw errorOf(refusal);
+      return yield* commits.commit(record);
+    } finally {
+      // Any further entry ends the pause.
+      if (announces) yield* outcomeOf(commits.commit());
+    }
+  }
+
+  *#rewritten(): Procedure {
+    const member = this.#member;
+    const { role, replicated } = member;
+    yield* until(() => !replicated.isRewriting || member.role !== role || member.isStopping);
+    if (replicated.isRewriting)
+      throw new UnavailableError("this member has stopped leading while rows are written anew; ask the next leader");
+  }
+
+  /** Waits for the end of the rewriting, reports it once, and gives what it has left behind. */
+  #follow(): Pending<readonly string[]> {
+    const { role, replicated, procedures } = this.#member;
+    const { version } = replicated.service;
+    if (this.#completion?.version !== version || this.#completion.role !== role)
+      this.#completion = { version, role, problems: procedures.start(this.#complete(version)) };
+    return this.#completion.problems;
+  }
+
+  *#complete(version: number): Procedure<readonly string[]> {
+    if (this.#migrator === undefined) return [];
+    yield* this.#rewritten();
+    const problems = yield* this.#leftBehind(version);
+    if (problems.length === 0) this.#member.report({ type: "versionComplete", version });
+    return problems;
+  }
+
+  *#leftBehind(version: number): Procedure<readonly string[]> {
+    const problems = this.#migrator === undefined ? [] : yield* this.#member.ask({ type: "leftBehind", version });
+    if (problems.length > 0)
+      this.#member.report({ type: "versionIncomplete", version, problem: problems.join(". Also, ") });
+    return problems;
+  }
+}
+
+function errorOf({ text, cause }: Refusal): EngineError {
+  return new EngineError("ERR_STATE_MACHINE_VERSION", text, cause === undefined ? undefined : { cause });
+}
+
+const ABSENT_AFTER_MS = 2_000;

@@ -1,0 +1,452 @@
+import { randomInt, randomUUID } from "node:crypto";
+import { encodeLogMessage } from "../../generated/log/codec.ts";
+import { decodeClientMessage } from "../../generated/protocol/codec.ts";
+import type { ClientMessage, Member } from "../../generated/protocol/messages.ts";
+import type { Application, Entry, SnapshotRef } from "../engine/consensus.ts";
+import { lent } from "../engine/lent-memory.ts";
+import { readLogEntry } from "../engine/log-reading.ts";
+import { MemberCore } from "../protocol/member/member-core.ts";
+import type {
+  Answers,
+  MemberCall,
+  MemberEffect,
+  MemberEvent,
+  MemberRequest,
+  MemberState,
+} from "../protocol/member/member-events.ts";
+import { readNotes, wantedIndex } from "../protocol/member/note-board.ts";
+import type { Outcome } from "../protocol/member/procedures.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
+import type { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
+import { requestHeadOf } from "../protocol/shared/message-head.ts";
+import { Alarm } from "../shell/alarm.ts";
+import { Backlog } from "../shell/backlog.ts";
+import { type Deferred, deferred } from "../shell/deferred.ts";
+import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
+import { Traffic } from "../shell/traffic.ts";
+import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
+import { WireError } from "../wire/index.ts";
+import { askHook } from "./access.ts";
+import { CommitProblems } from "./commit-problems.ts";
+import { FrameEncoder } from "./frame-encoder.ts";
+import { GatewayDoor } from "./gateway-door.ts";
+import { HeapWatch } from "./heap-watch.ts";
+import { listenAt } from "./listening.ts";
+import { LoadWatch } from "./load-watch.ts";
+import { MachineClocks } from "./machine-clocks.ts";
+import type { CheckedServerOptions } from "./options.ts";
+import { isLedByStranger } from "./server-status.ts";
+import type { ServerTelemetry } from "./server-telemetry.ts";
+import { ServiceMonitor } from "./service-status.ts";
+import { restoreSnapshot } from "./snapshot.ts";
+import { SnapshotReader, type Store } from "./snapshot-reader.ts";
+import { WatchTurns } from "./watch-turns.ts";
+
+/** Connects `MemberCore` with listeners, an engine and a timer: it turns what happens into events, and performs effects. */
+export class MemberShell {
+  readonly core: MemberCore;
+  readonly endpoint: ServerEndpoint;
+  readonly door: GatewayDoor;
+  readonly monitor: ServiceMonitor;
+  readonly loading: LoadWatch;
+  readonly commitProblems: CommitProblems = new CommitProblems();
+  readonly traffic: Traffic = new Traffic();
+  /** Rejects with the error that stops the member. */
+  readonly ended: Deferred = deferred();
+  /** Resolves when the member has stopped and every resource is released. */
+  readonly released: Deferred = deferred();
+  members: readonly Member[];
+  listener: Listener | undefined;
+  isNameTaken = false;
+  readonly #options: CheckedServerOptions;
+  readonly #state: MemberState;
+  readonly #telemetry: ServerTelemetry | undefined;
+  readonly #heap: HeapWatch;
+  readonly #reader: SnapshotReader;
+  readonly #watchTurns: WatchTurns;
+  readonly #alarm: Alarm;
+  /** Whether clients wait to be admitted, and have done so at every moment since the last deadline. */
+  readonly #backlog = new Backlog(() => this.listener?.arrivals ?? 0);
+  readonly #encoder = new FrameEncoder();
+  readonly #refused: Deferred = deferred();
+  readonly #calls = new Map<number, (outcome: Outcome) => void>();
+  readonly #copies = new Map<number, Store>();
+  #lastId = 0;
+  #isStepping = false;
+  /** An engine whose start has failed needs no stop, and may belong to another server. */
+  #stopsEngine = true;
+  #looking: NodeJS.Timeout | undefined;
+  /** Resolves when the start no longer waits for its listeners. */
+  #listening: Promise<unknown> | undefined;
+  #listenerClosed: Promise<void> | undefined;
+
+  constructor(options: CheckedServerOptions, state: MemberState, telemetry: ServerTelemetry | undefined) {
+    const { replicated, stateMachine } = state;
+    this.#options = options;
+    this.#state = state;
+    this.#telemetry = telemetry;
+    this.members = options.members;
+    this.door = new GatewayDoor(
+      options,
+      () => this.members,
+      () => replicated.service.isRetired,
+    );
+    this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
+    this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget);
+    this.loading = new LoadWatch(options.onReport);
+    this.#reader = new SnapshotReader(state, (byteLength) => this.step({ type: "stateRead", byteLength }));
+    this.core = this.#newCore();
+    this.endpoint = this.core.endpoint as ServerEndpoint;
+    this.#watchTurns = new WatchTurns({
+      isDue: () => this.endpoint.hasWatchesToServe,
+      serve: () => this.step({ type: "watchTurn" }),
+      sentFrames: () => this.traffic.sentFrames,
+    });
+    const received = () => this.traffic.receivedFrames;
+    this.#alarm = new Alarm((asOf) => this.step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
+  }
+
+  #newCore(): MemberCore {
+    const options = this.#options;
+    const { engine } = options;
+    return new MemberCore({
+      ...options,
+      ...this.#state,
+      limits: options.limits.member,
+      heap: this.#heap,
+      clocks: new MachineClocks().read,
+      newEpoch: () => randomInt(1, 2 ** 48),
+      engine: {
+        hasNotes: engine.notes !== undefined,
+        handsOver: engine.handOver !== undefined,
+        expectsPauses: engine.expectPause !== undefined,
+        // An engine may learn this only from its store.
+        get savesOnEveryMember() {
+          return engine.savesOnEveryMember === true;
+        },
+      },
+      endpoint: {
+        ...options,
+        limits: this.#heap.endpointLimits,
+        authorizes: options.authorize !== undefined,
+        isGateway: (client) => this.door.admits(client),
+        unixMs: Date.now,
+        newSessionId: randomUUID,
+        isSending: (connectionId) => this.listener?.isSending?.(connectionId) ?? false,
+        isStorageFull: () => engine.figures?.().isStorageFull === true,
+      },
+    });
+  }
+
+  /** Listens, loads the store, and resolves when the member serves. `listened` may refuse the addresses by throwing. */
+  async start(listened: (addresses: readonly string[]) => void): Promise<void> {
+    try {
+      this.loading.advanced({ step: "opening" });
+      const listening = this.#listen();
+      this.#listening = listening.catch(() => {});
+      const addresses = await listening;
+      if (this.core.phase === "starting") {
+        listened(addresses);
+        await this.#options.engine.start(this.#application());
+      }
+      await this.call({ type: "start" });
+    } catch (error) {
+      if (this.core.phase === "starting") {
+        this.ended.reject(error);
+        this.#stopsEngine = false;
+        this.step({ type: "stop" });
+      }
+      await this.released.promise;
+      throw error;
+    }
+  }
+
+  call<Call extends MemberCall>(call: Call): Promise<Answers[Call["type"]]> {
+    return new Promise((resolve, reject) => {
+      this.#lastId += 1;
+      this.#calls.set(this.#lastId, (outcome) => {
+        if ("error" in outcome) return reject(outcome.error);
+        if (call.type === "start") this.#started();
+        resolve(outcome.value as Answers[Call["type"]]);
+      });
+      this.step({ type: "call", callId: this.#lastId, call });
+    });
+  }
+
+  /** Passes the chunks of a state with everything that was answered to `store`. */
+  copy(store: Store): Promise<Answers["backup"]> {
+    this.#lastId += 1;
+    const copyId = this.#lastId;
+    this.#copies.set(copyId, store);
+    return this.call({ type: "backup", copyId }).finally(() => this.#copies.delete(copyId));
+  }
+
+  step(event: MemberEvent, now: number = performance.now()): void {
+    // A state machine may call its server in the middle of a step.
+    if (this.#isStepping) {
+      inMicrotask(() => this.step(event));
+      return;
+    }
+    let effects: readonly MemberEffect[];
+    this.#isStepping = true;
+    try {
+      effects = this.core.step(event, now);
+    } finally {
+      this.#isStepping = false;
+    }
+    for (const effect of effects) this.#perform(effect, now);
+    if (this.endpoint.hasWatchesToServe) this.#watchTurns.schedule(now);
+    this.#alarm.set(this.core.nextDeadline);
+  }
+
+  // ---------------------------------------------------------------- events in
+
+  async #listen(): Promise<readonly string[]> {
+    const { transport, address, alsoAt, onReport } = this.#options;
+    const handlers: ListenerHandlers = {
+      connected: (connectionId, client) => this.step({ type: "connected", connectionId, client }),
+      received: (connectionId, frame) => this.#received(connectionId, frame),
+      progressed: (connectionId) => this.step({ type: "progressed", connectionId }),
+      tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
+      lost: (connectionId) => this.step({ type: "connectionLost", connectionId }),
+      refused: (client, reason) => onReport({ type: "connectionRefused", client, reason }),
+      failed: (error) => this.step({ type: "failed", error }),
+    };
+    const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], handlers);
+    this.listener = await this.door.beside(listener, handlers);
+    return addresses;
+  }
+
+  #started(): void {
+    this.loading.ended();
+    // This timer does not keep the process alive.
+    this.#looking = setInterval(
+      () => this.step({ type: "look" }),
+      this.#options.limits.endpoint.deadlineLookMs,
+    ).unref();
+  }
+
+  #received(connectionId: RoutingId, frame: Uint8Array): void {
+    this.traffic.received(frame);
+    let event: MemberEvent;
+    try {
+      const { version, message } = decodeClientMessage(frame);
+      // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
+      if (holdsQuery(message)) lent(frame);
+      event = { type: "received", connectionId, version, message, byteLength: frame.length };
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      event = { type: "malformed", connectionId, error };
+    }
+    this.step(event);
+  }
+
+  /** Returns false if the frame is not a request that clients of version 1 send; the transport then closes the connection. */
+  #tooLong(connectionId: RoutingId, frame: LongFrame): boolean {
+    this.traffic.received({ length: frame.byteLength });
+    const request = requestHeadOf(frame.head);
+    if (request !== undefined) this.step({ type: "tooLong", connectionId, request, frame });
+    return request !== undefined;
+  }
+
+  #application(): Application {
+    const { engine, memberId, onReport } = this.#options;
+    return {
+      onEntry: (entry) => this.#apply(entry),
+      onSnapshot: (snapshot) => this.#restore(snapshot),
+      onLeadership: (role) => {
+        this.commitProblems.clear();
+        this.step({ type: "role", role });
+        if (isLedByStranger(role, this.members)) onReport({ type: "ledByStranger", leader: role.leader });
+      },
+      onFatal: (error) => this.step({ type: "failed", error }),
+      onNameTaken: (isTaken) => {
+        this.isNameTaken = isTaken;
+        if (isTaken) onReport({ type: "nameTaken" });
+      },
+      onReport,
+      onProgress: (progress) => {
+        const { phase } = this.core;
+        // A member that serves loads only if it has fallen so far behind that it needs a snapshot.
+        if (phase === "starting" || (phase === "serving" && progress.step === "fetching"))
+          this.loading.advanced(progress);
+      },
+      members: () => this.members,
+      snapshotNeedsEntry: () => this.#state.replicated.service.format === 1,
+      refusedIndex: async () => wantedIndex(readNotes((await engine.notes?.read()) ?? new Map()).get(memberId)),
+      requestSnapshot: () => void inNextTurn(() => this.step({ type: "snapshotWanted" })),
+    };
+  }
+
+  /** If this returns a promise, the next entry waits for it. */
+  #apply(stored: Entry): void | Promise<void> {
+    if (this.#reader.reading !== undefined) return this.#reader.reading.then(() => this.#apply(stored));
+    const entry = readLogEntry(stored, this.core.indexBase);
+    const tracing = this.#telemetry?.tracing;
+    tracing?.applying(entry.index, entry.records);
+    if (this.core.phase === "starting") this.loading.advanced({ step: "replaying" });
+    else this.loading.ended();
+    this.commitProblems.clear();
+    this.step({ type: "entry", entry, byteLength: stored.payload.length });
+    if (this.#state.replicated.appliedIndex < entry.index) return this.#refused.promise;
+    tracing?.applied(entry.records);
+    return this.#reader.reading;
+  }
+
+  async #restore(snapshot: SnapshotRef): Promise<void> {
+    this.step({ type: "restoring" });
+    await this.#reader.reading;
+    const watched = this.core.phase === "stopped" ? snapshot : this.loading.watching(this.#heap.guarding(snapshot));
+    await restoreSnapshot(this.#state, watched);
+    this.step({ type: "restored", engineIndex: snapshot.index });
+    if (this.core.phase !== "starting") this.loading.ended();
+  }
+
+  // ---------------------------------------------------------------- effects out
+
+  /** Performs the effects of the endpoint, and passes the others on. */
+  #perform(effect: MemberEffect, now: number): void {
+    const { engine } = this.#options;
+    const tracing = this.#telemetry?.tracing;
+    switch (effect.type) {
+      case "send": {
+        tracing?.performed(effect);
+        const frame = this.#encoder.encode(effect.message, effect.version);
+        this.traffic.sent(frame);
+        this.listener?.send(effect.connectionId, frame);
+        return;
+      }
+      case "propose":
+        tracing?.performed(effect);
+        return;
+      case "read":
+        engine.readBarrier().then(
+          () => this.step({ type: "readReady", readId: effect.readId }),
+          () => this.step({ type: "readFailed", readId: effect.readId }),
+        );
+        return;
+      case "trace":
+        tracing?.begin(effect);
+        return;
+      case "drop":
+        this.listener?.drop(effect.connectionId);
+        return;
+      case "authorize":
+        askHook(this.door.authorize, effect.authorizationId, effect.request, (event) => this.step(event));
+        return;
+      case "report":
+        this.#report(effect, now);
+        return;
+      default:
+        this.#performOwn(effect, now);
+    }
+  }
+
+  #performOwn(effect: MemberEffect, now: number): void {
+    switch (effect.type) {
+      case "request":
+        this.#settle(effect.requestId, effect.request);
+        return;
+      case "told":
+        if (effect.event.type === "applied" && this.#state.replicated.changes.hasCalls) this.#watchTurns.applied(now);
+        this.#telemetry?.tracing?.happened(effect.event);
+        return;
+      case "committed":
+        this.#telemetry?.committed(effect.waitedMs / 1e3);
+        return;
+      case "awaitTurn":
+        inNextTurn(this.#turned);
+        return;
+      case "answer":
+        this.#calls.get(effect.callId)?.(effect.outcome);
+        this.#calls.delete(effect.callId);
+        return;
+      case "refuse":
+        this.#refused.reject(effect.error);
+        return;
+      case "expectPause":
+        this.#options.engine.expectPause?.(effect.forMs);
+        return;
+      case "abandonSnapshot":
+        this.#reader.abandon();
+        return;
+      case "stopped":
+        void this.#release().then(this.released.resolve, this.released.reject);
+        return;
+    }
+  }
+
+  readonly #turned = (): void => this.step({ type: "turn" });
+
+  #report({ report }: MemberEffect & { readonly type: "report" }, now: number): void {
+    if (report.type === "commitFailed" && !this.commitProblems.failed(report.error, now)) return;
+    if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
+    this.#options.onReport(report);
+    if (report.type === "failed") this.ended.reject(report.error);
+  }
+
+  #settle(requestId: number, request: MemberRequest): void {
+    const failed = (error: unknown) => this.step({ type: "settled", requestId, outcome: { error } });
+    try {
+      const done = (value: unknown) => this.step({ type: "settled", requestId, outcome: { value } });
+      Promise.resolve(this.#request(request)).then(done, failed);
+    } catch (error) {
+      inMicrotask(() => failed(error));
+    }
+  }
+
+  #request(request: MemberRequest): Promise<unknown> | undefined {
+    const { engine, distrustsEmptyState = false } = this.#options;
+    switch (request.type) {
+      case "append":
+        return engine.propose(encodeLogMessage(request.entry, request.format));
+      case "readBarrier":
+        return engine.readBarrier();
+      case "saveSnapshot":
+        return this.#reader.read(
+          (chunks) => engine.saveSnapshot(request.index, chunks),
+          request.isLast && distrustsEmptyState,
+        );
+      case "copyState":
+        return this.#reader.read(this.#copies.get(request.copyId) as Store, false);
+      case "postNote":
+        return engine.notes?.post(request.note);
+      case "readNotes":
+        return engine.notes?.read();
+      case "standAside":
+        return engine.standAside?.(request.index);
+      case "handOver":
+        return engine.handOver?.(request.timeoutMs);
+      case "closeListener":
+        return this.#closeListener();
+      case "beginTrial":
+        return migratorOf(this.#state.stateMachine)?.beginTrial(request.change);
+      case "leftBehind":
+        return migratorOf(this.#state.stateMachine)?.leftBehind(request.version);
+    }
+  }
+
+  async #closeListener(): Promise<void> {
+    if (this.listener === undefined) await this.#listening;
+    this.#listenerClosed ??= this.listener?.close();
+    await this.#listenerClosed;
+  }
+
+  async #release(): Promise<void> {
+    clearInterval(this.#looking);
+    this.#alarm.clear();
+    this.#watchTurns.stop();
+    this.#backlog.stop();
+    this.#reader.stop();
+    this.loading.ended();
+    await this.#closeListener();
+    if (this.#stopsEngine) await this.#options.engine.stop();
+    this.#telemetry?.detach();
+    this.#options.flushLog?.();
+    this.ended.resolve();
+  }
+}
+
+function holdsQuery(message: ClientMessage): boolean {
+  return message.type === "Batch" ? message.items.some(({ type }) => type === "Query") : message.type === "Query";
+}

@@ -1,0 +1,30 @@
+/** Options of `Server.upgrade`. */
+export interface UpgradeOptions {
+  /** The version to put in force, which may be a lower one. Default: the state machine's `version`. */
+  readonly version?: number | undefined;
+  /** How long to wait for the members' answers. Default: 30 s. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Lets a service's change go on although it loses data that the version has no place for: values of ignorable fields on a
+   * way back, answers that idempotency keys keep, and rows of a removed table that `versionChanged` has not carried over.
+   */
+  readonly acceptLoss?: boolean | undefined;
+}
+
+/** The version that is in force, and the entry at which `Server.upgrade` has put it in force. */
+export interface Upgrade {
+  readonly index: number;
+  readonly version: number;
+}
+
+/** Options of `Server.setTime`. */
+export interface SetTimeOptions {
+  /** Whether to move the time by more than `limits.clockCatchUpMaxMs` although timers, work or keys depend on it. */
+  readonly force?: boolean | undefined;
+}
+
+/** The entry from which on the service's time is the leader's wall clock. `movedMs` is negative if the time went back. */
+export interface TimeSet {
+  readonly index: number;
+  readonly movedMs: number;
+}

@@ -1,0 +1,48 @@
+import { type MemberLimits, limits as member } from "../protocol/member/limits.ts";
+import { type ReplicatedLimits, limits as replicated } from "../protocol/replicated/limits.ts";
+import { limits as endpoint, type ServerEndpointLimits } from "../protocol/server/limits.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { describe } from "../shell/check-options.ts";
+
+/** The limits that one server can have of its own. The others belong to parts that it shares with its process. */
+export type GivenLimits = Partial<
+  Omit<
+    MemberLimits & ReplicatedLimits & ServerEndpointLimits,
+    "authorizationTimeoutMs" | "connectionsPerSecond" | "sessionsPerSecond" | "admissionBurstSeconds"
+  >
+>;
+
+/** The limits of a server's three cores. */
+export interface OwnLimits {
+  readonly member: MemberLimits;
+  readonly replicated: ReplicatedLimits;
+  readonly endpoint: ServerEndpointLimits;
+}
+
+/** A limit that is not given follows that of the process. Throws `InvalidArgumentError`. */
+export function checkLimits(given: GivenLimits = {}): OwnLimits {
+  if (typeof given !== "object" || given === null || Array.isArray(given))
+    throw wrongOption("limits", `is ${describe(given)}, it must be an object such as { sessionsMax: 100 }`);
+  const values = Object.entries<unknown>(given).filter(([, value]) => value !== undefined);
+  for (const [name, value] of values) {
+    if (SHARED.includes(name) || ![member, replicated, endpoint].some((part) => Object.hasOwn(part, name))) {
+      const advice = "if it is a limit of the whole process, set it in the exported object limits";
+      throw wrongOption(`limits.${name}`, `is no limit of one server: ${advice}`);
+    }
+    if (typeof value !== "number" || !(value >= 0))
+      throw wrongOption(`limits.${name}`, `is ${describe(value)}, it must be a number from 0`);
+  }
+  if ((given.batchBytesMax ?? 0) > member.batchBytesMax)
+    throw wrongOption(
+      "limits.batchBytesMax",
+      `is ${given.batchBytesMax}, and an entry has room for ${member.batchBytesMax}`,
+    );
+  const own = <Part extends object>(part: Part): Part => {
+    const changed = values.filter(([name]) => Object.hasOwn(part, name));
+    return changed.length === 0 ? part : Object.assign(Object.create(part), Object.fromEntries(changed));
+  };
+  return { member: own(member), replicated: own(replicated), endpoint: own(endpoint) };
+}
+
+/** The HTTP API reads the first of these too, and the option `admission` sets the others. */
+const SHARED = ["authorizationTimeoutMs", "connectionsPerSecond", "sessionsPerSecond", "admissionBurstSeconds"];

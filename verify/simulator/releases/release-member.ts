@@ -1,0 +1,355 @@
+import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
+import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
+import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
+import { limits } from "../../../runtime/protocol/member/limits.ts";
+import { MemberCore } from "../../../runtime/protocol/member/member-core.ts";
+import type {
+  MemberCall,
+  MemberEffect,
+  MemberEvent,
+  MemberRequest,
+} from "../../../runtime/protocol/member/member-events.ts";
+import type { Outcome } from "../../../runtime/protocol/member/procedures.ts";
+import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
+import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import { check } from "../violation.ts";
+import { type Code, type Doings, Ledger } from "./ledger.ts";
+import {
+  type Facts,
+  firstDifference,
+  noFacts,
+  type Outcomes,
+  type Snapshot,
+  type Store,
+  type StoredEntry,
+} from "./store.ts";
+
+/** What a member needs of its world. */
+export interface Surroundings {
+  readonly store: Store;
+  readonly limits: ReplicatedLimits;
+  readonly memberIds: readonly string[];
+  readonly keepsOwnSnapshots: boolean;
+  readonly snapshotEntries: number;
+  readonly nowMs: number;
+  /** Stores a snapshot. `undefined` deletes the member's own. */
+  keep(member: ReleaseMember, snapshot: Snapshot | undefined): void;
+  count(what: string): void;
+  note(text: () => string): void;
+}
+
+/** One process of a member: a shell of the real core, with one release of the application. It checks all that the core does. */
+export class ReleaseMember {
+  readonly memberId: string;
+  readonly code: Code;
+  readonly replicated: ReplicatedState;
+  readonly core: MemberCore;
+  readonly ledger: Ledger;
+  isUp = true;
+  /** Whether the member has told clients that it leads. */
+  isServing = false;
+  outcomes: Outcomes = [];
+  /** What holds at the last applied entry. */
+  facts: Facts = noFacts;
+  /** The state that the last call `backup` has copied. */
+  copy: Snapshot | undefined;
+  readonly #world: Surroundings;
+  /** The requests that the engine has not performed yet. */
+  readonly #requests: (() => void)[] = [];
+  readonly #calls: ((outcome: Outcome) => void)[] = [];
+  /** Stands for the term in which the engine lets this member lead. */
+  #term: object | undefined;
+  #isRefusing = false;
+  #hasAccepted = false;
+  /** Whether a check has shown the state to be wrong, and other members have the right one. */
+  #isWrong = false;
+  /** Number of entries with records since the last snapshot began. */
+  #unsaved = 0;
+
+  /** Starts from a snapshot, or from nothing. */
+  constructor(
+    world: Surroundings,
+    memberId: string,
+    code: Code,
+    from: Snapshot | undefined,
+    acceptDivergence?: number,
+  ) {
+    this.#world = world;
+    this.memberId = memberId;
+    this.code = code;
+    this.ledger = new Ledger(code);
+    this.replicated = new ReplicatedState(this.ledger, world.limits);
+    this.core = new MemberCore({
+      replicated: this.replicated,
+      stateMachine: this.ledger,
+      versions: code,
+      engine: { hasNotes: world.memberIds.length > 1, savesOnEveryMember: world.keepsOwnSnapshots },
+      clocks: () => [world.nowMs, world.nowMs],
+      newEpoch: () => 1,
+      limits,
+      logFormatMax: code.formatMax,
+      snapshotEntries: world.snapshotEntries,
+      snapshotBytes: limits.snapshotBytes,
+      snapshotStretchMax: 1,
+      snapshotAtStop: true,
+      acceptDivergence,
+    });
+    this.step({ type: "members", members: world.memberIds.map((id) => ({ memberId: id, address: id })) });
+    if (from === undefined) return;
+    this.isUp = from.facts.version <= code.version;
+    if (!this.isUp) return;
+    this.replicated.restore(from.index, decodeSnapshotMessage(from.replicated).message.records);
+    this.ledger.state = from.application;
+    this.outcomes = from.outcomes;
+    this.facts = from.facts;
+    this.step({ type: "restored", engineIndex: from.index });
+    this.#checkState();
+  }
+
+  step(event: MemberEvent): void {
+    if (this.isUp) this.#perform(this.core.step(event, this.#world.nowMs));
+  }
+
+  call(call: MemberCall, answered: (outcome: Outcome) => void = () => {}): void {
+    const isEarly = call.type !== "start" && this.core.phase === "starting";
+    const callId = this.#calls.push((outcome) => {
+      check(
+        !isEarly || "error" in outcome,
+        "ready first",
+        () => `${this.memberId} serves ${call.type} while it starts`,
+      );
+      answered(outcome);
+    });
+    this.step({ type: "call", callId, call });
+  }
+
+  lead(isLeader: boolean): void {
+    this.#term = isLeader ? {} : undefined;
+    this.step({ type: "role", role: isLeader ? { role: "leader", term: 1 } : { role: "follower" } });
+  }
+
+  /** Lets the engine do all that the core has asked for, and rings its timer. */
+  work(): void {
+    if ((this.core.nextDeadline ?? Number.POSITIVE_INFINITY) <= this.#world.nowMs) this.step({ type: "deadline" });
+    while (this.isUp && this.#requests.length > 0) this.#requests.shift()?.();
+  }
+
+  /** Stops in good order. The engine of this world never fails, so the stop must leave nothing for the next start to decide. */
+  stop(): void {
+    const { store, keepsOwnSnapshots } = this.#world;
+    this.work();
+    const isWhole = this.isUp && this.core.phase === "serving" && !this.#isWrong && !this.#isRefusing && this.#canSave;
+    const wasServing = this.isServing;
+    this.step({ type: "stop" });
+    this.work();
+    if (!isWhole || !(wasServing || keepsOwnSnapshots)) return;
+    check(
+      this.#unsaved === 0,
+      "orderly stop",
+      () => `${this.memberId} leaves ${this.#unsaved} entries without a snapshot`,
+    );
+    const last = this.outcomes.at(-1);
+    const isChecked = !wasServing || last?.format !== 2 || last.index <= store.facts.checkedIndex;
+    check(isChecked, "orderly stop", () => `${this.memberId} leaves entry ${last?.index} without a check`);
+  }
+
+  /** Applies entries up to this one, unless the member refuses one before. */
+  applyUpTo(lastIndex: number): void {
+    while (this.isUp && !this.#isRefusing && this.replicated.appliedIndex < lastIndex) {
+      const index = this.replicated.appliedIndex + 1;
+      const stored = this.#world.store.entry(index);
+      if (stored === undefined) return;
+      this.#apply(readLogEntry({ index, term: 1, payload: stored.bytes }), stored);
+    }
+  }
+
+  /** Code cannot write the snapshots of a version that it no longer has. */
+  get #canSave(): boolean {
+    return this.facts.version >= this.code.oldestVersion;
+  }
+
+  #perform(effects: readonly MemberEffect[]): void {
+    for (const effect of effects) {
+      if (effect.type === "request") {
+        const finish = this.#begin(effect.request);
+        this.#requests.push(() => this.step({ type: "settled", requestId: effect.requestId, outcome: finish() }));
+      } else if (effect.type === "answer") this.#calls[effect.callId - 1]?.(effect.outcome);
+      else if (effect.type === "refuse" || effect.type === "stopped") this.isUp = false;
+      else if (effect.type === "told" && effect.event.type === "leadership")
+        this.#told(effect.event.leadership.role === "leader");
+    }
+  }
+
+  #told(isLeader: boolean): void {
+    const { facts, memberId } = this;
+    const lacksVersion = this.replicated.appliedIndex > 0 && !this.#canSave;
+    this.isServing = isLeader;
+    check(!isLeader || !(facts.owesEnd || facts.isRetired || lacksVersion || this.#hasAccepted), "ready first", () => {
+      return `${memberId} serves clients with ${JSON.stringify(facts)}`;
+    });
+    check(!isLeader || !this.#isWrong, "wrong state kept apart", () => `${memberId} has diverged, and serves`);
+  }
+
+  /** Takes what a request needs of the present state, and returns the function that finishes it. */
+  #begin(request: MemberRequest): () => Outcome {
+    const { memberId, code, outcomes } = this;
+    const { store } = this.#world;
+    const { appliedIndex } = this.replicated;
+    const term = this.#term;
+    const asLeader = (act: () => unknown) => () =>
+      term !== undefined && term === this.#term ? { value: act() } : { error: new NotLeaderError() };
+    switch (request.type) {
+      case "append":
+        return asLeader(() => {
+          const { version } = store.facts;
+          store.append(request.entry, request.format, appliedIndex, outcomes);
+          this.#world.note(() => `entry ${store.lastIndex} of ${memberId}: ${JSON.stringify(request, short)}`);
+          const isMigration = appliedIndex > 0 && store.facts.version !== version;
+          check(
+            !isMigration || code.flaw !== "migration",
+            "tried first",
+            () => `${memberId} begins a version, and its migration throws`,
+          );
+          return { index: store.lastIndex };
+        });
+      case "readBarrier":
+        return asLeader(() => this.applyUpTo(store.lastIndex));
+      case "saveSnapshot":
+      case "copyState": {
+        check(!this.#isWrong, "wrong state kept apart", () => `${memberId} has diverged, and stores its state`);
+        if (!this.#canSave) return () => ({ error: new Error("the code lacks the version") });
+        const snapshot = this.#snapshot();
+        if (request.type === "copyState") return asLeader(() => (this.copy = snapshot));
+        this.#unsaved = 0;
+        return () => ({ value: this.#world.keep(this, snapshot) });
+      }
+      case "postNote":
+        return () => ({ value: store.notes.set(memberId, request.note) });
+      case "readNotes":
+        return () => ({ value: new Map(store.notes) });
+      case "standAside":
+        return () => ({ value: this.#world.keep(this, undefined) });
+      case "beginTrial":
+        return () => ({ value: { finish: () => (code.flaw === "migration" ? ["the migration throws"] : []) } });
+      default:
+        return () => ({ value: [] });
+    }
+  }
+
+  #snapshot(): Snapshot {
+    const { replicated, outcomes, facts } = this;
+    const chunk = encodeSnapshotMessage({ type: "SnapshotChunk", records: [...replicated.snapshot()] }, facts.format);
+    return { index: replicated.appliedIndex, replicated: chunk, application: this.ledger.state, outcomes, facts };
+  }
+
+  #apply(entry: AppliedEntry, stored: StoredEntry): void {
+    const { replicated, core } = this;
+    const { facts } = stored;
+    const sessions = [...replicated.sessions.values()].map((session) => ({
+      session,
+      lastId: session.lastServerRequestId,
+    }));
+    const doings = this.ledger.begin(facts);
+    const divergedBefore = core.divergedIndex;
+    const effects = core.step({ type: "entry", entry, byteLength: stored.bytes.length }, this.#world.nowMs);
+    this.#hasAccepted ||= effects.some(
+      (effect) => effect.type === "report" && effect.report.type === "divergenceAccepted",
+    );
+    this.#isRefusing = replicated.appliedIndex < entry.index;
+    this.#checkGuard(entry.index, stored, divergedBefore);
+    if (doings.violation !== undefined) throw doings.violation;
+    if (!this.#isRefusing) {
+      this.facts = facts;
+      if (doings.outcomes.length > 0) {
+        this.outcomes = [...this.outcomes, { index: entry.index, text: doings.outcomes.join(), format: facts.format }];
+      }
+      for (const { session, lastId } of sessions) {
+        const added = session.outbox.filter(({ requestId }) => requestId > lastId);
+        this.#checkSends(entry.index, session.sessionId, added, doings);
+      }
+      if (entry.service?.some(({ type }) => type === "EndSessions") === true) {
+        check(replicated.sessions.size === 0, "sessions end", () => `${this.memberId} has sessions after their end`);
+        if (core.phase !== "starting" || this.#term !== undefined) this.#hasAccepted = false;
+      }
+      if (entry.records.length > 0) this.#unsaved += 1;
+      this.#checkState();
+    }
+    const isIdle = this.#requests.length === 0 && this.isServing && core.phase === "serving" && !this.#isRefusing;
+    this.#perform(effects);
+    check(
+      !isIdle || this.#unsaved < this.#world.snapshotEntries,
+      "short log",
+      () => `${this.memberId} takes no snapshot`,
+    );
+  }
+
+  /** Compares the core's decision about an entry with what the applications have seen. */
+  #checkGuard(entryIndex: number, { facts, answered }: StoredEntry, divergedBefore: number | undefined): void {
+    const { code, memberId } = this;
+    const { divergedIndex } = this.core;
+    const isOpen = ({ index, format }: Outcomes[number]) => format > 1 && index > this.facts.checkedIndex;
+    const differing = firstDifference(this.outcomes.filter(isOpen), answered.filter(isOpen), facts.checkedIndex);
+    // After an earlier difference the states differ too, and may give the same work to other sessions.
+    const first = firstDifference(this.outcomes, answered, facts.checkedIndex);
+    const told = () =>
+      `at entry ${entryIndex}, ${memberId} ${this.#isRefusing ? "stops" : "goes on"} and names entry ${divergedIndex}; its outcomes differ at ${differing}`;
+    if (divergedIndex !== divergedBefore) {
+      check(first !== undefined && (first !== differing || divergedIndex === first), "equal outcomes pass", told);
+      this.#world.count(code.isDeclared ? "diverged member stops" : "diverged member reports");
+      this.#isWrong = this.#world.memberIds.length > 1;
+    }
+    if (differing !== undefined && !(this.#hasAccepted && this.core.phase === "starting")) {
+      const isNamed = divergedIndex !== undefined && divergedIndex <= differing;
+      check(isNamed && (this.#isRefusing || !code.isDeclared), "divergence found", told);
+    }
+    if (!this.#isRefusing) {
+      check(!facts.isRestoring, "restored whole", () => `${memberId} starts from a restore that has not finished`);
+      check(facts.version <= code.version, "version in force", told);
+      return;
+    }
+    const isUnable = facts.isRestoring || facts.version > code.version || facts.version < code.oldestVersion;
+    check(isUnable || (code.isDeclared && divergedIndex !== undefined), "equal outcomes pass", told);
+    if (isUnable) this.#world.count("member refuses an entry");
+    this.#world.note(told);
+  }
+
+  #checkSends(index: number, sessionId: string, added: readonly { payload: Uint8Array }[], { sends }: Doings): void {
+    const stored = added
+      .map(({ payload }) => Buffer.from(payload).toString())
+      .filter((text) => text.startsWith("news"));
+    const promised = sends.filter(([recipient]) => recipient === sessionId).map(([, text]) => text);
+    check(stored.join() === promised.join(), "changes kept", () => {
+      return `entry ${index} sends [${promised}] to ${sessionId}, and ${this.memberId} stores [${stored}]`;
+    });
+  }
+
+  /** Checks the replicated state after an entry or a snapshot. */
+  #checkState(): void {
+    const { replicated, facts, memberId } = this;
+    const { service, appliedIndex } = replicated;
+    const at = `after entry ${appliedIndex}, ${memberId}`;
+    check(service.version === facts.version && service.format === facts.format, "version in force", () => {
+      return `${at} has version ${service.version} and format ${service.format}, the log ${facts.version} and ${facts.format}`;
+    });
+    check((service.owedGap !== undefined) === facts.owesEnd, "sessions end", () => `${at} is wrong about a restore`);
+    check(service.isRetired === facts.isRetired, "retired", () => `${at} is wrong about the move`);
+    const workIds = [...replicated.snapshot()].flatMap((record) => (record.type === "Work" ? [record.workId] : []));
+    const expected = this.ledger.state.workIds;
+    check(
+      workIds.join() === expected.join(),
+      "changes kept",
+      () => `${at} has the work [${workIds}], not [${expected}]`,
+    );
+    // A new leader reports these entries, and a later check compares them.
+    const unchecked = service.checks.unchecked.map(({ index }) => index);
+    for (const { index, format } of this.outcomes) {
+      const isKnown = format === 1 || index <= facts.checkedIndex || unchecked.includes(index);
+      check(isKnown, "divergence found", () => `${at} has forgotten the outcome of entry ${index}, which has no check`);
+    }
+  }
+}
+
+function short(key: string, value: unknown): unknown {
+  if (key === "nonce" || key === "values") return undefined;
+  return key === "payloads" ? (value as Buffer[]).map((payload) => JSON.parse(payload.toString())) : value;
+}
