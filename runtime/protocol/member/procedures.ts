@@ -73,16 +73,10 @@ export class Procedures {
 
   /** Continues the oldest procedure whose wait is over, or ends by `dueAt`. Returns false if there is none. */
   resumeOne(dueAt: number): boolean {
-    let position = 0;
-    for (const { procedure, wait } of this.#waiting) {
-      if (wait.endsAt <= dueAt || wait.isOver()) {
-        this.#waiting.splice(position, 1);
-        this.run(procedure);
-        return true;
-      }
-      position += 1;
-    }
-    return false;
+    const position = this.#waiting.findIndex(({ wait }) => wait.endsAt <= dueAt || wait.isOver());
+    const due = position < 0 ? undefined : this.#waiting.splice(position, 1)[0];
+    if (due !== undefined) this.run(due.procedure);
+    return due !== undefined;
   }
 }
 

@@ -16,23 +16,27 @@ export class LoggedLimits {
   /** The limits for the entry that is being applied. */
   readonly inForce: ReplicatedLimits;
   readonly #own: ReplicatedLimits;
+  /** The values before the first record `Limits`. */
+  readonly #first: LoggedValues;
   readonly #service: Pick<ServiceState, "limits">;
 
   constructor(own: ReplicatedLimits, service: Pick<ServiceState, "format" | "limits">) {
     const getter = (name: Name) => ({ get: () => (service.format === 1 ? own[name] : this.#logged(name)) });
     this.#own = own;
+    // A server's limits inherit from those of the process, and count only through the log. Any others are in force at once.
+    this.#first = own === processLimits || Object.getPrototypeOf(own) === processLimits ? FIRST_VALUES : own;
     this.#service = service;
     this.inForce = Object.create(own, Object.fromEntries(NAMES.map((name) => [name, getter(name)])));
   }
 
   /** The values that this member was given. */
   get own(): LoggedValues {
-    return valuesOf((name) => this.#own[name]);
+    return valuesOf(this.#own, (value) => value);
   }
 
   /** The values that the log has put in force. */
   get logged(): LoggedValues {
-    return valuesOf((name) => storable(this.#logged(name)));
+    return valuesOf(this.#first, storable, this.#service.limits);
   }
 
   /** This member's values for a record `Limits`; `undefined` if the log has them. */
@@ -41,10 +45,8 @@ export class LoggedLimits {
     return areSame(own, this.logged) ? undefined : own;
   }
 
-  /** A server's limits inherit from those of the process, and count only through the log. Any others are in force at once. */
   #logged(name: Name): number {
-    const isOfServer = this.#own === processLimits || Object.getPrototypeOf(this.#own) === processLimits;
-    return this.#service.limits?.[name] ?? (isOfServer ? FIRST_VALUES : this.#own)[name];
+    return this.#service.limits?.[name] ?? this.#first[name];
   }
 }
 
@@ -59,17 +61,29 @@ export function limitsOf(context: ApplyContext & Partial<WithLimits>): Replicate
 }
 
 export function storableValues(values: LoggedValues): LoggedValues {
-  return valuesOf((name) => storable(values[name]));
+  return valuesOf(values, storable);
 }
 
 export function areSame(one: LoggedValues, other: LoggedValues): boolean {
   return NAMES.every((name) => one[name] === other[name]);
 }
 
-function valuesOf(get: (name: Name) => number): LoggedValues {
-  const values = { ...FIRST_VALUES };
-  for (const name of NAMES) values[name] = get(name);
-  return values;
+/** A leader does this several times for each entry, and a loop over the names would take a twentieth of a lone command's time. */
+function valuesOf(
+  base: LoggedValues,
+  convert: (value: number) => number,
+  over: Partial<LoggedValues> = base,
+): LoggedValues {
+  return {
+    workPendingMax: convert(over.workPendingMax ?? base.workPendingMax),
+    workPendingBytesMax: convert(over.workPendingBytesMax ?? base.workPendingBytesMax),
+    timerNameBytesMax: convert(over.timerNameBytesMax ?? base.timerNameBytesMax),
+    timersBytesMax: convert(over.timersBytesMax ?? base.timersBytesMax),
+    deadlinesPerEntryMax: convert(over.deadlinesPerEntryMax ?? base.deadlinesPerEntryMax),
+    idempotencyKeysBytesMax: convert(over.idempotencyKeysBytesMax ?? base.idempotencyKeysBytesMax),
+    tablesBytesMax: convert(over.tablesBytesMax ?? base.tablesBytesMax),
+    rowsRewrittenPerEntryMax: convert(over.rowsRewrittenPerEntryMax ?? base.rowsRewrittenPerEntryMax),
+  };
 }
 
 /** Programs may set any number, such as `Infinity`. */
