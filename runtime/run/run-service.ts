@@ -1,4 +1,5 @@
 import { checkKeys } from "../shell/check-options.ts";
+import { harmlessLogger } from "../telemetry/logging.ts";
 import { helpText } from "./help.ts";
 import { checkOptions, defaultsFor, type ProgramOptions, type RunOptions, settingsFor } from "./options.ts";
 import { handleSignals, problemOf, tellReady } from "./process-control.ts";
@@ -39,13 +40,13 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
     isStopping = true;
     stop().catch(failed);
   };
-  handleSignals(logger, stopAtSignal, reload);
+  handleSignals(harmlessLogger(logger), stopAtSignal, reload);
   const { server, httpAddress, adminAddress } = await start().catch((error: unknown) => {
     if (!isStopping) throw error;
     return exit(0, process.stdout);
   });
   settings.naming(() => server.stopped).then(() => exit(0, process.stdout), failed);
-  tellReady(logger);
+  tellReady(harmlessLogger(logger));
   return { server, logger, httpAddress, adminAddress };
 }
 

@@ -1,6 +1,6 @@
 import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
 import { createServer, type Server } from "../server/server.ts";
-import type { Logger } from "../telemetry/logging.ts";
+import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
 import { type PrometheusTelemetry, prometheus } from "../telemetry/prometheus.ts";
 import { Credentials } from "./credentials.ts";
 import { lineLogger } from "./line-logger.ts";
@@ -90,13 +90,14 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
       return stopping;
     };
     server.stopped.then(stop, stop).catch(() => {});
-    const controls = { logger, stop, reload: () => credentials.reload(logger) };
+    const log = harmlessLogger(logger);
+    const controls = { logger, stop, reload: () => credentials.reload(log) };
     const start = async (): Promise<StartedService> => {
       const [member, adminAddress] = [membership.memberId, admin?.address];
-      logger.info({ member, event: "starting", adminAddress }, "the server starts");
+      log.info({ member, event: "starting", adminAddress }, "the server starts");
       await settings.naming(() => server.start());
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
-      logger.info({ member, event: "serving", ...addresses }, "the server serves");
+      log.info({ member, event: "serving", ...addresses }, "the server serves");
       return { server, ...addresses, ...controls, [Symbol.asyncDispose]: stop };
     };
     return { ...controls, start };

@@ -2,7 +2,7 @@ import { type MemberLimits, limits as member } from "../protocol/member/limits.t
 import { type ReplicatedLimits, limits as replicated } from "../protocol/replicated/limits.ts";
 import { limits as endpoint, type ServerEndpointLimits } from "../protocol/server/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { describe } from "../shell/check-options.ts";
+import { count, describe } from "../shell/check-options.ts";
 
 /** The limits that one server can have of its own. The others belong to parts that it shares with its process. */
 export type GivenLimits = Partial<
@@ -29,20 +29,23 @@ export function checkLimits(given: GivenLimits = {}): OwnLimits {
       const advice = "if it is a limit of the whole process, set it in the exported object limits";
       throw wrongOption(`limits.${name}`, `is no limit of one server: ${advice}`);
     }
-    if (typeof value !== "number" || !(value >= 0))
-      throw wrongOption(`limits.${name}`, `is ${describe(value)}, it must be a number from 0`);
+    const most = MOST[name] ?? Number.MAX_SAFE_INTEGER;
+    if (count(`limits.${name}`, value as number, 1) > most)
+      throw wrongOption(`limits.${name}`, `is ${value}, it must be at most ${most}`);
   }
-  if ((given.batchBytesMax ?? 0) > member.batchBytesMax)
-    throw wrongOption(
-      "limits.batchBytesMax",
-      `is ${given.batchBytesMax}, and an entry has room for ${member.batchBytesMax}`,
-    );
   const own = <Part extends object>(part: Part): Part => {
     const changed = values.filter(([name]) => Object.hasOwn(part, name));
     return changed.length === 0 ? part : Object.assign(Object.create(part), Object.fromEntries(changed));
   };
   return { member: own(member), replicated: own(replicated), endpoint: own(endpoint) };
 }
+
+/** An entry has room for no longer batch or record than the default, and a timer of Node for no longer time. */
+const MOST: Readonly<Record<string, number>> = {
+  batchBytesMax: member.batchBytesMax,
+  runBytesMax: endpoint.runBytesMax,
+  deadlineLookMs: 2 ** 31 - 1,
+};
 
 /** The HTTP API reads the first of these too, and the option `admission` sets the others. */
 const SHARED = ["authorizationTimeoutMs", "connectionsPerSecond", "sessionsPerSecond", "admissionBurstSeconds"];

@@ -14,6 +14,19 @@ export interface Logger {
   error(fields: object, message: string): void;
 }
 
+/** The same logger, whose errors have no other effect than one warning. */
+export function harmlessLogger(logger: Logger): Logger {
+  const at = (level: keyof Logger) => (fields: object, message: string) =>
+    harmlessly(
+      () => logger[level](fields, message),
+      undefined,
+      (error) => warnOnceOf(logger, LOGGER_THREW, error),
+    );
+  return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
+}
+
+const LOGGER_THREW = "the logger threw, and lines of the log are missing";
+
 /** Options of a log. */
 export interface LoggingOptions {
   readonly logger: Logger;
@@ -61,8 +74,7 @@ class Log<Event extends { readonly type: string }> {
   /** Logs an event, if there is a line for it. An error of the logger has no other effect and is reported once. */
   readonly write = (event: Event): void => harmlessly(this.#write, event, this.#failed);
 
-  readonly #failed = (error: unknown): void =>
-    warnOnceOf(this.#options.logger, "the logger threw, and lines of the log are missing", error);
+  readonly #failed = (error: unknown): void => warnOnceOf(this.#options.logger, LOGGER_THREW, error);
 
   readonly flush = (): void => {
     for (const gate of this.#gates.values()) this.#tellLeftOut(gate);

@@ -15,7 +15,7 @@ import type { TestMember } from "./test-member.ts";
 
 /** Options of `replay`. Give either `directory` or `backup`. */
 export interface ReplayOptions<Codec extends ClientCodec = BytesCodec>
-  extends Pick<TestMachineOptions<Codec>, "codec" | "idempotencyKeptMs" | "twin"> {
+  extends Pick<TestMachineOptions<Codec>, "codec" | "idempotencyKeptMs" | "limits" | "twin"> {
   /** The data directory of `lmdbEngine`. It is only read, and its server may be running. */
   readonly directory?: string | undefined;
   /** The path of a backup, or its bytes. */
@@ -46,11 +46,11 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
   make: () => StateMachine,
   options: ReplayOptions<Codec>,
 ): Promise<Replay<Codec>> {
-  checkKeys(options, ["directory", "backup", "codec", "idempotencyKeptMs", "twin"], "the options of replay");
+  checkKeys(options, ["directory", "backup", "codec", "idempotencyKeptMs", "limits", "twin"], "the options of replay");
   const { directory, backup } = options;
   if ((directory === undefined) === (backup === undefined))
     throw new InvalidArgumentError("give either directory or backup");
-  const member = firstMember(make);
+  const member = firstMember(make, options);
   const twin = twinOf(member, make, options);
   const log = new TestLog(member, 0);
   const replayed =

@@ -3,6 +3,7 @@ import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { StateFigures } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { checkLimits, type GivenLimits } from "../server/own-limits.ts";
 import { checkKeys, count, describe, flag } from "../shell/check-options.ts";
 import { TestLog } from "./test-log.ts";
 import { TestMember } from "./test-member.ts";
@@ -24,6 +25,8 @@ export interface TestMachineOptions<Codec extends ClientCodec = BytesCodec> {
   readonly rows?: Readonly<Record<string, readonly object[]>> | undefined;
   /** Like the server's option. Default: a day. */
   readonly idempotencyKeptMs?: number | undefined;
+  /** Like the server's option. Only the limits of the replicated state have an effect here. */
+  readonly limits?: GivenLimits | undefined;
   /**
    * Whether a twin is restored from a snapshot after each entry, and compared. That takes time in proportion to the
    * state, so switch it off for a large one. Default: true.
@@ -68,10 +71,10 @@ export function testMachine<const Codec extends ClientCodec = BytesCodec>(
 ): TestMachine<Codec> {
   checkKeys(
     options,
-    ["codec", "nowUnixMs", "version", "rows", "idempotencyKeptMs", "twin"],
+    ["codec", "nowUnixMs", "version", "rows", "idempotencyKeptMs", "limits", "twin"],
     "the options of testMachine",
   );
-  const member = firstMember(make);
+  const member = firstMember(make, options);
   const { nowUnixMs = Date.UTC(2030, 0), version = member.versions.version } = options;
   const twin = twinOf(member, make, options);
   const machine = new Machine<Codec>(new TestLog(member, milliseconds("nowUnixMs", nowUnixMs)), options);
@@ -80,8 +83,8 @@ export function testMachine<const Codec extends ClientCodec = BytesCodec>(
   return machine;
 }
 
-export function firstMember(make: () => StateMachine): TestMember {
-  if (typeof make === "function") return new TestMember(make());
+export function firstMember(make: () => StateMachine, { limits }: SharedOptions): TestMember {
+  if (typeof make === "function") return new TestMember(make(), checkLimits(limits).replicated);
   throw new InvalidArgumentError(
     `the first argument must be a function that makes a state machine, not ${describe(make)}`,
   );
@@ -91,7 +94,7 @@ export function twinOf(member: TestMember, make: () => StateMachine, options: Sh
   return flag("twin", options.twin ?? true) ? new Twin(member, make, checkCodec(options.codec)) : undefined;
 }
 
-type SharedOptions = Pick<TestMachineOptions<ClientCodec>, "codec" | "idempotencyKeptMs" | "twin">;
+type SharedOptions = Pick<TestMachineOptions<ClientCodec>, "codec" | "idempotencyKeptMs" | "limits" | "twin">;
 
 /** The implementation of `TestMachine`. */
 export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {

@@ -1,5 +1,6 @@
 import { readSnapshotChunk } from "../engine/log-reading.ts";
 import type { MemberState } from "../protocol/member/member-events.ts";
+import type { ReplicatedLimits } from "../protocol/replicated/limits.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { type AppliedEntry, ReplicatedState, type StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
@@ -28,13 +29,15 @@ export class TestMember implements MemberState {
   readonly stateMachine: StateMachine;
   readonly replicated: ReplicatedState;
   readonly versions: MemberState["versions"];
+  readonly limits: ReplicatedLimits;
   readonly #skewMs: number;
 
   /** `skewMs`: how far this member's clock is ahead. */
-  constructor(stateMachine: StateMachine, skewMs = 0) {
+  constructor(stateMachine: StateMachine, limits: ReplicatedLimits, skewMs = 0) {
     checkStateMachine("the state machine", stateMachine);
     this.stateMachine = stateMachine;
-    this.replicated = new ReplicatedState(stateMachine);
+    this.replicated = new ReplicatedState(stateMachine, limits);
+    this.limits = limits;
     this.versions = versionsOf(stateMachine);
     this.#skewMs = skewMs;
   }

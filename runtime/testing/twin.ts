@@ -99,7 +99,7 @@ export class Twin {
 
   #newMember(): TestMember {
     const machine = this.#make();
-    if (machine !== this.#first.stateMachine) return new TestMember(machine, SKEW_MS);
+    if (machine !== this.#first.stateMachine) return new TestMember(machine, this.#first.limits, SKEW_MS);
     throw new InvalidArgumentError(
       "the function must make a new state machine at each call, and returned the same one",
     );

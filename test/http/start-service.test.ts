@@ -135,3 +135,14 @@ test("reload reads the users again", async () => {
   reload();
   expect(await asBob()).toMatchObject({ balance: 5 });
 });
+
+test("a logger that throws does not fail the start", async () => {
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warnings.mockRestore());
+  const fail = () => {
+    throw new Error("the log is full");
+  };
+  const { httpAddress } = await start(await place(), { logger: { debug: fail, info: fail, warn: fail, error: fail } });
+  expect(await deposit(httpAddress, 5)).toMatchObject({ balance: 5 });
+  expect(warnings).toHaveBeenCalledOnce();
+});

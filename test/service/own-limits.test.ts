@@ -1,6 +1,7 @@
 import { connect } from "hawser/client";
 import { limits, type ServerOptions, type StateMachine, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
+import { testMachine } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { decodeLogMessage } from "../../generated/log/codec.ts";
 
@@ -25,6 +26,11 @@ test("a leader writes its own limits into the log, so that members with others f
   expect(logged).toEqual([7]);
 });
 
+test("a test machine and its twin take the server's limits", async () => {
+  const session = await testMachine(timerMachine, { limits: { timersBytesMax: 1 } }).session();
+  await expect(session.submit(COMMAND)).rejects.toThrow("timersBytesMax");
+});
+
 test.each([
   [{ sessionMax: 1 }, "limits.sessionMax"],
   [{ payloadBytesMax: 1 }, "limits.payloadBytesMax"],
@@ -32,13 +38,18 @@ test.each([
   [{ sessionsMax: "5" }, "limits.sessionsMax"],
   [{ sessionsMax: Number.NaN }, "limits.sessionsMax"],
   [{ batchBytesMax: 2 ** 30 }, "limits.batchBytesMax"],
+  [{ runBytesMax: 2 ** 30 }, "limits.runBytesMax"],
+  [{ idempotencyKeptMs: Number.POSITIVE_INFINITY }, "limits.idempotencyKeptMs"],
+  [{ idempotencyKeptMs: 0.5 }, "limits.idempotencyKeptMs"],
+  [{ deadlinesPerEntryMax: 0 }, "limits.deadlinesPerEntryMax"],
+  [{ deadlineLookMs: 2 ** 31 }, "limits.deadlineLookMs"],
   [5, "limits"],
 ])("the limits %j are refused", async (given, option) => {
   await expect(start({ limits: given as never })).rejects.toMatchObject({ name: "InvalidArgumentError", option });
 });
 
-async function start(options: Partial<ServerOptions>) {
-  const stateMachine: StateMachine = {
+function timerMachine(): StateMachine {
+  return {
     apply(command, context) {
       context.timers.set("soon", context.atUnixMs + 3_600_000);
       return command;
@@ -48,6 +59,10 @@ async function start(options: Partial<ServerOptions>) {
     snapshot: () => [],
     async restore() {},
   };
+}
+
+async function start(options: Partial<ServerOptions>) {
+  const stateMachine = timerMachine();
   const address = "tcp://127.0.0.1:0";
   const server = await startServer({ memberId: "a", address, engine: memoryEngine(), stateMachine, ...options });
   onTestFinished(() => server.stop());

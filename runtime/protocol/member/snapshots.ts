@@ -6,10 +6,10 @@ import type { MemberRequest } from "./member-events.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
 
 /** Ends a snapshot that a stopping member can do without, because the log still has everything. */
-export class SnapshotSkippedError extends Error {}
+export class SnapshotSkippedError extends UnavailableError {}
 
 /** The state machine did not return its whole state in time. */
-export class SilentStateMachineError extends Error {
+export class SilentStateMachineError extends UnavailableError {
   constructor(silentMs: number) {
     const silence = `the state machine has returned no chunk of its state for ${Math.round(silentMs)} ms`;
     super(`${silence}. Without snapshotView() no command is applied until it ends, so it must not wait for anything`);
