@@ -73,6 +73,7 @@ export class MemberShell {
   readonly #copies = new Map<number, Store>();
   #lastId = 0;
   #isStepping = false;
+  #performing: MemberEffect[] | undefined;
   /** An engine whose start has failed needs no stop, and may belong to another server. */
   #stopsEngine = true;
   #looking: NodeJS.Timeout | undefined;
@@ -187,14 +188,24 @@ export class MemberShell {
       inMicrotask(() => this.step(event));
       return;
     }
-    let effects: readonly MemberEffect[];
+    let effects: MemberEffect[];
     this.#isStepping = true;
     try {
       effects = this.core.step(event, now);
     } finally {
       this.#isStepping = false;
     }
-    for (const effect of effects) this.#perform(effect, now);
+    // An effect such as a report may cause another step, whose effects must come after the present ones.
+    if (this.#performing !== undefined) {
+      for (const effect of effects) this.#performing.push(effect);
+      return;
+    }
+    this.#performing = effects;
+    try {
+      for (const effect of effects) this.#perform(effect, now);
+    } finally {
+      this.#performing = undefined;
+    }
     if (this.endpoint.hasWatchesToServe) this.#watchTurns.schedule(now);
     this.#alarm.set(this.core.nextDeadline);
   }

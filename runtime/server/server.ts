@@ -8,7 +8,6 @@ import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe, duration, flag } from "../shell/check-options.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
 import { checkExposure } from "./access.ts";
 import { backupFrames } from "./backup/backup-file.ts";
 import { spooled } from "./backup/spool.ts";
@@ -158,9 +157,7 @@ export class Server implements AsyncDisposable {
   setMembers(members: Readonly<Record<string, string>>): void {
     const shell = this.#shell;
     shell.members = checkMembers(members, this.#options.transport);
-    // The event is handled later, because `onReport` may have called this method during a step that still sends
-    // the old list.
-    inMicrotask(() => shell.step({ type: "members", members: shell.members }));
+    shell.step({ type: "members", members: shell.members });
   }
 
   /**
@@ -184,8 +181,6 @@ export class Server implements AsyncDisposable {
       throw wrongOption("version", `is ${describe(version)}, it must be a number`);
     const timeoutMs = duration("timeoutMs", options.timeoutMs, this.#options.limits.member.rollCallTimeoutMs);
     const acceptsLoss = flag("acceptLoss", options.acceptLoss ?? false);
-    // A list that `setMembers` has just set reaches the member in a microtask.
-    await undefined;
     return this.#shell.call({ type: "upgrade", version, timeoutMs, acceptsLoss });
   }
 

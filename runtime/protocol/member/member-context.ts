@@ -80,7 +80,7 @@ export class MemberContext {
   }
 
   /** Returns the collected effects and begins anew. */
-  take(): readonly MemberEffect[] {
+  take(): MemberEffect[] {
     const effects = this.#effects;
     this.#effects = [];
     return effects;

@@ -93,7 +93,7 @@ export class MemberCore {
   }
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
-  step(event: MemberEvent, now: number): readonly MemberEffect[] {
+  step(event: MemberEvent, now: number): MemberEffect[] {
     const { member, commits } = this.#parts;
     member.now = now;
     this.#handle(event);

@@ -34,14 +34,14 @@ describeWithReleasedSources(commit8c7fee1, "a member of 8c7fee1 and one of today
         });
         return { process, ...(await process.serving()) };
       };
-      type Member = Awaited<ReturnType<typeof start>>;
+      type StartedMember = Awaited<ReturnType<typeof start>>;
       /** Calls over HTTP go to the follower, so its gateway speaks with the other hawser. */
-      const dayWith = async (leader: Member, follower: Member, day: string) => {
+      const dayWith = async (leader: StartedMember, follower: StartedMember, day: string) => {
         await expect.poll(() => leader.process.leads).toBe(true);
         const ended = follower.process.ended.then(({ stderr }) => stderr);
         expect(await Promise.race([busyDay(members, follower.httpAddress, day), ended])).toBeUndefined();
       };
-      const changeTo = async (version: number, ...running: readonly Member[]) => {
+      const changeTo = async (version: number, ...running: readonly StartedMember[]) => {
         const ran = await operator().upgrade(
           ...running.map(({ adminAddress }) => adminAddress),
           "--to",
