@@ -298,6 +298,7 @@ test("the manual reads the file of the output model, and nothing else of the sch
     );
   });
   const allowed = [
+    "model/checksums.ts",
     "model/conditions.ts",
     "model/encodings.ts",
     "model/flow-messages.ts",
