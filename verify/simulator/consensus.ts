@@ -40,12 +40,12 @@ export class Consensus {
   readonly log: CommittedEntry[] = [];
   readonly notes: Map<string, Uint8Array> = new Map();
   term = 0;
+  newestUnixMs = 0;
   /** The real leader; undefined until the next election. */
   leader: MemberProcess | undefined;
   readonly #world: World;
   #open: Proposal[] = [];
   #electionDue = false;
-  #newestUnixMs = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -195,9 +195,9 @@ export class Consensus {
     this.#settle(proposal);
     const { entry, format, member, proposedAfter } = proposal;
     const { proposedAt } = entry;
-    const backMs = this.#newestUnixMs - proposedAt;
+    const backMs = this.newestUnixMs - proposedAt;
     check(backMs <= 0, "steady time", () => `the time of ${member.memberId}'s entry goes back by ${backMs} ms`);
-    this.#newestUnixMs = proposedAt;
+    this.newestUnixMs = proposedAt;
     const index = this.log.length + 1;
     this.log.push({ index, proposedAfter, bytes: encodeLogMessage(entry, format) });
     this.#world.committed(index, proposal);

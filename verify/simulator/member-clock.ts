@@ -29,10 +29,10 @@ export class MemberClock {
     if (this.#errorMs !== 0) this.#member.world.count("wall clock far off");
   }
 
-  booted(startIndex: number): void {
+  booted(logHasTime: boolean): void {
     this.#isLoaded = false;
-    // Nothing can show that the first entry of a log has a wrong time.
-    if (startIndex === 0) this.#errorMs = 0;
+    // Nothing can show that the first time in a log is wrong.
+    if (!logHasTime) this.#errorMs = 0;
     this.#isMisled = this.#errorMs !== 0;
   }
 

@@ -146,7 +146,7 @@ export class MemberProcess extends SimulatedProcess {
     this.#rates = profile.access === undefined ? undefined : new RateWatch(profile.access);
     this.#manner = profile.hasDeployedMembers ? new DeployedServerManner() : undefined;
     this.#startIndex = consensus.committedIndex;
-    this.wallClock.booted(consensus.committedIndex);
+    this.wallClock.booted(consensus.newestUnixMs > 0);
     this.core = new MemberCore({
       ...profile,
       replicated: this.replicated,
