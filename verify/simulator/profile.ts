@@ -172,7 +172,8 @@ function drawLimits(chance: Chance): LoweredLimits {
   if (chance.happens(0.2)) limits.frameMessagesMax = chance.oneOf(1, 2, 5);
   if (chance.happens(0.2)) limits.backoffMaxMs = 1_000;
   if (chance.happens(0.2)) limits.batchRecordsMax = chance.oneOf(1, 4);
-  if (chance.happens(0.1)) limits.proposalQueueBytesMax = 1_000;
+  // As with the defaults, the queue has room for all expiries at once. One that fails costs another lease.
+  if (chance.happens(0.1)) Object.assign(limits, { proposalQueueBytesMax: 1_000, expiriesInFlightMax: 4 });
   return limits;
 }
 
