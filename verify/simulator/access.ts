@@ -24,7 +24,7 @@ export interface Access {
 }
 
 /** Chooses permissions with separate random numbers, so that other worlds do not change. */
-export function drawAccess(chance: Chance, clientCount: number): Access | undefined {
+export function drawAccess(chance: Chance, clientCount: number, frameRequestsMax = 256): Access | undefined {
   if (chance.happens(0.6)) return undefined;
   const authorizes = chance.happens(0.5);
   const requestsPerSecond = chance.oneOf(undefined, 30, 200);
@@ -39,7 +39,7 @@ export function drawAccess(chance: Chance, clientCount: number): Access | undefi
   const isTotalAmple = chance.happens(0.5);
   const most = Math.max(requestsPerSecond ?? 0, decidedLimits?.requestsPerSecond ?? 0);
   // Each client may use its burst, and one more frame.
-  const ample = { requestsPerSecond: most, burstSeconds: perClient.burstSeconds + FRAME_REQUESTS_MAX / most };
+  const ample = { requestsPerSecond: most, burstSeconds: perClient.burstSeconds + frameRequestsMax / most };
   const share = clientCount + INTRUDERS;
   const total = {
     ample: { ...ample, requestsPerSecond: most * share },
@@ -153,6 +153,5 @@ function requestsIn(message: ClientMessage): number {
 }
 
 const ROUNDING = 1e-6;
-const FRAME_REQUESTS_MAX = 256;
 /** One with a key, and one without. */
 const INTRUDERS = 2;

@@ -101,7 +101,7 @@ export function drawProfile(
   const probability = (max: number) => (isFaulty && chance.happens(0.5) ? chance.between(0, max) : 0);
   const lowered = drawLimits(chance);
   const clientVersions = Array.from({ length: 1 + chance.below(5) }, () => chance.oneOf<ProtocolVersion>(1, 2, 2, 2));
-  const access = drawAccess(chanceOfAccess, clientVersions.length);
+  const access = drawAccess(chanceOfAccess, clientVersions.length, lowered.frameMessagesMax);
   const hasDeployedClients = access === undefined && chanceOfDeployed.happens(0.4);
   const deployedClients = hasDeployedClients ? [chanceOfDeployed.oneOf<ClientKind>("scala", "typescript")] : [];
   const hasDeployedMembers = access === undefined && !hasDeployedClients && chanceOfDeployed.happens(0.2);

@@ -93,7 +93,7 @@ export class ReleaseWorld implements Surroundings {
     const chance = this.#chance;
     const anybody = () => chance.pick(this.#members);
     return [
-      [30, () => this.#serve()],
+      [30, () => this.#leader?.isServing === true && this.#serve()],
       [25, () => this.#advance(anybody(), 1 + chance.below(12))],
       [6, () => anybody().call({ type: "snapshot" })],
       [3, () => this.#elect()],
@@ -120,8 +120,7 @@ export class ReleaseWorld implements Surroundings {
 
   #serve(): void {
     const chance = this.#chance;
-    if (this.#leader?.isServing !== true) return;
-    const sessions = [...this.#leader.replicated.sessions.values()];
+    const sessions = [...(this.#leader?.replicated.sessions.values() ?? [])];
     const session = chance.pickIfAny(sessions);
     if (session === undefined || (sessions.length < 4 && chance.happens(0.2))) {
       const number = ++this.#lastNumber;
@@ -269,6 +268,8 @@ export class ReleaseWorld implements Surroundings {
     const leader = this.#leader;
     if (leader?.isServing !== true || !leader.isUp || leader.facts.format === 1 || leader.code.formatMax === 1) return;
     leader.call({ type: "retire" });
+    this.#pass();
+    // A leader of an earlier release may add commands behind the record.
     this.#serve();
     this.#pass();
     this.#backup = undefined;
