@@ -90,7 +90,13 @@ export class RateWatch {
     reports: readonly (ServerReport & { readonly type: "rateLimited" })[],
     now: number,
   ): void {
-    for (const { scope } of reports) {
+    for (const { scope, rate } of reports) {
+      const total =
+        scope !== "client" && rate === "requestsPerSecond" ? this.#access.admission?.total[rate] : undefined;
+      const used = total && this.#meter(`${rate} of all`).levelAt(total, now) + requestsIn(message);
+      check(total === undefined || (used ?? 0) + ROUNDING >= total.burst, "fair share", () => {
+        return `${keyOf(client)} is refused for the sake of the others, who have used only ${used} of ${total?.burst}`;
+      });
       check(scope === "client" || !this.#access.isTotalAmple, "fair share", () => {
         return `${keyOf(client)} is refused for the sake of the others, although there is enough for all`;
       });
@@ -134,8 +140,13 @@ class Meter {
     this.#name = name;
   }
 
-  add(count: number, { perSecond, burst }: Allowance, now: number): void {
-    this.#level = Math.max(0, this.#level - ((now - this.#atMs) / 1_000) * perSecond) + count;
+  levelAt({ perSecond }: Allowance, now: number): number {
+    return Math.max(0, this.#level - ((now - this.#atMs) / 1_000) * perSecond);
+  }
+
+  add(count: number, allowance: Allowance, now: number): void {
+    const { burst } = allowance;
+    this.#level = this.levelAt(allowance, now) + count;
     this.#atMs = now;
     check(this.#level <= burst + count + ROUNDING, "rates", () => {
       return `${this.#name}: ${this.#level} at once, it may be ${burst} and a frame of ${count}`;

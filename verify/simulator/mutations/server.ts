@@ -97,7 +97,7 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "end-in-doubt-forgotten",
-    seed: 436,
+    seed: 930,
     doc: "a session is continued although an earlier proposal of its end may still enter the log",
     file: "server/server-endpoint.ts",
     original: 'else if (failure.type === "ambiguous") this.#live.doubt(session, record, this.#now);',
@@ -165,7 +165,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "refused-counts-against-all",
-    seed: 156,
     doc: "the refused requests of one client reduce the share of the others",
     file: "server/client-accounts.ts",
     original: "    const excess = exceeded(own,",
