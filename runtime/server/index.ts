@@ -96,10 +96,10 @@ export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backu
 export type { TimeRepair } from "./backup/restored-time.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export type { GatewayRoute } from "./gateway-door.ts";
+export type { GivenLimits } from "./limit-option.ts";
 export type { ListeningPlace } from "./listening.ts";
 export type { SetTimeOptions, TimeSet, Upgrade, UpgradeOptions } from "./operations.ts";
 export type { ServerOptions } from "./options.ts";
-export type { GivenLimits } from "./own-limits.ts";
 export { createServer, type Server, startServer } from "./server.ts";
 export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";
 export type { FailedAttempt, ServiceStatus, UnfinishedWork } from "./service-status.ts";

@@ -23,9 +23,9 @@ import { resolveTransport, type TransportName } from "../transport/named.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type AdmissionOptions, type Authorize, checkAdmission, checkAuthorize } from "./access.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
+import { checkLimits, type GivenLimits, type OwnLimits } from "./limit-option.ts";
 import { limits } from "./limits.ts";
 import type { ListeningPlace } from "./listening.ts";
-import { checkLimits, type GivenLimits, type OwnLimits } from "./own-limits.ts";
 import { refusingEntries } from "./refused-entries.ts";
 import { deliverReports } from "./report-delivery.ts";
 

@@ -7,7 +7,7 @@ import type { Traffic } from "../shell/traffic.ts";
 import type { AttributesOf } from "../telemetry/metrics.ts";
 import type { Observe, Recorder, Telemetry } from "../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../transport/transport.ts";
-import type { OwnLimits } from "./own-limits.ts";
+import type { OwnLimits } from "./limit-option.ts";
 import { RequestTracing } from "./request-tracing.ts";
 import type { ServerStatus } from "./server-status.ts";
 import { collectService } from "./service-figures.ts";

@@ -1,6 +1,6 @@
 import type { ServerTally } from "../protocol/server/server-tally.ts";
 import type { Observe } from "../telemetry/telemetry.ts";
-import type { OwnLimits } from "./own-limits.ts";
+import type { OwnLimits } from "./limit-option.ts";
 import type { ServiceStatus } from "./service-status.ts";
 
 /** Reads the metrics of timers, work, idempotency keys and watches. `nowUnixMs`: the service's time. */

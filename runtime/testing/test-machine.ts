@@ -3,7 +3,7 @@ import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { StateFigures } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { checkLimits, type GivenLimits } from "../server/own-limits.ts";
+import { checkLimits, type GivenLimits } from "../server/limit-option.ts";
 import { checkKeys, count, describe, flag } from "../shell/check-options.ts";
 import { TestLog } from "./test-log.ts";
 import { TestMember } from "./test-member.ts";
