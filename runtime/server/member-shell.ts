@@ -114,6 +114,7 @@ export class MemberShell {
       ...options,
       ...this.#state,
       limits: options.limits.member,
+      memberIds: () => this.members.map(({ memberId }) => memberId),
       heap: this.#heap,
       clocks: new MachineClocks().read,
       newEpoch: () => randomInt(1, 2 ** 48),

@@ -8,6 +8,7 @@ import { serviceNameOf } from "../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe, duration, flag } from "../shell/check-options.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
 import { checkExposure } from "./access.ts";
 import { backupFrames } from "./backup/backup-file.ts";
 import { spooled } from "./backup/spool.ts";
@@ -157,7 +158,8 @@ export class Server implements AsyncDisposable {
   setMembers(members: Readonly<Record<string, string>>): void {
     const shell = this.#shell;
     shell.members = checkMembers(members, this.#options.transport);
-    shell.step({ type: "members", members: shell.members });
+    // Clients learn only the last list of a turn.
+    inMicrotask(() => shell.step({ type: "members", members: shell.members }));
   }
 
   /**

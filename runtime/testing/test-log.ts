@@ -48,6 +48,7 @@ export class TestLog {
       ...member,
       // A server only reports a difference of code without a version, and a test would not notice that.
       versions: { ...member.versions, isDeclared: true },
+      memberIds: () => [],
       engine: {},
       clocks: () => [this.nowUnixMs, this.nowUnixMs],
       newEpoch: () => 1,

@@ -152,6 +152,7 @@ export class MemberProcess extends SimulatedProcess {
       replicated: this.replicated,
       stateMachine: this.application.machine,
       versions: versionsOf(this.application.machine),
+      memberIds: () => this.world.addresses.map(({ memberId }) => memberId),
       engine: { hasNotes: profile.hasNotes, savesOnEveryMember: true, handsOver: true, expectsPauses: true },
       clocks: () => [this.wallClock.unixMs, this.nowMs],
       newEpoch: () => this.world.newId(),

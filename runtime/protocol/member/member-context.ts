@@ -17,7 +17,6 @@ export class MemberContext {
   phase: Phase = "starting";
   /** The engine's role. Clients may be told another. */
   role: Role = { role: "follower" };
-  memberIds: readonly MemberId[] = [];
   /** The state's index minus the engine's. Engines count from 1, also in a store that began with a backup. */
   indexBase = 0;
   /** The error that has stopped the member. */
@@ -30,6 +29,10 @@ export class MemberContext {
     this.options = options;
     this.replicated = options.replicated;
     this.tell = tell;
+  }
+
+  get memberIds(): readonly MemberId[] {
+    return this.options.memberIds();
   }
 
   get isLeader(): boolean {

@@ -47,7 +47,6 @@ export class MemberCore {
       if (member.phase !== "stopped") member.emit({ type: "told", event });
       this.#toEndpoint(event);
     });
-    member.memberIds = options.endpoint?.members.map(({ memberId }) => memberId) ?? [];
     const time = new ServiceTime(member);
     const expectsFormat2 = (): boolean => leadership.expectsFormat2;
     const endpoint =
@@ -160,7 +159,6 @@ export class MemberCore {
   #passOn(event: ServerEvent): void {
     const { member, commits } = this.#parts;
     if (event.type === "deadline") commits.deadline();
-    else if (event.type === "members") member.memberIds = event.members.map(({ memberId }) => memberId);
     else if (member.phase === "draining" && (event.type === "received" || event.type === "tooLong")) {
       // A client that the former leader has just sent here must get its session, so that it can be sent on.
       if (event.type === "tooLong" || event.message.type !== "ContinueSession" || !member.isLeader) {

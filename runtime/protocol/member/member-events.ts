@@ -24,6 +24,8 @@ export interface MemberState {
 export interface MemberOptions extends MemberState {
   /** How this member treats its clients. Without it, records come by the event `records`. */
   readonly endpoint?: Omit<ServerEndpointOptions, "table" | "entryUnixMs" | "expectsFormat2">;
+  /** Reads the names of all members of the cluster; empty if they are unknown. */
+  readonly memberIds: () => readonly MemberId[];
   /** What the engine can do. `ConsensusEngine` explains each ability. */
   readonly engine: {
     readonly hasNotes?: boolean;

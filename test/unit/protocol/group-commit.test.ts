@@ -110,6 +110,7 @@ class Stage {
       replicated: new ReplicatedState(stateMachine as never),
       stateMachine,
       versions: versionsOf({}),
+      memberIds: () => [],
       engine: {},
       clocks: () => [0, 0],
       newEpoch: () => 1,

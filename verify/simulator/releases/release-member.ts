@@ -83,6 +83,7 @@ export class ReleaseMember {
       replicated: this.replicated,
       stateMachine: this.ledger,
       versions: code,
+      memberIds: () => world.memberIds,
       engine: { hasNotes: world.memberIds.length > 1, savesOnEveryMember: world.keepsOwnSnapshots },
       clocks: () => [world.nowMs, world.nowMs],
       newEpoch: () => 1,
@@ -94,7 +95,6 @@ export class ReleaseMember {
       snapshotAtStop: true,
       acceptDivergence,
     });
-    this.step({ type: "members", members: world.memberIds.map((id) => ({ memberId: id, address: id })) });
     if (from === undefined) return;
     this.isUp = from.facts.version <= code.version;
     if (!this.isUp) return;
