@@ -27,7 +27,12 @@ export class Doorbell {
    */
   silence(): void {
     this.ring();
-    readSync(this.#descriptor, this.#count);
+    try {
+      readSync(this.#descriptor, this.#count);
+    } catch (error) {
+      // Another reader of the descriptor has silenced the bell since the ring.
+      if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
+    }
   }
 }
 
