@@ -55,13 +55,12 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
   const log = new TestLog(member, 0);
   const replayed =
     backup === undefined ? await loadDirectory(log, text("directory", directory)) : await loadBackup(member, backup);
-  const { replicated } = member;
+  const { replicated, versions } = member;
   // A final backup is made to be served again.
   replicated.service.isRetired = false;
   log.nowUnixMs = replicated.newestUnixMs;
-  await log.start();
-  // Timers and work need format 2, which this entry begins.
-  if (replicated.service.format === 1) await log.change({ to: replicated.service.version, acceptsLoss: false });
+  // The entry leaves a version that the code can no longer run, and begins format 2, which timers and work need.
+  await log.start(replicated.service.version < versions.oldestVersion ? versions.version : replicated.service.version);
   await log.compareWith(twin);
   const machine = new Machine<Codec>(log, options);
   return Object.assign(machine, { replayed });

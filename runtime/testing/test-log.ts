@@ -88,10 +88,14 @@ export class TestLog {
     if (this.#outcome !== undefined) throwError(this.#outcome);
   }
 
-  /** Lets the member lead, with the state that it has loaded. Rejects with the error that would end the start of a server. */
-  async start(): Promise<void> {
-    this.#tell({ type: "role", role: { role: "leader", term: 1 } });
+  /**
+   * Ends the loading, puts a version in force if one is given, and lets the member lead. Rejects with the error that would end
+   * the start of a server.
+   */
+  async start(to?: number): Promise<void> {
     throwError(await this.#call({ type: "start" }));
+    if (to !== undefined) throwError(await this.#call({ type: "changeVersion", change: { to, acceptsLoss: false } }));
+    throwError(await this.#lead());
   }
 
   /** Puts the first version in force. With `chunks`, the state machine begins from that snapshot, as after a deployment. */
@@ -103,9 +107,7 @@ export class TestLog {
       throwError(await this.#call({ type: "changeVersion", change: { to: version, acceptsLoss: false } }));
       if (chunks === undefined) return;
       await this.member.stateMachine.restore(asynchronous(chunks), { version });
-      this.#outcome = undefined;
-      await this.#run({ type: "role", role: { role: "leader", term: 2 } });
-      if (this.#outcome !== undefined) throwFault(this.#outcome);
+      throwFault(await this.#lead());
       await this.compareWith(twin);
     });
   }
@@ -158,6 +160,12 @@ export class TestLog {
     });
     await this.#run({ type: "records", records: [...acknowledgements, ...own] });
     return this.#effects;
+  }
+
+  async #lead(): Promise<Outcome> {
+    this.#outcome = { value: undefined };
+    await this.#run({ type: "role", role: { role: "leader", term: 1 } });
+    return this.#outcome;
   }
 
   async #call(call: MemberCall): Promise<Outcome> {

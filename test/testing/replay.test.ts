@@ -101,3 +101,11 @@ test("it tells a faulty restore from a damaged backup and from a wrong path", as
   await expect(replay(shop, { directory: newDirectory() })).rejects.toMatchObject({ name: "EngineError" });
   await expect(replay(shop, {})).rejects.toThrow("give either directory or backup");
 });
+
+test("a backup of a version that the code lacks goes to the newest version in one change", async () => {
+  const { server } = await busyShop();
+  const changes: number[][] = [];
+  const versionChanged = (from: number, { version }: { version: number }) => void changes.push([from, version]);
+  await replay(() => ({ ...shop(), version: 3, oldestVersion: 2, versionChanged }), { backup: server.backup() });
+  expect(changes).toEqual([[1, 3]]);
+});
