@@ -174,7 +174,7 @@ export class Server implements AsyncDisposable {
    * Puts a version of the state machine in force at one entry, and with it the newest format of the log. Only the leader
    * can. Rejects with `ERR_MEMBERS_NOT_READY`, and changes nothing, unless all of `members` answer that they can run it.
    * A service's change is tried first; one that would fail or lose data rejects with `ERR_STATE_MACHINE_VERSION`, and changes
-   * nothing. Resolves when all rows are written in the version.
+   * nothing. Resolves when all rows are written in the version. A retired store refuses.
    */
   async upgrade(options: UpgradeOptions = {}): Promise<Upgrade> {
     checkKeys(options, ["version", "timeoutMs", "acceptLoss"], "the options of upgrade");

@@ -19,6 +19,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { deliverReports } from "../../runtime/server/report-delivery.ts";
+import { deferred } from "../../runtime/shell/deferred.ts";
 import { freePort } from "../support/child-server.ts";
 import { Notebook } from "../support/notebook.ts";
 import { slowed } from "../support/slowed-engine.ts";
@@ -66,6 +67,28 @@ describe("a server that stops", () => {
       { type: "ClientResponse", requestId: 1 },
       { type: "SessionClosed", reason: "NotLeaderAnymore", leaderId: "b" },
     ]);
+  });
+
+  test("renews the lease of a client whose frames it no longer accepts", async () => {
+    let commit = Promise.resolve();
+    const engine = slowed(memoryEngine(), () => commit);
+    const server = await start({}, engine);
+    const peer = await attachedPeer(server);
+    const leaseEndsAt = () => performance.now() + (server.sessions()[0]?.leaseLeftMs ?? 0);
+    const released = deferred();
+    onTestFinished(released.resolve);
+    commit = released.promise;
+    peer.submit("add one");
+    await until(() => server.sessions()[0]?.requestsPending === 1);
+    const stopped = server.stop();
+    const before = leaseEndsAt();
+    await until(() => {
+      peer.submit("add one");
+      return leaseEndsAt() > before + 20 || server.status().phase === "stopped";
+    });
+    expect(server.status().phase).toBe("draining");
+    released.resolve();
+    await stopped;
   });
 
   test("does not wait for a successor if it has no clients", async () => {
@@ -253,6 +276,23 @@ describe("a new client at a full store", () => {
     await server.stop();
     expect(await peer.rest).toEqual([]);
   });
+});
+
+test("a retired store refuses an upgrade, so its final backup stays final", async () => {
+  const versionChanged = vi.fn();
+  const server = await start({
+    stateMachine: Object.assign(new Notebook(), { version: 2, oldestVersion: 1, versionChanged }),
+  });
+  await server.retire();
+  await expect(server.upgrade({ version: 1 })).rejects.toThrow("the service has moved");
+  expect(versionChanged).not.toHaveBeenCalled();
+});
+
+test("an upgrade sees the members that were set just before it", async () => {
+  const notes = { post: async () => {}, read: async () => new Map() };
+  const server = await start({}, Object.assign(memoryEngine(), { notes }));
+  server.setMembers({ absent: "tcp://127.0.0.1:1" });
+  await expect(server.upgrade({ timeoutMs: 1 })).rejects.toThrow("no answer came from absent");
 });
 
 test("a state machine may return the byte arrays of another realm", async () => {
