@@ -1,10 +1,11 @@
 import type { Visitor } from "../access/visitor.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
 import type { FlowDefinition } from "../service/definition.ts";
 import { versionInRefusal } from "../service/service-messages.ts";
-import { textOfThrown, warn } from "../shell/harmless.ts";
+import { warn } from "../shell/harmless.ts";
 import { type Caller, Callers } from "./callers.ts";
 import { ClusterLink } from "./cluster-link.ts";
 import { preflightReply, withCommonHeaders } from "./cross-origin.ts";

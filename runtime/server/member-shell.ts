@@ -122,10 +122,7 @@ export class MemberShell {
         hasNotes: engine.notes !== undefined,
         handsOver: engine.handOver !== undefined,
         expectsPauses: engine.expectPause !== undefined,
-        // An engine may learn this only from its store.
-        get savesOnEveryMember() {
-          return engine.savesOnEveryMember === true;
-        },
+        savesOnEveryMember: engine.savesOnEveryMember === true,
       },
       endpoint: {
         ...options,
@@ -152,6 +149,7 @@ export class MemberShell {
         await this.#options.engine.start(this.#application());
       }
       await this.call({ type: "start" });
+      if (this.core.phase === "serving") this.#started();
     } catch (error) {
       if (this.core.phase === "starting") {
         this.ended.reject(error);
@@ -166,11 +164,9 @@ export class MemberShell {
   call<Call extends MemberCall>(call: Call): Promise<Answers[Call["type"]]> {
     return new Promise((resolve, reject) => {
       this.#lastId += 1;
-      this.#calls.set(this.#lastId, (outcome) => {
-        if ("error" in outcome) return reject(outcome.error);
-        if (call.type === "start") this.#started();
-        resolve(outcome.value as Answers[Call["type"]]);
-      });
+      this.#calls.set(this.#lastId, (outcome) =>
+        "error" in outcome ? reject(outcome.error) : resolve(outcome.value as Answers[Call["type"]]),
+      );
       this.step({ type: "call", callId: this.#lastId, call });
     });
   }

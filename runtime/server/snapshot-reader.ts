@@ -68,6 +68,7 @@ export class SnapshotReader {
 
   /** Stops without waiting for a state machine that has not returned its whole state. */
   stop(): void {
+    this.#isAbandoned = true;
     this.#alarm.clear();
     this.#giveUp();
   }

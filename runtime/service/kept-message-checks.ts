@@ -1,6 +1,6 @@
 import type { KeptMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
-import { textOfThrown } from "../shell/harmless.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import type { ServiceDefinition } from "./definition.ts";
 import { Findings, shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";

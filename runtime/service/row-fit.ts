@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { textOfThrown } from "../shell/harmless.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
 import { checkRowLength } from "./database.ts";
 import type { FamilyCodec, TableDefinition } from "./definition.ts";

@@ -1,4 +1,4 @@
-import { textOfThrown } from "../shell/harmless.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { CarriedRows, type SchemaChange } from "./carried-rows.ts";
 import type { Database } from "./database.ts";
 import { Findings } from "./findings.ts";

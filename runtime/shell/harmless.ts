@@ -1,8 +1,6 @@
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { withoutSecrets } from "../protocol/shared/without-secrets.ts";
 
-export { textOfThrown };
-
 /**
  * Calls a function of the application on whose success nothing depends. Errors that it throws, and rejections of its
  * promise, are passed to `failed`. An error that was thrown further would interrupt a step, and an unhandled rejection

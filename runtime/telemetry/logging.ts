@@ -2,7 +2,8 @@ import type { ClientStatus } from "../protocol/client/client-events.ts";
 import { retryReasons } from "../protocol/client/client-state.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { harmlessly, textOfThrown, warnOnceOf } from "../shell/harmless.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
+import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
 import { limits } from "./limits.ts";
 import { loggedText, loggedTimer } from "./logged-text.ts";
 

@@ -30,7 +30,7 @@ import { VersionChanges } from "./version-changes.ts";
  *
  * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
  *
- * Invariants: (1) the phases follow each other: starting, serving, draining, stopped; (2) operators are answered only while the
+ * Invariants: (1) the phases follow each other: starting, serving, draining, stopped; (2) a call begins only while the
  * member serves; (3) a record enters the log only in the leadership that proposed it; (4) nothing with records of sessions is
  * proposed between the trial of a version and its record; (5) a member that knows its state to be wrong stores no snapshot and
  * does not serve, if it has peers; (6) a stopped member still applies entries, but tells no client and needs no timer.

@@ -3,7 +3,7 @@ import type { EntryGuard } from "./entry-guard.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
-import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
+import { outcomeOf, type Procedure, until } from "./procedures.ts";
 
 /** Ends a snapshot that a stopping member can do without, because the log still has everything. */
 export class SnapshotSkippedError extends UnavailableError {}
@@ -27,7 +27,7 @@ export class Snapshots {
   #bytes = 0;
   /** The length of the state when it was last read to its end. */
   #stateBytes = 0;
-  #running: Pending | undefined;
+  #isReading = false;
   /** Whether an entry must follow the snapshot that is being read. */
   #needsEntry = false;
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
@@ -129,7 +129,7 @@ export class Snapshots {
     return appliedIndex;
   }
 
-  readonly #isIdle = (): boolean => this.#running === undefined;
+  readonly #isIdle = (): boolean => !this.#isReading;
 
   get #maySave(): boolean {
     const { phase, isLeader, options } = this.#member;
@@ -174,11 +174,11 @@ export class Snapshots {
   }
 
   *#read(request: MemberRequest): Procedure {
-    this.#running = this.#member.ask(request);
+    this.#isReading = true;
     try {
-      yield* this.#running;
+      yield* this.#member.ask(request);
     } finally {
-      this.#running = undefined;
+      this.#isReading = false;
     }
   }
 
