@@ -2,7 +2,9 @@ import { createRequire } from "node:module";
 import type { OwnFunctions } from "../codegen/interpret/functions.ts";
 import type { FrameReading } from "../codegen/interpret/read-frame.ts";
 import type { Model } from "../codegen/model/model.ts";
+import { WireError } from "../runtime/wire/wire-error.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { onLineText, openingText, piecesOfLine } from "./explain-line.ts";
 import { type GivenFrame, givenFrame } from "./given-frame.ts";
 import { ownFunctions } from "./own-functions.ts";
 import { loadSchemaFile, requirePeers } from "./schema-file.ts";
@@ -21,7 +23,7 @@ Usage:
   -       the same from standard input
 
 The digits can also be a dump of Wireshark, tcpdump, xxd, hexdump -C or od -tx1, or bytes as C, Go, Python
-and Node print them.
+and Node print them. If the schema has a line, the bytes can also have its escaping and delimiters.
 
 Options:
   --schema FILE    the schema of the protocol (default: hawser's own, between its clients and servers)
@@ -43,9 +45,45 @@ Example:
     const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
     const model = lowerSchema(document);
     const families = familiesNamed(model, values.family);
-    return explain(frame, model, families, await ownFunctions(schema, model.functions), output);
+    return explainGiven(frame, model, families, await ownFunctions(schema, model.functions), output);
   },
 };
+
+/** Explains the bytes as one frame, or each frame that they carry on the schema's line. */
+async function explainGiven(
+  given: GivenFrame,
+  model: Model,
+  families: readonly string[],
+  functions: OwnFunctions,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const { readFrame } = await import("../codegen/interpret/read-frame.ts");
+  const { bytes, doubt } = given;
+  const isMessage = (frame: Uint8Array) =>
+    families.some((family) => readFrame(frame, model, family, functions).problem === undefined);
+  const pieces = model.line && piecesOfLine(model.line, bytes, isMessage);
+  if (pieces === undefined) {
+    const code = await explain(given, model, families, functions, output);
+    if (model.line !== undefined && code === 0) output.print(`\n${onLineText(model.line, bytes)}`);
+    return code;
+  }
+  if (doubt !== undefined && !pieces.some(({ frame }) => !(frame instanceof WireError) && isMessage(frame)))
+    throw new CommandError(doubt.refusal);
+  if (doubt !== undefined) output.printError(doubt.note);
+  let code: ExitCode = 0;
+  for (const [index, { offset, frame }] of pieces.entries()) {
+    const place = `${index === 0 ? "" : "\n"}From byte ${offset} of the line`;
+    if (frame instanceof WireError) {
+      output.print(`${place}: ${frame.path} ${frame.problem} (byte ${offset + frame.offset}, ${frame.code})`);
+      code = 1;
+      continue;
+    }
+    output.print(`${place}, without escaping and delimiters:\n`);
+    if ((await explain({ bytes: frame }, model, families, functions, output)) !== 0) code = 1;
+  }
+  if (isMessage(bytes)) output.print("\nThe bytes are also a valid frame as they are, without the line.");
+  return code;
+}
 
 async function explain(
   { bytes: frame, doubt }: GivenFrame,
@@ -63,6 +101,8 @@ async function explain(
   const shown = fitting.length > 0 ? fitting : all.toSorted((a, b) => progressOf(b) - progressOf(a)).slice(0, 1);
   const tables = shown.map((reading) => renderExplanation(reading, frame, model, output.paint));
   output.print(tables.join("\n\n"));
+  for (const text of fitting.map(({ family }) => openingText(model, family)))
+    if (text !== undefined) output.print(`\n${text}`);
   if (fitting.length > 1) {
     const names = fitting.map(({ family }) => family);
     output.print(`\nThe bytes fit ${names.length} families, ${names.join(" and ")}: --family says which one is meant.`);

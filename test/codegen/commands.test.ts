@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { allCommands } from "../../cli/all-commands.ts";
 import { type CommandOutput, runCommand } from "../../cli/command.ts";
 import { plain } from "../../codegen/paint.ts";
+import { lineSchema, lines } from "../support/line-schemas.ts";
 import { type Outcome, root, runProgram } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
@@ -238,6 +239,29 @@ messages:
     expect(stdout).toMatch(/^zraft, family client: Query in version 1, 9 bytes\n/);
     expect(stdout).toContain("\nQuery.correlationId needs 3 bytes, 2 are left (byte 7, ERR_WIRE_TRUNCATED)\n");
     expect(stdout).toContain("\nIn the family server: RequestError.requestId needs 8 bytes, 2 are left (byte 7,");
+  });
+
+  test.each(lines)("takes the bytes of a line with %s, and shows them for a frame itself", async (line, sent) => {
+    write("serial.yaml", lineSchema(line));
+    const explain = (digits: string) => hawser("explain", digits, "--schema", "serial.yaml");
+    const itself = await explain("01007ec011");
+    const [table, onLine] = itself.stdout.split("\nOn the line: ");
+    expect([itself.status, onLine]).toEqual([0, `${sent}\n`]);
+    const heading = (byte: number) => `From byte ${byte} of the line, without escaping and delimiters:\n\n`;
+    const first = /slip|hdlc/.test(line) ? 1 : 0;
+    const both = await explain(sent + sent);
+    expect(both.status).toBe(0);
+    expect(both.stdout).toContain(`${heading(first)}${table}\n${heading(sent.length / 2 + first)}${table}`);
+  });
+
+  test("says what is wrong on a line, and which frames open a conversation", async () => {
+    write("serial.yaml", lineSchema("escaping: slip"));
+    const { status, stdout } = await hawser("explain", "c0 0207 c0 01db01 c0 09 c0", "--schema", "serial.yaml");
+    expect(status).toBe(1);
+    expect(stdout).toContain("The family greeting opens a conversation, before the first frame of packet.");
+    expect(stdout).toContain("From byte 4 of the line: frame has the escape db 01, expected db dc or db dd (byte 5,");
+    expect(stdout).toMatch(/From byte 8 of the line.*frame\.tag is 9/s);
+    expect((await hawser("explain", "c0 02dbdc", "--schema", "serial.yaml")).stdout).toMatch(/Hello\.number +192/);
   });
 
   test("reads by another schema", async () => {

@@ -56,5 +56,7 @@ const programModules = [
   "direction",
   "frames",
   "zmtp",
+  "lines",
+  "openings",
   "streams",
 ];

@@ -7,12 +7,17 @@ import { firstSentence, StepTables } from "./step-tables.ts";
 
 /** The model as Lua tables, which the dissector reads frames by. */
 export function schemaTable(model: Model): LuaTable {
-  const { protocol, versions, all, flows, maxSize } = model;
+  const { protocol, versions, all, flows, maxSize, line, openings } = model;
   return {
     name: protocol,
     magic: luaBytes(openingBytes(model)),
     is_little: all.byteOrder === "little" || undefined,
     frame_bytes_max: maxSize === undefined ? undefined : byteCount(maxSize),
+    line: line && {
+      kind: line.kind,
+      delimiter: line.kind === "delimiter" ? luaBytes(Uint8Array.from(line.bytes)) : undefined,
+    },
+    openings,
     flows: Object.values(flows).map(({ ask, answer, match }) => ({ ask, answer, match })),
     labels: Object.fromEntries(all.types.flatMap((type) => labelsOf(type))),
     versions: versions.map((version) => versionTable(version)),

@@ -11,6 +11,7 @@ import { withPadding } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
 import { exampleFrame } from "./example-frame.ts";
 import { decidingValues, goldenValues } from "./golden-values.ts";
+import { lineBytes } from "./line-bytes.ts";
 import { endsInRest, NestedMessages } from "./nested-messages.ts";
 import { longestSampleSize, sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
@@ -28,6 +29,8 @@ export interface GoldenVector {
   readonly note: string;
   /** Set if encoders never write these bytes, but decoders accept them as this message. */
   readonly decodeOnly?: true;
+  /** The bytes on the line of the schema, if it has one that can carry the frame. */
+  readonly line?: string;
 }
 
 /** Messages of one version with their bytes: every example, and variations of it in one place. */
@@ -38,7 +41,11 @@ export function goldenVectors(
 ): readonly GoldenVector[] {
   const source = vectorSource(model, version, functions);
   const maker = new GoldenVectors(source);
-  return [...source.families.values()].flat().flatMap((message) => maker.ofMessage(message));
+  const vectors = [...source.families.values()].flat().flatMap((message) => maker.ofMessage(message));
+  return vectors.map((vector) => {
+    const sent = model.line && lineBytes(model.line, Buffer.from(vector.hex, "hex"));
+    return sent === undefined ? vector : { ...vector, line: hexOf(sent) };
+  });
 }
 
 /** A message that may become a vector. */

@@ -1,39 +1,51 @@
 -- Finds out which side sent a frame, and to which request an answer belongs. A single frame does not say this.
+local schema = require("schema")
 local registry = require("fields")
 local own, proto = registry.own, registry.proto
 local families = require("families")
 local has_length, versions = families.has_length, families.versions
 
-local framings = { zmtp = 0, u16 = 1, u32 = 2, datagram = 3, own = 4 }
+local framings = { zmtp = 0, u16 = 1, u32 = 2, datagram = 3, own = 4, line = 5 }
+local framing_choices = {
+  { 1, "zmtp", framings.zmtp }, { 2, "u16", framings.u16 }, { 3, "u32", framings.u32 },
+  { 4, "datagram", framings.datagram }, { 5, "own", framings.own }, schema.line and { 6, "line", framings.line },
+}
+local usual_framing = schema.line and framings.line or has_length and framings.own or framings.zmtp
 local preferences = proto.prefs
 preferences.ports = Pref.range("Ports of servers", "", "Ports at which servers listen, such as 7000-7002,7100", 65535)
-preferences.framing = Pref.enum("Framing", has_length and framings.own or framings.zmtp, "How frames travel: over TCP by "
-  .. "ZMTP 3, with a length of 2 or 4 bytes before each, or by the length in each; or one in each datagram of UDP", {
-    { 1, "zmtp", framings.zmtp }, { 2, "u16", framings.u16 }, { 3, "u32", framings.u32 },
-    { 4, "datagram", framings.datagram }, { 5, "own", framings.own },
-  })
+preferences.framing = Pref.enum("Framing", usual_framing, "How frames travel: over TCP by ZMTP 3, with a length of 2 or "
+  .. "4 bytes before each, by the length in each, or on the schema's line; or one in each datagram of UDP", framing_choices)
 
--- Without families of these names the first is what clients send, and the second what servers send.
-local function family_index(name, otherwise)
+local is_opening = {}
+for _, names in pairs(schema.openings or {}) do
+  for _, name in ipairs(names) do is_opening[name] = true end
+end
+
+-- Without families of these names the first is what clients send, and the second what servers send. Openings do not count.
+local function family_index(name, other_name, otherwise)
+  local by_name, usual = {}, {}
   for index, family in ipairs(versions[1].families) do
-    if family.name == name then return index end
+    by_name[family.name] = index
+    if not is_opening[family.name] then usual[#usual + 1] = index end
   end
-  return versions[1].families[otherwise] and otherwise or 1
+  return by_name[name] or by_name[other_name] or usual[otherwise] or usual[1]
 end
 
 local family_choices = {}
 for index, family in ipairs(versions[1].families) do family_choices[index] = { index, family.name, index } end
-preferences.from_clients = Pref.enum("Sent by clients", family_index("client", 1), "Family of what goes to a server",
-  family_choices)
-preferences.from_servers = Pref.enum("Sent by servers", family_index("server", 2), "Family of what comes from a server",
-  family_choices)
+preferences.from_clients = Pref.enum("Sent by clients", family_index("client", "frontend", 1),
+  "Family of what goes to a server", family_choices)
+preferences.from_servers = Pref.enum("Sent by servers", family_index("server", "backend", 2),
+  "Family of what comes from a server", family_choices)
 
 -- Of the capture that is open: the server's end of each conversation as its own handshake says, from which packet on
 -- one was guessed to be ours, requests by what their answers repeat, and both ends of each link that was found.
 local servers, guesses, requests, answered, answers = {}, {}, {}, {}, {}
+-- The openings that were found in each packet, and for each direction the first opening that can still come.
+local found_openings, next_openings = {}, {}
 
 function proto.init()
-  for _, known in ipairs({ servers, guesses, requests, answered, answers }) do
+  for _, known in ipairs({ servers, guesses, requests, answered, answers, found_openings, next_openings }) do
     for key in pairs(known) do known[key] = nil end
   end
 end
@@ -126,9 +138,11 @@ return {
   conversation_of = conversation_of,
   ends_of = ends_of,
   family_of = family_of,
+  found_openings = found_openings,
   framings = framings,
   guesses = guesses,
   link = link,
+  next_openings = next_openings,
   preferences = preferences,
   servers = servers,
 }

@@ -43,7 +43,7 @@ local function read_message(walk, tree, message, path)
     local value = walk.matched[part.flow.match]
     if value and value.text and #value.text <= 40 then walk.names[#walk.names] = message.name .. " " .. value.text end
   end
-  if not walk.is_measuring then link(walk.pinfo, item, message, walk.matched) end
+  if walk.pinfo then link(walk.pinfo, item, message, walk.matched) end
   walk.matched = outer
 end
 
@@ -161,8 +161,8 @@ local function list_text(names)
 end
 
 -- Reads a frame of the protocol and shows it in the tree. Whatever its bytes are, this raises no error.
-local function dissect_frame(tvb, pinfo, root, start, length)
-  local walk = new_walk(tvb, start, length, family_of(pinfo))
+local function dissect_frame(tvb, pinfo, root, start, length, family)
+  local walk = new_walk(tvb, start, length, family or family_of(pinfo))
   walk.pinfo, walk.frame_bytes = pinfo, length
   walk.item, walk.owner = root, root
   root:add(own.family, walk.family.name):set_generated()

@@ -14,6 +14,14 @@ local dissect_frame, read_frame, read_header = frames.dissect_frame, frames.read
 local show_in_columns = frames.show_in_columns
 local zmtp = require("zmtp")
 local dissect_zmtp, frame_bytes_max, measure_zmtp = zmtp.dissect_zmtp, zmtp.frame_bytes_max, zmtp.measure_zmtp
+local lines = require("lines")
+local family_at = require("openings").family_at
+
+-- Shows a frame whose end the framing has given. "offset" is its place in the buffer that Wireshark has given.
+local function dissect_whole(frame, start, length, pinfo, item, offset)
+  local function measure() return length > 0 and length or nil end
+  dissect_frame(frame, pinfo, item, start, length, family_at(frame, start, length, measure, pinfo, offset))
+end
 
 -- Frames with their length in some bytes before them.
 local function length_framing(size)
@@ -26,7 +34,7 @@ local function length_framing(size)
     end,
     dissect = function(tvb, pinfo, tree, offset, length)
       local item = tree:add(proto, tvb:range(offset, length))
-      dissect_frame(tvb, pinfo, item, offset + size, length - size)
+      dissect_whole(tvb, offset + size, length - size, pinfo, item, offset)
     end,
     headers = { size },
   }
@@ -34,18 +42,40 @@ end
 
 -- Frames that say themselves how long they are. One without such a length ends where it has been read.
 local own_framing = {
-  measure = function(tvb, offset, available, pinfo)
-    local walk = new_walk(tvb, offset, available, family_of(pinfo))
+  measure = function(tvb, offset, available, family)
+    local walk = new_walk(tvb, offset, available, family)
     walk.is_measuring = true
     local ok, found = pcall(read_frame, walk, silent)
     if ok then return available end
     if found.code == "ERR_WIRE_TRUNCATED" then return 0 end
+    if found.code == "ERR_WIRE_TRAILING_BYTES" and walk.last == available and walk.at > 0 then return walk.at end
     return found.frame_bytes and found.frame_bytes <= frame_bytes_max and found.frame_bytes or nil
   end,
-  dissect = function(tvb, pinfo, tree, offset, length)
-    dissect_frame(tvb, pinfo, tree:add(proto, tvb:range(offset, length)), offset, length)
+  dissect = function(tvb, pinfo, tree, offset, length, family)
+    dissect_frame(tvb, pinfo, tree:add(proto, tvb:range(offset, length)), offset, length, family)
   end,
   headers = { 0 },
+}
+
+-- Frames on the line of the schema. A frame that has been escaped gets a buffer of its own.
+local line_framing = {
+  measure = lines.measure_line,
+  dissect = function(tvb, pinfo, tree, offset, length)
+    local size = length - #lines.delimiter
+    if size == 0 and schema.line.kind ~= "delimiter" then return end
+    local item = tree:add(proto, tvb:range(offset, length))
+    local bytes = tvb:range(offset, length):raw():sub(1, size)
+    local frame, wrong = lines.unescape(bytes)
+    if not frame then
+      item:add_proto_expert_info(experts.framing, wrong)
+      item:add(own.unread, tvb:range(offset, size))
+      show_in_columns(pinfo, "no frame")
+    elseif frame == bytes or frame == "" then
+      dissect_whole(tvb, offset, #frame, pinfo, item, offset)
+    else
+      dissect_whole(ByteArray.new(frame, true):tvb("Frame without escaping"), 0, #frame, pinfo, item, offset)
+    end
+  end,
 }
 
 local streams = {
@@ -53,6 +83,7 @@ local streams = {
   [framings.u16] = length_framing(2),
   [framings.u32] = length_framing(4),
   [framings.own] = own_framing,
+  [framings.line] = line_framing,
 }
 
 -- Where the next frame begins that has the bytes that open every frame.
@@ -63,7 +94,7 @@ local function next_frame(stream, tvb, offset, available, pinfo)
   while found do
     for _, header in ipairs(stream.headers) do
       local start = found - 1 - header
-      local total = start > 0 and stream.measure(tvb, offset + start, available - start, pinfo)
+      local total = start > 0 and stream.measure(tvb, offset + start, available - start, family_of(pinfo))
       if total and total > header + #schema.magic then return offset + start end
     end
     found = bytes:find(schema.magic, found + 1, true)
@@ -99,9 +130,12 @@ local function dissect_stream(stream, tvb, pinfo, tree)
   local offset, length = 0, tvb:len()
   while offset < length do
     local available = length - offset
-    local total = stream.measure(tvb, offset, available, pinfo)
+    local function measure(family) return stream.measure(tvb, offset, available, family) end
+    -- With its own framing, the family of a frame decides where it ends.
+    local family = stream == own_framing and family_at(tvb, offset, available, measure, pinfo, offset)
+    local total = family == nil and 0 or measure(family)
     if total and total > 0 and total <= available then
-      stream.dissect(tvb, pinfo, tree, offset, total)
+      stream.dissect(tvb, pinfo, tree, offset, total, family)
       offset = offset + total
     elseif total then
       if not wait_for(pinfo, offset, total - available) then show_cut(tvb, pinfo, tree, offset, available) end
