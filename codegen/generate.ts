@@ -6,5 +6,5 @@ import type { SchemaDocument } from "./schema/document.ts";
 /** Generates every file of a schema. The same input always gives the same bytes. */
 export function generate(document: SchemaDocument, options: GenerateOptions): GeneratedFile[] {
   const model = lowerSchema(document);
-  return options.emit.flatMap((name) => outputs[name](model, options));
+  return options.emit.flatMap((name) => outputs[name](model, options, document));
 }

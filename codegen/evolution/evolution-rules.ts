@@ -26,7 +26,9 @@ export type EvolutionRuleId =
   | "C061"
   | "C070"
   | "C071"
-  | "C072";
+  | "C072"
+  | "C073"
+  | "C074";
 
 export interface EvolutionRule {
   /** The subject of the rule in one or two words. Every diagnostic shows it. */
@@ -146,6 +148,18 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   C072: {
     topic: "timer",
     summary: "A timer keeps its name and the kind of its key.",
+    verdict: "refuses, unless allowed",
+    allowedBy: "--allow",
+  },
+  C073: {
+    topic: "unique",
+    summary: "An index is unique in the same frozen versions as before.",
+    verdict: "refuses, unless allowed",
+    allowedBy: "--allow",
+  },
+  C074: {
+    topic: "system tables",
+    summary: "`systemTables` begins in a version that is not frozen yet, and then stays.",
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },

@@ -58,9 +58,13 @@ export const lockShape: object = {
       {
         wire: { type: "integer" },
         tables: mapOf(
-          objectOf({ tag: { type: "integer" }, row: { type: "string" }, key: names, indexes: mapOf(names) }),
+          objectOf(
+            { tag: { type: "integer" }, row: { type: "string" }, key: names, indexes: mapOf(names) },
+            { unique: names },
+          ),
         ),
         timers: mapOf({ type: "string" }),
+        systemTablesSince: { type: "integer", minimum: 1 },
       },
     ),
     message: memberShape({ typeName: { type: "string" }, unknown: { const: "keep" } }),

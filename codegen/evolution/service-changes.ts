@@ -3,18 +3,75 @@ import { type Comparison, removalHint, renameHint } from "./comparison.ts";
 import type { VersionProjection } from "./projection.ts";
 import { sorted, type TableProjection } from "./service-projection.ts";
 
-/** C070 to C072. The rules for messages explain tables that come, go, or get another name, tag or row. */
+/** C070 to C074. The rules for messages explain tables that come, go, or get another name, tag or row. */
 export function compareServices(comparison: Comparison): void {
   const { before, after } = comparison;
   for (const [name, to] of sorted(after.projection.tables)) {
     const from = Object.values(before.projection.tables ?? {}).find(({ tag }) => tag === to.tag);
-    if (from !== undefined) compareTable(comparison, name, from, to);
+    if (from === undefined) continue;
+    compareTable(comparison, name, from, to);
+    compareUnique(comparison, name, from, to);
   }
   const [timersBefore, timersAfter] = [before, after].map(({ projection }) => new Map(sorted(projection.timers)));
   for (const name of new Set([...(timersBefore?.keys() ?? []), ...(timersAfter?.keys() ?? [])])) {
     const [from, to] = [timersBefore?.get(name), timersAfter?.get(name)];
     if (from !== to) reportTimer(comparison, name, from, to);
   }
+  compareSystemTables(comparison);
+}
+
+function compareSystemTables(comparison: Comparison): void {
+  const [was, is] = [comparison.before, comparison.after].map(({ projection }) => projection.systemTablesSince);
+  if (was === is) return;
+  const place = { label: "systemTables", pointer: "/systemTables" };
+  if (was === undefined) {
+    const hint = `stores have run this version without them; ${inNewVersion(comparison, "since")}`;
+    comparison.findings.report("C074", "refused", place, `is new, with since: ${is}`, hint);
+  } else {
+    const now =
+      is !== undefined ? `has since: ${is}` : comparison.isDeclared(place.pointer) ? "begins later" : "is deleted";
+    const hint = `stores have kept system tables from that version on; write systemTables: { since: ${was} }`;
+    comparison.findings.report("C074", "refused", place, `had since: ${was} and ${now}`, hint);
+  }
+}
+
+/** Only the set of fields decides which rows collide. So a unique index may get another name or order. */
+function compareUnique(comparison: Comparison, table: string, from: TableProjection, to: TableProjection): void {
+  const was = uniqueIndexes(comparison.before.projection, from);
+  const is = uniqueIndexes(comparison.after.projection, to);
+  const report = (index: string, change: string, hint: string) => {
+    const place = { label: `index ${table}.${index}`, pointer: child(`${child("/tables", table)}/indexes`, index) };
+    comparison.findings.report("C073", "refused", place, change, hint);
+  };
+  for (const [fields, index] of was) {
+    if (is.has(fields)) continue;
+    const hint = `a replay would store rows that were refused; put it back, and ${inNewVersion(comparison, "removed")}`;
+    report(index, `no longer keeps ${listText(from.indexes[index] ?? [])} unique`, hint);
+  }
+  for (const [fields, index] of is) {
+    if (was.has(fields)) continue;
+    const hint = `a replay would refuse rows that were stored; ${inNewVersion(comparison, "since")}`;
+    report(index, `now keeps ${listText(to.indexes[index] ?? [])} unique`, hint);
+  }
+}
+
+/** The names of the unique indexes, by the places of their fields. */
+function uniqueIndexes(projection: VersionProjection, table: TableProjection): ReadonlyMap<string, string> {
+  const { row, indexes, unique = [] } = table;
+  return new Map(
+    unique.map((index) => [
+      positions(projection, row, indexes[index] ?? [])
+        .toSorted()
+        .join(),
+      index,
+    ]),
+  );
+}
+
+function inNewVersion({ draftVersion }: Comparison, key: "since" | "removed"): string {
+  return draftVersion === undefined
+    ? `begin a new version, with status: draft, and write its number as ${key}`
+    : `write ${key}: ${draftVersion}`;
 }
 
 function reportTimer(comparison: Comparison, name: string, from: string | undefined, to: string | undefined): void {
@@ -54,7 +111,7 @@ function compareTable(
   to: TableProjection,
 ) {
   const pointer = child("/tables", name);
-  if (keyPositions(before.projection, from) !== keyPositions(after.projection, to)) {
+  if (positions(before.projection, from.row, from.key).join() !== positions(after.projection, to.row, to.key).join()) {
     const change = `had the key ${listText(from.key)} and has ${listText(to.key)}`;
     const hint = "stored rows could collide; add an index, or a new table that versionChanged fills";
     findings.report("C070", "refused", { label: `table ${name}`, pointer: `${pointer}/key` }, change, hint);
@@ -68,11 +125,11 @@ function compareTable(
   }
 }
 
-/** Identifies a key by the places of its fields in the row, so that a renamed field is the same key. */
-function keyPositions({ types }: VersionProjection, { row, key }: TableProjection): string {
+/** Identifies fields by their places in the row, so that a renamed field is the same one. */
+function positions({ types }: VersionProjection, row: string, fields: readonly string[]): readonly string[] {
   const type = types[row];
   const names = type !== undefined && "struct" in type ? type.struct.map(({ name }) => name) : [];
-  return key.map((field) => (names.includes(field) ? names.indexOf(field) : field)).join();
+  return fields.map((field) => (names.includes(field) ? String(names.indexOf(field)) : field));
 }
 
 function listText(names: readonly string[]): string {

@@ -1,7 +1,7 @@
 import { lifetimeOf } from "../model/lower-parts.ts";
 import type { VersionModel } from "../model/model.ts";
 import { type KeyType, timerKeyOf } from "../model/service-model.ts";
-import type { SchemaDocument } from "../schema/document.ts";
+import { indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { rowFamily, rowMessageOf } from "../schema/table-rows.ts";
 
 /** The tables and timers of a version. A schema without them has neither key, so its digests stay as they were. */
@@ -9,6 +9,8 @@ export interface ServiceProjection {
   readonly tables?: Readonly<Record<string, TableProjection>>;
   /** The kind of each timer's key: `string`, or `{ event: number, seat: string }`. */
   readonly timers?: Readonly<Record<string, string>>;
+  /** Only this version and later ones have it, so that a new version can begin to keep system tables. */
+  readonly systemTablesSince?: number;
 }
 
 /** The bytes of the rows are among the messages. */
@@ -17,18 +19,24 @@ export interface TableProjection {
   readonly row: string;
   readonly key: readonly string[];
   readonly indexes: Readonly<Record<string, readonly string[]>>;
+  /** The names of the indexes that are unique in this version, if there are any. */
+  readonly unique?: readonly string[];
 }
 
 /** `all` has the types of all versions. `messages` are those of the projected version. */
 export function projectService(
-  { tables, timers }: SchemaDocument,
+  { tables, timers, systemTables }: SchemaDocument,
   number: number,
   messages: Readonly<Record<string, object>>,
   all: () => VersionModel,
 ): ServiceProjection {
   const present = sorted(tables).filter(([name]) => Object.hasOwn(messages[rowFamily] ?? {}, rowMessageOf(name)));
-  const projected = present.map(([name, { tag, row, key, indexes }]) => {
-    return [name, { tag, row, key, indexes: Object.fromEntries(sorted(indexes)) }] as const;
+  const projected = present.map(([name, table]) => {
+    const { tag, row, key } = table;
+    const all = sorted(Object.fromEntries(indexesOf(table)));
+    const indexes = Object.fromEntries(all.map(([index, { fields }]) => [index, fields]));
+    const unique = all.flatMap(([index, one]) => (one.unique && lifetimeOf(one, 1, number).isPresent ? [index] : []));
+    return [name, { tag, row, key, indexes, ...(unique.length === 0 ? {} : { unique }) }] as const;
   });
   const living = sorted(timers).filter(
     ([, timer]) => typeof timer === "string" || lifetimeOf(timer, 1, number).isPresent,
@@ -41,6 +49,7 @@ export function projectService(
   return {
     ...(projected.length === 0 ? {} : { tables: Object.fromEntries(projected) }),
     ...(keys.length === 0 ? {} : { timers: Object.fromEntries(keys) }),
+    ...(systemTables === undefined || systemTables.since > number ? {} : { systemTablesSince: systemTables.since }),
   };
 }
 

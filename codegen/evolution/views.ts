@@ -153,6 +153,7 @@ function sourceView(from: ProjectedVersion): JsonValue {
       tables: record(Object.entries(projection.tables).map(([name, one]) => [name, { ...one }])),
     }),
     ...(projection.timers && { timers: projection.timers }),
+    ...(projection.systemTablesSince && { systemTablesSince: projection.systemTablesSince }),
   };
 }
 

@@ -75,6 +75,8 @@ export type RuleId =
   | "D003"
   | "D004"
   | "D005"
+  | "D006"
+  | "D007"
   | "N001"
   | "N002"
   | "N003"
@@ -270,6 +272,11 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary: "The fields of a key are required, and exist in every version of their table or timer.",
   },
   D005: { topic: "timer", summary: "The key of a timer is a named type." },
+  D006: {
+    topic: "unique",
+    summary: "Only a unique index has `since` or `removed`, and its required fields exist wherever it is unique.",
+  },
+  D007: { topic: "system tables", summary: "Only a service has `systemTables`." },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
   N002: {

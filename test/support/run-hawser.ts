@@ -2,6 +2,7 @@ import { checkCommand } from "../../cli/check.ts";
 import { type CommandOutput, type ExitCode, runCommand } from "../../cli/command.ts";
 import { diffCommand } from "../../cli/diff.ts";
 import { freezeCommand } from "../../cli/freeze.ts";
+import { generateCommand } from "../../cli/generate.ts";
 import { plain } from "../../codegen/paint.ts";
 
 /** The output of a command. */
@@ -13,10 +14,12 @@ export interface Outcome {
   readonly printed: string;
 }
 
-/** Runs a `hawser` command about schema compatibility in this process. The first argument is its name. */
+/** Runs a `hawser` command about a schema in this process. The first argument is its name. */
 export async function runHawser(args: readonly string[]): Promise<Outcome> {
   const [name, ...rest] = args;
-  const command = [checkCommand, freezeCommand, diffCommand].find((candidate) => candidate.name === name);
+  const command = [checkCommand, freezeCommand, diffCommand, generateCommand].find(
+    (candidate) => candidate.name === name,
+  );
   if (command === undefined) throw new Error(`no command ${name}`);
   const lines: { readonly text: string; readonly isError: boolean }[] = [];
   const output: CommandOutput = {

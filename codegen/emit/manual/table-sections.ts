@@ -1,3 +1,4 @@
+import type { Table } from "../../model/model.ts";
 import { anchorOfMessage, anchorOfType } from "./anchors.ts";
 import {
   type Block,
@@ -16,15 +17,23 @@ import { isEverywhere, lifetimeText, type ManualSource } from "./manual-source.t
 /** Shows what a service stores: its tables, and its kinds of timers. Other schemas get no section. */
 export function storageSections(source: ManualSource): readonly Section[] {
   const { model } = source;
-  const tables = Object.entries(model.tables ?? {}).map(([name, { row: type, message, key, indexes, doc }]) =>
-    row(
+  const tables = Object.entries(model.tables ?? {}).map(([name, table]) => {
+    const { row: type, message, key, indexes, doc } = table;
+    return row(
       [[codeLink(anchorOfMessage("row", message), name)]],
       [[codeLink(anchorOfType(type), type)]],
       [fieldsPhrase(key)],
-      Object.entries(indexes).map(([index, fields]): Phrase => [code(index), ": ", ...fieldsPhrase(fields)]),
+      Object.entries(indexes).map(
+        ([index, fields]): Phrase => [
+          code(index),
+          ": ",
+          ...fieldsPhrase(fields),
+          ...uniquePhrase(table, index, source),
+        ],
+      ),
       [[doc ?? ""]],
-    ),
-  );
+    );
+  });
   const timers = Object.entries(model.timers ?? {}).map(([name, { key, since = 1, removed, doc = "" }]) => {
     const lifetime = { since, removed };
     const versions = isEverywhere(lifetime, source) ? [] : [[`It can be set in ${lifetimeText(lifetime, source)}.`]];
@@ -33,7 +42,21 @@ export function storageSections(source: ManualSource): readonly Section[] {
   return [
     ...listSection("Tables", TABLES, ["Table", "Row", "Key", "Indexes", "Meaning"], tables),
     ...listSection("Timers", TIMERS, ["Timer", "Key", "Meaning"], timers),
+    ...systemSection(model.systemTablesSince),
   ];
+}
+
+function uniquePhrase({ unique = {}, removed }: Table, index: string, source: ManualSource): Phrase {
+  const own = unique[index];
+  if (own === undefined) return [];
+  const lifetime = { removed, ...own };
+  return [isEverywhere(lifetime, source) ? " (unique)" : ` (unique in ${lifetimeText(lifetime, source)})`];
+}
+
+function systemSection(since: number | undefined): readonly Section[] {
+  if (since === undefined) return [];
+  const text = `From its version ${since} on, the service keeps failed timers and jobs, ordered jobs, repetitions and migrations in system tables, and obeys operators.`;
+  return [section("system-tables", "System tables", [paragraph(text)])];
 }
 
 function listSection(

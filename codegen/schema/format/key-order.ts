@@ -7,6 +7,7 @@ export type DefinitionKind =
   | "field"
   | "flow"
   | "frame"
+  | "index"
   | "line"
   | "message"
   | "table"
@@ -29,7 +30,8 @@ export function definitionAt(path: SchemaPath): DefinitionKind | undefined {
     case "flows":
       return path.length === 2 ? "flow" : undefined;
     case "tables":
-      return path.length === 2 ? "table" : undefined;
+      if (path.length === 2) return "table";
+      return path.length === 4 && third === "indexes" ? "index" : undefined;
     case "timers":
       return path.length === 2 ? "timer" : undefined;
     case "messages":
@@ -137,5 +139,6 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   value: ["tag", ...lifetime, "doc"],
   flow: ["ask", "answer", "refusal", "match", "doc"],
   table: ["tag", "row", "key", "indexes", ...lifetime, "doc"],
+  index: ["fields", "unique", "since", "removed"],
   timer: ["key", "since", "removed", "doc"],
 };

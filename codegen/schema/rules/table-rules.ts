@@ -1,6 +1,7 @@
+import { callKinds } from "../../model/service-model.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { didYouMean } from "../../nearest-name.ts";
-import type { TableDefinition, TimerDefinition } from "../document.ts";
+import { type IndexDefinition, indexesOf, type TableDefinition, type TimerDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
@@ -9,7 +10,7 @@ import { objectMembers } from "./name-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 import { isFlag, propertiesOf } from "./value-fields.ts";
 
-/** D001 to D005. The rules for messages check the tags and versions of tables, because each row is a message. */
+/** D001 to D007. The rules for messages check the tags and versions of tables, because each row is a message. */
 export function checkTables(context: RuleContext): void {
   const { tables = {}, timers = {} } = context.document;
   if (Object.keys(tables).length > 0) checkRowFamily(context);
@@ -20,6 +21,7 @@ export function checkTables(context: RuleContext): void {
     if (typeof timer === "string") checkTimerKey(context, { key: timer }, pointer);
     else checkTimerKey(context, timer, `${pointer}/key`);
   }
+  checkSystemTables(context);
 }
 
 /** The names of the types that timers have as keys. */
@@ -40,6 +42,14 @@ function checkRowFamily(context: RuleContext): void {
   }
 }
 
+function checkSystemTables(context: RuleContext): void {
+  const { systemTables, tables, timers, messages } = context.document;
+  if (systemTables === undefined || tables !== undefined || timers !== undefined) return;
+  if (callKinds.some((kind) => Object.hasOwn(messages, kind))) return;
+  const message = "systemTables is for services, and this schema has no commands, queries, work, tables or timers";
+  context.reportKey("D007", "/systemTables", message, "remove it");
+}
+
 function checkTable(context: RuleContext, name: string, table: TableDefinition): void {
   const pointer = child("/tables", name);
   checkName(context, name, pointer);
@@ -52,17 +62,41 @@ function checkTable(context: RuleContext, name: string, table: TableDefinition):
     return;
   }
   const stored = context.groups.find((group) => group.family === rowFamily && group.name === rowMessageOf(name));
+  const lifetime = stored?.lifetime ?? row.owner.lifetime;
   for (const [field, at] of fieldsNamed(context, row, table.key, `${pointer}/key`)) {
     checkPart(context, field, at);
-    checkPresence(context, field, at, stored?.lifetime ?? row.owner.lifetime, "table");
+    checkPresence(context, field, at, lifetime, "table");
   }
-  for (const [index, names] of Object.entries(table.indexes ?? {})) {
+  for (const [index, definition] of indexesOf(table)) {
     const at = child(`${pointer}/indexes`, index);
     if (tableMembers.has(index) || objectMembers.has(index)) {
       context.reportKey("N002", at, `every table has a member "${index}"`, "take a name such as byUser");
     }
-    for (const [field, place] of fieldsNamed(context, row, names, at)) checkPart(context, field, place);
+    const list = Array.isArray(table.indexes?.[index]) ? at : `${at}/fields`;
+    for (const [field, place] of fieldsNamed(context, row, definition.fields, list)) {
+      checkPart(context, field, place);
+      if (definition.unique === true) checkUniqueField(context, field, place, { ...lifetime, ...definition });
+    }
+    if (definition.unique !== true) checkPlainIndex(context, definition, at);
   }
+}
+
+function checkPlainIndex(context: RuleContext, index: IndexDefinition, pointer: string): void {
+  for (const key of ["since", "removed"] as const) {
+    if (index[key] === undefined) continue;
+    const message = `${key} says in which versions an index is unique, and this one is not unique`;
+    const hint = `add unique: true, or remove ${key}; an index is not stored, so every version has it`;
+    context.reportKey("D006", `${pointer}/${key}`, message, hint);
+  }
+}
+
+/** In a version that lacks a required field, every row has the field's default. */
+function checkUniqueField(context: RuleContext, field: Field, pointer: string, unique: Field["lifetime"]): void {
+  const { since, removed } = field.lifetime;
+  if (field.site.optional || (since <= unique.since && removed >= unique.removed)) return;
+  const [version, key] = since > unique.since ? [unique.since, `since: ${since}`] : [removed, `removed: ${removed}`];
+  const message = `version ${version} lacks "${field.name}", so all its rows have the same value there`;
+  context.reportValue("D006", pointer, message, `write ${key} on the index, or make the field optional`);
 }
 
 function checkTimerKey(context: RuleContext, timer: TimerDefinition, pointer: string): void {

@@ -1,5 +1,6 @@
-import type { Lifetime } from "../document.ts";
+import { indexesOf, type Lifetime } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { rowFamily, rowMessageOf } from "../table-rows.ts";
 import { isRest } from "./rest-rules.ts";
 import { type Field, type FieldGroup, type ResolvedLifetime, type RuleContext, visitType } from "./rule-context.ts";
 
@@ -104,7 +105,7 @@ interface LifetimeSite {
 /** Everything that can have `since`, `removed` or `deprecated`. */
 function* lifetimesOf(context: RuleContext): Generator<LifetimeSite> {
   const always = { since: 1, removed: Number.POSITIVE_INFINITY };
-  const { types, messages, timers = {} } = context.document;
+  const { types, messages, tables = {}, timers = {} } = context.document;
   for (const [name, type] of Object.entries(types)) {
     const pointer = child("/types", name);
     yield { pointer, definition: type, container: always };
@@ -118,6 +119,13 @@ function* lifetimesOf(context: RuleContext): Generator<LifetimeSite> {
   for (const [family, members] of Object.entries(messages)) {
     for (const [name, definition] of Object.entries(members)) {
       yield { pointer: child(child("/messages", family), name), definition, container: always };
+    }
+  }
+  for (const [name, table] of Object.entries(tables)) {
+    const { since = always.since, removed = always.removed } = messages[rowFamily]?.[rowMessageOf(name)] ?? {};
+    for (const [index, definition] of indexesOf(table)) {
+      const pointer = child(`${child("/tables", name)}/indexes`, index);
+      if (definition.unique === true) yield { pointer, definition, container: { since, removed } };
     }
   }
   for (const [name, definition] of Object.entries(timers)) {

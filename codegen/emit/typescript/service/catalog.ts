@@ -1,0 +1,54 @@
+import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
+import type { Model } from "../../../model/model.ts";
+import { familyNamed } from "../../../model/service-model.ts";
+import type { SchemaDocument } from "../../../schema/document.ts";
+import { storedSchemaText } from "../../../schema/stored-schema.ts";
+import { layoutsOf, storedFamilies } from "./layouts.ts";
+
+/** Declares the constant `catalog`, which has the shape of `ServiceCatalog` in hawser/service. */
+export function catalogDeclaration(model: Model, document: SchemaDocument): string {
+  const layouts = layoutsOf(model).map((layout) => `    ${JSON.stringify(layout)},\n`);
+  return `const catalog: {
+  readonly schema: string;
+  readonly json: string;
+  readonly layouts: readonly {
+    readonly kind: "row" | "work" | "workResult" | "timer";
+    readonly id: string;
+    readonly name: string;
+    readonly version: number;
+    readonly values: readonly (readonly [path: string, form: string])[];
+  }[];
+} = {
+  schema: ${JSON.stringify(storedSchemaText(document))},
+  json: ${JSON.stringify(JSON.stringify(storedShapes(model)))},
+  layouts: [
+${layouts.join("")}  ],
+};`;
+}
+
+/** The shapes of the stored families, and of all that they use. */
+function storedShapes(model: Model): Readonly<Record<string, Shape>> {
+  const shapes = jsonShapes(model);
+  const used = new Set(storedFamilies.flatMap((family) => familyNamed(model, family)?.typeName ?? []));
+  for (const name of used) for (const inner of namesIn(shapes[name])) used.add(inner);
+  return Object.fromEntries(Object.entries(shapes).filter(([name]) => used.has(name)));
+}
+
+function namesIn(shape: Shape | undefined): readonly string[] {
+  switch (shape?.kind) {
+    case "named":
+      return [shape.name];
+    case "nullable":
+    case "list":
+    case "map":
+      return namesIn(shape.item);
+    case "record":
+      return shape.fields.flatMap((field) => namesIn(field.shape));
+    case "union":
+      return Object.values(shape.cases);
+    case "choice":
+      return [...shape.cases.map((one) => one.shape), shape.otherwise].flatMap(namesIn);
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,76 @@
+import { posix } from "node:path";
+import type { SchemaDocument } from "./document.ts";
+import { definitionAt, type SchemaPath } from "./format/key-order.ts";
+import { type LoadResult, loadSchema } from "./load.ts";
+import { rowFamily } from "./table-rows.ts";
+
+/**
+ * The text that a store keeps of its schema: one line of the schema language, with the imported definitions, and only those docs and
+ * examples that the rules demand. Stores keep a schema instead of a model, because every later release reads the language.
+ */
+export function storedSchemaText({ imports: _, functions, ...document }: SchemaDocument): string {
+  const hasRows = Object.keys(document.tables ?? {}).length > 0;
+  const families = Object.entries(document.messages).filter(([family]) => !hasRows || family !== rowFamily);
+  // The folders of an imported module depend on where packages are installed.
+  const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
+  return valueText({ ...document, messages: Object.fromEntries(families), ...module }, []);
+}
+
+/** Loads the text of `storedSchemaText`. It reads no file, whatever the text says. */
+export function loadStoredSchema(text: string): LoadResult {
+  const path = "the stored schema";
+  const read = () => {
+    throw new Error("a stored schema has no imports");
+  };
+  return loadSchema(text, path, { path, read });
+}
+
+/** JSON, with the notations of YAML for the numbers that JSON lacks. */
+function valueText(value: unknown, path: SchemaPath): string {
+  if (typeof value === "bigint") return String(value);
+  if (typeof value === "number") return numberText(value);
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map((item, at) => valueText(item, [...path, String(at)])).join()}]`;
+  const entries = Object.entries(shortened(value as Mapping, path)).filter(([, entry]) => entry !== undefined);
+  return `{${entries.map(([key, entry]) => `${JSON.stringify(key)}:${valueText(entry, [...path, key])}`).join()}}`;
+}
+
+function numberText(value: number): string {
+  if (Number.isNaN(value)) return ".nan";
+  if (!Number.isFinite(value)) return value < 0 ? "-.inf" : ".inf";
+  if (Object.is(value, -0)) return "-0.0";
+  // Digits alone would be loaded as a bigint.
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value);
+}
+
+type Mapping = Readonly<Record<string, unknown>>;
+
+/** Only definitions change. Elsewhere `doc` and `example` are names of the author's. */
+function shortened(mapping: Mapping, path: SchemaPath): Mapping {
+  switch (path.length === 0 ? "schema" : definitionAt(path)) {
+    case "schema":
+    case "version":
+    case "value":
+    case "case":
+    case "message":
+      return { ...mapping, doc: "-", examples: undefined };
+    case "type":
+      return { ...mapping, doc: "-", example: "type" in mapping ? mapping["example"] : undefined };
+    case "field":
+      return shortenedField(mapping);
+    case "flow":
+    case "table":
+    case "timer":
+      return { ...mapping, doc: undefined };
+    default:
+      return mapping;
+  }
+}
+
+/** A named type gives its field a doc. It gives an example too, unless the field has a key that may refuse that example. */
+function shortenedField({ doc, example, ...field }: Mapping): Mapping {
+  if (!/^[A-Z]\w*\??$/.test(String(field["type"]))) return { ...field, example, doc: doc && "-" };
+  return Object.keys(field).every((key) => KEYS_WITHOUT_EFFECT.includes(key)) ? field : { ...field, example };
+}
+
+const KEYS_WITHOUT_EFFECT = ["type", "since", "removed", "deprecated", "default", "ignorable", "unit", "when"];

@@ -1,0 +1,44 @@
+# C074-added.yaml:39:1 C074 system tables: version 1: systemTables is new, with since: 1
+#    |
+# 39 | systemTables: { since: 1 }
+#    | ^^^^^^^^^^^^ stores have run this version without them; write since: 2
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+  2: { status: draft, packing: byte, doc: Second. }
+frame: { version: u8, tag: u8 }
+types:
+  Id: { type: u32, example: 7, doc: A number. }
+  User: { doc: A row., struct: { id: Id, shop: Id, badge: Id } }
+tables:
+  users:
+    tag: 1
+    row: User
+    key: [id]
+messages:
+  command: { Join: { tag: 1, doc: Joins. } }
+  result: { Joined: { tag: 1, doc: Yes. } }
+flows:
+  join: { ask: Join, answer: [Joined] }
+---
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+  2: { status: draft, packing: byte, doc: Second. }
+frame: { version: u8, tag: u8 }
+types:
+  Id: { type: u32, example: 7, doc: A number. }
+  User: { doc: A row., struct: { id: Id, shop: Id, badge: Id } }
+tables:
+  users:
+    tag: 1
+    row: User
+    key: [id]
+systemTables: { since: 1 }
+messages:
+  command: { Join: { tag: 1, doc: Joins. } }
+  result: { Joined: { tag: 1, doc: Yes. } }
+flows:
+  join: { ask: Join, answer: [Joined] }

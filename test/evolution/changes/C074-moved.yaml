@@ -1,0 +1,45 @@
+# C074-moved.yaml:40:1 C074 system tables: version 1: systemTables had since: 1 and begins later
+#    |
+# 40 | systemTables: { since: 2 }
+#    | ^^^^^^^^^^^^ stores have kept system tables from that version on; write systemTables: { since: 1 }
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+  2: { status: draft, packing: byte, doc: Second. }
+frame: { version: u8, tag: u8 }
+types:
+  Id: { type: u32, example: 7, doc: A number. }
+  User: { doc: A row., struct: { id: Id, shop: Id, badge: Id } }
+tables:
+  users:
+    tag: 1
+    row: User
+    key: [id]
+systemTables: { since: 1 }
+messages:
+  command: { Join: { tag: 1, doc: Joins. } }
+  result: { Joined: { tag: 1, doc: Yes. } }
+flows:
+  join: { ask: Join, answer: [Joined] }
+---
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+  2: { status: draft, packing: byte, doc: Second. }
+frame: { version: u8, tag: u8 }
+types:
+  Id: { type: u32, example: 7, doc: A number. }
+  User: { doc: A row., struct: { id: Id, shop: Id, badge: Id } }
+tables:
+  users:
+    tag: 1
+    row: User
+    key: [id]
+systemTables: { since: 2 }
+messages:
+  command: { Join: { tag: 1, doc: Joins. } }
+  result: { Joined: { tag: 1, doc: Yes. } }
+flows:
+  join: { ask: Join, answer: [Joined] }
