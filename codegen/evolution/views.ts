@@ -1,8 +1,9 @@
-import { valueType } from "../emit/typescript/value-type.ts";
+import { shapeText } from "../emit/typescript/value-type.ts";
 import type { AcceptedValues } from "../model/accepted-values.ts";
 import { baseOf, fieldsOf, isProperty, sequencesOf } from "../model/measure.ts";
-import type { Family, NamedType, Part, SequenceStep, Step } from "../model/model.ts";
+import type { Family, NamedType, Part, SequenceStep, Step, VersionModel } from "../model/model.ts";
 import { isRecursive } from "../model/recursion.ts";
+import { shapesOf } from "../plan/shapes.ts";
 import { acceptedBySide } from "./accepted-by-side.ts";
 import { digestOf, type JsonValue } from "./canonical-json.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
@@ -157,15 +158,19 @@ function sourceView(from: ProjectedVersion): JsonValue {
   };
 }
 
-function messageSource({ projection }: ProjectedVersion, family: Family, { sequence, tag }: TaggedSequence): JsonValue {
+function messageSource(
+  { projection, version }: ProjectedVersion,
+  family: Family,
+  { sequence, tag }: TaggedSequence,
+): JsonValue {
   const name = sequence.type?.name ?? "";
   const lacks = lacksOf(projection, { family: family.name, name });
   const typeName = projection.messages[family.name]?.[name]?.typeName ?? name;
-  return { tag, typeName, fields: fieldsSource(sequence, family), lacks: lacks.map((lack) => ({ ...lack })) };
+  return { tag, typeName, fields: fieldsSource(sequence, version, family), lacks: lacks.map((lack) => ({ ...lack })) };
 }
 
-function typeSource({ projection }: ProjectedVersion, { name, kind, step }: NamedType): JsonValue {
-  if (kind === "alias") return { alias: valueType(step, { family: undefined, use: String }) };
+function typeSource({ projection, version }: ProjectedVersion, { name, kind, step }: NamedType): JsonValue {
+  if (kind === "alias") return { alias: shapeText(shapesOf(version).of(step)) };
   if (step.kind === "number") {
     return {
       enum: record((step.names ?? []).map((value) => [value.name, value.number])),
@@ -174,7 +179,7 @@ function typeSource({ projection }: ProjectedVersion, { name, kind, step }: Name
   }
   if (step.kind === "sequence") {
     const lacks = lacksOf(projection, { name }).map((lack) => ({ ...lack }));
-    return { struct: fieldsSource(step, undefined), lacks };
+    return { struct: fieldsSource(step, version), lacks };
   }
   const cases = step.kind === "choice" ? step.cases : [];
   return {
@@ -183,19 +188,17 @@ function typeSource({ projection }: ProjectedVersion, { name, kind, step }: Name
         const [sequence] = sequencesOf(one);
         if (sequence?.type === undefined) return [];
         const lacks = lacksOf(projection, { type: name, name: sequence.type.name }).map((lack) => ({ ...lack }));
-        return [
-          [sequence.type.name, { tag: is[0] ?? null, fields: fieldsSource(sequence, undefined), lacks }] as const,
-        ];
+        return [[sequence.type.name, { tag: is[0] ?? null, fields: fieldsSource(sequence, version), lacks }] as const];
       }),
     ),
   };
 }
 
-function fieldsSource(sequence: SequenceStep, family: Family | undefined): JsonValue[] {
+function fieldsSource(sequence: SequenceStep, version: VersionModel, family?: Family): JsonValue[] {
   const properties = fieldsOf(sequence).filter(isProperty);
   return properties.map(({ name = "", step, default: value, isIgnorable }) => ({
     name,
-    type: valueType(step.kind === "optional" ? step.step : step, { family, use: String }),
+    type: shapeText(shapesOf(version).of(step.kind === "optional" ? step.step : step, family)),
     optional: step.kind === "optional",
     ...(value === undefined ? {} : { default: value as JsonValue }),
     ignorable: isIgnorable === true,

@@ -1,13 +1,33 @@
 import { baseOf } from "../model/measure.ts";
-import type { Step, VersionModel } from "../model/model.ts";
+import type { NumberStep, Step, VersionModel } from "../model/model.ts";
 import type { SchemaValue } from "../schema/document.ts";
 
+/** A constant as an encoder writes it, without any check. */
+export type WireConstant = Readonly<
+  { kind: "number"; step: NumberStep; number: number | bigint } | { kind: "bytes"; bytes: Uint8Array }
+>;
+
+/** `undefined` for a constant that is written like a value of a program. */
+export function constantOnWire(value: SchemaValue, wanted: Step, version: VersionModel): WireConstant | undefined {
+  const step = baseOf(wanted, version);
+  if (step.kind === "number") return { kind: "number", step, number: numberOf(value, step) };
+  if (step.kind !== "bytes" || step.extent.kind !== "fixed") return undefined;
+  if (step.form !== "bytes" && step.form !== "utf8") return undefined;
+  const bytes = new Uint8Array(step.extent.count).fill(step.fill ?? 0);
+  bytes.set(bytesOf(value));
+  return { kind: "bytes", bytes };
+}
+
 /** The number on the wire for a value of a schema. */
-export function numberOf(value: SchemaValue, step: Step, version: VersionModel): number | bigint {
-  const base = baseOf(step, version);
-  const named = base.kind === "number" ? base.names?.find(({ name }) => name === value) : undefined;
-  if (named !== undefined) return named.number;
-  return typeof value === "bigint" ? value : Number(value);
+export function numberOf(value: SchemaValue, { names }: NumberStep): number | bigint {
+  const named = names?.find(({ name }) => name === value);
+  return named?.number ?? (typeof value === "bigint" ? value : Number(value));
+}
+
+/** The bits of a constant that shares bytes with other numbers. */
+export function constantBits(wire: WireConstant | undefined): bigint {
+  if (wire?.kind !== "number") throw new Error("only numbers share bytes");
+  return BigInt.asUintN(wire.step.bits, BigInt(wire.number));
 }
 
 /** A schema writes bytes as text, or as `{ hex: "00 ff" }`. */

@@ -20,7 +20,8 @@ export function planHeader(model: Model): DecoderFunction | undefined {
   const body: Operation[] = [];
   if (magic.length > 0) {
     const path = "frame.signature";
-    const details = [{ kind: "slice", from: start, to: at } as const, literal(String.fromCharCode(...magic))];
+    const expected = magic.map((byte) => byte.toString(16).padStart(2, "0")).join(" ");
+    const details = [{ kind: "slice", from: start, to: at } as const, literal(expected)];
     const error: Failure = { name: "badSignature", path, at: start, details };
     body.push(
       { op: "need", at: start, end, fields: [{ path, size: magic.length }] },

@@ -2,6 +2,7 @@ import type { Extent, NumberStep, Part, Plain, Presence, Scale, Step } from "../
 import type { SchemaValue } from "../schema/document.ts";
 import type { BitGroup } from "./bit-groups.ts";
 import type { Check, EncoderCheck, Unit } from "./checks.ts";
+import type { WireConstant } from "./constants.ts";
 import type { WireValue } from "./fields.ts";
 import type { GivenFields } from "./inherited.ts";
 
@@ -48,12 +49,12 @@ export type FieldOperation = OfField &
         presence: PresenceCheck | undefined;
         /** The field is the tag of a message that has several. Fails for other values, or with `isOther` for these. */
         tags: { readonly expected: string; readonly values: readonly Plain[]; readonly isOther: boolean } | undefined;
-        /** The value reaches to the end, and the bytes end before this earlier field if it is absent. Fails then unless it is empty. */
-        emptyWithout: Part | undefined;
+        /** The value reaches to the end, and the bytes end before the earlier field `other` if that is absent. Fails then unless it is empty. */
+        emptyWithout: { readonly other: Part; readonly expected: string } | undefined;
         /** A later field depends on its number. */
         isReferenced: boolean;
       }
-    | { op: "constant"; constant: SchemaValue }
+    | { op: "constant"; constant: SchemaValue; wire: WireConstant | undefined; isReferenced: boolean }
     /** A flag that is set if the field `source` is present. Without a source it is 0. */
     | { op: "flag"; step: NumberStep; source: Part | undefined }
     | { op: "reserveSize"; step: NumberStep; isSetOnce: boolean }
@@ -102,7 +103,14 @@ export type WriteOperation =
        * Sets a checksum. Its bytes begin at the field `from`, or without one after the checksum. They end before the checksum, or with
        * `isToEnd` where the fields do. If they contain the checksum, its room has zeros.
        */
-      | (OfField & { op: "setChecksum"; step: Step; function: string; from: string | undefined; isToEnd: boolean })
+      | (OfField & {
+          op: "setChecksum";
+          step: Step;
+          size: number;
+          function: string;
+          from: string | undefined;
+          isToEnd: boolean;
+        })
     >;
 
 export type WriteOperationOf<Name extends WriteOperation["op"]> = Extract<WriteOperation, { readonly op: Name }>;

@@ -46,7 +46,7 @@ export function messageOwner(version: VersionModel, family: Family, name: string
 }
 
 /** Whether the code that chooses between the messages writes the tag of this one. */
-export function hasTagApart(version: VersionModel, family: Family, name: string): boolean {
+function hasTagApart(version: VersionModel, family: Family, name: string): boolean {
   const body = bodyIn(version, family);
   const choice = choiceOf(body);
   if (choice === undefined || !hasPlainTag(body.parts, choice)) return false;

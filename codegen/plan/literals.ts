@@ -13,8 +13,12 @@ export type Literal = { readonly shape: Shape } & Readonly<
   /** A value of an enum. */
   | { kind: "name"; name: string }
   | { kind: "none" }
-  /** The value of an option, or the record of a union's case. */
-  | { kind: "some" | "variant"; of: Literal }
+  /** The value of an option. */
+  | { kind: "some"; of: Literal }
+  /** The record of a union's case. */
+  | { kind: "variant"; name: string; of: Literal }
+  /** The shape does not say what the value is: a function of the schema or an earlier field does. Only TypeScript can spell it. */
+  | { kind: "untyped"; value: SchemaValue }
   | { kind: "list"; items: readonly Literal[] }
   | { kind: "map" | "record"; entries: readonly (readonly [name: string, Literal])[] }
 >;
@@ -41,8 +45,9 @@ export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Li
     }
     case "union": {
       const variant = shapes.declared("union", shape).variants.find(({ name }) => name === given.get("type"));
-      if (variant === undefined) throw new Error(`a default of ${shape.name} has no type`);
-      return { shape, kind: "variant", of: literalOf(value, { kind: "record", name: variant.record.name }, shapes) };
+      if (variant === undefined) return { shape, kind: "untyped", value };
+      const of = literalOf(value, { kind: "record", name: variant.record.name }, shapes);
+      return { shape, kind: "variant", name: variant.name, of };
     }
     case "enum":
       return typeof value === "string"
@@ -62,6 +67,6 @@ export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Li
     case "ipv6":
       return plain(String(value));
     default:
-      throw new Error(`the shape ${shape.kind} has no default`);
+      return { shape, kind: "untyped", value };
   }
 }

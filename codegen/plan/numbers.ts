@@ -10,6 +10,12 @@ export function reservedSizeOf({ coding, bits }: NumberStep): number {
   return coding === "fixed" ? bits / 8 : 1;
 }
 
+/** The most bytes that a number takes. */
+export function numberSizeMax({ coding, bits, longer = [] }: NumberStep): number {
+  if (coding !== "fixed") return Math.ceil(bits / 7);
+  return (bits + Math.max(0, ...longer.map((next) => next?.bits ?? 0))) / 8;
+}
+
 /** The bytes of a number that fills whole bytes. */
 export function bytesOfNumber(number: number, { bits, order }: Pick<NumberStep, "bits" | "order">): Uint8Array {
   const bytes = Uint8Array.from({ length: bits / 8 }, (_, index) =>

@@ -12,6 +12,7 @@ import {
   type Unit,
   varintRangeChecks,
 } from "./checks.ts";
+import { constantOnWire } from "./constants.ts";
 import type {
   EncoderPlan,
   FieldOperation,
@@ -34,7 +35,7 @@ export function planEncoder(owner: FieldOwner, version: VersionModel, outer: Giv
 }
 
 /** The fields of the value and the constants that later fields use, and those of `outer`. */
-export function givenFieldsOf({ parts }: FieldOwner, outer: GivenFields): GivenFields {
+export function givenFieldsOf({ parts }: Pick<FieldOwner, "parts">, outer: GivenFields): GivenFields {
   const fields = fieldsOf({ kind: "sequence", parts });
   const used = referencesWithin(fields);
   const own = fields.filter(
@@ -192,8 +193,9 @@ class EncoderPlanner {
     if (role?.kind === "check") {
       const { function: name, from, isAround = false } = role;
       const isToEnd = from === undefined || isAround;
-      this.#checksums.push({ op: "setChecksum", ...field, step: base, function: name, from, isToEnd });
-      return { op: "reserveChecksum", ...field, size: scalarSize(base, this.#version) ?? 0 };
+      const size = scalarSize(base, this.#version) ?? 0;
+      this.#checksums.push({ op: "setChecksum", ...field, step: base, size, function: name, from, isToEnd });
+      return { op: "reserveChecksum", ...field, size };
     }
     if (role?.kind !== "length") return this.#field(part);
     const step = this.#numberOf(part);
@@ -216,12 +218,22 @@ class EncoderPlanner {
       const tags = part === tag?.part ? { expected, values: tag.values, isOther: tag.isOther } : undefined;
       const base = baseOf(field.value.step, this.#version);
       const isRest = (base.kind === "bytes" || base.kind === "list") && base.extent.kind === "end";
-      const emptyWithout = isRest && part.step.kind !== "optional" ? this.#lastOfRest : undefined;
+      const other = isRest && part.step.kind !== "optional" ? this.#lastOfRest : undefined;
+      const emptyWithout = other && { other, expected: `an empty value, because ${other.name} is absent` };
       const value = { ...field.value, step: this.#withoutEmpty(part, field.value.step) };
       const isReferenced = this.#referenced.has(name);
       return { op: "given", part, value, presence: this.#presence(part), tags, emptyWithout, isReferenced };
     }
-    if (role.kind === "constant") return { op: "constant", ...field, constant: role.value };
+    if (role.kind === "constant") {
+      const [constant, isReferenced] = [role.value, this.#referenced.has(name)];
+      return {
+        op: "constant",
+        ...field,
+        constant,
+        isReferenced,
+        wire: constantOnWire(constant, part.step, this.#version),
+      };
+    }
     if (role.kind !== "used") throw new Error(`the field ${name} cannot have the role ${role.kind} here`);
     const step = this.#numberOf(part);
     const announced = fieldsWhen(name, this.#fields);

@@ -60,7 +60,7 @@ export class ScalarBlocks {
       ];
     }
     if (base.kind !== "number") return undefined;
-    const number = BigInt(numberOf(value, step, this.#version));
+    const number = BigInt(numberOf(value, base));
     const hasBytes =
       base.coding === "fixed" && base.longer === undefined && base.bits % 8 === 0 && this.shared.bits === 0;
     if (hasBytes) {

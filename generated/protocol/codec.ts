@@ -1174,29 +1174,30 @@ export function byteLengthOfClientMessage(message: ClientMessage, version: Proto
  * copying: they live as long as it does and change with it.
  */
 export function decodeClientMessage(frame: Uint8Array): DecodedClientMessage {
-  const version = readVersion(frame);
-  switch (version) {
-    case 1:
-      return { version: 1, message: readClientMessageV1(frame, 6, frame.length) };
-    case 2:
-      return { version: 2, message: readClientMessageV2(frame, 6, frame.length) };
-    case 3:
-      return { version: 3, message: readClientMessageV3(frame, 6, frame.length) };
-    default:
-      throw wire.unsupportedVersion("frame.version", 5, version, "1, 2, 3");
-  }
+  if (!wire.isBytes(frame)) throw wire.invalidValue("frame", 0, frame, "a Uint8Array");
+  const version = readHeader(frame, 0, frame.length);
+  if (version === 1) return { version: 1, message: readClientMessageV1(frame, 6, frame.length) };
+  if (version === 2) return { version: 2, message: readClientMessageV2(frame, 6, frame.length) };
+  return { version: 3, message: readClientMessageV3(frame, 6, frame.length) };
 }
 
-/** The version of a frame. */
-function readVersion(frame: Uint8Array): number {
-  if (!wire.isBytes(frame)) throw wire.invalidValue("frame", 0, frame, "a Uint8Array");
-  const end = frame.length;
-  if (end < 5) throw wire.truncatedValue("frame.signature", 0, end, 5);
-  if (wire.readU32(frame, 0) !== 0x7a726166 || wire.readU8(frame, 4) !== 0x74) {
-    throw wire.badSignature(frame.subarray(0, 5), "7a 72 61 66 74");
+function readHeader(bytes: Uint8Array, start: number, end: number): number {
+  if (end - start < 5) throw wire.truncatedValue("frame.signature", start, end, 5);
+  if (wire.readU32(bytes, start) !== 0x7a726166 || wire.readU8(bytes, start + 4) !== 0x74) {
+    throw wire.badSignature(wire.readBytes(bytes, start, start + 5), "7a 72 61 66 74");
   }
-  if (end < 6) throw wire.truncatedValue("frame.version", 5, end, 1);
-  return wire.readU8(frame, 5);
+  if (end - start - 5 < 1) throw wire.truncatedValue("frame.version", start + 5, end, 1);
+  const version = wire.readU8(bytes, start + 5);
+  switch (version) {
+    case 1:
+      return 1;
+    case 2:
+      return 2;
+    case 3:
+      return 3;
+    default:
+      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3");
+  }
 }
 
 function readClientMessageV1(bytes: Uint8Array, start: number, end: number): ClientMessage {
@@ -3632,17 +3633,11 @@ export function byteLengthOfServerMessage(message: ServerMessage, version: Proto
  * copying: they live as long as it does and change with it.
  */
 export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {
-  const version = readVersion(frame);
-  switch (version) {
-    case 1:
-      return { version: 1, message: readServerMessageV1(frame, 6, frame.length) };
-    case 2:
-      return { version: 2, message: readServerMessageV2(frame, 6, frame.length) };
-    case 3:
-      return { version: 3, message: readServerMessageV3(frame, 6, frame.length) };
-    default:
-      throw wire.unsupportedVersion("frame.version", 5, version, "1, 2, 3");
-  }
+  if (!wire.isBytes(frame)) throw wire.invalidValue("frame", 0, frame, "a Uint8Array");
+  const version = readHeader(frame, 0, frame.length);
+  if (version === 1) return { version: 1, message: readServerMessageV1(frame, 6, frame.length) };
+  if (version === 2) return { version: 2, message: readServerMessageV2(frame, 6, frame.length) };
+  return { version: 3, message: readServerMessageV3(frame, 6, frame.length) };
 }
 
 function readServerMessageV1(bytes: Uint8Array, start: number, end: number): ServerMessage {

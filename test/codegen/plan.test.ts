@@ -7,6 +7,7 @@ import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { planDecoder } from "../../codegen/plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../codegen/plan/plan-encoder-program.ts";
+import { planSizes } from "../../codegen/plan/plan-sizes.ts";
 import { shapesOf } from "../../codegen/plan/shapes.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
@@ -56,7 +57,7 @@ const strict = await codecOf(strictText);
 
 test("a plan is plain data", () => {
   const model = lowerSchema(documentOf(strictText));
-  for (const plan of [planDecoder(model), planEncoderProgram(model, shapesOf(model.all))])
+  for (const plan of [planDecoder(model), planEncoderProgram(model, shapesOf(model.all)), planSizes(model)])
     expect(structuredClone(plan)).toStrictEqual(plan);
 });
 

@@ -85,6 +85,8 @@ export class GoTypes {
         const given = literal.entries.filter(([, one]) => one.kind !== "none");
         return `${this.text(shape)}{${given.map(([name, one]) => `${this.field(shape, name)}: ${this.literal(one)}`).join(", ")}}`;
       }
+      case "untyped":
+        throw new Error(`the shape ${shape.kind} has no default`);
       case "plain":
         return plainText(literal.value, shape);
     }

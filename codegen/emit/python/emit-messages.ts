@@ -1,15 +1,16 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
 import { typeNamed } from "../../model/measure.ts";
-import type { Family, Lifetime, Model, NamedType, Part, Plain, SequenceStep, Step } from "../../model/model.ts";
+import type { Family, Model, NamedType, NumberStep, Part, Plain, Step } from "../../model/model.ts";
 import { circleOf } from "../../model/recursion.ts";
 import { stepsIn } from "../../model/step-search.ts";
-import { choiceOf, isVersioned, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
-import { frameOwner, isTag } from "../../plan/framed-messages.ts";
+import { isVersioned } from "../../plan/frame-parts.ts";
+import { isTag } from "../../plan/framed-messages.ts";
+import { type Declaration, type RecordDeclaration, type Shapes, shapesOf } from "../../plan/shapes.ts";
 import { isYounger, partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
 import { Imports } from "./imports.ts";
 import { className, fieldNames, memberName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
-import { annotation, isComposite, propertiesOf, type TypeContext, valueText } from "./value-types.ts";
+import { isComposite, type TypeContext, typeText, valueText } from "./value-types.ts";
 
 export interface MessagesModule {
   readonly text: string;
@@ -21,13 +22,15 @@ export function emitMessages(model: Model): MessagesModule {
   const file = new MessagesFile(model);
   file.versions();
   for (const type of model.all.types) file.type(type);
-  for (const family of model.all.families) file.messages(family);
-  for (const family of model.all.families) file.familyAlias(family);
+  const families = model.all.families.map(({ typeName }) => shapesOf(model.all).named(typeName));
+  for (const family of families) file.classes(family);
+  for (const family of families) file.alias(family);
   return file.module();
 }
 
 class MessagesFile {
   readonly #model: Model;
+  readonly #shapes: Shapes;
   readonly #writer = new PythonWriter();
   readonly #imports = new Imports();
   /** The names that are declared so far. */
@@ -36,6 +39,7 @@ class MessagesFile {
 
   constructor(model: Model) {
     this.#model = model;
+    this.#shapes = shapesOf(model.all);
   }
 
   module(): MessagesModule {
@@ -62,15 +66,12 @@ class MessagesFile {
     for (const used of together.flatMap(({ step }) => this.#typesIn(step)))
       if (!together.includes(used)) this.type(used);
     // Classes can name what comes later, because their annotations are not evaluated. Other names for types are.
-    for (const one of together) {
-      this.#enumType(one);
-      this.#recordType(one);
-    }
+    for (const { name } of together) this.classes(this.#shapes.named(name));
     const waiting = new Set(together);
     const declare = (one: NamedType): void => {
       if (!waiting.delete(one)) return;
       if (one.kind === "alias") for (const used of this.#typesIn(one.step)) declare(used);
-      this.#aliasType(one);
+      this.alias(this.#shapes.named(one.name));
     };
     for (const one of together) declare(one);
   }
@@ -80,9 +81,19 @@ class MessagesFile {
     return stepsIn(step).flatMap((inner) => this.#typesIn(inner));
   }
 
-  #enumType(type: NamedType): void {
-    const { name, doc, step } = type;
-    if (step.kind !== "number" || step.names === undefined) return;
+  /** Declares an enum, a struct, or the cases of a union. */
+  classes(one: Declaration): void {
+    if (one.kind === "enum") this.#enum(typeNamed(one.name, this.#model.all), one.step);
+    else if (one.kind === "record") this.#record(one, [one.doc], undefined, []);
+    else if (one.kind === "union")
+      for (const { record, tags } of one.variants) {
+        const wire = wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
+        this.#record(record, [record.doc, wire], one.family, tags);
+      }
+  }
+
+  #enum(type: NamedType, step: NumberStep): void {
+    const { name, doc } = type;
     this.#begin();
     this.#writer.block(`class ${className(name)}(${this.#imports.use("IntEnum")})`, () => {
       this.#docs(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
@@ -95,42 +106,19 @@ class MessagesFile {
     this.#known.add(className(name));
   }
 
-  /** A struct, or the cases of a union. */
-  #recordType(type: NamedType): void {
-    const { step } = type;
-    if (type.kind === "struct" && step.kind === "sequence") {
-      this.#record(type.name, [type.doc], step, type, undefined, []);
-    } else if (type.kind === "union" && step.kind === "choice") {
-      for (const [index, unionCase] of messagesOf(step).entries()) {
-        this.#tagged(unionCase, step.cases[index]?.is, undefined);
-      }
+  /** Declares the name of a union, or another name for a type. */
+  alias(one: Declaration): void {
+    if (one.kind === "union") {
+      const names = one.variants.map(({ record }) => className(record.name));
+      const type = [...names, ...(one.isOpen ? [this.#imports.use("UnknownCase")] : [])].join(" | ");
+      this.#alias(one.name, type, [one.family ? `Every message of the family ${one.family.name}.` : one.doc]);
+    } else if (one.kind === "alias") {
+      const use = (used: string) => (this.#known.has(className(used)) ? className(used) : `"${className(used)}"`);
+      const text = typeText(one.of, { ...this.#context(undefined), use });
+      // A name in quotes is no operand of `|`.
+      const type = /" \||\| "/.test(text) ? `"${text.replaceAll('"', "")}"` : text;
+      this.#alias(one.name, type, [one.doc, wireLine(...wireParts(one.type.step, one.type.unit))]);
     }
-  }
-
-  messages(family: Family): void {
-    const { all } = this.#model;
-    const choice = choiceOf(family.frame);
-    for (const [index, message] of messagesIn(all, family).entries()) {
-      const { parts } = frameOwner(all, family, message.type.name, "");
-      this.#tagged({ ...message, parts }, choice?.cases[index]?.is, family);
-    }
-  }
-
-  /** Another name for a type. */
-  #aliasType({ name, doc, step, kind, unit }: NamedType): void {
-    if (kind === "enum" || kind === "struct") return;
-    const isUnion = kind === "union" && step.kind === "choice";
-    const unknown = isUnion && step.keepsUnknown ? ` | ${this.#imports.use("UnknownCase")}` : "";
-    const use = (used: string) => (this.#known.has(className(used)) ? className(used) : `"${className(used)}"`);
-    const text = annotation(step, { ...this.#context(undefined), use }) + unknown;
-    // A name in quotes is no operand of `|`.
-    const type = /" \||\| "/.test(text) ? `"${text.replaceAll('"', "")}"` : text;
-    this.#alias(name, type, [doc, isUnion ? undefined : wireLine(...wireParts(step, unit))]);
-  }
-
-  familyAlias(family: Family): void {
-    const names = messagesIn(this.#model.all, family).map(({ type }) => className(type.typeName));
-    this.#alias(family.typeName, names.join(" | "), [`Every message of the family ${family.name}.`]);
   }
 
   #alias(name: string, type: string, docs: readonly (string | undefined)[]): void {
@@ -144,36 +132,25 @@ class MessagesFile {
     this.#known.add(className(name));
   }
 
-  #tagged(step: MessageStep, tags: readonly Plain[] = [], family: Family | undefined): void {
-    const { type } = step;
-    const wire = wireLine(...tags.map(describeTag), describeLifetime(type));
-    this.#record(type.typeName, [type.doc, wire], step, type, family, tags);
-  }
-
   #record(
-    name: string,
+    record: RecordDeclaration,
     docs: readonly string[],
-    step: SequenceStep,
-    owner: Lifetime,
     family: Family | undefined,
     tags: readonly Plain[],
   ): void {
+    const { name, fields, lifetime } = record;
+    const context = this.#context(family);
     this.#begin();
     this.#writer.line(`@${this.#imports.use("dataclass")}(slots=True)`);
     this.#writer.block(`class ${className(name)}`, () => {
       this.#docs(...docs);
-      const fields = fieldNames(propertiesOf(step));
-      if (fields.size > 0) this.#writer.line("");
-      const keywordOnly = keywordOnlyFrom([...fields.keys()]);
-      for (const [part, field] of fields) {
+      const names = fieldNames(fields.map(({ part }) => part));
+      if (fields.length > 0) this.#writer.line("");
+      const keywordOnly = keywordOnlyFrom([...names.keys()]);
+      for (const { part, shape } of fields) {
         if (part === keywordOnly) this.#writer.line(`_: ${this.#imports.use("KW_ONLY")}`);
-        const type = isTag(part)
-          ? part.step.kind === "bytes"
-            ? "str"
-            : "int"
-          : annotation(part.step, this.#context(family));
-        this.#writer.line(`${field}: ${type}${this.#default(part)}`);
-        const wire = partWireLine(part, owner);
+        this.#writer.line(`${names.get(part)}: ${typeText(shape, context)}${this.#default(part, context)}`);
+        const wire = partWireLine(part, lifetime);
         if (isTag(part)) this.#docs(tagDoc(tags));
         else if (part.doc !== undefined || wire !== undefined) this.#docs(part.doc, wire);
       }
@@ -182,10 +159,10 @@ class MessagesFile {
   }
 
   /** ` = None` for a field that need not be given. */
-  #default(part: Part): string {
+  #default(part: Part, context: TypeContext): string {
     if (!hasDefault(part)) return "";
     if (part.default === undefined || part.default === null) return " = None";
-    const text = valueText(part.default, part.step, this.#context(undefined));
+    const text = valueText(part.default, part.step, context);
     // Each message needs a list or struct of its own.
     if (!isComposite(part.step, this.#model.all)) return ` = ${text}`;
     return ` = ${this.#imports.use("field")}(default_factory=lambda: ${text})`;

@@ -2,9 +2,9 @@ import { integerBounds } from "../../model/accepted-values.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { NumberStep, Part } from "../../model/model.ts";
 import { type BitMember, shiftOf } from "../../plan/bit-groups.ts";
-import { bytesOf, numberOf } from "../../plan/constants.ts";
+import { constantBits } from "../../plan/constants.ts";
 import type { EncoderPlan, FieldOperation, WriteOperation, WriteOperationOf } from "../../plan/encoder-operations.ts";
-import { type FieldOwner, scalarSize, type WireValue } from "../../plan/fields.ts";
+import type { FieldOwner, WireValue } from "../../plan/fields.ts";
 import { reservedSizeOf } from "../../plan/numbers.ts";
 import { planEncoder } from "../../plan/plan-encoder.ts";
 import { emitChecks, unscaledText } from "./checks.ts";
@@ -123,11 +123,11 @@ class Printer {
   // ------------------------------------------------------------- given values
 
   #refuseIfSet({ part, value }: WriteOperationOf<"refuseIfSet">): void {
-    const { file, version } = this.#context;
+    const { file, version, family } = this.#context;
     const local = this.#localOf(part);
     const { default: given = null } = part;
     // The schema can have a number that is rounded to single precision on its way.
-    const defaults = new Set([true, false].map((isRounded) => file.value(given, part.step, isRounded)));
+    const defaults = new Set([true, false].map((isRounded) => file.value(given, part.step, family, isRounded)));
     const isPlain = hasPlainEquality(part, this.#context);
     const differs = (one: string) => (isPlain ? `${local} != ${one}` : `not wire.is_same(${local}, ${one})`);
     this.#writer.raiseIf(
@@ -148,9 +148,8 @@ class Printer {
   }
 
   /** Notes a constant for later fields that use it. */
-  #remember({ value, constant }: WriteOperationOf<"constant">): void {
-    if (this.#plan.givenFields.has(value.name))
-      this.#variables.fields.set(value.name, this.#context.file.value(constant, value.step));
+  #remember({ value, constant, isReferenced }: WriteOperationOf<"constant">): void {
+    if (isReferenced) this.#variables.fields.set(value.name, this.#context.file.value(constant, value.step));
   }
 
   #given(one: WriteOperationOf<"given">): void {
@@ -173,8 +172,8 @@ class Printer {
     else this.#values.value(value, local);
     if (emptyWithout === undefined) return;
     this.#writer.raiseIf(
-      `${this.#localOf(emptyWithout)} is None and len(${local}) > 0`,
-      `wire.invalid_value(${value.path}, ${at}, ${local}, "an empty value, because ${emptyWithout.name} is absent")`,
+      `${this.#localOf(emptyWithout.other)} is None and len(${local}) > 0`,
+      `wire.invalid_value(${value.path}, ${at}, ${local}, "${emptyWithout.expected}")`,
     );
   }
 
@@ -197,19 +196,12 @@ class Printer {
     );
   }
 
-  #constant({ value, constant }: WriteOperationOf<"constant">): void {
-    const { file, version } = this.#context;
-    const values = this.#values;
-    const base = baseOf(value.step, version);
-    const size = scalarSize(base, version);
-    if (base.kind === "number") {
-      const number = String(numberOf(constant, value.step, version));
-      values.chunks.push(values.numberChunk({ ...base, value: "number" }, number, value.name));
-    } else if (base.kind === "bytes" && size !== undefined && (base.form === "bytes" || base.form === "utf8")) {
-      const bytes = new Uint8Array(size).fill(base.fill ?? 0);
-      bytes.set(bytesOf(constant));
-      values.chunks.push(constantChunk(bytes));
-    } else {
+  #constant({ value, constant, wire }: WriteOperationOf<"constant">): void {
+    const [{ file }, values] = [this.#context, this.#values];
+    if (wire?.kind === "number")
+      values.chunks.push(values.numberChunk({ ...wire.step, value: "number" }, String(wire.number), value.name));
+    else if (wire?.kind === "bytes") values.chunks.push(constantChunk(wire.bytes));
+    else {
       const local = this.#names.declare(value.name);
       this.#writer.line(`${local}: ${file.annotation(value.step, undefined)} = ${file.value(constant, value.step)}`);
       values.value(value, local);
@@ -280,9 +272,9 @@ class Printer {
   }
 
   #setChecksum(one: WriteOperationOf<"setChecksum">): void {
-    const { value, step, function: name, from, isToEnd } = one;
+    const { value, step, size, function: name, from, isToEnd } = one;
     const { chunks } = this.#values;
-    const { file, version } = this.#context;
+    const { file } = this.#context;
     const { local, path, at, index } = this.#reserved(value);
     const first = from === undefined ? undefined : this.#starts.get(from);
     const [start, end] = [
@@ -290,7 +282,7 @@ class Printer {
       isToEnd ? chunks.all.length : index,
     ];
     const isAround = start <= index && index < end;
-    if (isAround) this.#writer.line(`${local} = ${step.kind === "number" ? 0 : `bytes(${scalarSize(step, version)})`}`);
+    if (isAround) this.#writer.line(`${local} = ${step.kind === "number" ? 0 : `bytes(${size})`}`);
     const covered = this.#names.declare(`${value.name}Covers`);
     this.#writer.line(`${covered} = ${chunks.joinText(start, end)}`);
     // The chunks are joined once, unless a later operation must still find them.
@@ -298,8 +290,7 @@ class Printer {
       chunks.splice(start, end - start, { text: covered, size: undefined });
     const sum = `wire.checksum(${file.checksum(name)}, ${covered}, ${path}, ${at})`;
     const { min, max } = step.kind === "number" ? integerBounds(step) : { min: 0, max: 0 };
-    const checked =
-      step.kind === "number" ? `integer(${sum}, ${min}, ${max}` : `sized_bytes(${sum}, ${scalarSize(step, version)}`;
+    const checked = step.kind === "number" ? `integer(${sum}, ${min}, ${max}` : `sized_bytes(${sum}, ${size}`;
     this.#writer.line(`${local} = wire.${checked}, ${path}, ${at})`);
   }
 
@@ -328,7 +319,7 @@ class Printer {
     switch (one.op) {
       case "constant":
         this.#remember(one);
-        return BigInt.asUintN(step.bits, BigInt(numberOf(one.constant, one.part.step, this.#context.version)));
+        return constantBits(one.wire);
       case "flag":
         return one.source === undefined ? 0n : `(${this.#flag(one)})`;
       case "reserveSize":

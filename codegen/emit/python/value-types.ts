@@ -1,6 +1,7 @@
-import { baseOf, fieldsOf, isProperty } from "../../model/measure.ts";
-import type { Extent, Family, Part, SequenceStep, Step, VersionModel } from "../../model/model.ts";
+import { baseOf } from "../../model/measure.ts";
+import type { Extent, Family, Step, VersionModel } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
+import { propertiesOf } from "../../plan/fields.ts";
 import { type Literal, literalOf } from "../../plan/literals.ts";
 import { nullOf, type Shape, shapesOf } from "../../plan/shapes.ts";
 import type { SchemaValue } from "../../schema/document.ts";
@@ -22,14 +23,14 @@ export interface TypeContext {
   readonly withoutAliases?: boolean;
 }
 
-type ValueContext = Pick<TypeContext, "all" | "use">;
+type ValueContext = Pick<TypeContext, "all" | "family" | "use">;
 
 /** The type of a step's values as an annotation. */
 export function annotation(step: Step, context: TypeContext): string {
   return typeText(shapesOf(context.all).of(step, context.family), context);
 }
 
-function typeText(shape: Shape, context: TypeContext): string {
+export function typeText(shape: Shape, context: TypeContext): string {
   const { all, use, need } = context;
   const shapes = shapesOf(all);
   const inner = (one: Shape) => typeText(one, context);
@@ -80,18 +81,13 @@ export function hasNull(extent: Extent): boolean {
   return extent.kind === "prefix" && extent.null !== undefined;
 }
 
-/** The fields of a dataclass. */
-export function propertiesOf(step: SequenceStep): readonly Part[] {
-  return fieldsOf(step).filter(isProperty);
-}
-
 /**
  * Writes a value of a schema, such as a default, as an expression. `isRounded`: numbers of single precision are as
  * a decoder gives them.
  */
 export function valueText(value: SchemaValue, step: Step, context: ValueContext, isRounded = true): string {
   const shapes = shapesOf(context.all);
-  return literalText(literalOf(value, shapes.of(step), shapes), context, isRounded);
+  return literalText(literalOf(value, shapes.of(step, context.family), shapes), context, isRounded);
 }
 
 function literalText(literal: Literal, context: ValueContext, isRounded: boolean): string {
@@ -120,6 +116,8 @@ function literalText(literal: Literal, context: ValueContext, isRounded: boolean
       });
       return `${context.use(name)}(${texts.join(", ")})`;
     }
+    case "untyped":
+      throw new Error(`the shape ${shape.kind} has no default`);
     case "plain": {
       const { value } = literal;
       if (value instanceof Uint8Array) return bytesLiteral(value);

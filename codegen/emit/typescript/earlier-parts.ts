@@ -84,10 +84,10 @@ function plainText(plain: Plain, isFlag: boolean): string {
   return isFlag ? String(plain !== 0) : JSON.stringify(plain);
 }
 
-function outerName(field: string): string {
+export function outerName(field: string): string {
   return `outer${pascalCase(field)}`;
 }
 
-function depthName(type: string): string {
+export function depthName(type: string): string {
   return `depthOf${type}`;
 }

@@ -48,7 +48,7 @@ export function customWriter(file: CodecFile, name: string): string {
 
 /** The name of the function that gives an upper bound for the bytes of a value; 0 for one that is refused when it is written. */
 export function customSizer(file: CodecFile, name: string): string {
-  return file.function(`sizeMax${baseName(file, name)}`, () => ({
+  return file.function(file.nameFor(`sizeMaxOwn${pascalCase(name)}`, `size of own function ${name}`), () => ({
     parameters: [`value: wire.OwnValue<typeof ${file.customFunction(name)}>`],
     returns: "number",
     body(writer) {

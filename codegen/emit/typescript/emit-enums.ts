@@ -1,6 +1,7 @@
 import { integerBounds } from "../../model/accepted-values.ts";
 import { typeNamed } from "../../model/measure.ts";
 import type { NumberStep, VersionModel } from "../../model/model.ts";
+import { typeLayoutIn } from "../../plan/layouts.ts";
 import { type CodecFile, type CodecFunction, throwIf } from "./codec-file.ts";
 import { emitKnownTagCheck } from "./emit-checks.ts";
 
@@ -9,13 +10,13 @@ import { emitKnownTagCheck } from "./emit-checks.ts";
  * offset)`.
  */
 export function readEnumName(file: CodecFile, name: string, version: VersionModel): string {
-  const layout = file.typeLayout(name, version);
+  const layout = typeLayoutIn(file.model, version, name);
   return file.function(`read${enumName(file, name, layout.suffix)}`, () => enumReader(file, name, layout.version));
 }
 
 /** Returns the name of the function that finds the number for a name: `tagOfRejectionReason(value, path, offset)`. */
 export function tagOfEnumName(file: CodecFile, name: string, version: VersionModel): string {
-  const layout = file.typeLayout(name, version);
+  const layout = typeLayoutIn(file.model, version, name);
   return file.function(`tagOf${enumName(file, name, layout.suffix)}`, () => enumWriter(file, name, layout.version));
 }
 

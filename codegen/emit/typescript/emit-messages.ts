@@ -1,48 +1,32 @@
-import {
-  type InterfaceDeclarationStructure,
-  type OptionalKind,
-  type PropertySignatureStructure,
-  StructureKind,
-} from "ts-morph";
-import {
-  comment,
-  commentText,
-  describeChecks,
-  describeLifetime,
-  describeTag,
-  wireLine,
-} from "../../model/documentation.ts";
-import type {
-  ChoiceStep,
-  Family,
-  Lifetime,
-  Model,
-  NamedType,
-  NumberStep,
-  Part,
-  Plain,
-  SequenceStep,
-  Step,
-  VersionModel,
-} from "../../model/model.ts";
+import { type InterfaceDeclarationStructure, StructureKind } from "ts-morph";
+import { comment, commentText, describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
+import { typeNamed } from "../../model/measure.ts";
+import type { ChoiceStep, Model, VersionModel } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
 import { isRecursive } from "../../model/recursion.ts";
-import { propertiesOf } from "../../plan/fields.ts";
-import { choiceOf, type MessageStep, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
-import { frameOwner, isTag } from "../../plan/framed-messages.ts";
+import { isTag } from "../../plan/framed-messages.ts";
+import {
+  type Declaration,
+  type EnumDeclaration,
+  type RecordDeclaration,
+  shapesIn,
+  shapesOf,
+  type UnionDeclaration,
+  type Variant,
+} from "../../plan/shapes.ts";
+import { tagOf } from "../../plan/tags.ts";
+import { usesFunctions } from "../../plan/uses-functions.ts";
 import type { GenerateOptions } from "../generated-file.ts";
+import { partWireLine, wireParts } from "../wire-docs.ts";
 import { functionsModule } from "./functions-module.ts";
-import { type NarrowedTypes, narrowedTypes, unknownCaseType } from "./narrowed-types.ts";
+import { type NarrowedTypes, narrowedTypes } from "./narrowed-types.ts";
 import { printSourceFile, type Statement } from "./source-file.ts";
-import { valueType } from "./value-type.ts";
+import { shapeText } from "./value-type.ts";
 
 /** Emits the text of `messages.ts`: readonly types for everything in the schema, with its docs. */
 export function emitMessages(model: Model, options: GenerateOptions): string {
   const { all } = model;
-  const statements = [
-    ...all.types.flatMap((type) => typeStatements(type, all)),
-    ...all.families.flatMap((family) => familyStatements(all, family)),
-  ];
+  const statements = shapesOf(all).typesFirst.flatMap((one) => statementsOf(one, all));
   const narrowed = narrowedTypes(all);
   const declared = statements.map((statement) => withCases(statement, narrowed));
   return printSourceFile([...imports(model, options), ...declared, ...narrowed.statements], options);
@@ -61,38 +45,24 @@ function withCases(statement: Statement, narrowed: NarrowedTypes): Statement {
 
 /** What the values of the schema's custom functions need. */
 function imports(model: Model, options: GenerateOptions): readonly string[] {
-  if (!usesFunctions(model)) return [];
+  const { all } = model;
+  const steps = [...all.types.map(({ step }) => step), ...all.families.map(({ frame }) => frame)];
+  if (!steps.some((step) => usesFunctions(step, all))) return [];
   return [
     `import type { OwnValue } from ${JSON.stringify(options.wireImport)};`,
     `import type * as functions from ${JSON.stringify(functionsModule(model, options))};`,
   ];
 }
 
-function usesFunctions({ all }: Model): boolean {
-  return JSON.stringify([all.types, all.families], (_, value) => (typeof value === "bigint" ? null : value)).includes(
-    '"kind":"function"',
-  );
+function statementsOf(one: Declaration, all: VersionModel): Statement[] {
+  if (one.kind === "enum") return enumStatements(one);
+  if (one.kind === "union") return unionStatements(one, all);
+  if (one.kind === "record") return [recordInterface(one)];
+  const docs = commentText(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
+  return [typeStatement(one.name, [shapeText(one.of, { isRecursive: isRecursive(one.name, all) })], docs)];
 }
 
-function typeStatements(type: NamedType, all: VersionModel): Statement[] {
-  const { step } = type;
-  if (type.kind === "enum" && step.kind === "number") return enumStatements(type, step);
-  if (type.kind === "union" && step.kind === "choice") return unionStatements(type, step);
-  if (type.kind === "struct" && step.kind === "sequence") return [structStatement(type, step)];
-  return [aliasStatement(type, all)];
-}
-
-function aliasStatement({ name, doc, step, unit }: NamedType, all: VersionModel): string {
-  const docs = commentText(doc, wireLine(...wireParts(step, unit)));
-  // The members of `message<L>` depend on the family, which is only known for the field that uses the type.
-  return typeStatement(
-    name,
-    [valueType(step, { family: undefined, use: String, isRecursive: isRecursive(name, all) })],
-    docs,
-  );
-}
-
-function enumStatements({ name, doc }: NamedType, step: NumberStep): string[] {
+function enumStatements({ name, doc, step }: EnumDeclaration): string[] {
   const { names = [], keepsUnknown, notation } = step;
   const unknown = keepsUnknown ? ["{ readonly unknown: number }"] : [];
   const values = names.map((value) => {
@@ -112,108 +82,42 @@ function enumStatements({ name, doc }: NamedType, step: NumberStep): string[] {
   ];
 }
 
-function unionStatements({ name, doc }: NamedType, choice: ChoiceStep): Statement[] {
-  const tag = choice.by.kind === "prefix" ? choice.by.tag.notation : undefined;
-  const docs = commentText(doc, wireLine(`${tag} tag, then the fields of the case`));
-  const cases = messagesOf(choice);
-  const unknown = choice.keepsUnknown ? [unknownCaseType] : [];
+function unionStatements(union: UnionDeclaration, all: VersionModel): Statement[] {
+  const { name, doc, family, variants } = union;
+  const members = shapesIn(union).map((shape) => shapeText(shape));
+  const cases = variants.map((variant) => recordInterface(variant.record, variant));
+  if (family !== undefined)
+    return [...cases, typeStatement(name, members, commentText(`Every message of the family \`${family.name}\`.`))];
+  const { notation } = tagOf(typeNamed(name, all).step as ChoiceStep);
   return [
-    typeStatement(name, [...cases.map(({ type }) => type.typeName), ...unknown], docs),
-    ...cases.map((unionCase, index) => taggedInterface(unionCase, choice.cases[index]?.is, undefined)),
+    typeStatement(name, members, commentText(doc, wireLine(`${notation} tag, then the fields of the case`))),
+    ...cases,
   ];
 }
 
-function structStatement(type: NamedType, step: SequenceStep): InterfaceDeclarationStructure {
+/** The interface of a struct. That of a message or of a union's case is identified by `type`. */
+function recordInterface(record: RecordDeclaration, variant?: Variant): InterfaceDeclarationStructure {
+  const { doc, lifetime, fields } = record;
+  const tags = variant?.tags ?? [];
+  const properties = fields.map(({ name, shape, part }) => {
+    const listed = isTag(part) ? tags.map((plain) => JSON.stringify(plain)).join(" | ") : "";
+    const docs = isTag(part) ? comment("The tag of the message.") : comment(part.doc, partWireLine(part, lifetime));
+    const hasQuestionToken = shape.kind === "option" && shape.none === "absent";
+    return { name, isReadonly: true, hasQuestionToken, type: listed || shapeText(shape), docs };
+  });
   return {
     kind: StructureKind.Interface,
     isExported: true,
-    name: type.name,
-    docs: comment(type.doc),
-    properties: propertiesOf(step).map((part) => partProperty(part, type, undefined)),
-  };
-}
-
-function familyStatements(all: VersionModel, family: Family): Statement[] {
-  const docs = commentText(`Every message of the family \`${family.name}\`.`);
-  const choice = choiceOf(family.frame);
-  const messages = messagesIn(all, family);
-  return [
-    ...messages.map((message, index) => {
-      const { parts } = frameOwner(all, family, message.type.name, "");
-      return taggedInterface({ ...message, parts }, choice?.cases[index]?.is, family);
-    }),
-    typeStatement(
-      family.typeName,
-      messages.map(({ type }) => type.typeName),
-      docs,
-    ),
-  ];
-}
-
-/** The interface of a message or of a union's case, identified by `type`. */
-function taggedInterface(
-  step: MessageStep,
-  tags: readonly Plain[] = [],
-  family: Family | undefined,
-): InterfaceDeclarationStructure {
-  const { type } = step;
-  return {
-    kind: StructureKind.Interface,
-    isExported: true,
-    name: type.typeName,
-    docs: comment(type.doc, wireLine(...tags.map(describeTag), describeLifetime(type))),
+    name: record.name,
+    docs: comment(doc, variant && wireLine(...tags.map(describeTag), describeLifetime(lifetime))),
     properties: [
-      { name: "type", isReadonly: true, type: JSON.stringify(type.name) },
-      ...propertiesOf(step).map((part) => partProperty(part, type, family, tags)),
+      ...(variant ? [{ name: "type", isReadonly: true, type: JSON.stringify(variant.name) }] : []),
+      ...properties,
     ],
   };
 }
 
-function partProperty(
-  part: Part,
-  owner: Lifetime,
-  family: Family | undefined,
-  tags: readonly Plain[] = [],
-): OptionalKind<PropertySignatureStructure> {
-  const hasQuestionToken = part.step.kind === "optional";
-  if (isTag(part)) {
-    const type = tags.map((plain) => JSON.stringify(plain)).join(" | ") || typeOf(part.step, family);
-    return { name: part.name ?? "", isReadonly: true, type, docs: comment("The tag of the message.") };
-  }
-  return {
-    name: part.name ?? "",
-    isReadonly: true,
-    hasQuestionToken,
-    type: typeOf(part.step, family),
-    docs: comment(part.doc, partWireLine(part, owner)),
-  };
-}
-
-/** Describes a field's bytes as far as the comments of its type and its owner do not. */
-function partWireLine(part: Part, owner: Lifetime): string | undefined {
-  const step = part.step.kind === "optional" ? part.step.step : part.step;
-  const isYounger = part.since !== owner.since || part.removed !== undefined || part.deprecated !== undefined;
-  const parts = [
-    ...(step.kind === "named" ? wireParts({ ...step, notation: undefined }, part.unit) : wireParts(step, part.unit)),
-    ...(isYounger ? [describeLifetime(part)] : []),
-  ];
-  return parts.length === 0 ? undefined : wireLine(...parts);
-}
-
-/** The type in the notation of schemas, its unit and its own constraints. */
-function wireParts({ notation, checks = [] }: Step, unit: string | undefined): string[] {
-  const limits = checks.flatMap((one) => describeChecks(one) ?? []);
-  return [...(notation === undefined ? [] : [notation]), ...(unit === undefined ? [] : [`unit ${unit}`]), ...limits];
-}
-
-function typeOf(step: Step, family: Family | undefined): string {
-  return valueType(step, { family, use: String });
-}
-
-/**
- * `export type Name = A
- * B`, with its comment. Several members get one line each.
- */
+/** `export type Name = A | B`, with its comment. Several members get one line each. */
 function typeStatement(name: string, members: readonly string[], docs: string): string {
   const [only] = members;
   const text = members.length === 1 ? ` ${only}` : members.map((member) => `\n  | ${member}`).join("");

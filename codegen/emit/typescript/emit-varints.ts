@@ -29,13 +29,6 @@ export function setVarintLength(file: CodecFile, number: NumberStep, at: string,
   return `${name}(target, ${at}, ${end}, ${scale.more})`;
 }
 
-/** The most bytes that a number takes. */
-export function numberSizeMax(number: NumberStep): number {
-  if (number.coding !== "fixed") return Math.ceil(number.bits / 7);
-  const longer = (number.longer ?? []).map((next) => (next === null ? 0 : numberSize(next)));
-  return numberSize(number) + Math.max(0, ...longer);
-}
-
 /** `V32`, `Z64` */
 function codingName({ coding, bits }: NumberStep): string {
   return `${coding === "zigzag" ? "Z" : "V"}${bits > 32 ? 64 : 32}`;

@@ -1,8 +1,8 @@
-import { layoutKey } from "../../model/measure.ts";
 import type { Family } from "../../model/model.ts";
 import type { WireValue } from "../../plan/fields.ts";
 import type { MessageStep } from "../../plan/frame-parts.ts";
-import { functionsOwner, ownerName } from "../../plan/type-names.ts";
+import { valueFunction } from "../../plan/function-names.ts";
+import { ownerName } from "../../plan/type-names.ts";
 import type { CodecFile, Context } from "./codec-file.ts";
 import { typeText } from "./value-type.ts";
 
@@ -14,16 +14,9 @@ export type FamilyContext = Context & { readonly family: Family };
  * field. It ends with the suffix of the layout.
  */
 export function compositeName({ file, version }: Context, value: WireValue): string {
-  const name = functionsOwner(value.step, version);
-  if (name !== undefined) {
-    const { suffix } = file.typeLayout(name, version);
-    return file.nameFor(name + suffix, `type ${name} ${suffix}`);
-  }
-  // The cases of a field have its name and path, and bytes of their own.
-  return file.nameFor(
-    value.functionName,
-    `field ${value.functionName} ${value.path} ${layoutKey(value.step, version)}`,
-  );
+  const own = { name: value.functionName, key: `field ${value.functionName} ${value.path}` };
+  const { name, key } = valueFunction(file.model, version, value.step, own);
+  return file.nameFor(name, key);
 }
 
 /** The base name of the functions for a case of a union. */

@@ -3,10 +3,9 @@ import { isAmong } from "../../model/conditions.ts";
 import { commentText } from "../../model/documentation.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { Case, ChoiceStep, Family, Part, Plain, Step, VersionModel } from "../../model/model.ts";
-import { propertiesOf } from "../../plan/fields.ts";
-import { choiceOf, messagesIn, messagesOf } from "../../plan/frame-parts.ts";
-import { frameOwner, isTag } from "../../plan/framed-messages.ts";
-import { valueType } from "./value-type.ts";
+import { isTag } from "../../plan/framed-messages.ts";
+import { type RecordDeclaration, type Shape, shapesIn, shapesOf } from "../../plan/shapes.ts";
+import { shapeText } from "./value-type.ts";
 
 /**
  * The types of what decoders return, in which a field with `by` narrows by the field that decides.
@@ -31,9 +30,9 @@ export class NarrowedTypes {
     this.#parameter = this.#freeName("Case");
     const users = new Map<string, string[]>();
     const found = new Set<string>();
-    for (const [name, { steps, properties = [], family }] of this.#declarations) {
+    for (const [name, { shapes, properties = [] }] of this.#declarations) {
       const use = (used: string) => String(users.get(used)?.push(name) ?? users.set(used, [name]));
-      for (const step of steps) valueType(step, { family, use });
+      for (const shape of shapes) shapeText(shape, { use });
       if (decisionsOf(properties).size > 0) found.add(name);
     }
     // The loop also visits the names that it adds.
@@ -76,8 +75,7 @@ type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<N
   }
 
   #memberTexts(name: string, declaration: Declaration): readonly string[] {
-    const { steps, properties, family, others = [] } = declaration;
-    if (properties === undefined) return [...steps.map((step) => this.#exactType(step, family)), ...others];
+    if (declaration.properties === undefined) return declaration.shapes.map((shape) => this.#exactType(shape));
     return this.#members(declaration).map(
       (member) => `${name}<{ ${[...member].map(([field, type]) => `${field}: ${type}`).join("; ")} }>`,
     );
@@ -86,10 +84,10 @@ type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<N
   /** The narrower fields of an interface, for each combination of its cases. */
   #members(declaration: Declaration): readonly Fields[] {
     if (declaration.members !== undefined) return declaration.members;
-    const { properties = [], family } = declaration;
-    const inner = properties.flatMap(({ name = "", step }) => {
-      const type = this.#exactType(step, family);
-      return type === valueType(step, { family, use: String }) ? [] : [[name, type] as const];
+    const { properties = [], shapes } = declaration;
+    const inner = shapes.flatMap((shape, index) => {
+      const type = this.#exactType(shape);
+      return type === shapeText(shape) ? [] : [[properties[index]?.name ?? "", type] as const];
     });
     let members: readonly Fields[] = [new Map(inner)];
     for (const [decider, decided] of decisionsOf(properties)) {
@@ -109,7 +107,8 @@ type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<N
     for (const { plain, text, isCovered } of values) {
       const fields = decided.map(({ part: { name = "", step }, choice }) => {
         const found = choice.cases.find((one) => plain !== undefined && isAmong(plain, one))?.step ?? choice.otherwise;
-        const type = found === undefined || isCovered ? "never" : this.#exactType(found, family);
+        const type =
+          found === undefined || isCovered ? "never" : this.#exactType(shapesOf(this.#all).of(found, family));
         return [name, step.kind === "optional" ? `${type} | undefined` : type] as const;
       });
       const key = JSON.stringify([fields, isCovered]);
@@ -131,8 +130,8 @@ type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<N
     return name;
   }
 
-  #exactType(step: Step, family: Family | undefined): string {
-    return valueType(step, { family, use: (name) => this.exact(name) });
+  #exactType(shape: Shape): string {
+    return shapeText(shape, { use: (name) => this.exact(name) });
   }
 
   #freeName(wanted: string): string {
@@ -152,38 +151,28 @@ const typesByVersion = new WeakMap<VersionModel, NarrowedTypes>();
 /** The types of some fields, by name. */
 type Fields = ReadonlyMap<string, string>;
 
-/** A type of `messages.ts`: an interface if it has properties, else the union of its steps and `others`. */
+/** A type of `messages.ts`: an interface if it has properties, each with its shape, else the union of the shapes. */
 interface Declaration {
-  readonly steps: readonly Step[];
-  readonly others?: readonly string[];
+  readonly shapes: readonly Shape[];
   readonly properties?: readonly Part[];
   readonly family?: Family | undefined;
   readonly tags?: readonly Plain[] | undefined;
   members?: readonly Fields[];
 }
 
-/** The value of a union for a case that the schema does not list. */
-export const unknownCaseType = "{ readonly type?: never; readonly unknown: number; readonly bytes: Uint8Array }";
-
 function* declarationsOf(all: VersionModel): Iterable<[string, Declaration]> {
-  const record = (parts: readonly Part[]): Declaration => {
-    const properties = propertiesOf({ kind: "sequence", parts });
-    return { steps: properties.map(({ step }) => step), properties };
-  };
-  for (const { name, step } of all.types) {
-    if (step.kind === "sequence") yield [name, record(step.parts)];
-    else if (step.kind !== "choice") yield [name, { steps: [step] }];
+  const record = ({ fields }: RecordDeclaration): Declaration => ({
+    shapes: fields.map(({ shape }) => shape),
+    properties: fields.map(({ part }) => part),
+  });
+  for (const one of shapesOf(all).typesFirst) {
+    if (one.kind === "record") yield [one.name, record(one)];
+    else if (one.kind !== "union") yield [one.name, { shapes: one.kind === "alias" ? [one.of] : [] }];
     else {
-      yield [name, { steps: messagesOf(step), others: step.keepsUnknown ? [unknownCaseType] : [] }];
-      for (const { type, parts } of messagesOf(step)) yield [type.typeName, record(parts)];
-    }
-  }
-  for (const family of all.families) {
-    const messages = messagesIn(all, family);
-    yield [family.typeName, { steps: messages }];
-    for (const [index, { type }] of messages.entries()) {
-      const tags = choiceOf(family.frame)?.cases[index]?.is;
-      yield [type.typeName, { ...record(frameOwner(all, family, type.name, "").parts), family, tags }];
+      const { name, family, variants } = one;
+      yield [name, { shapes: shapesIn(one) }];
+      for (const variant of variants)
+        yield [variant.record.name, { ...record(variant.record), family, tags: variant.tags }];
     }
   }
 }
@@ -226,7 +215,7 @@ function valuesOf(step: Step, cases: readonly Case[], all: VersionModel): readon
       ...(keepsUnknown ? unnamed.map((plain) => ({ plain, text: "{ readonly unknown: number }" })) : []),
     ];
   }
-  const text = valueType(step, { family: undefined, use: String });
+  const text = shapeText(shapesOf(all).of(step));
   if (base.kind === "bytes") return [...listed.map(plainValue), { text }];
   // The compiler has no type for all numbers but some, so the others are listed if they are few.
   const { min = 0n, max = 0n } = acceptedValues(step, all, () => undefined).extent ?? {};

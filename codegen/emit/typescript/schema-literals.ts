@@ -1,117 +1,76 @@
-import { baseOf } from "../../model/measure.ts";
-import type { ChoiceStep, NumberStep, SequenceStep, Step, VersionModel } from "../../model/model.ts";
 import { bytesOf } from "../../plan/constants.ts";
-import { propertiesOf } from "../../plan/fields.ts";
+import type { Literal } from "../../plan/literals.ts";
+import type { Shapes } from "../../plan/shapes.ts";
 import type { SchemaValue } from "../../schema/document.ts";
 
-/** As a decoder would give a value, or as the schema has it. The two differ where a number such as 0.1 is rounded to single precision. */
-type Form = "decoded" | "written";
-
-/**
- * Writes a value of a schema, such as a default, as a TypeScript expression. `version` has the named types of the step: use
- * `model.all` for a step that a version lacks.
- */
-export function literalOf(value: SchemaValue, step: Step, version: VersionModel, form: Form = "decoded"): string {
-  const base = baseOf(step, version);
-  if (value === null) return hasNull(base) ? "null" : "undefined";
-  switch (base.kind) {
-    case "optional":
-    case "scope":
-    case "lacking":
-      return literalOf(value, base.step, version, form);
-    case "float": {
-      const number = form === "decoded" && base.bits === 32 ? Math.fround(Number(value)) : Number(value);
+/** Spells a default or constant. `isRounded`: numbers of single precision are as a decoder gives them, not as the schema has them. */
+export function literalText(literal: Literal, shapes: Shapes, isRounded = true): string {
+  const { shape } = literal;
+  const inner = (one: Literal) => literalText(one, shapes, isRounded);
+  const fields = (record: Literal) =>
+    (record.kind === "record" ? record.entries : [])
+      .map(([name, one]) => [name, inner(one)] as const)
+      .filter(([, text]) => text !== "undefined");
+  switch (literal.kind) {
+    case "none":
+      return shape.kind === "option" && shape.none === "null" ? "null" : "undefined";
+    case "some":
+      return inner(literal.of);
+    case "name":
+      return JSON.stringify(literal.name);
+    case "list":
+      return `[${literal.items.map(inner).join(", ")}]`;
+    case "map":
+      return objectText(literal.entries.map(([key, item]) => [keyText(key), inner(item)]));
+    case "record":
+      return objectText(fields(literal));
+    case "variant":
+      return objectText([["type", JSON.stringify(literal.name)], ...fields(literal.of)]);
+    case "untyped":
+      return untypedText(literal.value);
+    case "plain": {
+      const { value } = literal;
+      if (value instanceof Uint8Array) return bytesText(value);
+      if (typeof value === "string") return JSON.stringify(value);
+      if (shape.kind === "enum") return `{ unknown: ${value} }`;
+      if (shape.kind === "integer" && shape.isBig) return `${value}n`;
+      const number = shape.kind === "float" && shape.bits === 32 && isRounded ? Math.fround(Number(value)) : value;
       return Object.is(number, -0) ? "-0" : String(number);
     }
-    case "number":
-      return numberLiteral(value, base);
-    case "bytes":
-      return base.form === "bytes" ? bytesLiteral(bytesOf(value)) : JSON.stringify(value);
-    case "list":
-      if (isArray(value)) return `[${value.map((item) => literalOf(item, base.item, version, form)).join(", ")}]`;
-      return objectLiteral(value, (key, item) => `${keyLiteral(key)}: ${literalOf(item, base.item, version, form)}`);
-    case "sequence":
-    case "choice":
-      return objectLiteral(value, (key, item) => {
-        const property = sequenceOf(value, base)?.find(({ name }) => name === key);
-        return `${key}: ${property === undefined ? plainLiteral(item) : literalOf(item, property.step, version, form)}`;
-      });
-    case "padding":
-      return bytesLiteral(bytesOf(value));
-    case "held":
-    case "function":
-      return plainLiteral(value);
   }
 }
 
-/** Writes the condition that an expression has another value than `value`. */
-export function differsFromValue(expression: string, value: SchemaValue, step: Step, version: VersionModel): string {
-  const base = withoutOptional(step, version);
-  const isComparable = base.kind === "number" || (base.kind === "bytes" && base.form !== "bytes");
-  const literals = new Set([literalOf(value, step, version), literalOf(value, step, version, "written")]);
-  const conditions = [...literals].map((other) => {
+/** The condition that an expression does not equal a literal, whether that is rounded or not. */
+export function differsText(expression: string, literal: Literal, shapes: Shapes): string {
+  if (literal.kind === "some") return differsText(expression, literal.of, shapes);
+  const { kind } = literal.shape;
+  const isObject = literal.kind === "plain" ? kind === "bytes" || kind === "enum" : literal.kind !== "name";
+  const texts = new Set([true, false].map((isRounded) => literalText(literal, shapes, isRounded)));
+  const conditions = [...texts].map((other) => {
     // `===` says that NaN differs from itself, and that 0 and -0 are the same.
-    if (base.kind === "float") return `!Object.is(${expression}, ${other})`;
-    return isComparable ? `${expression} !== ${other}` : `!wire.isEqual(${expression}, ${other})`;
+    if (kind === "float") return `!Object.is(${expression}, ${other})`;
+    return isObject ? `!wire.isEqual(${expression}, ${other})` : `${expression} !== ${other}`;
   });
   return conditions.join(" && ");
 }
 
-function withoutOptional(step: Step, version: VersionModel): Step {
-  const base = baseOf(step, version);
-  return base.kind === "optional" || base.kind === "lacking" ? withoutOptional(base.step, version) : base;
+/** A value without a shape that says what it is. Only bytes are written as `{ hex: "00 ff" }`. */
+export function untypedText(value: SchemaValue): string {
+  if (Array.isArray(value)) return `[${value.map(untypedText).join(", ")}]`;
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if ("hex" in value && typeof value["hex"] === "string") return bytesText(bytesOf(value));
+  return objectText(Object.entries(value).map(([key, item]) => [key, untypedText(item)]));
 }
 
-function hasNull(step: Step): boolean {
-  if (step.kind === "number") return step.null !== undefined;
-  if (step.kind !== "bytes" && step.kind !== "list" && step.kind !== "scope") return false;
-  return step.extent.kind === "prefix" && step.extent.null !== undefined;
-}
-
-function numberLiteral(value: SchemaValue, step: NumberStep): string {
-  if (step.value === "bigint") return `${value}n`;
-  // An enum that keeps unknown numbers has values such as `{ unknown: 7 }`.
-  if (typeof value === "object") return plainLiteral(value);
-  return typeof value === "string" ? JSON.stringify(value) : String(value);
-}
-
-export function bytesLiteral(bytes: Uint8Array): string {
+function bytesText(bytes: Uint8Array): string {
   return bytes.length === 0 ? "new Uint8Array()" : `Uint8Array.of(${[...bytes].join(", ")})`;
 }
 
-/** The properties of an object, or of the case of a union that it is. */
-function sequenceOf(value: SchemaValue, step: SequenceStep | ChoiceStep) {
-  if (step.kind === "sequence") return propertiesOf(step);
-  const type = typeof value === "object" && value !== null && "type" in value ? value["type"] : undefined;
-  for (const { step: one } of step.cases) {
-    if (one.kind === "sequence" && one.type !== undefined && one.type.name === type) return propertiesOf(one);
-  }
-  return undefined;
-}
-
-function objectLiteral(value: SchemaValue, entry: (key: string, item: SchemaValue) => string): string {
-  if (!isMapping(value)) return plainLiteral(value);
-  const entries = Object.entries(value).map(([key, item]) => entry(key, item));
-  return entries.length === 0 ? "{}" : `{ ${entries.join(", ")} }`;
+function objectText(entries: readonly (readonly [key: string, text: string])[]): string {
+  return entries.length === 0 ? "{}" : `{ ${entries.map(([key, text]) => `${key}: ${text}`).join(", ")} }`;
 }
 
 /** Brackets make `__proto__` an ordinary key. Without them it would set the object's prototype. */
-function keyLiteral(key: string): string {
+function keyText(key: string): string {
   return key === "__proto__" ? '["__proto__"]' : JSON.stringify(key);
-}
-
-/** A value without a step that says what it is. Only bytes are written as `{ hex: "00 ff" }`. */
-function plainLiteral(value: SchemaValue): string {
-  if (isArray(value)) return `[${value.map(plainLiteral).join(", ")}]`;
-  if (!isMapping(value)) return JSON.stringify(value);
-  if (typeof value["hex"] === "string") return bytesLiteral(bytesOf(value));
-  return objectLiteral(value, (key, item) => `${key}: ${plainLiteral(item)}`);
-}
-
-function isArray(value: SchemaValue): value is readonly SchemaValue[] {
-  return Array.isArray(value);
-}
-
-function isMapping(value: SchemaValue): value is { readonly [key: string]: SchemaValue } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -199,7 +199,7 @@ func (e *WireError) forVersion(version int) *WireError {
 }
 
 func wireBadSignature(path string, offset int, found, expected string) *WireError {
-	return fail(CodeBadSignature, path, offset, "is % x, expected % x", found, expected)
+	return fail(CodeBadSignature, path, offset, "is % x, expected %s", found, expected)
 }
 
 // index is the path of an element.

@@ -112,6 +112,14 @@ def trailing_bytes(path: str, offset: int, end: int) -> WireError:
     return WireError("ERR_WIRE_TRAILING_BYTES", path, offset, f"ends at byte {offset}, the bytes go on to {end}")
 
 
+def bad_signature(path: str, offset: int, found: bytes, expected: str) -> WireError:
+    return WireError("ERR_WIRE_BAD_SIGNATURE", path, offset, f"is {_hex(found)}, expected {expected}")
+
+
+def unsupported_version(path: str, offset: int, version: int, known: str) -> WireError:
+    return WireError("ERR_WIRE_UNSUPPORTED_VERSION", path, offset, f"is {version}, expected {known}")
+
+
 def unknown_discriminator(path: str, offset: int, tag: int | str, kind: str) -> WireError:
     return WireError("ERR_WIRE_UNKNOWN_DISCRIMINATOR", path, offset, f"is {_shown(tag)}, which is no {kind}")
 
@@ -256,28 +264,6 @@ def _comparable(value: object) -> object:
 
 _single = struct.Struct("<f")
 _SINGLE_MAX = (2 - 2**-23) * 2**127
-
-
-def check_header(
-    frame: bytes, magic: bytes, size: int, order: Literal["big", "little"], known: tuple[int, ...]
-) -> int:
-    """The version of a frame. Refuses one that does not begin with the magic and the number of a known version."""
-    start = len(magic)
-    if len(frame) < start:
-        raise truncated_value("frame.signature", 0, len(frame), start)
-    if frame[:start] != magic:
-        problem = f"is {_hex(frame[:start])}, expected {_hex(magic)}"
-        raise WireError("ERR_WIRE_BAD_SIGNATURE", "frame.signature", 0, problem)
-    if size == 0:
-        return known[0]
-    if len(frame) < start + size:
-        raise truncated_value("frame.version", start, len(frame), size)
-    version = int.from_bytes(frame[start : start + size], order)
-    if version not in known:
-        expected = ", ".join(map(str, known))
-        problem = f"is {version}, expected {expected}"
-        raise WireError("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", start, problem)
-    return version
 
 
 def entry(path: str, key: object, index: int | None = None) -> str:

@@ -27,11 +27,13 @@ import type {
 } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
 import { unlistedTag } from "../../../model/unused-tag.ts";
+import { literalOf } from "../../../plan/literals.ts";
+import { shapesOf } from "../../../plan/shapes.ts";
 import { reservedWords } from "../../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
-import { literalOf } from "../schema-literals.ts";
+import { literalText } from "../schema-literals.ts";
 import { printSourceFile } from "../source-file.ts";
-import { valueType } from "../value-type.ts";
+import { shapeText } from "../value-type.ts";
 import { hasByteConditions } from "./byte-conditions.ts";
 import { DependentParts, type DrawnField } from "./dependent-parts.ts";
 import { neededByTypes, variableOf } from "./drawn-fields.ts";
@@ -184,10 +186,9 @@ class ArbitrariesFile {
     const { name, doc, outer = [] } = type;
     this.#levels = new Levels(all, name);
     this.#drawn = new Map(outer.map((part) => [part.name, { step: part.step, expression: variableOf(part.name) }]));
-    const types = { all, family: undefined, use: (used: string) => this.#use(used) };
     const parameters = [
       ...(this.#conditions.differ(type.step, type) ? ["version: ProtocolVersion"] : []),
-      ...outer.map((part) => `${variableOf(part.name)}: ${valueType(part.step, types)}`),
+      ...outer.map((part) => `${variableOf(part.name)}: ${this.#typeText(part.step)}`),
       ...this.#levels.parameter(name),
     ];
     return this.#function(functionName(name), name, parameters.join(", "), [doc], [`return ${this.#body(type)};`]);
@@ -328,10 +329,14 @@ class ArbitrariesFile {
 
   /** The value of a field in a version that lacks it. */
   #fallback({ step, default: given }: Part, family: Family | undefined): string {
-    if (given === undefined || given === null) return "undefined";
-    const types = { all: this.#model.all, family, use: (name: string) => this.#use(name) };
-    const type = valueType(step.kind === "optional" ? step.step : step, types);
-    return `${literalOf(given, step, this.#model.all)} as ${type}`;
+    if (given === undefined) return "undefined";
+    const shapes = shapesOf(this.#model.all);
+    const text = literalText(literalOf(given, shapes.of(step, family), shapes), shapes);
+    return `${text} as ${this.#typeText(step, family)}`;
+  }
+
+  #typeText(step: Step, family?: Family): string {
+    return shapeText(shapesOf(this.#model.all).of(step, family), { use: (name) => this.#use(name) });
   }
 
   #value(part: Part, step: Step, fitting: DependentParts, context: ValueContext): string {

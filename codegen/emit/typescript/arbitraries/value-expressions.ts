@@ -14,7 +14,7 @@ import type {
   VersionModel,
 } from "../../../model/model.ts";
 import type { SchemaValue } from "../../../schema/document.ts";
-import { literalOf } from "../schema-literals.ts";
+import { untypedText } from "../schema-literals.ts";
 import { beginsWithZero } from "./first-byte.ts";
 import type { Levels } from "./levels.ts";
 
@@ -87,7 +87,7 @@ export function unnamedExpression(step: Step, context: ValueContext): string {
       return context.record(base);
     case "function": {
       const example = context.example ?? exampleOf(step, context.all);
-      return `fc.constant(${example === undefined ? "undefined" : literalOf(example, base, context.all)})`;
+      return `fc.constant(${example === undefined ? "undefined" : untypedText(example)})`;
     }
     default:
       throw new Error(`a ${base.kind} has no value of its own`);

@@ -1,10 +1,10 @@
 import { className, fieldNames, memberName } from "../../../../codegen/emit/python/names.ts";
 import { bytesLiteral, quoted } from "../../../../codegen/emit/python/python-text.ts";
-import { propertiesOf } from "../../../../codegen/emit/python/value-types.ts";
 import { chosenBy, deciding, type Known } from "../../../../codegen/interpret/names.ts";
 import { isList, isRecord, type Value, type ValueRecord } from "../../../../codegen/interpret/value.ts";
 import { baseOf, typeNamed } from "../../../../codegen/model/measure.ts";
 import type { Family, Model, SequenceStep, Step } from "../../../../codegen/model/model.ts";
+import { propertiesOf } from "../../../../codegen/plan/fields.ts";
 import { messagesIn } from "../../../../codegen/plan/frame-parts.ts";
 import { frameOwner } from "../../../../codegen/plan/framed-messages.ts";
 import { isAbsent, knownFields } from "../known-fields.ts";
