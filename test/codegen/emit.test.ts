@@ -86,6 +86,16 @@ test("what was decoded can be encoded for a version without the fields that have
   }
 });
 
+test("a version without a field gives and takes its default of null", async () => {
+  const codec = await build("null-default.yaml");
+  const message = { type: "Remark", note: null };
+  expect(codec.decodeClientMessage(Uint8Array.of(1, 1))).toStrictEqual({ version: 1, message });
+  expect(codec.encodeClientMessage(message, 1)).toEqual(Uint8Array.of(1, 1));
+  expect(codec.encodeClientMessage(message, 2)).toEqual(Uint8Array.of(2, 1, 0xff));
+  const refused = expect.objectContaining({ code: "ERR_WIRE_NOT_IN_VERSION", path: "Remark.note" });
+  expect(() => codec.encodeClientMessage({ ...message, note: "" }, 1)).toThrow(refused);
+});
+
 describe("a schema of two versions", () => {
   let codec: Codec;
   beforeAll(async () => {

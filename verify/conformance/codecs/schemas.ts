@@ -49,9 +49,16 @@ const files: readonly string[] = [
     .filter((name) => name.endsWith(".yaml"))
     .map((name) => `schema/${name}`),
   "examples/key-value/kv.yaml",
-  ...["defaults", "every-type", "nothing-in-one-version", "parameter-names", "signed", "text-tags", "versions"].map(
-    (name) => `test/codegen/emit/${name}.yaml`,
-  ),
+  ...[
+    "defaults",
+    "every-type",
+    "nothing-in-one-version",
+    "null-default",
+    "parameter-names",
+    "signed",
+    "text-tags",
+    "versions",
+  ].map((name) => `test/codegen/emit/${name}.yaml`),
   ...["align", "bits", "corners", "costly", "growing", "numbers", "odd-tags"].map(
     (name) => `verify/conformance/schemas/${name}.yaml`,
   ),
