@@ -2,6 +2,7 @@ import { backupCommand } from "./backup.ts";
 import { checkCommand } from "./check.ts";
 import { clockCommand } from "./clock.ts";
 import type { Command } from "./command.ts";
+import { compactCommand } from "./compact.ts";
 import { decodeCommand } from "./decode.ts";
 import { diffCommand } from "./diff.ts";
 import { doctorCommand } from "./doctor.ts";
@@ -40,4 +41,5 @@ export const allCommands: readonly Command[] = [
   clockCommand,
   backupCommand,
   restoreCommand,
+  compactCommand,
 ];

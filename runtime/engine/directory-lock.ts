@@ -51,13 +51,18 @@ export async function mayBeLocked(directory: string): Promise<boolean> {
   const address = new SocketAddress(directory);
   try {
     for (const name of await readdir(directory)) {
-      if (!name.startsWith(flagPrefix) || !name.endsWith(flagSuffix)) continue;
+      if (!isFlag(name)) continue;
       if ((await ask(address.of(name)).catch(() => "")) !== "dead") return true;
     }
     return false;
   } finally {
     address.close();
   }
+}
+
+/** Whether a name in a data directory is that of a lock's socket. */
+export function isFlag(name: string): boolean {
+  return name.startsWith(flagPrefix) && name.endsWith(flagSuffix);
 }
 
 async function lockByFlags(directory: string): Promise<DirectoryLock> {
@@ -135,7 +140,7 @@ async function raiseFlag(address: SocketAddress): Promise<Flag | undefined> {
 /** Finds a live flag of another process that goes first. Removes dead flags. */
 async function lookAround(address: SocketAddress, ownName: string): Promise<Holder | undefined> {
   for (const name of await readdir(address.directory)) {
-    if (name === ownName || !name.startsWith(flagPrefix) || !name.endsWith(flagSuffix)) continue;
+    if (name === ownName || !isFlag(name)) continue;
     const deadline = performance.now() + lmdbLimits.directoryLockAnswerMs;
     for (;;) {
       const path = join(address.directory, name);

@@ -229,6 +229,7 @@ describe("hawser", () => {
       "clock",
       "backup",
       "restore",
+      "compact",
     ]);
     expect(status).toBe(0);
   });

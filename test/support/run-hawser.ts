@@ -1,5 +1,6 @@
 import { checkCommand } from "../../cli/check.ts";
 import { type CommandOutput, type ExitCode, runCommand } from "../../cli/command.ts";
+import { compactCommand } from "../../cli/compact.ts";
 import { diffCommand } from "../../cli/diff.ts";
 import { freezeCommand } from "../../cli/freeze.ts";
 import { generateCommand } from "../../cli/generate.ts";
@@ -14,10 +15,10 @@ export interface Outcome {
   readonly printed: string;
 }
 
-/** Runs a `hawser` command about a schema in this process. The first argument is its name. */
+/** Runs a `hawser` command in this process. The first argument is its name. */
 export async function runHawser(args: readonly string[]): Promise<Outcome> {
   const [name, ...rest] = args;
-  const command = [checkCommand, freezeCommand, diffCommand, generateCommand].find(
+  const command = [checkCommand, compactCommand, freezeCommand, diffCommand, generateCommand].find(
     (candidate) => candidate.name === name,
   );
   if (command === undefined) throw new Error(`no command ${name}`);

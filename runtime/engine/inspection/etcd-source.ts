@@ -2,10 +2,19 @@ import { EngineError } from "../consensus.ts";
 import type { Transaction, TransactionResult } from "../etcd/client/etcd-api.ts";
 import { EtcdClient } from "../etcd/client/etcd-client.ts";
 import { EtcdRequestError } from "../etcd/client/etcd-failure.ts";
+import { ownRecord } from "../etcd/core/snapshot-search.ts";
 import { limits } from "../etcd/limits.ts";
 import { checkEtcdEngineOptions, type EtcdEngineOptions } from "../etcd/options.ts";
 import { StoreKeys } from "../etcd/store/store-keys.ts";
-import { entryOf, goneIndexOf, pageOf, StoreTransactions, viewOf } from "../etcd/store/store-transactions.ts";
+import {
+  copiesOf,
+  entryOf,
+  goneIndexOf,
+  pageOf,
+  type SeenCopy,
+  StoreTransactions,
+  viewOf,
+} from "../etcd/store/store-transactions.ts";
 import { clusterOf } from "../etcd/store-check.ts";
 import { type ClusterSnapshot, DamagedRecordError, decodeChunk } from "../stored-records.ts";
 import type { LogSource } from "./log-source.ts";
@@ -14,13 +23,30 @@ import type { LogSource } from "./log-source.ts";
  * Opens the log in etcd for reading. It sends only reads, so a user who may not write is enough. Throws `InvalidArgumentError` and
  * `EngineError`.
  */
-export async function openEtcdSource(options: Omit<EtcdEngineOptions, "memberId">): Promise<LogSource> {
+export function openEtcdSource(options: Omit<EtcdEngineOptions, "memberId">): Promise<LogSource> {
+  return withReader(options, (reader) => reader.open());
+}
+
+/** The digest of the snapshot that a member has promised to keep on its disk, if any. Throws like `openEtcdSource`. */
+export function promisedDigest({ memberId, ...options }: EtcdEngineOptions): Promise<string | undefined> {
+  return withReader(options, async (reader) => {
+    const record = ownRecord(await reader.copies(), memberId)?.record;
+    reader.close();
+    return record?.type === "copy" ? record.digest : undefined;
+  });
+}
+
+/** Connects to etcd. The connection is closed if `use` fails. */
+async function withReader<Result>(
+  options: Omit<EtcdEngineOptions, "memberId">,
+  use: (reader: Reader) => Promise<Result>,
+): Promise<Result> {
   const { client, prefix } = checkEtcdEngineOptions({ ...options, memberId: "reader" });
   const etcd = new EtcdClient(client);
   const reader = new Reader(etcd, client.endpoints.length, prefix);
   try {
     etcd.cluster.id = clusterOf(await etcd.statuses());
-    return await reader.open();
+    return await use(reader);
   } catch (error) {
     reader.close();
     throw error;
@@ -65,6 +91,11 @@ class Reader {
       },
       close: async () => this.close(),
     };
+  }
+
+  /** The records about the members' own snapshots. The answer is never stale, so the user must be allowed to write. */
+  async copies(): Promise<readonly SeenCopy[]> {
+    return copiesOf(await this.#ask(this.#transactions.lookAtCopies(noStoreId)), this.#transactions.keys);
   }
 
   close(): void {

@@ -1,4 +1,4 @@
-import { access } from "node:fs/promises";
+import { access, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { EngineError, type Entry } from "../consensus.ts";
 import { errorCodeOf, isShortage, prepareDataDirectory, unusableDirectory } from "../data-directory.ts";
@@ -32,6 +32,7 @@ export class LmdbStore {
   readonly #directory: string;
   readonly #mustExist: boolean;
   readonly #mark: RestoreMark;
+  readonly #takeLock: typeof lockDirectory;
   #lock: DirectoryLock | undefined;
   #files: LmdbFiles | undefined;
   #writer: LmdbWriter | undefined;
@@ -52,7 +53,9 @@ export class LmdbStore {
    */
   #damage: EngineError | undefined;
 
-  constructor(directory: string, mustExist = false) {
+  /** `takeLock`: for a caller that holds the directory for longer than the store is open. */
+  constructor(directory: string, mustExist = false, takeLock: typeof lockDirectory = lockDirectory) {
+    this.#takeLock = takeLock;
     this.#mustExist = mustExist;
     this.#directory = directory;
     this.#mark = new RestoreMark(directory);
@@ -63,6 +66,10 @@ export class LmdbStore {
     return this.#writeAheadFiles;
   }
 
+  get snapshotHeader(): records.SnapshotHeader | undefined {
+    return this.#snapshot;
+  }
+
   async open(isRestore = false): Promise<StoredLog> {
     const lmdb = await loadLmdb(this.#directory);
     if (this.#mustExist && (await isMissing(this.#dataPath()))) {
@@ -71,8 +78,10 @@ export class LmdbStore {
     }
     if (isRestore) await this.#mark.set();
     await prepareDataDirectory(this.#directory);
-    this.#lock = await lockDirectory(this.#directory);
+    this.#lock = await this.#takeLock(this.#directory);
     try {
+      // A killed compaction has left rows there that may be deleted later. The next compaction reports a folder that stays.
+      await rm(join(this.#directory, compactionFolder), { recursive: true, force: true }).catch(() => {});
       await this.#mark.dropBeginnings();
       this.#files = await LmdbFiles.open(this.#directory, lmdb);
       this.#inspect(this.#files);
@@ -440,7 +449,7 @@ function isMissing(path: string): Promise<boolean> {
 }
 
 /** Wraps the same bytes in a `Buffer`, which the store needs. */
-function asBuffer(bytes: Uint8Array): Buffer {
+export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
@@ -451,8 +460,11 @@ interface ChunkRange {
 }
 
 /** Keys of the table `member`. */
-const claimKey = "claim";
-const snapshotKey = "snapshot";
+export const claimKey = "claim";
+export const snapshotKey = "snapshot";
+
+/** The folder within a data directory in which a compaction writes the new store. */
+export const compactionFolder = "hawser-compacting";
 
 /** MDB_CORRUPTED, MDB_PAGE_NOTFOUND, and MDB_BAD_TXN, which follows from the others. */
 const damageCodes: ReadonlySet<unknown> = new Set([-30796, -30797, -30782]);

@@ -131,6 +131,13 @@ export class SnapshotFiles {
     if (!this.#isCopying) await this.#discard(...this.#fetchedPaths(names));
   }
 
+  /** Deletes every file that is no part of a complete snapshot, durably. Rejects if one stays. */
+  async dropIncomplete(): Promise<void> {
+    await this.#discard(...this.#fetchedPaths(await readdir(this.#directory)));
+    await this.#deleteLeftovers();
+    await syncDirectory(this.#directory);
+  }
+
   /** Deletes the snapshots of a store that contain an entry, as if they were lost. */
   async disown(storeId: string, index: number): Promise<void> {
     const wrong = [...this.#stored.values()].filter(
@@ -384,6 +391,11 @@ export class TransferError extends Error {
 /** Whether a fetch has failed because of the other member, and not because of this member's disk. */
 export function isHoldersFault(error: unknown): boolean {
   return error instanceof TransferError || error instanceof DamagedSnapshotError;
+}
+
+/** Whether a name is that of a file of a snapshot, complete or not. */
+export function isSnapshotFile(name: string): boolean {
+  return /^([0-9a-f]{64}\.(manifest|parts|fetched)|[0-9a-f-]{36}\.unfinished)$/.test(name);
 }
 
 /** The digest of the snapshot that this manifest describes. */

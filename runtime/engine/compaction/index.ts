@@ -1,0 +1,57 @@
+/** Removes the bytes of deleted data from a directory that no server uses, for `hawser compact`. */
+import { readdir, realpath } from "node:fs/promises";
+import { join } from "node:path";
+import { EngineError } from "../consensus.ts";
+import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
+import { isFlag } from "../directory-lock.ts";
+import type { EtcdEngineOptions } from "../etcd/options.ts";
+import { isSnapshotFile } from "../etcd/snapshots/snapshot-files.ts";
+import { compactStore } from "../lmdb/lmdb-compaction.ts";
+import { dataFile } from "../lmdb/lmdb-data-file.ts";
+import { lockFile } from "../lmdb/lmdb-files.ts";
+import type { Finding } from "./findings.ts";
+import { compactSnapshots } from "./member-snapshots.ts";
+import { surveyStore } from "./survey.ts";
+import { TextSearch } from "./text-search.ts";
+
+export type { Finding };
+
+export interface CompactionOptions {
+  /** Texts to search for afterwards. */
+  readonly texts: readonly string[];
+  /** The member of a cluster whose snapshots the directory has. */
+  readonly member: EtcdEngineOptions | undefined;
+}
+
+/** Compacts the store of one machine, or the snapshots of a member. Throws `EngineError` and `InvalidArgumentError`. */
+export async function* compactDirectory(path: string, { texts, member }: CompactionOptions): AsyncIterable<Finding> {
+  const search = new TextSearch(texts);
+  try {
+    const directory = await realpath(path);
+    const names = await readdir(directory);
+    const [hasStore, hasSnapshots] = [names.includes(dataFile), names.some(isSnapshotFile)];
+    if (!hasSnapshots && (!hasStore || member !== undefined)) {
+      const lack = hasStore
+        ? "is the store of one machine, which needs no etcd"
+        : `has no ${dataFile} and no snapshots of a member`;
+      throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${directory} ${lack}`);
+    }
+    if (hasStore) {
+      const count = await compactStore(directory);
+      if (count > 0) yield { type: "hardLinks", count };
+      yield* surveyStore(directory, search);
+    }
+    if (hasSnapshots) yield* compactSnapshots(directory, member, search);
+    for (const name of (await readdir(directory)).sort()) {
+      const isOwn = name === dataFile || name === lockFile || isSnapshotFile(name) || isFlag(name);
+      if (!isOwn) yield { type: "foreignFile", path: join(directory, name) };
+    }
+    if (!search.isEmpty) yield* search.inFiles(directory);
+  } catch (error) {
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+    const isMissing = errorCodeOf(error) === "ENOENT" && error.syscall === "realpath";
+    throw isMissing
+      ? new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${path} does not exist`)
+      : unusableDirectory(path, error);
+  }
+}

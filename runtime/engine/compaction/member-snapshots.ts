@@ -1,0 +1,46 @@
+import { EngineError } from "../consensus.ts";
+import type { EtcdEngineOptions } from "../etcd/options.ts";
+import { DamagedSnapshotError, SnapshotFiles } from "../etcd/snapshots/snapshot-files.ts";
+import type { Finding } from "./findings.ts";
+import { surveySnapshot } from "./survey.ts";
+import type { TextSearch } from "./text-search.ts";
+
+/**
+ * Deletes the incomplete snapshots in the directory of a cluster's member. With `member` it also deletes those before the one
+ * that the member has promised. Only etcd knows which one that is: the newest file may never have been promised, and then no
+ * member would load it.
+ */
+export async function* compactSnapshots(
+  directory: string,
+  member: EtcdEngineOptions | undefined,
+  search: TextSearch,
+): AsyncIterable<Finding> {
+  const files = await SnapshotFiles.open(directory);
+  try {
+    if (member !== undefined) await files.makeRoom(await checkedPromise(files, member, directory));
+    await files.dropIncomplete();
+    const kept = files.all.toSorted((one, other) => one.index - other.index);
+    for (const file of kept) yield* surveySnapshot(files.chunks(file), file.index, search);
+    if (kept.length > 1) yield { type: "severalSnapshots", count: kept.length };
+  } catch (cause) {
+    if (!(cause instanceof DamagedSnapshotError)) throw cause;
+    const advice = "start the member, which replaces a damaged snapshot, and stop it again";
+    throw new EngineError("ERR_STORE_CORRUPT", `${cause.message}; ${advice}`, { cause });
+  } finally {
+    await files.close();
+  }
+}
+
+/** The digest of the promised snapshot, after all its parts were read and found whole. */
+async function checkedPromise(files: SnapshotFiles, member: EtcdEngineOptions, directory: string): Promise<string> {
+  // The client of etcd needs packages that one machine lacks.
+  const { promisedDigest } = await import("../inspection/etcd-source.ts");
+  const digest = await promisedDigest(member);
+  const file = files.all.find((candidate) => candidate.digest === digest);
+  if (file === undefined) {
+    const problem = `etcd names no snapshot of the member ${member.memberId} that is in ${directory}`;
+    throw new EngineError("ERR_SNAPSHOT_MISSING", `${problem}; check the member's name, the prefix and the directory`);
+  }
+  for await (const _ of files.chunks(file));
+  return file.digest;
+}

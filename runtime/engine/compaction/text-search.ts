@@ -1,0 +1,52 @@
+import { createReadStream } from "node:fs";
+import { lstat, readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { errorCodeOf } from "../data-directory.ts";
+import type { Finding } from "./findings.ts";
+
+/** Searches for any of some texts, by their bytes in UTF-8. */
+export class TextSearch {
+  readonly #texts: readonly Buffer[];
+
+  constructor(texts: readonly string[]) {
+    this.#texts = texts.map((text) => Buffer.from(text));
+  }
+
+  get isEmpty(): boolean {
+    return this.#texts.length === 0;
+  }
+
+  /** Whether a string or bytes anywhere within a decoded record have a text. */
+  isIn(value: unknown): boolean {
+    if (typeof value === "string") return this.isIn(Buffer.from(value));
+    if (typeof value !== "object" || value === null) return false;
+    if (!ArrayBuffer.isView(value)) return Object.values(value).some((part) => this.isIn(part));
+    const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+    return this.#texts.some((text) => bytes.includes(text));
+  }
+
+  /** Searches all bytes of a file, or of all files below a directory. */
+  async *inFiles(path: string): AsyncIterable<Finding> {
+    try {
+      const stats = await lstat(path);
+      if (stats.isSymbolicLink()) yield { type: "notSearched", path, reason: "it is a link" };
+      if (stats.isFile() && (await this.#isInFile(path))) yield { type: "inFile", path };
+      if (stats.isDirectory()) for (const name of (await readdir(path)).sort()) yield* this.inFiles(join(path, name));
+    } catch (error) {
+      yield { type: "notSearched", path, reason: errorCodeOf(error) ?? String(error) };
+    }
+  }
+
+  async #isInFile(path: string): Promise<boolean> {
+    // A text can begin in one piece and end in the next.
+    const overlap = Math.max(...this.#texts.map(({ length }) => length));
+    let bytes = Buffer.alloc(0);
+    for await (const piece of createReadStream(path, { highWaterMark: pieceBytes })) {
+      bytes = Buffer.concat([bytes.subarray(-overlap), piece]);
+      if (this.isIn(bytes)) return true;
+    }
+    return false;
+  }
+}
+
+const pieceBytes = 1024 * 1024;
