@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../codegen/interpret/value.ts";
-import type { LogItem, LogRecord, SnapshotRecord } from "../runtime/engine/inspection/index.ts";
+import type { extensionIn, LogItem, LogRecord, SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { identityIn, identityValues } from "../runtime/protocol/replicated/store-identity.ts";
 
 /** One line of `hawser log`: where a record stands, and what it says. */
@@ -20,12 +20,17 @@ export type PayloadReader = (
 ) => { readonly message: ValueRecord } | { readonly problem: string } | undefined;
 
 /** A line for each command and each other record of an entry, and at least one for the entry. */
-export function linesOfItem(item: LogItem, read: PayloadReader): readonly LogLine[] {
+export function linesOfItem(item: LogItem, read: PayloadReader, readExtension: typeof extensionIn): readonly LogLine[] {
   if (item.type === "gone") return [{ place: {}, type: "Gone", fields: { from: item.from, to: item.to } }];
   const { index, proposedAt, service = [], records, check } = item.entry;
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
   const lines = [...service, ...records].flatMap((record): readonly LogLine[] => {
-    if (record.type === "FinishWork") return [lineOfReport(place, record, read)];
+    if (record.type === "FinishWork") {
+      const extension = readExtension(record);
+      if (extension === undefined) return [lineOfReport(place, record, read)];
+      const [{ sessionId, requestId, caller }, { workId, attempt, timeout: timeoutMs }] = [record, extension];
+      return [{ place, type: "ExtendWork", fields: { sessionId, requestId, caller, workId, attempt, timeoutMs } }];
+    }
     if (record.type === "Limits") return [lineOf(place, { ...record, ...apart("values", record.values) })];
     if (record.type !== "Commands") return [lineOf(place, record)];
     return record.payloads.map((payload, position) => ({

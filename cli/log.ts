@@ -119,14 +119,16 @@ async function payloadReader(
 // The readers need generated code. They are imported late, because the other commands must run without that code.
 
 async function* storeLines(store: SelectedStore, range: Range, read: PayloadReader): AsyncIterable<LogLine> {
-  const { openDirectorySource, readLog, readSnapshot } = await import("../runtime/engine/inspection/index.ts");
+  const { extensionIn, openDirectorySource, readLog, readSnapshot } = await import(
+    "../runtime/engine/inspection/index.ts"
+  );
   const source =
     store.kind === "directory"
       ? await openDirectorySource(store.directory)
       : await (await import("../runtime/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
   try {
     if (range !== "snapshot") {
-      for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read);
+      for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read, extensionIn);
       return;
     }
     const { snapshot } = source;

@@ -41,7 +41,7 @@ export const problemStatuses: Readonly<Record<number, ProblemStatus>> = {
   422: { name: "KeyReused", description: "The Idempotency-Key was used for another command." },
   429: { name: "Overloaded", description: "A limit is reached. Try again later.", hasRetryAfter: true },
   500: { name: "Failed", description: "The server has failed." },
-  501: { name: "Unsupported", description: "The service's store must be upgraded first." },
+  501: { name: "Unsupported", description: "The service or its store must be upgraded first." },
   503: { name: "Unavailable", description: "There is no leader. Try again, at any member.", hasRetryAfter: true },
   504: {
     name: "OutcomeUnknown",

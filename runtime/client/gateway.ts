@@ -1,4 +1,5 @@
 import type { WorkId, WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
+import { extensionReport, timeLeftIn } from "../protocol/client/extension-calls.ts";
 import { Deadlines } from "../protocol/collections/deadlines.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
@@ -72,6 +73,20 @@ export class Gateway {
   async takeWork(capability: string, count: number, options: CallOptions = {}): Promise<void> {
     const request = { type: "TakeWork", capability, count: Math.min(count, COUNT_MAX) } as const;
     await this.client.request(new Uint8Array(0), options, { request });
+  }
+
+  /** Extends the time limit of an attempt, which any gateway may have taken. Resolves and rejects like `extendAttempt`. */
+  async extendWork(
+    attempt: Pick<WorkRequest, "workId" | "attempt">,
+    timeoutMs: number,
+    options: CallOptions = {},
+  ): Promise<number> {
+    const request = extensionReport(attempt, timeoutMs);
+    const left = timeLeftIn(
+      await this.client.request(new Uint8Array(0), options, { request }).catch((error: Error) => error),
+    );
+    if (typeof left !== "number") throw left;
+    return left;
   }
 
   /** Ends an attempt, which any gateway may have taken. Resolves with false if the attempt was already over. */

@@ -52,12 +52,13 @@ export type {
 export type { CallOptions, ConnectOptions, SubmitOptions, WatchOptions } from "./options.ts";
 export type { ReceivedServerRequest } from "./server-request.ts";
 export { type TabSession, tabSession } from "./tab-session.ts";
-export type {
-  BytesResult,
-  KeptLiterals,
-  Literal,
-  WorkAttempt,
-  WorkerOptions,
-  WorkHandler,
-  WorkHandlers,
+export {
+  type BytesResult,
+  extendAttempt,
+  type KeptLiterals,
+  type Literal,
+  type WorkAttempt,
+  type WorkerOptions,
+  type WorkHandler,
+  type WorkHandlers,
 } from "./worker.ts";

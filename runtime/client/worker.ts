@@ -1,5 +1,7 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import type { ClientEvent } from "../protocol/client/client-events.ts";
+import { checkedExtensionMs, EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
@@ -64,6 +66,26 @@ export interface WorkAttempt {
   readonly attempt: number;
   /** Fires at the time limit, when the piece is cancelled, and when the client or its session ends. A later result is ignored. */
   readonly signal: AbortSignal;
+}
+
+/**
+ * Asks for more time: the attempt's time limit ends no sooner than `timeoutMs` from now, and its `signal` follows. Resolves with
+ * the milliseconds that are left. `attempt` is the second argument of a handler, or an attempt of `hawser/testing`. It has no
+ * such method, because programs build attempts of their own, and those must still compile.
+ *
+ * Rejects with `ERR_ATTEMPT_OVER` if the attempt has ended, and with `ERR_UNSUPPORTED` if the service cannot extend time limits.
+ */
+export async function extendAttempt(
+  attempt: Pick<WorkAttempt, "workId" | "attempt">,
+  timeoutMs: number,
+): Promise<number> {
+  const extend = (attempt as Partial<Extensible> | undefined)?.[EXTEND];
+  if (extend === undefined) {
+    throw new InvalidArgumentError("extendAttempt needs the attempt that a handler of work has got");
+  }
+  const left = await extend(checkedExtensionMs(timeoutMs));
+  if (typeof left !== "number") throw left;
+  return left;
 }
 
 /** The handlers of a worker, after their check. */
@@ -172,7 +194,7 @@ export class Worker {
       const handler = this.#handlers.get(capability);
       if (handler === undefined) throw new Error(`the worker has no handler for ${capability}`);
       const bytes = givenBytes(payload);
-      const given = {
+      const given: WorkAttempt & Extensible = {
         workId,
         workKey: storeId === undefined ? undefined : workKeyOf(storeId, workId),
         attempt,
@@ -180,6 +202,8 @@ export class Worker {
         get signal() {
           return abort.signal;
         },
+        [EXTEND]: (timeoutMs) =>
+          new Promise((settle) => this.#step({ type: "extendWork", request, timeoutMs, settle })),
       };
       const result = await handler(work === undefined ? bytes : work.decode(bytes), given);
       const isEmpty = workResult === undefined && result === undefined;

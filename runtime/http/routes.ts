@@ -7,10 +7,12 @@ export interface Attempt {
   readonly attempt: number;
 }
 
+type AttemptVerb = "done" | "failed" | "extend";
+
 export type Route =
   | { readonly type: "openApi" }
   | { readonly type: "command" | "query" | "watch" | "take"; readonly flow: FlowDefinition }
-  | { readonly type: "done" | "failed"; readonly flow: FlowDefinition; readonly attempt: Attempt };
+  | { readonly type: AttemptVerb; readonly flow: FlowDefinition; readonly attempt: Attempt };
 
 /** Finds what a request asks for, by the paths of a service's flows. */
 export class Routes {
@@ -36,7 +38,7 @@ export class Routes {
   /** Throws a `Problem` if there is no such route, or if it takes another method. */
   find(method: string, target: string): Route {
     const path = this.#pathOf(target);
-    const route = this.#fixed.get(path) ?? this.#endOfWork(path);
+    const route = this.#fixed.get(path) ?? this.#aboutAttempt(path);
     if (route === undefined) throw new Problem(404, "ERR_NO_ROUTE", `there is no such route; ${this.#hint(path)}`);
     const methods = METHODS[route.type] ?? POST;
     if (methods.includes(method)) return route;
@@ -49,13 +51,13 @@ export class Routes {
     return path.startsWith(this.#basePath) ? path.slice(this.#basePath.length) : "";
   }
 
-  #endOfWork(path: string): Route | undefined {
+  #aboutAttempt(path: string): Route | undefined {
     const [, kind = "", workId, attempt, type] =
-      /^(\/work\/\w+)\/([1-9]\d{0,15})\/([1-9]\d{0,9})\/(done|failed)$/.exec(path) ?? [];
+      /^(\/work\/\w+)\/([1-9]\d{0,15})\/([1-9]\d{0,9})\/(done|failed|extend)$/.exec(path) ?? [];
     const take = this.#fixed.get(kind);
     if (take?.type !== "take" || !Number.isSafeInteger(Number(workId)) || Number(attempt) >= 2 ** 32) return undefined;
     const ids = { workId: Number(workId), attempt: Number(attempt) };
-    return { type: type === "done" ? "done" : "failed", flow: take.flow, attempt: ids };
+    return { type: type as AttemptVerb, flow: take.flow, attempt: ids };
   }
 
   /** Names the path of a flow that was asked for in the wrong folder or spelling. */

@@ -1,5 +1,6 @@
 import type { WorkOutcome } from "../../generated/log/messages.ts";
 import { type ClientCodec, type Decoded, encoded } from "../client/codec.ts";
+import { EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 
 /** The pieces of work of a capability. If the codec's part `work` decodes messages, the capabilities are their types. */
@@ -8,7 +9,10 @@ export type PieceOf<Codec extends ClientCodec, Capability> =
     ? Extract<Decoded<Codec["work"]>, { readonly type: Capability }>
     : Decoded<Codec["work"]>;
 
-/** An attempt at a piece of work, which the test ends. To play a worker that hangs or dies, move the clock instead. */
+/**
+ * An attempt at a piece of work, which the test ends.
+ * To play a worker that hangs or dies, move the clock instead. `extendAttempt` of `hawser/client` gives it more time.
+ */
 export interface TestAttempt<Piece, Result> {
   readonly piece: Piece;
   readonly workId: number;
@@ -24,7 +28,8 @@ export function testAttempt(
   { workId, attempt, payload }: RunningAttempt,
   codec: ClientCodec,
   report: (outcome: WorkOutcome) => Promise<boolean>,
-): TestAttempt<unknown, unknown> {
+  extend: Extensible[typeof EXTEND],
+): TestAttempt<unknown, unknown> & Extensible {
   const bytes = new Uint8Array(payload);
   return {
     piece: codec.work === undefined ? bytes : codec.work.decode(bytes),
@@ -32,5 +37,6 @@ export function testAttempt(
     attempt,
     done: async (result) => report({ type: "Done", result: encoded(codec.workResult, result, "workResult") }),
     fail: (problem) => report({ type: "Failed", problem }),
+    [EXTEND]: extend,
   };
 }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import math
 import os
 import random
 import sys
@@ -72,6 +73,11 @@ class Attempt:
     # The idempotency key for other services: the same in all attempts, and different in every store.
     # None only if the server is of a release whose stores have no identity.
     work_key: str | None
+    kind: str
+
+    @property
+    def path(self) -> str:
+        return f"/work/{self.kind}/{self.work_id}/{self.number}"
 
 
 _attempt: ContextVar[Attempt] = ContextVar("attempt")
@@ -111,7 +117,7 @@ class Members:
         if piece.status == 204:
             return
         headers = piece.headers
-        attempt = Attempt(int(headers["Work-Id"]), int(headers["Work-Attempt"]), headers["Work-Key"])
+        attempt = Attempt(int(headers["Work-Id"]), int(headers["Work-Attempt"]), headers["Work-Key"], kind)
         _attempt.set(attempt)
         try:
             end, body, content_type = "done", service.do_work(worker, piece.body), BYTES
@@ -119,11 +125,19 @@ class Members:
             print(f"{kind} has failed: {error!r}", file=sys.stderr)
             end, body, content_type = "failed", json.dumps({"problem": repr(error)}).encode(), "application/json"
         try:
-            self._post(f"/work/{kind}/{attempt.work_id}/{attempt.number}/{end}", body, {"Content-Type": content_type})
+            self._post(f"{attempt.path}/{end}", body, {"Content-Type": content_type})
         except ServiceError as error:
             # An earlier report has counted, or the piece has gone to another worker.
             if error.code != "ERR_ATTEMPT_OVER":
                 raise
+
+    def extend(self, attempt: Attempt, seconds: float) -> float:
+        """Lets an attempt last at least this long from now, and returns the seconds that it has left.
+
+        Raises ServiceError, with the code ERR_ATTEMPT_OVER if the attempt has ended.
+        """
+        reply = self._post(f"{attempt.path}/extend?timeoutMs={math.ceil(seconds * 1000)}", b"")
+        return int(reply.headers["Work-Timeout-Ms"]) / 1000
 
     def _post(self, path: str, body: bytes, headers: Mapping[str, str] | None = None) -> Reply:
         """Repeats a request until it has its answer. A refusal is an answer. Raises ServiceError."""

@@ -11,6 +11,7 @@ import * as session from "../../generated/web-client-session/codec.ts";
 import * as session2 from "../../generated/web-client-session-2/codec.ts";
 import * as protocol from "../../generated/web-protocol/codec.ts";
 import * as protocol3 from "../../generated/web-protocol-3/codec.ts";
+import * as extension from "../../generated/web-work-extension/codec.ts";
 import { parseVectors } from "../../verify/conformance/vector-files.ts";
 import { root } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
@@ -46,6 +47,11 @@ describe.each([
     codecs: {
       clientSession: { encode: session2.encodeClientSessionMessage, decode: session2.decodeClientSessionMessage },
     },
+  },
+  {
+    file: "schema/work-extension.yaml",
+    number: 1,
+    codecs: { extension: { encode: extension.encodeExtensionMessage, decode: extension.decodeExtensionMessage } },
   },
 ])("$file in version $number", ({ file, number, codecs }) => {
   const model = lowerSchema(documentOf(file));

@@ -19,11 +19,11 @@ export interface Release {
 
 /**
  * Generates and loads a release. Version 2 gives a charge a currency, which version 1 can say only if it is the default. It
- * also adds a field to the answer to a letter, and an ignorable one to that to a charge.
+ * also adds a field to the answer to a letter, and an ignorable one to that to a charge. `more` is added to the schema.
  */
-export async function release(version: 1 | 2): Promise<Release> {
+export async function release(version: 1 | 2, more = ""): Promise<Release> {
   const lines = SCHEMA.split("\n").filter((line) => version === 2 || !/since: 2|^ {2}2:/.test(line));
-  const loaded = loadSchema(lines.join("\n"), "shop.yaml");
+  const loaded = loadSchema(lines.join("\n") + more, "shop.yaml");
   if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
   const folder = mkdtempSync(join(import.meta.dirname, "../tmp-"));
   try {

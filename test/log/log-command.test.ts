@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { connect } from "hawser/client";
+import { connect, extendAttempt, type WorkAttempt } from "hawser/client";
 import {
   type ConsensusEngine,
   limits,
@@ -61,7 +61,12 @@ describe("of a data directory", () => {
       restore: async () => {},
     };
     const server = await serve(lmdbEngine({ directory }), { stateMachine });
-    await using client = await connect({ members: { a: server.address }, work: { job: () => Buffer.from("paid") } });
+    const job = (_: unknown, attempt: WorkAttempt) =>
+      extendAttempt(attempt, 9_000).then(
+        () => {},
+        () => Buffer.from("paid"),
+      );
+    await using client = await connect({ members: { a: server.address }, work: { job } });
     await client.submit(Buffer.from("buy"), { idempotencyKey: "order 7" });
     await expect.poll(() => isDone).toBe(true);
     expect((await log(directory)).lines).toEqual(
@@ -71,6 +76,7 @@ describe("of a data directory", () => {
         expect.stringMatching(
           new RegExp(` Limits values={(\\w+: \\d+(, )?)+} storeId="${server.status().identity?.storeId}"$`),
         ),
+        expect.stringMatching(/ ExtendWork .* workId=1 attempt=1 timeoutMs=9000$/),
         expect.stringMatching(/ FinishWork .* workId=1 attempt=1 outcome="Done" text="paid"$/),
       ]),
     );

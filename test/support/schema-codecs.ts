@@ -12,6 +12,7 @@ import * as memberSnapshots from "../../generated/member-snapshots/codec.ts";
 import * as messageHead from "../../generated/message-head/codec.ts";
 import * as protocol from "../../generated/protocol/codec.ts";
 import * as tables from "../../generated/tables/codec.ts";
+import * as workExtension from "../../generated/work-extension/codec.ts";
 import * as warehouse from "../../templates/typescript/src/generated/codec.ts";
 
 /** One version of one family of a schema, with its generated functions. */
@@ -66,6 +67,7 @@ export const codecs: readonly Codec[] = [
   ...codecsOf("schema/tables.yaml", tables),
   ...codecsOf("schema/client-session.yaml", clientSession),
   ...codecsOf("schema/message-head.yaml", messageHead),
+  ...codecsOf("schema/work-extension.yaml", workExtension),
   ...codecsOf("examples/counter/counter.yaml", counter),
   ...codecsOf("examples/key-value/kv.yaml", keyValue),
   ...codecsOf("templates/typescript/schema.yaml", warehouse),

@@ -10,6 +10,7 @@ import type {
 } from "../../runtime/protocol/client/client-events.ts";
 import { type ClientObservation, observations } from "../../runtime/protocol/client/client-observation.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
+import type { RequestError } from "../../runtime/protocol/shared/errors.ts";
 import { answerHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { formatInstant, parseDuration } from "./conversation.ts";
 import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf, words } from "./notation.ts";
@@ -35,6 +36,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     unwatch ID                    it ends the watch
  *     done WORK RESULT              the handler of a piece of work returns; workMax=N makes the client a worker
  *     throw WORK PROBLEM            it throws
+ *     extend WORK 10s               it asks for more time
  *     drain                         the application wants no more work
  *     abort CALL                    it gives a call up
  *     take                          it takes a server request, to make room
@@ -79,13 +81,17 @@ export function clientConversation(): (command: string) => readonly string[] {
   const delivered = new Map<number, ClientEffect & { type: "deliver" }>();
   /** The newest attempt at each piece of work whose handler was started. */
   const started = new Map<number, WorkRequest>();
+  /** The answers that handlers have got in the present step. */
+  const told: string[] = [];
 
   function step(event: ClientEvent): string[] {
     const observed = isObserved ? observations(event, session.state, now).map(formatObservation) : [];
     const effects = session.step(event, now);
     for (const effect of effects) if (effect.type === "deliver") delivered.set(effect.request.requestId, effect);
     for (const effect of effects) if (effect.type === "startWork") started.set(effect.request.workId, effect.request);
-    return [...observed, ...effects.map(formatEffect)].map((line) => `${formatInstant(now)} ${line}`);
+    return [...observed, ...told.splice(0), ...effects.map(formatEffect)].map(
+      (line) => `${formatInstant(now)} ${line}`,
+    );
   }
 
   function advance(durationMs: number): string[] {
@@ -159,6 +165,15 @@ export function clientConversation(): (command: string) => readonly string[] {
         const done = { type: "Done", result: new TextEncoder().encode(option) } as const;
         const outcome = verb === "done" ? done : ({ type: "Failed", problem: option ?? "" } as const);
         return step({ type: "workEnded", request, outcome });
+      }
+      case "extend": {
+        const request = started.get(Number(argument));
+        if (request === undefined) throw new Error(`"${command}": that work was not started`);
+        const settle = (left: number | Error) =>
+          told.push(
+            `work ${argument} ${typeof left === "number" ? `has ${left} ms` : `is not extended: ${(left as RequestError).code}`}`,
+          );
+        return step({ type: "extendWork", request, timeoutMs: parseDuration(option ?? ""), settle });
       }
       case "abort": {
         const call = calls[Number(argument) - 1];

@@ -2,7 +2,8 @@
  * Formats messages as text on one line: the type, then `field=value` for every present field. Payloads are in quotes if
  * they are empty or contain a space. Maps are `name:value,name:value`, and members are `a@ADDRESS,b@ADDRESS`. A union
  * is the name of its case and its value: `Overloaded:500`. The messages of a batch are in brackets. Every message goes
- * through the codec, so fields that the version lacks are missing.
+ * through the codec, so fields that the version lacks are missing. A result that is a frame of `work-extension.yaml` is
+ * written like `Extend(workId=1,attempt=1,timeout=9000)`.
  */
 import {
   decodeClientMessage,
@@ -12,6 +13,8 @@ import {
   type ProtocolVersion,
 } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, History, Member, Position, ServerMessage } from "../../generated/protocol/messages.ts";
+import { decodeExtensionMessage, encodeExtensionMessage } from "../../generated/work-extension/codec.ts";
+import type { ExtensionMessage } from "../../generated/work-extension/messages.ts";
 
 /** Parses `CreateSession capabilities=resize:2 nonce=7` as the server receives it. */
 export function parseClientMessage(line: string, version: ProtocolVersion): ClientMessage {
@@ -45,7 +48,7 @@ export function arrow(direction: "<-" | "->", version: ProtocolVersion): string 
 
 /** Bytes, a map, a list of bytes or of members, a union's case or a scalar, as text. */
 export function formatValue(value: unknown): string {
-  if (value instanceof Uint8Array) return quoted(new TextDecoder().decode(value));
+  if (value instanceof Uint8Array) return formatBytes(value);
   if (Array.isArray(value)) return value.map(formatItem).join(",");
   if (typeof value === "object" && value !== null) {
     if ("epoch" in value && "index" in value) return `${value.epoch}@${value.index}`;
@@ -63,6 +66,19 @@ export function formatValue(value: unknown): string {
       .join(",");
   }
   return typeof value === "string" ? quoted(value) : String(value);
+}
+
+function formatBytes(bytes: Uint8Array): string {
+  const text = new TextDecoder().decode(bytes);
+  if (!text.startsWith("more\x01")) return quoted(text);
+  const { type, ...fields } = decodeExtensionMessage(bytes).message;
+  return `${type}(${Object.entries(fields).map((field) => field.join("="))})`;
+}
+
+function parseBytes(text = ""): Uint8Array {
+  const [, type, fields = ""] = /^(Extend|Extended|Over)\((.*)\)$/.exec(text) ?? [];
+  if (type === undefined) return new TextEncoder().encode(text);
+  return encodeExtensionMessage(parseMessage(`${type} ${fields.replaceAll(",", " ")}`) as ExtensionMessage, 1);
 }
 
 function formatItem(item: Member | Uint8Array): string {
@@ -102,7 +118,7 @@ function parseField(type: string, name: string, text: string): unknown {
   switch (name) {
     case "payload":
     case "result":
-      return new TextEncoder().encode(text);
+      return parseBytes(text);
     case "nonce":
       return BigInt(text);
     case "capabilities":
@@ -160,7 +176,7 @@ function parseCase(text: string): unknown {
   const [, type, carried] = /^(\w+)(?::(.*))?$/.exec(text) ?? [];
   switch (type) {
     case "Done":
-      return { type, result: new TextEncoder().encode(carried) };
+      return { type, result: parseBytes(carried) };
     case "Failed":
       return { type, problem: carried ?? "" };
     case "InvalidRequest":

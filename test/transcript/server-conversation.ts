@@ -2,6 +2,7 @@ import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import { encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
+import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
 import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
@@ -28,6 +29,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     with OPTION=NUMBER      comes first: an option or limit that is not the usual one, such as protocolVersionMax=1
  *     pinboard [FORMAT]       comes first: the application is the pinboard, in version 3 of the protocol and this format of
  *                             the log (2). A client with the capability `gateway` is one
+ *     extensions              comes next: the version in force lets workers extend their time limits
  *     store NAME              the next entry gives the store this identity
  *     stand 10s               time passes while the process stands still
  *     turn                    watches are served until none is due; each run of a query is shown
@@ -203,6 +205,11 @@ export function serverConversation(): (command: string) => readonly string[] {
           protocolVersionMax: 3,
           isGateway: (_, { gateway }) => !!gateway,
         };
+        endpoint = new ServerEndpoint(options);
+        return [];
+      case "extensions":
+        Object.assign(machine, { [MIGRATOR]: { hasSystemTables: () => true } });
+        options = { ...options, stateMachine: machine };
         endpoint = new ServerEndpoint(options);
         return [];
       case "store":

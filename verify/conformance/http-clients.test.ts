@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -76,6 +76,60 @@ func main() {
 }
 `;
 
+/** Each worker asks for two hours, and prints what is left. Then it asks again for its attempt, which is over. */
+const PYTHON_LONG_JOB = `
+from generated import stock
+from generated.stock import service
+from members import Members, ServiceError, current_attempt
+
+members = Members.from_environment()
+class Supplier:
+    def fetch(self, piece):
+        print(members.extend(current_attempt(), 7200))
+        return stock.Fetched(piece.count)
+service.Client(members.send).submit(stock.Order("slow", 1))
+members.work(service, "Fetch", Supplier())
+try:
+    members.extend(current_attempt(), 1)
+except ServiceError as error:
+    print(error.code)
+`;
+const GO_LONG_JOB = `package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"example.com/hawser-client/generated/stock"
+	"example.com/hawser-client/members"
+)
+
+var service = members.FromEnvironment()
+var attempt context.Context
+
+type supplier struct{}
+
+func (supplier) Fetch(ctx context.Context, piece *stock.Fetch) (*stock.Fetched, error) {
+	left, err := service.Extend(ctx, 2*time.Hour)
+	fmt.Printf("%.1f\\n", left.Seconds())
+	attempt = ctx
+	return &stock.Fetched{Count: piece.Count}, err
+}
+
+func main() {
+	ctx := context.Background()
+	send := func(ctx context.Context, request stock.ServiceRequest) ([]byte, error) {
+		return service.Send(ctx, members.Request(request))
+	}
+	stock.NewServiceClient(send, stock.V1).Order(ctx, &stock.Order{Item: "slow", Count: 1})
+	do := func(ctx context.Context, frame []byte) ([]byte, error) { return stock.DoWork(ctx, supplier{}, frame) }
+	service.Work(ctx, "Fetch", stock.WorkVersions(), do)
+	_, err := service.Extend(attempt, time.Second)
+	fmt.Println(err.(*members.Error).Code)
+}
+`;
+
 beforeAll(async () => {
   for (const language of ["python", "go"]) {
     cpSync(join(root, "templates", language), join(folder, language), { recursive: true });
@@ -84,7 +138,10 @@ beforeAll(async () => {
   }
   writeFileSync(join(python, "ledger.py"), PYTHON_LEDGER);
   writeFileSync(join(go, "ledger.go"), GO_LEDGER);
-  await runStep(go, ["go", "build", "-trimpath", "-o", "bin/", "./client", "./worker", "."]);
+  writeFileSync(join(python, "long.py"), PYTHON_LONG_JOB);
+  mkdirSync(join(go, "long"));
+  writeFileSync(join(go, "long/main.go"), GO_LONG_JOB);
+  await runStep(go, ["go", "build", "-trimpath", "-o", "bin/", "./client", "./worker", "./long", "."]);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -138,6 +195,16 @@ function start([program = "", ...args]: readonly string[], URLS: string) {
     ended: new Promise((resolve) => child.on("close", resolve)),
   };
 }
+
+describeWithEtcd("a long job", () => {
+  test("extends its time limit in Python and in Go", async () => {
+    const { URLS } = await startMembers();
+    for (const program of Object.values(programs)) {
+      const ended = await run(folder, program("long"), { URLS, TOKEN });
+      expect(ended).toMatchObject({ status: 0, output: "7200.0\nERR_ATTEMPT_OVER\n" });
+    }
+  });
+});
 
 describeWithEtcd("over a kill of the leader", () => {
   test.each(["python", "go"] as const)("a client and two workers in %s lose and double nothing", async (language) => {

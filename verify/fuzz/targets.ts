@@ -79,6 +79,7 @@ const schemas: readonly SchemaFiles[] = [
   { schema: "schema/log.yaml", codec: "generated/log/codec.ts" },
   { schema: "schema/backup.yaml", codec: "generated/backup/codec.ts" },
   { schema: "schema/message-head.yaml", codec: "generated/message-head/codec.ts" },
+  { schema: "schema/work-extension.yaml", codec: "generated/work-extension/codec.ts" },
   { schema: "schema/zmtp-command.yaml", codec: "generated/zmtp-command/codec.ts" },
   { schema: "schema/zmtp-curve.yaml", codec: "generated/zmtp-curve/codec.ts" },
   { schema: "schema/zmtp-curve-box.yaml", codec: "generated/zmtp-curve-box/codec.ts" },

@@ -21,6 +21,8 @@ const copied = [
   "generated/protocol",
   "generated/message-head",
   "generated/tables",
+  "generated/work-extension",
+  "generated/web-work-extension",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",
   "test/support/seeded-random.ts",

@@ -114,6 +114,13 @@ export type ClientEvent =
   | { readonly type: "unwatch"; readonly watchId: WatchId }
   /** The handler of a piece from `startWork` has ended. */
   | { readonly type: "workEnded"; readonly request: WorkRequest; readonly outcome: WorkOutcome }
+  /** That handler asks for more time. `settle` gets the milliseconds that are left, or an error. It must not call the session. */
+  | {
+      readonly type: "extendWork";
+      readonly request: WorkRequest;
+      readonly timeoutMs: number;
+      readonly settle: (answer: number | Error) => void;
+    }
   /** The application wants no more work: close the client when the running pieces are reported. */
   | { readonly type: "drain" }
   /** A message from the server has arrived. */
@@ -182,7 +189,7 @@ export type ClientEffect =
       /** For a gateway: the server has shown that this is no repetition after a handshake. */
       readonly isNew?: boolean | undefined;
     }
-  /** Tell the handler of a piece that the piece was cancelled. `workEnded` or `stopWork` still follows. */
+  /** Tell the handler of a piece that the piece was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
   | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }
   /** Tell the handler of a piece that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }

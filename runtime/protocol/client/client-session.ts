@@ -195,6 +195,9 @@ export class ClientSession {
       case "workEnded":
         this.#work?.ended(event.request, event.outcome);
         return;
+      case "extendWork":
+        this.#submit(this.#work?.extension(event, this.#now) ?? []);
+        return;
       case "drain":
         if (this.#work === undefined) this.#close();
         else this.#work.drain();

@@ -4,14 +4,18 @@ import { cancelNotice, recallNotice } from "../shared/work-notices.ts";
 import { Call, ownCallId } from "./call.ts";
 import { tooLargeError } from "./call-errors.ts";
 import type { ClientCalls } from "./client-calls.ts";
+import type { ClientEvent } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
+import { attemptOver, extensionReport, timeLeftIn } from "./extension-calls.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 
 /** An attempt at a piece of work that the session holds. */
 interface Piece {
   readonly request: WorkRequest;
   /** The end of its time limit. The cluster's own limit ends a little earlier. */
-  readonly endsAt: number;
+  endsAt: number;
+  /** The ends that extensions without an answer have asked for. After an outage the cluster still grants them. */
+  awaited?: Map<Call, number>;
   readonly storeId: string | undefined;
   /** The newest repetition. If the report hands the attempt back, this may be the next attempt, which has the same number. */
   again?: Piece;
@@ -36,6 +40,8 @@ export class ClientWork {
   readonly #running = new Set<Piece>();
   /** Outcomes that wait for a connection, or for room among the calls. */
   readonly #unreported = new Map<Piece, WorkOutcome>();
+  /** The answers to extensions that the present event has brought: the milliseconds that are left, or an error. */
+  readonly #answers: (readonly [Piece, number | Error])[] = [];
   /** No time limit ends before this instant. */
   #dueFrom = Number.POSITIVE_INFINITY;
   #isDraining = false;
@@ -92,6 +98,25 @@ export class ClientWork {
     this.#unreported.set(piece, error === undefined ? outcome : failure(error));
   }
 
+  /** The calls that a handler's request for more time needs: one, or none if its attempt is over. */
+  extension({ request, timeoutMs, settle }: ClientEvent & { type: "extendWork" }, now: number): readonly Call[] {
+    const piece = this.#pieces.get(request.workId);
+    if (piece?.request !== request || !this.#running.has(piece)) {
+      settle(attemptOver());
+      return [];
+    }
+    const call: Call = new Call("submit", ownCallId, new Uint8Array(0), this.#limits.workReportTimeoutMs, (answer) => {
+      const left = timeLeftIn(answer as Uint8Array | Error);
+      piece.awaited?.delete(call);
+      this.#answers.push([piece, left]);
+      settle(left);
+    });
+    call.extras = { request: extensionReport(request, timeoutMs) };
+    // Otherwise a handler that keeps asking would never be stopped while it reaches no server.
+    if (now < piece.endsAt) piece.awaited = (piece.awaited ?? new Map()).set(call, now + timeoutMs);
+    return [call];
+  }
+
   /** Starts no further handlers. */
   drain(): void {
     this.#isDraining = true;
@@ -99,6 +124,7 @@ export class ClientWork {
 
   /** Starts the pieces and sends the reports for which there is room. Call this after each event. */
   proceed(now: number, isConnected: boolean): void {
+    if (this.#answers.length > 0) for (const [piece, left] of this.#answers.splice(0)) this.#extended(piece, left, now);
     for (const piece of this.#waiting) {
       this.#waiting.delete(piece);
       if (this.#isDraining || this.#running.size >= this.#workMax || piece.request.capability === recallNotice) {
@@ -118,8 +144,10 @@ export class ClientWork {
     if (now < this.#dueFrom) return;
     let dueFrom = Number.POSITIVE_INFINITY;
     for (const piece of this.#pieces.values()) {
-      if (piece.endsAt <= now) this.#timedOut(piece);
-      else dueFrom = Math.min(dueFrom, piece.endsAt);
+      let { endsAt } = piece;
+      for (const awaited of piece.awaited?.values() ?? []) endsAt = Math.max(endsAt, awaited);
+      if (endsAt <= now) this.#timedOut(piece);
+      else dueFrom = Math.min(dueFrom, endsAt);
     }
     this.#dueFrom = Math.max(dueFrom, now + this.#limits.callScanMs);
   }
@@ -145,6 +173,13 @@ export class ClientWork {
     this.#pieces.set(piece.request.workId, piece);
     this.#waiting.add(piece);
     this.#dueFrom = Math.min(this.#dueFrom, piece.endsAt);
+  }
+
+  #extended(piece: Piece, left: number | Error, now: number): void {
+    if (typeof left === "number") piece.endsAt = Math.max(piece.endsAt, now + left);
+    this.#dueFrom = Math.min(this.#dueFrom, Math.max(piece.endsAt, now));
+    if (!isRequestError(left) || left.code !== "ERR_ATTEMPT_OVER" || !this.#running.has(piece)) return;
+    this.#output.add({ type: "cancelWork", request: piece.request, error: left });
   }
 
   /** The piece is reported all the same, because the report shows the cluster that its place is free. */

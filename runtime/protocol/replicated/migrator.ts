@@ -8,6 +8,7 @@ import type { ApplyContext, StateMachine, WorkId } from "./state-machine.ts";
 export interface Migrator {
   /** The memory of all rows, as `limits.tablesBytesMax` counts it. */
   readonly rowBytes: number;
+  hasSystemTables?(version: number): boolean;
   /** Says what this code would lose, because it cannot read it. */
   unreadable(kept: KeptMessages): readonly string[];
   /** Says which rows are not in this version, although no rewriting is under way. */

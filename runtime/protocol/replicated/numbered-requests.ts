@@ -1,5 +1,6 @@
 import type { CommandKey, Failure, LogRecord } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
+import { encodeExtensionMessage } from "../../../generated/work-extension/codec.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
@@ -14,6 +15,7 @@ import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
 import type { WorkAttempts } from "./work-attempts.ts";
+import { allowsExtensions, extensionIn } from "./work-extensions.ts";
 import type { WorkQueue } from "./work-queue.ts";
 
 /** A record whose requests have ids in the session's sequence of commands. */
@@ -148,6 +150,7 @@ export class NumberedRequests {
   /** The answer comes first, so that a worker knows of the end of one attempt before the next one reaches it. */
   #aboutWork(session: SessionInfo, record: Exclude<NumberedRecord, { type: "Commands" }>, answers: RunAnswers): void {
     const { work, attempts } = this.#parts;
+    if (record.type === "FinishWork" && this.#extension(record, answers)) return;
     if (record.type === "FinishWork" && !attempts.counts(record)) {
       this.#fail(record.requestId, "AttemptOver", answers);
       attempts.lateReport(record);
@@ -156,6 +159,17 @@ export class NumberedRequests {
     answers.applied(record.requestId, NO_RESULT);
     if (record.type === "FinishWork") attempts.finish(record, session);
     else work.routes.demand(session, record.capability, record.count);
+  }
+
+  /** Applies a request for more time. Returns false for other reports, and if the version in force has no extensions. */
+  #extension(report: LogRecord & { type: "FinishWork" }, answers: RunAnswers): boolean {
+    const { machine, service, attempts } = this.#parts;
+    const extension = extensionIn(report);
+    if (extension === undefined || !allowsExtensions(machine, service.version)) return false;
+    const answer = encodeExtensionMessage(attempts.extend(report, extension), 1);
+    this.#digest.result(answer);
+    answers.applied(report.requestId, answer);
+    return true;
   }
 
   #fail(requestId: RequestId, failure: Failure, answers: RunAnswers): void {

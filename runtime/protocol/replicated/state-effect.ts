@@ -32,6 +32,8 @@ export type StateEffect =
   | { readonly type: "survived"; readonly sessionId: SessionId }
   /** An attempt has begun that the session must get as a `WorkRequest`. It may end within the same entry. */
   | { readonly type: "assigned"; readonly sessionId: SessionId; readonly attempt: RunningAttempt }
+  /** A session has extended the time limit of an attempt. */
+  | { readonly type: "extended"; readonly sessionId: SessionId; readonly attempt: RunningAttempt }
   | AttemptEnded
   | StateMachineReport
   | { readonly type: "ended"; readonly sessionId: SessionId; readonly reason: EndReason };

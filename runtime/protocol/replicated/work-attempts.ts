@@ -1,4 +1,5 @@
 import type { EndReason, LogRecord, WorkPolicy } from "../../../generated/log/messages.ts";
+import type { Extend, ExtensionMessage } from "../../../generated/work-extension/messages.ts";
 import type { MachineEvents } from "./machine-events.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
@@ -54,6 +55,16 @@ export class WorkAttempts {
     }
     this.#ended(piece, "done", undefined);
     work.cancel(workId);
+  }
+
+  /** Gives an attempt more time if the sender of `report` may end it. Returns the answer. */
+  extend(report: Report, { workId, attempt, timeout }: Extend): ExtensionMessage {
+    if (!this.counts({ ...report, workId, attempt })) return { type: "Over" };
+    const { work, entry } = this.#parts;
+    const extended = work.extend(work.get(workId) as Piece, timeout);
+    entry.effects.push({ type: "extended", sessionId: report.sessionId, attempt: extended });
+    // More is left only if an operator has set the time back.
+    return { type: "Extended", timeout: Math.min(extended.endsAtUnixMs - entry.atUnixMs, 2 ** 32 - 1) };
   }
 
   /** Notes a report that came too late. It decides nothing, but it shows that the piece has not killed its worker. */

@@ -193,6 +193,20 @@ export class WorkQueue {
     this.routes.refill(piece, load);
   }
 
+  /** Lets the running attempt at a piece last at least this much longer. */
+  extend(piece: Piece, timeoutMs: number): RunningAttempt {
+    const { workId, stage, holder } = piece;
+    const atUnixMs = this.#parts.entry.atUnixMs + timeoutMs;
+    if (atUnixMs > (this.#deadlines.get(workId)?.atUnixMs ?? 0))
+      this.#deadlines.set({ name: workId, atUnixMs, position: 0 });
+    // A gateway forgets a piece at its first time limit, and would take it for a new one if it were sent again.
+    if (stage === "Taken" && holder !== undefined) {
+      this.routes.loadOf(holder)?.taken.delete(piece);
+      piece.holder = undefined;
+    }
+    return this.attempt(workId) as RunningAttempt;
+  }
+
   /** Returns the first piece whose delay or attempt is over. The caller must requeue or cancel it. */
   takeDue(): Piece | undefined {
     const due = this.#deadlines.takeDue(this.#parts.entry.atUnixMs);

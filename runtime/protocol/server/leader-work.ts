@@ -1,5 +1,6 @@
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated/protocol/messages.ts";
 import type { RunningAttempt, StateEffect } from "../replicated/state-effect.ts";
+import { allowsExtensions, extensionIn } from "../replicated/work-extensions.ts";
 import { lineOf } from "../replicated/work-lines.ts";
 import type { Piece } from "../replicated/work-piece.ts";
 import { askedWorkVersions, takesNotices } from "../shared/negotiation.ts";
@@ -116,7 +117,9 @@ export class LeaderWork {
     if (unixMs < nextDeadlineUnixMs || this.#grace.isUsedUp(now)) return false;
     for (const attempt of replicated.work.overdue(unixMs)) {
       const followed = this.#attempts.get(attempt.workId);
-      if (hasStalled || this.#grace.covers(attempt, followed?.state === "unsent", now)) return true;
+      // An attempt of an earlier leader may have been extended, and then looks younger than it is.
+      const { state = "inherited", attempt: asBegun = attempt } = followed ?? {};
+      if (hasStalled || this.#grace.covers(asBegun, state === "unsent" || state === "inherited", now)) return true;
       if (followed !== undefined && this.#isExcused(followed, now, unixMs)) return true;
     }
     return false;
@@ -209,6 +212,14 @@ export class LeaderWork {
     if (piece?.stage === "Taken") this.#awaitConfirmation(followed);
     const isQueued = this.#delivery.add(session, (at) => this.#contentOf(session, followed, true, at), now);
     if (!isQueued && piece?.stage === "Taken") this.#handBack(followed, now);
+  }
+
+  /** Notes the new time limit of an attempt. */
+  extended({ workId, endsAtUnixMs }: RunningAttempt): void {
+    const followed = this.#attempts.get(workId);
+    if (followed === undefined) return;
+    followed.endsAtUnixMs = endsAtUnixMs;
+    if (followed.isReported !== true && followed.state !== "returning") followed.excusedUntil = undefined;
   }
 
   /** Returns parked pieces to the queue as far as workers that read them have room. Call this after each entry. */
@@ -305,17 +316,18 @@ export class LeaderWork {
   }
 
   #reported(session: LiveSession, report: FinishWork, now: number): FinishWork {
-    const { replicated, limits } = this.#parts;
+    const { replicated, options } = this.#parts;
     const { workId, outcome } = report;
+    const extension = extensionIn(report);
+    if (extension !== undefined) {
+      if (allowsExtensions(options.stateMachine, replicated.service.version)) this.#heardOf(session, extension, now);
+      return report;
+    }
     this.#lingering.get(session.sessionId)?.delete(workId);
-    const attempt = replicated.attempt(workId);
-    const piece = replicated.work.get(workId);
-    const mayEnd = piece?.stage === "Taken" ? session.isGateway : piece?.holder === session.sessionId;
-    if (attempt?.attempt !== report.attempt || !mayEnd) return report;
-    const followed = this.#attempts.get(workId) ?? this.#follow(attempt, session.sessionId, "inherited");
-    followed.excusedUntil = now + limits.workGraceMinMs;
+    const followed = this.#heardOf(session, report, now);
+    if (followed === undefined) return report;
+    const { attempt } = followed;
     followed.isReported = true;
-    this.#stopAwaiting(followed);
     if (outcome.type === "Done") {
       if (session.isGateway) this.#noteDone(attempt);
       const result = this.#wording.result(outcome.result);
@@ -330,6 +342,19 @@ export class LeaderWork {
     }
     if (this.#troubles.get(workId)?.isUnread === true) this.#noteUnread(session, attempt);
     return { ...report, outcome: { type: "Returned" } };
+  }
+
+  /** Lets an attempt wait for a record of its worker. Returns `undefined` if the session has no such attempt. */
+  #heardOf(session: LiveSession, named: Pick<FinishWork, "workId" | "attempt">, now: number): Followed | undefined {
+    const { replicated, limits } = this.#parts;
+    const attempt = replicated.attempt(named.workId);
+    const piece = replicated.work.get(named.workId);
+    const mayEnd = piece?.stage === "Taken" ? session.isGateway : piece?.holder === session.sessionId;
+    if (attempt?.attempt !== named.attempt || !mayEnd) return undefined;
+    const followed = this.#attempts.get(named.workId) ?? this.#follow(attempt, session.sessionId, "inherited");
+    followed.excusedUntil = now + limits.workGraceMinMs;
+    this.#stopAwaiting(followed);
+    return followed;
   }
 
   /** Notes a result in a version that the service cannot read. The worker is not to do the piece again and again. */
@@ -398,7 +423,7 @@ export class LeaderWork {
     }
     const isTaken = replicated.work.get(workId)?.stage === "Taken";
     const hasNotices = isTaken && takesNotices(replicated.sessions.get(session.sessionId)?.capabilities ?? {});
-    const timeout = Math.min(Math.max(0, Math.floor(attempt.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
+    const timeout = Math.min(Math.max(0, Math.floor(followed.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
     const wording = this.#wordingFor(session, attempt);
     if (wording === undefined) this.#troubleOf(workId).isUnread = true;
     const isFull = state === "unsent" && this.#isFull(session);
@@ -428,9 +453,9 @@ export class LeaderWork {
     };
   }
 
-  #lingers({ sessionId, attempt }: Followed): void {
+  #lingers({ sessionId, attempt, endsAtUnixMs }: Followed): void {
     const all = this.#lingering.get(sessionId) ?? new Map<WorkId, number>();
-    this.#lingering.set(sessionId, all.set(attempt.workId, attempt.endsAtUnixMs));
+    this.#lingering.set(sessionId, all.set(attempt.workId, endsAtUnixMs));
   }
 
   /** Whether the handlers of cancelled pieces leave a worker no place for another piece. */
@@ -614,7 +639,8 @@ export class LeaderWork {
   }
 
   #follow(attempt: RunningAttempt, sessionId: SessionId, state: Followed["state"]): Followed {
-    const followed = { attempt, sessionId, state, excusedUntil: undefined, wording: undefined };
+    const { endsAtUnixMs } = attempt;
+    const followed = { attempt, endsAtUnixMs, sessionId, state, excusedUntil: undefined, wording: undefined };
     this.#attempts.set(attempt.workId, followed);
     return followed;
   }
@@ -646,14 +672,17 @@ export class LeaderWork {
 
 /** What the leader knows about a running attempt. */
 interface Followed {
+  /** The attempt as the leader first saw it. */
   readonly attempt: RunningAttempt;
+  /** The time limit, with all extensions. */
+  endsAtUnixMs: number;
   readonly sessionId: SessionId;
   /**
    * `inherited`: an earlier leader may have sent it. `unconfirmed`: it was sent to a gateway that has given no sign of life
    * since. `returning`: the leader has proposed to hand it back.
    */
   state: "unsent" | "inherited" | "unconfirmed" | "sent" | "parked" | "returning";
-  /** Until then a record that ends the attempt may be on its way, in monotonic milliseconds. */
+  /** Until then a record that ends or extends the attempt may be on its way, in monotonic milliseconds. */
   excusedUntil: number | undefined;
   /** The piece as it was sent. */
   wording: Wording | undefined;

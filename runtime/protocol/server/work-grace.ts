@@ -5,7 +5,7 @@ import type { ServerEndpointLimits } from "./limits.ts";
 /**
  * Knows the times in which workers could not report, and for how long after them a time limit must not end an attempt.
  *
- * A time limit is replicated, and cannot be moved. So the leader lets no deadline pass while an attempt is overdue and
+ * A time limit is replicated, and only its worker can move it. So the leader lets no deadline pass while an attempt is overdue and
  * excused. That delays timers too, which is why every excuse is short, and why a row of excuses ends after
  * `limits.workGraceMaxMs`. A command that meets a due timer ends the wait, because no command may see an overdue timer.
  *
@@ -41,15 +41,18 @@ export class WorkGrace {
     if (RETURN_FACTOR * stalledMs >= workGraceMinMs) this.#waitingSince = undefined;
   }
 
-  /** Whether an outage may have kept the worker from its attempt. `isUnsent`: the worker has not got it yet. */
-  covers({ workId, endsAtUnixMs }: RunningAttempt, isUnsent: boolean, now: number): boolean {
+  /**
+   * Whether an outage may have kept the worker from its attempt. The attempt's beginning is computed from its time limit, unless
+   * `isAffected` says that any outage counts.
+   */
+  covers({ workId, endsAtUnixMs }: RunningAttempt, isAffected: boolean, now: number): boolean {
     const { workGraceMinMs, workGraceMaxMs } = this.#limits;
     const beganUnixMs = endsAtUnixMs - (this.#replicated.work.get(workId)?.policy?.timeoutMs ?? 0);
-    if (now < this.#stalled.now + this.#stallGraceMs && (isUnsent || beganUnixMs < this.#stalled.unixMs)) return true;
+    if (now < this.#stalled.now + this.#stallGraceMs && (isAffected || beganUnixMs < this.#stalled.unixMs)) return true;
     // A new leader does not know how long there was none, but the worker's outage is no older than its attempt.
     const ageMs = this.#began.unixMs - beganUnixMs;
     const graceMs = Math.min(Math.max(RETURN_FACTOR * ageMs, workGraceMinMs), workGraceMaxMs);
-    return now < this.#began.now + graceMs && (isUnsent || ageMs > 0);
+    return now < this.#began.now + graceMs && (isAffected || ageMs > 0);
   }
 
   /** Whether deadlines have waited as long as they may. */

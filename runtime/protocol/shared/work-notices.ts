@@ -29,6 +29,9 @@ export function workKeyOf(storeId: string, workId: number): string {
   return `${storeId}-${workId}`;
 }
 
+/** No piece has this id. A report on it asks for more time, which a member that does not know extensions refuses. */
+export const extensionWorkId = 0;
+
 /** The versions of the schema that the waiting polls of a gateway read. */
 export interface PollVersions {
   /** The versions that polls have named. */

@@ -94,7 +94,11 @@ type Attempt struct {
 	// WorkKey is the idempotency key for other services: the same in all attempts, and different in every store.
 	// It is empty only if the server is of a release whose stores have no identity.
 	WorkKey string
+
+	kind string
 }
+
+func (a Attempt) path() string { return fmt.Sprintf("/work/%s/%d/%d", a.kind, a.WorkID, a.Number) }
 
 type attemptName struct{}
 
@@ -115,7 +119,7 @@ func (m *Members) Work(ctx context.Context, kind string, versions []int, do func
 	if err != nil || piece.StatusCode == http.StatusNoContent {
 		return err
 	}
-	attempt := Attempt{WorkKey: piece.Header.Get("Work-Key")}
+	attempt := Attempt{WorkKey: piece.Header.Get("Work-Key"), kind: kind}
 	if _, err := fmt.Sscan(piece.Header.Get("Work-Id")+" "+piece.Header.Get("Work-Attempt"), &attempt.WorkID, &attempt.Number); err != nil {
 		return fmt.Errorf("the piece lacks Work-Id or Work-Attempt: %w", err)
 	}
@@ -125,13 +129,23 @@ func (m *Members) Work(ctx context.Context, kind string, versions []int, do func
 		end, header = "failed", http.Header{"Content-Type": {"application/json"}}
 		frame, _ = json.Marshal(map[string]string{"problem": err.Error()})
 	}
-	path := fmt.Sprintf("/work/%s/%d/%d/%s", kind, attempt.WorkID, attempt.Number, end)
 	// A piece that is done is reported even if the worker stops meanwhile.
-	_, _, err = m.post(context.WithoutCancel(ctx), path, header, frame)
+	_, _, err = m.post(context.WithoutCancel(ctx), attempt.path()+"/"+end, header, frame)
 	if problem := (*Error)(nil); errors.As(err, &problem) && problem.Code == "ERR_ATTEMPT_OVER" {
 		return nil // An earlier report has counted, or the piece has gone to another worker.
 	}
 	return err
+}
+
+// Extend lets the attempt of this context last at least this long from now, and returns the time that it has left.
+// If the attempt has ended, the error is an *Error with the code ERR_ATTEMPT_OVER.
+func (m *Members) Extend(ctx context.Context, timeout time.Duration) (time.Duration, error) {
+	path := fmt.Sprintf("%s/extend?timeoutMs=%d", AttemptOf(ctx).path(), timeout.Milliseconds())
+	response, _, err := m.post(ctx, path, http.Header{"Content-Type": {bytesType}}, nil)
+	if err != nil {
+		return 0, err
+	}
+	return time.ParseDuration(response.Header.Get("Work-Timeout-Ms") + "ms")
 }
 
 // post repeats a request until it has its answer. A refusal is an answer.

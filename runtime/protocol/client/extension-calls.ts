@@ -1,0 +1,53 @@
+import type { WorkRequest } from "../../../generated/protocol/messages.ts";
+import { decodeExtensionMessage, encodeExtensionMessage } from "../../../generated/web-work-extension/codec.ts";
+import { InvalidArgumentError, RequestError } from "../shared/errors.ts";
+import { limits } from "../shared/limits.ts";
+import { extensionWorkId } from "../shared/work-notices.ts";
+import type { CallExtras } from "./call.ts";
+
+/** A symbol, so that a handler may come from another copy of hawser. */
+export const EXTEND: unique symbol = Symbol.for("hawser.extend");
+
+/** What an attempt has for `extendAttempt`. */
+export interface Extensible {
+  readonly [EXTEND]: (timeoutMs: number) => Promise<number | Error>;
+}
+
+/** Checks the time that a worker asks for. It is rounded up, because it is often computed. */
+export function checkedExtensionMs(timeoutMs: unknown): number {
+  const { workExtensionMaxMs } = limits;
+  if (typeof timeoutMs === "number" && timeoutMs >= 1 && timeoutMs <= workExtensionMaxMs) return Math.ceil(timeoutMs);
+  const given = typeof timeoutMs === "number" ? timeoutMs : typeof timeoutMs;
+  throw new InvalidArgumentError(`timeoutMs must be a number from 1 to ${workExtensionMaxMs}, not ${given}`);
+}
+
+/** The report that asks for more time. */
+export function extensionReport(
+  { workId, attempt }: Pick<WorkRequest, "workId" | "attempt">,
+  timeout: number,
+): Extract<CallExtras["request"], { readonly type: "FinishWork" }> {
+  const result = encodeExtensionMessage({ type: "Extend", workId, attempt, timeout });
+  return { type: "FinishWork", workId: extensionWorkId, attempt, outcome: { type: "Done", result } };
+}
+
+/** Reads the result or error of that report. Returns the milliseconds that the attempt has left, or the error for its worker. */
+export function timeLeftIn(answer: Uint8Array | Error): number | Error {
+  if (answer instanceof Error) {
+    // A member that cannot extend takes the request for a report on a piece that does not exist.
+    return answer.cause === "AttemptOver" ? new RequestError("ERR_UNSUPPORTED", "not-applied", UNSUPPORTED) : answer;
+  }
+  try {
+    const { message } = decodeExtensionMessage(answer);
+    return message.type === "Extended" ? message.timeout : attemptOver();
+  } catch (cause) {
+    return new RequestError("ERR_INVALID_RESULT", "applied", "the answer to the extension is unreadable", { cause });
+  }
+}
+
+export function attemptOver(): RequestError {
+  const text = "this attempt is over: it was reported before, its time limit has passed, or the work was cancelled";
+  return new RequestError("ERR_ATTEMPT_OVER", "not-applied", text);
+}
+
+const UNSUPPORTED =
+  "this service cannot extend time limits, and the attempt keeps its own: the version of its schema that is in force needs systemTables";

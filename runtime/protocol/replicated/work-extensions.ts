@@ -1,0 +1,24 @@
+import type { FinishWork } from "../../../generated/protocol/messages.ts";
+import { decodeExtensionMessage } from "../../../generated/work-extension/codec.ts";
+import type { Extend } from "../../../generated/work-extension/messages.ts";
+import { WireError } from "../../wire/index.ts";
+import { extensionWorkId } from "../shared/work-notices.ts";
+import { migratorOf } from "./migrator.ts";
+import type { StateMachine } from "./state-machine.ts";
+
+/** The request for more time that a report carries; `undefined` for any other report. */
+export function extensionIn({ workId, outcome }: Pick<FinishWork, "workId" | "outcome">): Extend | undefined {
+  if (workId !== extensionWorkId || outcome.type !== "Done") return undefined;
+  try {
+    const { message } = decodeExtensionMessage(outcome.result);
+    return message.type === "Extend" ? message : undefined;
+  } catch (error) {
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}
+
+/** Whether time limits may move in a version. In other versions there may be members that know no extensions. */
+export function allowsExtensions(machine: StateMachine | undefined, version: number): boolean {
+  return machine !== undefined && migratorOf(machine)?.hasSystemTables?.(version) === true;
+}
