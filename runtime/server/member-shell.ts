@@ -24,6 +24,7 @@ import { Backlog } from "../shell/backlog.ts";
 import { type Deferred, deferred } from "../shell/deferred.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
+import { ownZones } from "../shell/zone-rules.ts";
 import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
 import { askHook } from "./access.ts";
@@ -117,6 +118,7 @@ export class MemberShell {
       memberIds: () => this.members.map(({ memberId }) => memberId),
       heap: this.#heap,
       clocks: new MachineClocks().read,
+      zones: ownZones,
       newEpoch: () => randomInt(1, 2 ** 48),
       engine: {
         hasNotes: engine.notes !== undefined,

@@ -9,6 +9,8 @@ export interface UpgradeOptions {
    * way back, answers that idempotency keys keep, and rows of a removed table that `versionChanged` has not carried over.
    */
   readonly acceptLoss?: boolean | undefined;
+  /** Only tries a service's change on a copy, and rejects as the change would. No other member is asked. */
+  readonly onlyTry?: boolean | undefined;
 }
 
 /** The version that is in force, and the entry at which `Server.upgrade` has put it in force. */

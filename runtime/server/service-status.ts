@@ -1,5 +1,7 @@
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
+import type { SystemFigures } from "../protocol/replicated/system-port.ts";
 import type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 import type { HeapBudget } from "../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
@@ -19,6 +21,8 @@ export interface ServiceStatus extends WatchLoad {
   readonly keyBytes: number;
   /** The memory of the rows, and its limit. Only the state machine of `service()` has tables. */
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
+  /** Only a service whose schema has `systemTables` has them. */
+  readonly systemTables?: SystemFigures | undefined;
   /** The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
   readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** The unfinished work of each capability that has some. */
@@ -75,6 +79,8 @@ export class ServiceMonitor {
     const memory = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
     const tables = memory && { ...memory, bytesMax: this.#replicated.limits.own.tablesBytesMax };
     const heap = this.#heap.load;
-    return { ...figures, ...watches, nextDeadlineUnixMs, tables, heap, work, failedAttempts: this.#failures };
+    const systemTables = migratorOf(this.#machine)?.system?.figures;
+    const own = { nextDeadlineUnixMs, tables, heap, work, failedAttempts: this.#failures };
+    return { ...figures, ...watches, ...own, ...(systemTables && { systemTables }) };
   }
 }

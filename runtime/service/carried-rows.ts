@@ -1,10 +1,10 @@
 import type { Database } from "./database.ts";
 import type { Findings } from "./findings.ts";
-import type { Index } from "./handlers.ts";
 import type { TreeKey } from "./keys.ts";
 import { ACCEPT_LOSS, hasTable, lostInPut, rowName } from "./row-fit.ts";
 import type { RowText } from "./row-text.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
+import type { Index } from "./table-types.ts";
 
 /** A change between two versions of the schema. */
 export interface SchemaChange {
@@ -41,13 +41,16 @@ export class CarriedRows {
   readonly tables: Database["tables"];
   readonly #database: Database;
   readonly #change: SchemaChange;
+  readonly #passed: ReadonlySet<string>;
   readonly #findings: Findings;
   readonly #uses: readonly Use[];
   #writes = 0;
   #lastRead: { readonly table: StoredTable; readonly row: Row } | undefined;
   #writing: { readonly table: StoredTable; readonly row: Row } | undefined;
 
-  constructor(database: Database, change: SchemaChange, findings: Findings) {
+  /** `passed`: the tables that functions of `migrations` carry over. */
+  constructor(database: Database, change: SchemaChange, passed: ReadonlySet<string>, findings: Findings) {
+    this.#passed = passed;
     this.#database = database;
     this.#change = change;
     this.#findings = findings;
@@ -68,10 +71,10 @@ export class CarriedRows {
     const { from, to, isRewriting } = this.#change;
     const addsTable = this.#uses.some(({ table, isOld }) => !isOld && !hasTable(from, table.definition));
     for (const use of this.#uses) {
-      const { since, removed = Number.POSITIVE_INFINITY } = use.table.definition;
+      const { name, since, removed = Number.POSITIVE_INFINITY } = use.table.definition;
       // Earlier releases let a change pass whose handler had thrown, and kept the rows until the next one.
       const mustCarry = removed <= from ? !isRewriting : addsTable || use.read.size > 0;
-      if (use.isOld && since <= to && mustCarry) this.#checkCarried(use);
+      if (use.isOld && since <= to && mustCarry && !this.#passed.has(name)) this.#checkCarried(use);
     }
     this.#checkReplaced();
   }
@@ -121,8 +124,9 @@ export class CarriedRows {
       return row;
     };
     return {
+      count: plain.count,
       ...Object.fromEntries([...table.indexes.keys()].map((name) => [name, seeing(Reflect.get(plain, name), see)])),
-      ...seeing(plain, see),
+      range: seeing({ range: plain.range }, see).range,
       get,
       has: (...key) => get(...key) !== undefined,
       delete: (...key) => get(...key) !== undefined && plain.delete(...key),
@@ -153,9 +157,19 @@ export class CarriedRows {
   }
 }
 
+type AnyIndex = Index<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined };
+
 /** A row of a range is seen when the handler first takes it from the array, so an error can name the row that it was at. */
-function seeing({ range }: Index<Row, unknown[]>, see: (row: Row) => void): Index<Row, unknown[]> {
+function seeing(index: AnyIndex, see: (row: Row) => void): AnyIndex {
+  const { range, get } = index;
+  const getSeen = (...fields: unknown[]) => {
+    const row = get?.(...fields);
+    if (row !== undefined) see(row);
+    return row;
+  };
   return {
+    ...index,
+    ...(get && { get: getSeen }),
     range(bounds) {
       const rows = range(bounds);
       const untaken = new Set<unknown>(rows);

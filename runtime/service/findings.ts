@@ -11,6 +11,10 @@ export class Findings {
     else known.others += 1;
   }
 
+  get isEmpty(): boolean {
+    return this.#kinds.size === 0;
+  }
+
   get texts(): readonly string[] {
     return [...this.#kinds.values()].map(({ text, others }) => (others > 0 ? `${text} (and ${others} more)` : text));
   }

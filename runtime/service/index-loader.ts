@@ -1,4 +1,4 @@
-import { inNextTurn } from "../shell/next-turn.ts";
+import { nextTurn } from "../shell/next-turn.ts";
 import { keyText, type TreeKey } from "./keys.ts";
 import { sortByText } from "./radix-sort.ts";
 import { placeBytes } from "./row-heap.ts";
@@ -61,10 +61,6 @@ export class IndexLoader {
     this.#rowsInTurn = 0;
     return true;
   }
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => inNextTurn(resolve));
 }
 
 /** A snapshot has its rows in the order of their table, and an index of times often has the same. */

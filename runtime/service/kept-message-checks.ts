@@ -1,17 +1,18 @@
 import type { KeptMessages } from "../protocol/replicated/migrator.ts";
-import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
+import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import type { ServiceDefinition } from "./definition.ts";
 import { Findings, shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
+import type { ServiceCode } from "./service-code.ts";
 import type { ServiceMessages } from "./service-messages.ts";
+import type { StoredCatalog } from "./system/stored-catalog.ts";
+import type { SystemTables } from "./system/system-tables.ts";
 
-/** What the code of a service can read. */
-export interface ServiceCode {
-  readonly definition: ServiceDefinition;
-  readonly messages: ServiceMessages;
-  /** A removed kind of timer need not have a handler. */
-  handlesTimer(kind: string): boolean;
+/** What the service itself keeps besides its rows. */
+export interface KeptByService {
+  readonly system: SystemTables | undefined;
+  readonly storedCatalog: StoredCatalog | undefined;
 }
 
 /** A way back to an older version of the schema, after which code without the newer ones must be able to start. */
@@ -29,49 +30,72 @@ export interface KeptTrial {
 
 /** Says which stored work, timers and idempotency keys would be lost, because the code that runs next cannot read them. */
 export function keptProblems(
-  { definition, messages, handlesTimer }: ServiceCode,
+  { definition, messages, handlers }: ServiceCode,
   kept: KeptMessages,
+  { system, storedCatalog }: KeptByService,
   trial?: KeptTrial,
 ): readonly string[] {
   const findings = new Findings();
-  for (const { workId, capability, payload } of kept.work()) {
-    const problem = pieceProblem(messages, capability, payload, trial?.wayBack);
-    if (problem === undefined || trial?.context.work.cancel(workId) === false) continue;
-    findings.add(`work ${capability}`, () => `piece ${workId} of the work ${capability} ${problem}`);
+  const check = (family: "work" | "workResult", workId: WorkId, frame: Uint8Array, capability?: string) => {
+    const problem = pieceProblem(messages, storedCatalog, family, frame, capability, trial?.wayBack);
+    if (problem === undefined || (capability !== undefined && trial?.context.work.cancel(workId) === false)) return;
+    const name = capability ?? messages.tryDecode(family, frame)?.message.type;
+    const subject = `${family === "work" ? "" : "the result of "}piece ${workId}${name ? ` of the work ${name}` : ""}`;
+    findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
+  };
+  for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
+  for (const { workId, piece } of system?.queued.all() ?? []) check("work", workId, piece);
+  for (const { workId, piece, end } of system?.failedJobs.all() ?? []) {
+    check("work", workId, piece);
+    if (end.type === "Done") check("workResult", workId, end.result);
   }
+  // A removed kind of timer need not have a handler.
   const sinces = new Map(
-    definition.timers.flatMap(({ name, since = 1 }) => (handlesTimer(name) ? [[name, since]] : [])),
+    definition.timers.flatMap(({ name, since = 1 }) => (handlers.timers?.[name] ? [[name, since]] : [])),
   );
   for (const name of kept.timerNames()) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
     if (!name.startsWith('["')) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
-    const problem = timerProblem(sinces.get(kind), trial?.wayBack);
+    const problem =
+      timerProblem(sinces.get(kind), trial?.wayBack) ?? misread(storedCatalog?.problemOf("timer", kind, 0));
     if (problem === undefined || trial?.context.timers.cancel(name) === false) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
   return [...findings.texts, ...keyProblems(definition, messages, kept, trial?.wayBack)];
 }
 
+/** `capability`: the name under which the replicated state has the piece, if it has it. */
 function pieceProblem(
   messages: ServiceMessages,
-  capability: string,
-  payload: Uint8Array,
+  catalog: StoredCatalog | undefined,
+  family: "work" | "workResult",
+  frame: Uint8Array,
+  capability: string | undefined,
   wayBack: WayBack | undefined,
 ): string | undefined {
   const untilEnded = "until such pieces have ended";
   try {
-    const { type } = messages.codec("work").decode(payload).message;
-    if (type !== capability) return `is called ${type} in this code: keep the old name ${untilEnded}`;
+    const { message, version } = messages.codec(family).decode(frame);
+    const { type } = message;
+    if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${untilEnded}`;
+    const problem = misread(catalog?.problemOf(family, type, version));
+    if (problem !== undefined) return problem;
   } catch (error) {
     return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${untilEnded}`;
   }
-  const loss = wayBack && lossOf(messages, "work", payload, wayBack.version);
+  const loss = wayBack && lossOf(messages, family, frame, wayBack.version);
   if (wayBack === undefined || loss === undefined || (loss === "some" && wayBack.acceptsLoss)) return undefined;
   const advice = `wait ${untilEnded}, or cancel them in versionChanged`;
   return loss === "some"
     ? `would lose a value in version ${wayBack.version} of the schema: ${advice}; ${ACCEPT_LOSS}`
     : `does not fit version ${wayBack.version} of the schema: ${advice}`;
+}
+
+function misread(problem: string | undefined): string | undefined {
+  return (
+    problem && `would be misread (${problem}): undo that change of the schema, and make it in a new version or kind`
+  );
 }
 
 function timerProblem(since: number | undefined, wayBack: WayBack | undefined): string | undefined {
@@ -112,7 +136,7 @@ function keyProblems(
 /** How much of a message would be lost in an older version. */
 function lossOf(
   messages: ServiceMessages,
-  family: "work" | "result",
+  family: "work" | "workResult" | "result",
   frame: Uint8Array,
   version: number,
 ): "some" | "all" | undefined {

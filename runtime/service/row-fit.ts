@@ -1,16 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { nextTurn } from "../shell/next-turn.ts";
 import { checkRowLength } from "./database.ts";
 import type { FamilyCodec, TableDefinition } from "./definition.ts";
 import { shown } from "./findings.ts";
+import type { TreeKey } from "./keys.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
+import type { UniqueIndex } from "./unique-index.ts";
 
 /** The version of the schema that rows are to be written in. */
 export interface RowTarget {
   readonly codec: FamilyCodec;
   readonly version: number;
+  /** The version that is in force. */
+  readonly from: number;
   readonly acceptsLoss: boolean;
 }
 
@@ -28,6 +32,20 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
   } catch (error) {
     return textOfThrown(error);
   }
+}
+
+/** Words why a row with this `fit` cannot be in the target's version; `undefined` if it can. */
+export function misfitOf(
+  table: StoredTable,
+  text: RowText,
+  fit: number | string,
+  { version, from }: RowTarget,
+): (() => string) | undefined {
+  const isBroken = (unique: UniqueIndex) =>
+    unique.holdsIn(version) && !unique.holdsIn(from) && unique.isBrokenBy(table.decode(text));
+  const problem = typeof fit === "string" ? fit : table.uniques.find(isBroken)?.error.message;
+  if (problem === undefined) return undefined;
+  return () => `${rowName(table, table.decode(text))} does not fit version ${version} of the schema: ${problem}`;
 }
 
 /** The field of a row that the newer version `from` would have stored, and that its stored `text` has dropped. */
@@ -58,12 +76,12 @@ export function rowName({ definition }: StoredTable, row: Row): string {
 }
 
 /** Visits the rows that the table has now, and lets the server work meanwhile. */
-export async function visitRows({ rows }: StoredTable, visit: (text: RowText) => void): Promise<void> {
+export async function visitRows({ rows }: StoredTable, visit: (text: RowText, key: TreeKey) => void): Promise<void> {
   let count = 0;
-  for (const text of rows.tree.clone().values()) {
-    visit(text);
+  for (const [key, text] of rows.tree.clone().entries()) {
+    visit(text, key);
     count += 1;
-    if (count % ROWS_PER_TURN === 0) await new Promise<void>((resolve) => inNextTurn(resolve));
+    if (count % ROWS_PER_TURN === 0) await nextTurn();
   }
 }
 

@@ -1,18 +1,20 @@
 import type sortedBtree from "sorted-btree";
 import type { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
+import type diffAgainst from "sorted-btree/extended/diffAgainst.js";
 import type union from "sorted-btree/extended/union.js";
 import type { QueryContext } from "../protocol/replicated/state-machine.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { optionalPackage } from "../shell/optional-package.ts";
 import type { KeyField } from "./definition.ts";
-import type { Range } from "./handlers.ts";
 import { KeyForm, keyText, type TreeKey } from "./keys.ts";
 import type { RowText } from "./row-text.ts";
+import type { Range } from "./table-types.ts";
 
 /** What is used of the package sorted-btree. */
 interface TreePackage {
   readonly Tree: typeof sortedBtree.default;
   readonly bulkLoad: typeof bulkLoad;
+  readonly diffAgainst: typeof diffAgainst.default;
   readonly union: typeof union.default;
 }
 
@@ -44,11 +46,8 @@ export class RowOrder {
 
   /** Returns the rows of a range, and tells a query which keys it has looked at. */
   scan(range: Range<unknown[]>, query: QueryContext | undefined): RowText[] {
-    checkKeys(range, RANGE_KEYS, "range");
-    const { limit = Number.POSITIVE_INFINITY, reverse = false } = range;
-    if (!(limit >= 0) || Math.floor(limit) !== limit) {
-      throw new RangeError(`the limit of a range is ${describe(limit)}, it must be a whole number from 0`);
-    }
+    const limit = limitOf(range);
+    const { reverse = false } = range;
     let { low, high } = this.#bounds(range);
     const rows: RowText[] = [];
     if (limit === 0) return rows;
@@ -61,11 +60,40 @@ export class RowOrder {
       else high = key;
       break;
     }
+    this.#depend(query, low, high);
+    return rows;
+  }
+
+  /** The number of rows in a range. It looks at the leaves of the tree, and at no row. */
+  count(range: Range<unknown[]>, query: QueryContext | undefined): number {
+    const limit = limitOf(range);
+    const { low, high } = this.#bounds(range);
+    const [first, last] = [low ?? this.tree.minKey(), high ?? this.tree.maxKey()];
+    this.#depend(query, low, high);
+    if (first === undefined || last === undefined || first > last) return 0;
+    return Math.min(limit, this.tree.forRange(first, last, high === undefined));
+  }
+
+  /** The rows that a range has at this call, one by one. */
+  walk(range: Omit<Range<unknown[]>, "limit">): Iterable<RowText> {
+    const { low, high } = this.#bounds(range);
+    const tree = this.tree.clone();
+    return range.reverse
+      ? rowsWhile(tree.entriesReversed(high, undefined, true), (key) => low === undefined || key >= low)
+      : rowsWhile(tree.entries(low), (key) => high === undefined || key < high);
+  }
+
+  /** Visits the keys at which an earlier copy has other rows. The time grows with their number, not with that of all rows. */
+  differences(earlier: RowOrder, visit: (key: TreeKey) => unknown): void {
+    const each = (key: TreeKey) => void visit(key);
+    treePackage().diffAgainst(earlier.tree, this.tree, each, each, each);
+  }
+
+  #depend(query: QueryContext | undefined, low: TreeKey | undefined, high: TreeKey | undefined): void {
     query?.dependOn(this.name, {
       from: low === undefined ? undefined : keyText(low),
       to: high === undefined ? undefined : keyText(high),
     });
-    return rows;
   }
 
   /** The range has the keys from `low` and below `high`. */
@@ -91,17 +119,35 @@ export class RowOrder {
   }
 }
 
+function limitOf(range: Range<unknown[]>): number {
+  checkKeys(range, RANGE_KEYS, "range");
+  const { limit = Number.POSITIVE_INFINITY } = range;
+  if (limit >= 0 && Math.floor(limit) === limit) return limit;
+  throw new RangeError(`the limit of a range is ${describe(limit)}, it must be a whole number from 0`);
+}
+
+function* rowsWhile(pairs: Iterable<[TreeKey, RowText]>, holds: (key: TreeKey) => boolean): Generator<RowText> {
+  for (const [key, row] of pairs) {
+    if (!holds(key)) return;
+    yield row;
+  }
+}
+
 function compareKeys(a: TreeKey, b: TreeKey): number {
   return a < b ? -1 : a === b ? 0 : 1;
 }
 
 function treePackage(): TreePackage {
-  return optionalPackage<TreePackage>("sorted-btree", "a service with tables", () => ({
+  loaded ??= optionalPackage<TreePackage>("sorted-btree", "a service with tables", () => ({
     Tree: require("sorted-btree").default,
     bulkLoad: require("sorted-btree/extended/bulkLoad.js").bulkLoad,
+    diffAgainst: require("sorted-btree/extended/diffAgainst.js").default,
     union: require("sorted-btree/extended/union.js").default,
   }));
+  return loaded;
 }
+
+let loaded: TreePackage | undefined;
 
 const RANGE_KEYS: readonly (keyof Range<unknown[]>)[] = ["prefix", "from", "to", "after", "before", "limit", "reverse"];
 

@@ -24,17 +24,11 @@ export function rewriteRows(
 ): Error | undefined {
   let count = 0;
   let problem: Error | undefined;
+  database.followsChanges = false;
   for (const { table, text } of placesAfter(database, codec)) {
-    const { name, key, removed = Number.POSITIVE_INFINITY } = table.definition;
-    const stored = codec.decode(bytesOf(text));
-    const row = rowIn(stored.message);
-    try {
-      if (version >= removed) database.tables[name]?.delete(...key.map((field) => row[field.name]));
-      else if (stored.version !== version) database.put(table, row);
-    } catch (cause) {
-      const text = `rows of ${name} stay in version ${stored.version} of the schema, because version ${version} cannot hold them`;
-      problem ??= new Error(`${text}: ${cause instanceof Error ? cause.message : cause}`, { cause });
-    }
+    const { removed = Number.POSITIVE_INFINITY } = table.definition;
+    const own = rewriteRow(database, table, text, version, version >= removed);
+    problem ??= own;
     // Nothing undoes a way back, and the heap may not hold all rows in both versions.
     if (countMax === Number.POSITIVE_INFINITY) database.keepChanges();
     count += 1;
@@ -44,6 +38,31 @@ export function rewriteRows(
   }
   database.rewrittenUpTo = undefined;
   return problem;
+}
+
+/** Writes a row in a version, or deletes it with its table. The result is the error if the row must stay as it is. */
+export function rewriteRow(
+  database: Database,
+  table: StoredTable,
+  text: RowText,
+  version: number,
+  isRemoved: boolean,
+): Error | undefined {
+  const { name, key } = table.definition;
+  const stored = (database.definition.codecs.row as FamilyCodec).decode(bytesOf(text));
+  const row = rowIn(stored.message);
+  try {
+    if (isRemoved)
+      database.delete(
+        table,
+        key.map((field) => row[field.name]),
+      );
+    else if (stored.version !== version) database.put(table, row);
+    return undefined;
+  } catch (cause) {
+    const problem = `rows of ${name} stay in version ${stored.version} of the schema, because version ${version} cannot hold them`;
+    return new Error(`${problem}: ${cause instanceof Error ? cause.message : cause}`, { cause });
+  }
 }
 
 /** Reads the trees in pages, because the caller changes them meanwhile, and a clone would keep all old rows. */

@@ -2,49 +2,62 @@ import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { CarriedRows, type SchemaChange } from "./carried-rows.ts";
 import type { Database } from "./database.ts";
 import { Findings } from "./findings.ts";
-import { fitOf, hasTable, type RowTarget, rowName, visitRows } from "./row-fit.ts";
-import { weightOf } from "./row-sums.ts";
-import type { RowText } from "./row-text.ts";
+import type { TreeKey } from "./keys.ts";
+import { fitOf, hasTable, misfitOf, type RowTarget, rowName, visitRows } from "./row-fit.ts";
 import type { StoredTable } from "./stored-table.ts";
 
 /** Runs `versionChanged` on a database, and gives the handler these tables. */
 export type RunHandler = (database: Database, tables: Database["tables"]) => void;
 
+/** A table as the first step has seen it. */
+interface SeenTable {
+  readonly table: StoredTable;
+  /** The keys of the rows that speak against the change. The handler may still mend them. */
+  readonly misfits: Set<TreeKey>;
+}
+
 /**
  * Tries a change of version on copies of the tables, in two steps. `lookAhead` takes time in proportion to all rows, and
  * commands go on meanwhile. No entry may come between `finish` and the change, so it looks only at the rows that differ
- * from those of the first step.
+ * from those of the first step. The tables that passes get are left to `PassTrial`.
  */
 export class RowTrial {
   readonly #target: RowTarget;
-  readonly #seen: StoredTable[];
-  /** The rows of the first step that do not fit. The handler may still mend them. */
-  readonly #misfits = new Set<RowText>();
+  readonly #passed: ReadonlySet<string>;
+  readonly #seen: SeenTable[];
   /** By how many bytes the rows grow when they are written anew. */
   #growth = 0;
 
-  constructor(database: Database, target: RowTarget) {
+  constructor(database: Database, target: RowTarget, passed: ReadonlySet<string>) {
     this.#target = target;
-    this.#seen = [...database.copy().stored];
+    this.#passed = passed;
+    this.#seen = database.copy().stored.map((table) => ({ table, misfits: new Set() }));
   }
 
   async lookAhead(): Promise<void> {
-    for (const table of this.#seen) {
-      if (!hasTable(this.#target.version, table.definition)) continue;
-      await visitRows(table, (text) => {
+    for (const { table, misfits } of this.#seen) {
+      if (!this.#isChecked(table)) continue;
+      await visitRows(table, (text, key) => {
         const fit = fitOf(table, text, this.#target);
         if (typeof fit === "number") this.#growth += fit;
-        else this.#misfits.add(text);
+        if (misfitOf(table, text, fit, this.#target) !== undefined) misfits.add(key);
       });
     }
   }
 
-  finish(database: Database, change: SchemaChange, bytesMax: number, run: RunHandler): readonly string[] {
+  /** `passGrowth`: the bytes that passes add to the tables of the new version. */
+  finish(
+    database: Database,
+    change: SchemaChange,
+    bytesMax: number,
+    passGrowth: number,
+    run: RunHandler,
+  ): readonly string[] {
     // The change itself needs the heap of the rows that it replaces, so the trial must not keep them.
     const seen = this.#seen.splice(0);
     const copy = database.copy();
     const findings = new Findings();
-    const carried = new CarriedRows(copy, change, this.#target.acceptsLoss ? new Findings() : findings);
+    const carried = new CarriedRows(copy, change, this.#passed, this.#target.acceptsLoss ? new Findings() : findings);
     try {
       run(copy, carried.tables);
     } catch (error) {
@@ -52,48 +65,38 @@ export class RowTrial {
     }
     carried.check();
     for (const [position, table] of copy.stored.entries()) {
-      if (hasTable(change.to, table.definition)) this.#recheck(table, seen[position] as StoredTable, findings);
-      else this.#leave(table, findings);
+      if (this.#isChecked(table)) this.#recheck(table, seen[position] as SeenTable, findings);
+      else if (!hasTable(change.to, table.definition)) this.#leave(table, findings);
     }
-    const bytes = copy.sums.bytes + this.#growth;
+    const bytes = copy.sums.bytes + this.#growth + passGrowth;
     if (bytes <= Math.max(bytesMax, database.sums.bytes)) return findings.texts;
     return [...findings.texts, `the tables would grow to ${bytes} bytes: raise limits.tablesBytesMax (${bytesMax})`];
   }
 
-  /** Walks both trees side by side. An unchanged row is the same string in both, so it costs one comparison. */
-  #recheck(table: StoredTable, seen: StoredTable, findings: Findings): void {
-    const forget = (text: RowText) => {
-      const fit = fitOf(table, text, this.#target);
-      if (typeof fit === "number") this.#growth -= fit;
-    };
-    const earlier = seen.rows.tree.entries();
-    let old = earlier.next();
-    for (const [key, text] of table.rows.tree.entries()) {
-      let isSame = false;
-      for (; !old.done && old.value[0] <= key; old = earlier.next()) {
-        isSame = old.value[1] === text;
-        if (!isSame) forget(old.value[1]);
-      }
-      if (isSame && !(this.#misfits.size > 0 && this.#misfits.has(text))) continue;
-      const fit = fitOf(table, text, this.#target);
-      const { version } = this.#target;
-      if (typeof fit === "number") this.#growth += fit;
-      else {
-        const problem = () =>
-          `${rowName(table, table.decode(text))} does not fit version ${version} of the schema: ${fit}`;
-        findings.add(`misfit ${table.definition.name}`, problem);
-      }
-    }
-    for (; !old.done; old = earlier.next()) forget(old.value[1]);
+  #isChecked({ definition }: StoredTable): boolean {
+    return hasTable(this.#target.version, definition) && !this.#passed.has(definition.name);
   }
 
-  /** The rows of a removed table are deleted after the change. Those of a table that is too new would stay. */
+  #recheck(table: StoredTable, seen: SeenTable, findings: Findings): void {
+    const look = (key: TreeKey) => {
+      const [old, text] = [seen.table.rows.tree.get(key), table.rows.tree.get(key)];
+      const [oldFit, fit] = [old, text].map((one) => (one === undefined ? 0 : fitOf(table, one, this.#target)));
+      if (typeof oldFit === "number") this.#growth -= oldFit;
+      if (typeof fit === "number") this.#growth += fit;
+      const problem = text === undefined ? undefined : misfitOf(table, text, fit ?? 0, this.#target);
+      if (problem !== undefined) findings.add(`misfit ${table.definition.name}`, problem);
+    };
+    for (const key of seen.misfits) look(key);
+    table.rows.differences(seen.table.rows, (key) => seen.misfits.has(key) || look(key));
+  }
+
+  /** The rows of a removed table are deleted after the change. Those of a table that is too new would stay, unless a pass takes them. */
   #leave(table: StoredTable, findings: Findings): void {
     const { version } = this.#target;
     const { name, since } = table.definition;
+    this.#growth -= table.bytes;
+    if (since <= version || this.#passed.has(name)) return;
     for (const text of table.rows.tree.values()) {
-      this.#growth -= weightOf(text);
-      if (since <= version) continue;
       findings.add(
         `stranded ${name}`,
         () =>

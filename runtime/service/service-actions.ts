@@ -1,84 +1,89 @@
-import { limitError, moreRoom } from "../protocol/replicated/limits.ts";
-import { limitsOf } from "../protocol/replicated/limits-in-force.ts";
-import type { ApplyContext, WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
+import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
 import { jobsOf } from "../protocol/replicated/work-jobs.ts";
-import type { Message, ServiceDefinition, ServiceTypes, TimerDefinition } from "./definition.ts";
-import type { ServiceContext } from "./handlers.ts";
-import type { ServiceMessages } from "./service-messages.ts";
+import type { Message, TimerDefinition } from "./definition.ts";
+import type { Context } from "./service-code.ts";
+import { tooMuchWork } from "./system/kept-jobs.ts";
+import type { SystemRules } from "./system/system-rules.ts";
 import { timerName } from "./timer-names.ts";
+import type { Transactor } from "./transactor.ts";
 
-type Actions = Pick<ServiceContext<ServiceTypes>, "timers" | "work" | "send">;
+type Actions = Pick<Context, "timers" | "work" | "send">;
 
 /** The timers, work and server requests of handlers. One object serves all calls, so a call creates no functions. */
 export class ServiceActions implements Actions {
   readonly timers: Actions["timers"];
   readonly work: Actions["work"];
   readonly send: Actions["send"];
-  readonly #messages: ServiceMessages;
-  readonly #workOptions: ReadonlyMap<string, WorkOptions>;
-  #context: ApplyContext | undefined;
-  #schemaVersion = 1;
+  readonly #calls: Transactor;
+  readonly #rules: SystemRules | undefined;
 
-  constructor(definition: ServiceDefinition, messages: ServiceMessages, workOptions: ReadonlyMap<string, WorkOptions>) {
-    this.#messages = messages;
-    this.#workOptions = workOptions;
-    this.timers = Object.fromEntries(
-      definition.timers.map((timer) => [
-        timer.name,
-        {
-          set: (key: unknown, atUnixMs: number) => this.#setTimer(timer, key, atUnixMs),
-          cancel: (key: unknown) => this.#running().timers.cancel(timerName(timer, key)),
-        },
-      ]),
-    );
+  constructor(calls: Transactor, rules: SystemRules | undefined) {
+    const { definition, messages } = calls.code;
+    this.#calls = calls;
+    this.#rules = rules;
+    this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     this.work = {
       add: (piece, options) => this.#addWork(piece, options),
-      cancel: (workId) => this.#running().work.cancel(workId),
+      cancel: (workId) => this.#rules?.jobs.cancel(workId) ?? calls.context.work.cancel(workId),
+      inOrder: (line, piece) => this.#system("work.inOrder").jobs.inOrder(line, piece),
+      retry: (workId, options) => this.#system("work.retry").jobs.retry(workId, options),
     };
     this.send = (sessionId, request) =>
-      this.#running().send(sessionId, messages.codec("serverRequest").encode(request as Message, this.#schemaVersion));
+      calls.context.send(sessionId, messages.codec("serverRequest").encode(request as Message, calls.schemaVersion));
   }
 
-  begin(context: ApplyContext, schemaVersion: number): void {
-    this.#context = context;
-    this.#schemaVersion = schemaVersion;
+  #timer(timer: TimerDefinition): Actions["timers"][string] {
+    const calls = this.#calls;
+    return {
+      set: (key, atUnixMs) => {
+        const { timers } = calls.context;
+        const name = this.#settable(timer, key);
+        timers.set(name, atUnixMs);
+        this.#rules?.timers.forget(name);
+      },
+      cancel: (key) => {
+        const { timers } = calls.context;
+        const name = timerName(timer, key);
+        this.#rules?.timers.forget(name);
+        return timers.cancel(name);
+      },
+      repeat: (key, repetition) => this.#system("repeat").timers.repeat(this.#settable(timer, key), repetition),
+      get: (key) => this.#system("get of a timer").timers.get(timerName(timer, key)),
+    };
   }
 
-  end(): void {
-    this.#context = undefined;
-  }
-
-  #setTimer(timer: TimerDefinition, key: unknown, atUnixMs: number): void {
-    const { timers } = this.#running();
+  /** The name of a timer that the version in force has. */
+  #settable(timer: TimerDefinition, key: unknown): string {
+    const { schemaVersion } = this.#calls;
     const { name, since = 1, removed = Number.POSITIVE_INFINITY } = timer;
-    if (this.#schemaVersion < since || this.#schemaVersion >= removed) {
-      throw new TypeError(`the timer ${name} cannot be set: version ${this.#schemaVersion} of the schema lacks it`);
+    if (schemaVersion < since || schemaVersion >= removed) {
+      throw new TypeError(`the timer ${name} cannot be set: version ${schemaVersion} of the schema lacks it`);
     }
-    timers.set(timerName(timer, key), atUnixMs);
+    return timerName(timer, key);
   }
 
   #addWork(piece: Message, options: WorkOptions | undefined): WorkId {
-    const jobs = jobsOf(this.#running());
-    const payload = this.#messages.codec("work").encode(piece, this.#schemaVersion);
-    const usual = this.#workOptions.get(piece.type) ?? {};
+    const { context, code, schemaVersion } = this.#calls;
+    const payload = code.messages.codec("work").encode(piece, schemaVersion);
+    const usual = code.workOptions.get(piece.type) ?? {};
+    this.#rules?.jobs.checkFailures();
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
     // The queue asks for the payload only if it has room for one more piece.
     const payloadOf = () => {
       limit = "workPendingBytesMax";
       return payload;
     };
-    const workId = jobs.add(piece.type, payloadOf, options === undefined ? usual : overridden(usual, options));
-    if (workId !== undefined) return workId;
-    const advice = moreRoom(limitsOf(this.#running()), "workPendingMax");
-    throw limitError(
-      limit,
-      `too much work is waiting: start workers, or ${advice}; long pieces need workPendingBytesMax too`,
-    );
+    const given = options === undefined ? usual : overridden(usual, options);
+    const workId = jobsOf(context).add(piece.type, payloadOf, given);
+    if (workId === undefined) throw tooMuchWork(context, limit);
+    return workId;
   }
 
-  #running(): ApplyContext {
-    if (this.#context !== undefined) return this.#context;
-    throw new TypeError("timers, work and send work only during the call of a handler; use them before you return");
+  #system(what: string): SystemRules {
+    const [system, { context }] = [this.#rules, this.#calls];
+    if (system === undefined) throw new TypeError(`${what} needs systemTables in the schema`);
+    if (context.version >= system.since) return system;
+    throw new TypeError(`${what} needs version ${system.since}, and version ${context.version} is in force`);
   }
 }
 

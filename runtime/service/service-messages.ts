@@ -56,6 +56,11 @@ export class ServiceMessages {
     return attempt(() => this.codec(family).encode(given.message, version));
   }
 
+  /** The message in this version if that can say all of it, and otherwise in no newer one, if that is possible. */
+  nearest(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array {
+    return this.reworded(family, frame, version) ?? this.atMost(family, frame, version) ?? frame;
+  }
+
   /**
    * The frames that say the same in other versions. After a way back the code lacks the newer ones, but a message that they
    * have not changed differs only in the number of the version.

@@ -4,54 +4,71 @@ import type {
   Migrator,
   RewordedResult,
   Rewording,
-  VersionChange,
+  TriedChange,
   VersionTrial,
 } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
+import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Database } from "./database.ts";
 import type { FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
-import { keptProblems, type ServiceCode } from "./kept-message-checks.ts";
+import { keptProblems } from "./kept-message-checks.ts";
 import { hasTable, rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, textOf } from "./row-text.ts";
 import { RowTrial } from "./row-trial.ts";
+import type { Context, ServiceCode } from "./service-code.ts";
+import { ServiceInspection } from "./service-inspection.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import { rowIn } from "./stored-table.ts";
+import { changeProblems, rowsLeftIn } from "./system/change-checks.ts";
+import { PassTrial } from "./system/pass-trial.ts";
+import { passesOf } from "./system/passes.ts";
+import { ServiceSystem } from "./system/service-system.ts";
 import { viewOf } from "./table-snapshots.ts";
+import { Transactions } from "./transactions.ts";
 
-/** What `ServiceMigrator` needs of its service. */
-export interface MigratedService extends ServiceCode {
-  schemaVersionOf(version: number): number;
-  database(): Database;
-  forgetRows(): void;
-  /** Calls the handler `versionChanged` on another database than the service's own. */
-  tryHandler(from: number, context: ApplyContext, database: Database, tables: Database["tables"]): void;
+/** The state of a service. A snapshot replaces it. */
+export interface PresentState {
+  calls: Transactions;
 }
 
 /** Tries a service's changes of version, and carries its work and idempotency keys over them. */
 export class ServiceMigrator implements Migrator {
-  readonly #service: MigratedService;
+  readonly system: SystemPort | undefined;
+  readonly #code: ServiceCode;
   readonly #messages: ServiceMessages;
+  readonly #present: PresentState;
 
-  constructor(service: MigratedService) {
-    this.#service = service;
-    this.#messages = service.messages;
+  constructor(present: PresentState) {
+    const { code, system } = present.calls;
+    this.#code = code;
+    this.#messages = code.messages;
+    this.#present = present;
+    this.system = system && new ServiceSystem(() => present.calls);
   }
 
   get rowBytes(): number {
-    return this.#service.database().sums.bytes;
+    return this.#database.sums.bytes;
+  }
+
+  inspect(scheduled: ScheduledState): Inspection {
+    return new ServiceInspection(this.#database, this.#messages, scheduled);
   }
 
   unreadable(kept: KeptMessages): readonly string[] {
-    return keptProblems(this.#service, kept);
+    const problems = keptProblems(this.#code, kept, this.#database);
+    if (problems.length === 0) this.#database.storedCatalog = undefined;
+    return problems;
   }
 
   async leftBehind(serviceVersion: number): Promise<readonly string[]> {
-    const version = this.#service.schemaVersionOf(serviceVersion);
-    if (this.#service.definition.versions.at(-1) === 1) return [];
+    const version = this.#code.schemaVersionOf(serviceVersion);
+    const { system } = this.#present.calls;
+    const kept = system && serviceVersion < system.since ? rowsLeftIn(system) : [];
+    if (this.#code.definition.versions.at(-1) === 1) return kept;
     const findings = new Findings();
-    for (const table of this.#service.database().copy().stored) {
+    for (const table of this.#database.copy().stored) {
       const isInVersion = hasTable(version, table.definition);
       await visitRows(table, (text) => {
         const stored = this.#rowCodec.decode(bytesOf(text));
@@ -61,28 +78,41 @@ export class ServiceMigrator implements Migrator {
         findings.add(table.definition.name, problem);
       });
     }
-    return findings.texts;
+    return [...kept, ...findings.texts];
   }
 
-  async beginTrial({ to, acceptsLoss }: VersionChange): Promise<VersionTrial> {
-    const service = this.#service;
-    const version = service.schemaVersionOf(to);
-    const rows = new RowTrial(service.database(), { codec: this.#rowCodec, version, acceptsLoss });
+  async beginTrial(tried: TriedChange): Promise<VersionTrial> {
+    const code = this.#code;
+    const { to, acceptsLoss } = tried;
+    const version = code.schemaVersionOf(to);
+    const target = { codec: this.#rowCodec, version, from: code.schemaVersionOf(tried.from), acceptsLoss };
+    const obstacles = changeProblems(this.#present.calls, tried.from, to);
+    if (obstacles.length > 0) return { finish: () => obstacles };
+    const passes = passesOf(code, tried.from, to);
+    const rows = new RowTrial(this.#database, target, new Set(passes.map(({ table }) => table.name)));
     await rows.lookAhead();
+    const passTrial = passes.length === 0 ? undefined : new PassTrial(code, this.#database, passes, tried, target);
+    await passTrial?.lookAhead(() => this.#database);
     return {
       finish: ({ from, isRewriting, context, kept, tablesBytesMax }) => {
-        const change = { from: service.schemaVersionOf(from), to: version, isRewriting };
-        const problems = rows.finish(service.database(), change, tablesBytesMax, (database, tables) =>
-          service.tryHandler(from, context, database, tables),
-        );
+        if (from !== tried.from) return [`version ${from} has begun during the trial`];
+        const database = this.#database;
+        const change = { from: target.from, to: version, isRewriting };
+        const { problems: ofPasses = [], growth = 0 } = passTrial?.finish(database) ?? {};
+        let after = this.#present.calls;
+        const ofRows = rows.finish(database, change, tablesBytesMax, growth, (copy, tables) => {
+          after = this.#tryHandler(from, context, copy, tables);
+        });
         const wayBack = version < change.from ? { version, acceptsLoss } : undefined;
-        return [...problems, ...keptProblems(service, kept, { context, wayBack })];
+        const own = { system: after.database.system, storedCatalog: database.storedCatalog };
+        const left = after.system && to < after.system.since ? rowsLeftIn(after.system) : [];
+        return [...ofPasses, ...ofRows, ...left, ...keptProblems(code, kept, own, { context, wayBack })];
       },
     };
   }
 
   rewording(fromVersion: number, toVersion: number): Rewording | undefined {
-    const [from, to] = [this.#service.schemaVersionOf(fromVersion), this.#service.schemaVersionOf(toVersion)];
+    const [from, to] = [this.#code.schemaVersionOf(fromVersion), this.#code.schemaVersionOf(toVersion)];
     const messages = this.#messages;
     if (from === to) return undefined;
     // Results stay on the way forwards, because the clients of the older version may still repeat their commands.
@@ -101,19 +131,19 @@ export class ServiceMigrator implements Migrator {
     const asked = messages.tryDecode("command", command);
     if (asked === undefined) return undefined;
     const answer = result && messages.tryDecode("result", result)?.message;
-    const isComparable = neededVersion <= (this.#service.definition.versions.at(-1) ?? 1);
+    const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);
     const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
     if (!couldBeSame && !messages.otherFrames("command", command).some(hadBytes)) return undefined;
     return { bytes: result && messages.atMost("result", result, asked.version) };
   }
 
   forgetRows(): void {
-    this.#service.forgetRows();
+    this.#present.calls = new Transactions(this.#code, new Database(this.#code.definition));
   }
 
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, serviceVersion: number): Iterable<Uint8Array> {
-    const database = new Database(this.#service.definition);
-    const version = this.#service.schemaVersionOf(serviceVersion);
+    const database = new Database(this.#code.definition);
+    const version = this.#code.schemaVersionOf(serviceVersion);
     for (const [name, given] of Object.entries(rows)) {
       const table = database.stored.find(({ definition }) => definition.name === name);
       if (table === undefined) throw new InvalidArgumentError(`the schema has no table ${name}`);
@@ -123,13 +153,24 @@ export class ServiceMigrator implements Migrator {
         table.replace(key, table.rows.tree.get(key), textOf(bytes));
       }
     }
-    return viewOf(database);
+    return viewOf(database, serviceVersion);
+  }
+
+  #tryHandler(from: number, context: ApplyContext, copy: Database, tables: Database["tables"]): Transactions {
+    const calls = new Transactions(this.#code, copy);
+    calls.run(context, (own) => this.#code.handlers.versionChanged?.(from, { ...own, tables } as Context));
+    copy.trialRoom?.rethrow();
+    return calls;
+  }
+
+  get #database(): Database {
+    return this.#present.calls.database;
   }
 
   #resultIn(version: number, frame: Uint8Array): RewordedResult | undefined {
     const given = this.#messages.tryDecode("result", frame);
     if (given === undefined || given.version <= version) return undefined;
-    const isComparable = this.#service.definition.flows.every(
+    const isComparable = this.#code.definition.flows.every(
       ({ kind, ask, changedIn }) =>
         kind !== "command" ||
         !this.#messages.belongsTo({ type: ask }, given.message.type) ||
@@ -140,6 +181,6 @@ export class ServiceMigrator implements Migrator {
 
   /** A schema without this family has no tables, so the codec is never used. */
   get #rowCodec(): FamilyCodec {
-    return this.#service.definition.codecs.row as FamilyCodec;
+    return this.#code.definition.codecs.row as FamilyCodec;
   }
 }

@@ -1,11 +1,11 @@
-import type { TableSizes } from "../protocol/server/heap-budget.ts";
 import type { FamilyCodec, TableDefinition } from "./definition.ts";
 import { IndexLoader } from "./index-loader.ts";
 import { keyText, type TreeKey } from "./keys.ts";
 import { heapRatio, placeBytes, rowBytes } from "./row-heap.ts";
 import { RowOrder } from "./row-order.ts";
-import type { RowSums } from "./row-sums.ts";
+import { type RowSums, weightOf } from "./row-sums.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
+import { UniqueIndex } from "./unique-index.ts";
 
 /** A decoded row. */
 export type Row = Readonly<Record<string, unknown>>;
@@ -20,16 +20,25 @@ export class StoredTable {
   readonly definition: TableDefinition;
   readonly rows: RowOrder;
   readonly indexes: ReadonlyMap<string, RowOrder>;
+  readonly uniques: readonly UniqueIndex[];
   /** The topic of watches that read the number of rows. */
   readonly sizeTopic: string;
   /** The most heap that new rows take for each byte that they count against `limits.tablesBytesMax`. */
   readonly heapRatios: { readonly usual: number; readonly worst: number };
+  readonly sums: RowSums;
+  /** Whether the table is one of hawser's own. */
+  readonly isSystem: boolean;
+  /** This table's part of `sums.bytes`. */
+  bytes = 0;
+  /** Whether only a migration may use the table. */
+  isClosed = false;
+  /** Whether the table has a handler `changed`. */
+  isFollowed = false;
   readonly #codec: FamilyCodec;
-  readonly #sums: RowSums;
   #loader: IndexLoader | undefined;
 
-  constructor(definition: TableDefinition, codec: FamilyCodec, sums: RowSums) {
-    const { name, key, indexes } = definition;
+  constructor(definition: TableDefinition, codec: FamilyCodec, sums: RowSums, isSystem = false) {
+    const { name, key, indexes, unique = {} } = definition;
     this.definition = definition;
     this.rows = new RowOrder(name, key);
     this.indexes = new Map(
@@ -38,15 +47,21 @@ export class StoredTable {
         return [index, new RowOrder(`${name}.${index}`, [...fields, ...rest])];
       }),
     );
+    this.uniques = Object.entries(unique).map(
+      ([index, versions]) =>
+        new UniqueIndex(name, index, this.indexes.get(index) as RowOrder, indexes[index] ?? [], versions),
+    );
     this.sizeTopic = `${name}.size`;
     const orders = [this.rows, ...this.indexes.values()].map(({ keys }) => keys.fields);
     this.heapRatios = { usual: heapRatio(orders, "usual"), worst: heapRatio(orders, "worst") };
     this.#codec = codec;
-    this.#sums = sums;
+    this.sums = sums;
+    this.isSystem = isSystem;
   }
 
   /** Takes the rows and indexes of another table with the same definition. */
   copyFrom(other: StoredTable): void {
+    this.bytes = other.bytes;
     this.rows.copyFrom(other.rows);
     for (const [name, index] of this.indexes) index.copyFrom(other.indexes.get(name) as RowOrder);
   }
@@ -73,8 +88,9 @@ export class StoredTable {
   /** Adds a row of a snapshot to a table that was empty. The trees lack it until `finishLoading`. */
   load(row: Row, text: RowText): void {
     this.#loader ??= new IndexLoader([this.rows, ...this.indexes.values()]);
-    this.#sums.count(text, 1);
-    this.#sums.heapBytes += rowBytes(text) + this.#loader.add(row, text);
+    this.bytes += weightOf(text);
+    this.sums.count(text, 1);
+    this.sums.heapBytes += rowBytes(text) + this.#loader.add(row, text);
   }
 
   /** The heap that `load` would count for a row. */
@@ -99,7 +115,8 @@ export class StoredTable {
     row?: Row,
     listener?: ChangeListener,
   ): void {
-    const sums = this.#sums;
+    const { sums } = this;
+    this.bytes += weightOf(text) - weightOf(old);
     if (old !== undefined) sums.count(old, -1);
     if (text !== undefined) sums.count(text, 1);
     sums.heapBytes += rowBytes(text) - rowBytes(old);
@@ -125,16 +142,6 @@ export class StoredTable {
       }
     }
   }
-}
-
-/** What the tables count and take, for the limits that a leader chooses; `undefined` if there are no tables. */
-export function sizesOf(tables: readonly StoredTable[], { bytes, heapBytes }: RowSums): TableSizes | undefined {
-  let [usualRatio, worstRatio] = [0, 0];
-  for (const { heapRatios } of tables) {
-    usualRatio = Math.max(usualRatio, heapRatios.usual);
-    worstRatio = Math.max(worstRatio, heapRatios.worst);
-  }
-  return tables.length === 0 ? undefined : { bytes, heapBytes, usualRatio, worstRatio };
 }
 
 /** The row in a message of the family `row`. */

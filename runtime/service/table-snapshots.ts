@@ -3,73 +3,173 @@ import type { TablesMessage } from "../../generated/tables/messages.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { nextTurn } from "../shell/next-turn.ts";
 import { Database } from "./database.ts";
-import type { ServiceDefinition } from "./definition.ts";
+import type { FamilyCodec, ServiceDefinition } from "./definition.ts";
+import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, type RowText, textOf } from "./row-text.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
+import { partsOf, wholeChunks } from "./system/chunk-parts.ts";
+import { catalogChunk, StoredCatalog } from "./system/stored-catalog.ts";
+import { systemCodec } from "./system/system-tables.ts";
 
 /**
- * The chunks of the tables as they are now. A clone of a tree shares all nodes until one of them changes, so this call
- * takes the same time for any number of rows.
+ * The chunks of the tables as they are now, while this version of the service is in force. A clone of a tree shares all nodes
+ * until one of them changes, so this call takes the same time for any number of rows.
  */
-export function viewOf({ stored, rewrittenUpTo, views }: Database): Iterable<Uint8Array> {
-  const tables = stored.map(({ rows }) => rows.tree.clone().values());
-  return views.open(chunksOf(tables, rewrittenUpTo));
+export function viewOf(database: Database, version: number): Iterable<Uint8Array> {
+  const { definition, stored, system, rewrittenUpTo, views } = database;
+  const { catalog, systemTablesSince = Number.POSITIVE_INFINITY } = definition;
+  const rowsOf = (tables: readonly StoredTable[]) => tables.map(({ rows }) => rows.tree.clone().values());
+  // Earlier releases must be able to read the snapshots of the versions that they run.
+  const hasCatalog = catalog !== undefined && (version >= systemTablesSince || system?.isEmpty === false);
+  const head = hasCatalog ? catalogChunk(catalog) : undefined;
+  return views.open(chunksOf(head, rowsOf(stored), rewrittenUpTo, rowsOf(system?.stored ?? [])));
+}
+
+/** The version that is in force at a snapshot. */
+export interface VersionInForce {
+  readonly service: number;
+  readonly schema: number;
 }
 
 /** Reads the chunks of a view. Rows keep their bytes, so the digest does not depend on when a member has restarted. */
-export async function restored(definition: ServiceDefinition, chunks: AsyncIterable<Uint8Array>): Promise<Database> {
+export async function restored(
+  definition: ServiceDefinition,
+  chunks: AsyncIterable<Uint8Array>,
+  version: VersionInForce | undefined,
+): Promise<Database> {
   const database = new Database(definition);
-  const tables = new Map(database.stored.map((table) => [table.definition.message, table]));
-  const read = (chunk: Uint8Array, take: (table: StoredTable, row: Row, text: RowText) => void) => {
-    const message = decodedChunk(chunk);
-    if (message.type === "Rewriting") database.rewrittenUpTo = textOf(message.after);
-    for (const bytes of message.type === "Rows" ? message.rows : []) {
-      const stored = decodedRow(definition, bytes);
-      const table = tables.get(stored.type);
-      if (table === undefined) throw new Error(`the definition has no table for the row ${stored.type}`);
-      take(table, rowIn(stored), textOf(bytes));
-    }
-  };
-  const load = (chunk: Uint8Array) => read(chunk, (table, row, text) => table.load(row, text));
+  const reader = new ChunkReader(database);
+  const load = (chunk: Uint8Array) => reader.read(chunk, (table, row, text) => table.load(row, text));
   const limitBytes = heapLimitBytes();
   // V8 may end the process long before the heap is full. So the last chunks wait outside it until all rows are counted.
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  for await (const chunk of chunks) {
-    const takenBytes = LEAST_PROCESS_BYTES + database.sums.heapBytes;
+  for await (const chunk of database.system === undefined ? chunks : wholeChunks(chunks)) {
+    const takenBytes = LEAST_PROCESS_BYTES + database.heapBytes;
     if (takenBytes < limitBytes * SAFE_SHARE) {
       load(chunk);
       continue;
     }
     waiting.push(new Uint8Array(chunk));
-    read(chunk, (table, row, text) => {
+    reader.read(chunk, (table, row, text) => {
       waitingBytes += table.heapOf(row, text);
     });
     if (takenBytes + waitingBytes > limitBytes) throw new HeapTooSmallError(tooLargeFor(limitBytes));
   }
   for (const chunk of waiting) {
     load(chunk);
-    await new Promise<void>((resolve) => inNextTurn(resolve));
+    await nextTurn();
   }
-  for (const table of database.stored) {
+  for (const table of [...database.stored, ...(database.system?.stored ?? [])]) {
     if (await table.finishLoading()) continue;
     throw new UnreadableTablesError(
       `two stored rows of ${table.rows.name} have the same key: give the table its former key again`,
     );
   }
+  if (version !== undefined && !reader.isOwn) await checkOtherCode(database, version, reader.hasCatalog);
   return database;
 }
 
-function* chunksOf(tables: readonly Iterable<RowText>[], rewrittenUpTo: RowText | undefined): Generator<Uint8Array> {
+/** Refuses code that has rules which the version in force did not have when its rows were written. */
+async function checkOtherCode(database: Database, version: VersionInForce, hasCatalog: boolean): Promise<void> {
+  const { systemTablesSince: since = Number.POSITIVE_INFINITY } = database.definition;
+  const isMigrating = database.system?.migration.first() !== undefined;
+  if (hasCatalog ? version.service < since && database.system?.isEmpty : version.service >= since) {
+    const [how, advice] = hasCatalog
+      ? ["with", "give since its former value again"]
+      : ["without", `add version ${version.service + 1}, and set since to it`];
+    throw new UnreadableTablesError(
+      `systemTables.since is ${since}, but this store has run version ${version.service} ${how} system tables: ${advice}`,
+    );
+  }
+  for (const table of isMigrating ? [] : database.stored) {
+    const uniques = table.uniques.filter((unique) => unique.holdsIn(version.schema));
+    if (uniques.length === 0) continue;
+    await visitRows(table, (text) => {
+      const row = table.decode(text);
+      const broken = uniques.find((unique) => unique.isBrokenBy(row));
+      if (broken === undefined) return;
+      const advice = "let the index be unique from a new version on, whose migration mends such rows";
+      throw new UnreadableTablesError(`${rowName(table, row)} is stored, but ${broken.error.message}: ${advice}`);
+    });
+  }
+}
+
+/** Decodes chunks, and refuses rows that this code would misread. */
+class ChunkReader {
+  hasCatalog = false;
+  /** Whether code with the same schema has written the snapshot. */
+  isOwn = false;
+  readonly #database: Database;
+  readonly #tables: ReadonlyMap<string, StoredTable>;
+  #checked: { readonly table: StoredTable; readonly version: number } | undefined;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#tables = new Map(database.stored.map((table) => [table.definition.message, table]));
+  }
+
+  read(chunk: Uint8Array, take: (table: StoredTable, row: Row, text: RowText) => void): void {
+    const database = this.#database;
+    const { definition, system } = database;
+    const message = decodedChunk(chunk);
+    if (message.type === "Rewriting") database.rewrittenUpTo = textOf(message.after);
+    else if (message.type === "Rows") for (const bytes of message.rows) take(...this.#ownRow(bytes), textOf(bytes));
+    else if (system === undefined || definition.catalog === undefined)
+      throw new UnreadableTablesError(
+        "the store has system tables: keep systemTables in the schema, and generate again",
+      );
+    else if (message.type === "Catalog") {
+      this.hasCatalog = true;
+      this.isOwn = Buffer.compare(chunk, catalogChunk(definition.catalog)) === 0;
+      if (!this.isOwn) database.storedCatalog = new StoredCatalog(message, definition.catalog);
+    } else if (message.type === "SystemRows") {
+      for (const bytes of message.rows) {
+        const stored = systemCodec.decode(bytes).message;
+        const table = system.stored.find((one) => one.definition.message === stored.type) as StoredTable;
+        take(table, rowIn(stored), textOf(bytes));
+      }
+    }
+  }
+
+  #ownRow(bytes: Uint8Array): [StoredTable, Row] {
+    const { message, version } = decodedRow(this.#database.definition, bytes);
+    const table = this.#tables.get(message.type);
+    if (table === undefined) throw new Error(`the definition has no table for the row ${message.type}`);
+    if (this.#checked?.table !== table || this.#checked.version !== version) {
+      const { name } = table.definition;
+      const problem = this.#database.storedCatalog?.problemOf("row", name, version);
+      const advice = "undo that change of the schema, and make it in a new version, with since and removed";
+      if (problem !== undefined)
+        throw new UnreadableTablesError(`this code would misread the rows of ${name} (${problem}): ${advice}`);
+      this.#checked = { table, version };
+    }
+    return [table, rowIn(message)];
+  }
+}
+
+function* chunksOf(
+  catalog: Uint8Array | undefined,
+  tables: readonly Iterable<RowText>[],
+  rewrittenUpTo: RowText | undefined,
+  systemTables: readonly Iterable<RowText>[],
+): Generator<Uint8Array> {
+  if (catalog !== undefined) yield* partsOf(catalog);
+  for (const rows of rowsInChunks(tables)) yield encodeTablesMessage({ type: "Rows", rows }, 1);
+  if (rewrittenUpTo !== undefined) yield encodeTablesMessage({ type: "Rewriting", after: bytesOf(rewrittenUpTo) }, 1);
+  for (const rows of rowsInChunks(systemTables)) yield* partsOf(encodeTablesMessage({ type: "SystemRows", rows }, 2));
+}
+
+function* rowsInChunks(tables: readonly Iterable<RowText>[]): Generator<readonly Uint8Array[]> {
   const bytesMax = Math.min(CHUNK_BYTES, sharedLimits.payloadBytesMax / 2);
   let rows: Uint8Array[] = [];
   let byteCount = 0;
   for (const table of tables) {
     for (const row of table) {
       if (byteCount + row.length > bytesMax && rows.length > 0) {
-        yield encodeTablesMessage({ type: "Rows", rows }, 1);
+        yield rows;
         rows = [];
         byteCount = 0;
       }
@@ -77,8 +177,7 @@ function* chunksOf(tables: readonly Iterable<RowText>[], rewrittenUpTo: RowText 
       byteCount += row.length + LENGTH_BYTES;
     }
   }
-  if (rows.length > 0) yield encodeTablesMessage({ type: "Rows", rows }, 1);
-  if (rewrittenUpTo !== undefined) yield encodeTablesMessage({ type: "Rewriting", after: bytesOf(rewrittenUpTo) }, 1);
+  if (rows.length > 0) yield rows;
 }
 
 function decodedChunk(chunk: Uint8Array): TablesMessage {
@@ -92,10 +191,10 @@ function decodedChunk(chunk: Uint8Array): TablesMessage {
   }
 }
 
-function decodedRow({ name, codecs }: ServiceDefinition, bytes: Uint8Array): { readonly type: string } {
+function decodedRow({ name, codecs }: ServiceDefinition, bytes: Uint8Array): ReturnType<FamilyCodec["decode"]> {
   try {
     if (codecs.row === undefined) throw new Error("the schema has no tables");
-    return codecs.row.decode(bytes).message;
+    return codecs.row.decode(bytes);
   } catch (cause) {
     const problem = cause instanceof Error ? cause.message : String(cause);
     throw new UnreadableTablesError(
@@ -118,7 +217,7 @@ const CHUNK_BYTES = 64 * 1024;
 const LENGTH_BYTES = 3;
 
 /** The code tells a server that the snapshot is whole, and that this program does not fit it. */
-class UnreadableTablesError extends Error {
+export class UnreadableTablesError extends Error {
   readonly code = "ERR_STATE_MACHINE_VERSION";
 }
 

@@ -1,5 +1,5 @@
 import type { KeyField, KeyType, TimerDefinition } from "./definition.ts";
-import { checkPart } from "./keys.ts";
+import { checkPart, type KeyForm } from "./keys.ts";
 
 /**
  * The name of a timer in the core: its kind and the parts of its key, as a JSON array. It has no version, so a later
@@ -24,6 +24,17 @@ export function timerNamed(name: string, timers: readonly TimerDefinition[]): { 
     ? Object.fromEntries(type.map((field, position) => [field.name, valueIn(field, parts[position])]))
     : valueIn(type, parts[0]);
   return { kind: timer.name, key };
+}
+
+/** The key of a row in the same form. Throws `TypeError` unless these are all its parts. */
+export function keyInJson(keys: KeyForm, parts: readonly unknown[]): string {
+  keys.ofParts(parts);
+  return JSON.stringify(keys.fields.map((field, position) => jsonOf(field, parts[position])));
+}
+
+export function keyOfJson(fields: readonly KeyField[], json: string): readonly unknown[] {
+  const parts: readonly unknown[] = JSON.parse(json);
+  return fields.map((field, position) => valueIn(field, parts[position]));
 }
 
 function jsonOf(type: KeyType, value: unknown): unknown {

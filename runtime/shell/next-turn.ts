@@ -19,6 +19,10 @@ export function inNextTurn(run: () => void, schedule: typeof setImmediate | unde
   return turn;
 }
 
+export function nextTurn(): Promise<void> {
+  return new Promise((resolve) => inNextTurn(resolve));
+}
+
 /**
  * Runs `run` once all promises of this turn of the event loop have called their handlers. Only Node can do so before the
  * next turn.

@@ -9,7 +9,9 @@ import type { Outcome } from "../protocol/member/procedures.ts";
 import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
+import type { Order, OrderDone } from "../protocol/replicated/system-port.ts";
 import { viewOf } from "../server/snapshot.ts";
+import { ownZones } from "../shell/zone-rules.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
 import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";
@@ -51,6 +53,7 @@ export class TestLog {
       memberIds: () => [],
       engine: {},
       clocks: () => [this.nowUnixMs, this.nowUnixMs],
+      zones: ownZones,
       newEpoch: () => 1,
       // A test expects all records of a step in one entry.
       limits: { ...limits, batchBytesMax: never, batchRecordsMax: never, proposalQueueBytesMax: never },
@@ -121,6 +124,13 @@ export class TestLog {
   /** Puts a version in force. Rejects with `StateMachineFault` if its trial fails; the test can go on then. */
   async change(change: VersionChange): Promise<void> {
     throwFault(await this.#step(() => this.#call({ type: "changeVersion", change })));
+  }
+
+  /** Gives the order of an operator. Rejects with `OrderError` if it is refused; the test can go on then. */
+  async order(order: Order): Promise<OrderDone> {
+    const outcome = await this.#step(() => this.#call({ type: "order", order, operator: "test" }));
+    if ("error" in outcome) throw outcome.error;
+    return outcome.value as OrderDone;
   }
 
   /** Moves the clock, with one entry at each deadline on the way. */
@@ -234,7 +244,7 @@ function throwFault(outcome: Outcome): void {
 /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
 function throwMistake(effects: readonly StateEffect[]): void {
   for (const effect of effects) {
-    if (effect.type !== "stateMachineError" || effect.call === "apply") continue;
+    if (effect.type !== "stateMachineError" || effect.call === "apply" || effect.isKept) continue;
     const { call, event, error } = effect;
     throw new StateMachineFault(`${call ?? event} has thrown an error: ${textOf(error)}`, { cause: error });
   }

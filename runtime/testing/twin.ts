@@ -2,6 +2,7 @@ import { inspect } from "node:util";
 import type { ClientCodec } from "../client/codec.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
+import { OPERATOR_SESSION } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshot.ts";
 import { StateMachineFault } from "./fault.ts";
@@ -40,7 +41,8 @@ export class Twin {
     if (view !== undefined) expectSame(before, await snapshotOf(view), VIEW_CHANGED);
     const after = await snapshotOf(viewOf(first));
     expectSame(after, await snapshotOf(viewOf(this.#twin)), `a restarted member reaches another state: ${DIFFERS}`);
-    if (!hasDeadline && entry.service === undefined && effects.every(isRefusal))
+    const isOrder = entry.records.some(({ sessionId }) => sessionId === OPERATOR_SESSION);
+    if (!hasDeadline && !isOrder && entry.service === undefined && effects.every(isRefusal))
       expectSame(before, after, REFUSAL_CHANGED);
     await this.restart(after);
     return effects;

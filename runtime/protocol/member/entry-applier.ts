@@ -29,6 +29,7 @@ export class EntryApplier {
     if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
     // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.
     if (!isWake(entry)) this.#leadership.applied();
+    if (this.#leadership.isReady) this.#parts.orders.applied();
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.changed(byteLength);
     else if (!isStarting && isRollCall(entry)) notes.post(member.phase !== "serving");

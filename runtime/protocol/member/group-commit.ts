@@ -145,9 +145,18 @@ export class GroupCommit {
   }
 
   /** Adds an entry without records of sessions, without waiting for batches. Returns its index when it is applied. */
-  *commit(...service: readonly ServiceRecord[]): Procedure<number> {
+  commit(...service: readonly ServiceRecord[]): Procedure<number> {
+    return this.#commit([], service.length === 0 ? undefined : service);
+  }
+
+  /** Like `commit`, for a record that comes from no client. */
+  commitRecord(record: LogRecord): Procedure<number> {
+    return this.#commit([record], undefined);
+  }
+
+  *#commit(records: readonly LogRecord[], service: readonly ServiceRecord[] | undefined): Procedure<number> {
     const member = this.#member;
-    const { index } = yield* this.#append([], service.length === 0 ? undefined : service);
+    const { index } = yield* this.#append(records, service);
     if (member.replicated.appliedIndex < member.indexBase + index) yield* member.ask({ type: "readBarrier" });
     return member.indexBase + index;
   }

@@ -5,12 +5,14 @@ import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Notes } from "./note-board.ts";
+import type { Orders } from "./orders.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import type { ChangingParts, VersionChanges } from "./version-changes.ts";
 
 export interface LeadingParts extends ChangingParts {
   readonly guard: EntryGuard;
   readonly changes: VersionChanges;
+  readonly orders: Orders;
 }
 
 /** One time in which this member leads. */
@@ -74,6 +76,11 @@ export class Leadership {
     if (!term.isReady) member.tell({ type: "leadership", leadership: { role: "follower" } });
   }
 
+  /** Whether this member leads, and has prepared. */
+  get isReady(): boolean {
+    return this.#term?.isReady === true;
+  }
+
   /** Ends the leader's own work. */
   rest(): void {
     this.#term = undefined;
@@ -108,6 +115,7 @@ export class Leadership {
       return;
     }
     term.isReady = true;
+    this.#parts.orders.led();
     this.#announce();
   }
 

@@ -11,6 +11,7 @@ import { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
 import { NoteBoard } from "./note-board.ts";
 import { type StoppingParts, stopInOrder } from "./orderly-stop.ts";
+import { Orders } from "./orders.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import { ServiceTime } from "./service-time.ts";
 import { Snapshots } from "./snapshots.ts";
@@ -26,7 +27,7 @@ import { VersionChanges } from "./version-changes.ts";
  *
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version that this
  * code can run, and no sessions from before a restore. `VersionChanges` puts a version in force when all members can run it and
- * its trial has passed. `Snapshots` decides when the state is stored, and `stopInOrder` how a member leaves.
+ * its trial has passed. `Orders` proposes what operators want. `Snapshots` decides when the state is stored, and `stopInOrder` how a member leaves.
  *
  * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
  *
@@ -58,7 +59,7 @@ export class MemberCore {
     const commits = new GroupCommit(member, entries);
     const snapshots = new Snapshots(member, guard, commits);
     const basics = { member, time, notes, guard, entries, commits, snapshots };
-    const parts = { ...basics, changes: new VersionChanges(basics) };
+    const parts = { ...basics, changes: new VersionChanges(basics), orders: new Orders(member, commits) };
     const leadership = new Leadership(parts);
     this.endpoint = endpoint;
     this.#member = member;
@@ -197,6 +198,11 @@ export class MemberCore {
         return yield* changes.upgrade(call);
       case "changeVersion":
         return yield* changes.change(call.change);
+      case "tryVersion":
+        return yield* changes.try(call);
+      case "order":
+        yield* until(() => !this.#parts.leadership.isPreparing || member.isStopping);
+        return yield* this.#parts.orders.give(call.order, call.operator);
       case "backup":
         return yield* this.#backup(call.copyId);
       case "retire":

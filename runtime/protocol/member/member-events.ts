@@ -1,10 +1,12 @@
 import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
+import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
-import type { VersionChange, VersionTrial } from "../replicated/migrator.ts";
+import type { TriedChange, VersionChange, VersionTrial } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
+import type { Order, OrderDone } from "../replicated/system-port.ts";
 import type { HeapBudget } from "../server/heap-budget.ts";
 import type { Role, ServerEffect, ServerEndpointOptions, ServerEvent } from "../server/server-events.ts";
 import type { MemberLimits } from "./limits.ts";
@@ -39,6 +41,8 @@ export interface MemberOptions extends MemberState {
   readonly newEpoch: () => number;
   /** What lowers the limits to the size of the heap. `changed` is called after each change of the state. */
   readonly heap?: { readonly budget: HeapBudget; changed(): void };
+  /** Without it, the member knows no time zone. */
+  readonly zones?: ZoneData;
   readonly limits: MemberLimits;
   readonly logFormatMax: LogFormat;
   readonly snapshotEntries: number;
@@ -48,6 +52,14 @@ export interface MemberOptions extends MemberState {
   readonly snapshotAtStop: boolean;
   readonly acceptDivergence?: number | undefined;
   readonly refuseEntries?: readonly number[];
+}
+
+/** A time zone database. */
+export interface ZoneData {
+  /** Such as 2025b. A later one is greater as text. */
+  readonly release: string;
+  /** The rules from about this time on; `undefined` if there is no such zone. */
+  rulesOf(zone: string, nowUnixMs: number): ZoneRules | undefined;
 }
 
 /** `draining`: the member accepts no new commands, and answers the proposed ones before it stops. */
@@ -101,6 +113,10 @@ export type MemberCall =
     }
   /** Tries a version and puts it in force, without a roll call, and without waiting for rows to be written anew. */
   | { readonly type: "changeVersion"; readonly change: VersionChange }
+  /** Tries a version, and changes nothing. */
+  | { readonly type: "tryVersion"; readonly version: number | undefined; readonly acceptsLoss: boolean }
+  /** `operator` is stored with the order. */
+  | { readonly type: "order"; readonly order: Order; readonly operator: string }
   /** `copyId` comes back in the request `copyState`. */
   | { readonly type: "backup"; readonly copyId: number }
   | { readonly type: "retire" }
@@ -111,6 +127,8 @@ export interface Answers {
   readonly snapshot: { readonly index: number };
   readonly upgrade: { readonly index: number; readonly version: number };
   readonly changeVersion: number;
+  readonly tryVersion: { readonly index: number; readonly version: number };
+  readonly order: OrderDone;
   readonly backup: { readonly index: number };
   readonly retire: { readonly index: number };
   readonly setTime: { readonly index: number; readonly movedMs: number };
@@ -149,7 +167,7 @@ export type MemberRequest =
   | { readonly type: "standAside"; readonly index: number }
   | { readonly type: "handOver"; readonly timeoutMs: number }
   | { readonly type: "closeListener" }
-  | { readonly type: "beginTrial"; readonly change: VersionChange }
+  | { readonly type: "beginTrial"; readonly change: TriedChange }
   | { readonly type: "leftBehind"; readonly version: number };
 
 /** The results of the requests that have one. */

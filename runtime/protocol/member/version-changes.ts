@@ -1,3 +1,4 @@
+import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { isVersion } from "../replicated/machine-versions.ts";
 import { type Migrator, migratorOf, type VersionChange, type VersionTrial } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
@@ -13,7 +14,14 @@ import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts"
 import { callRoll, canRun, refuseNewer, refuseUnless } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
-import { pauseAfter, type Refusal, refusalOfStart, refusalOfVersion, TRIAL_BEGINS } from "./version-trial.ts";
+import {
+  pauseAfter,
+  type Refusal,
+  refusalOfStart,
+  refusalOfVersion,
+  TRIAL_BEGINS,
+  trialContext,
+} from "./version-trial.ts";
 
 /** The parts of a member that a change of version needs. */
 export interface ChangingParts {
@@ -65,26 +73,32 @@ export class VersionChanges {
 
   *upgrade(call: MemberCall & { readonly type: "upgrade" }): Procedure<Answers["upgrade"]> {
     const { member, notes } = this.#parts;
-    const { oldestVersion, version: newest, formatMax } = notes.abilities;
-    const { version = newest, timeoutMs, acceptsLoss } = call;
-    if (!isVersion(version) || !canRun(notes.abilities, version)) {
-      const own = formatMax === 1 ? "logFormatMax is 1" : `its state machine has ${oldestVersion} to ${newest}`;
-      throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}`);
-    }
-    member.assertLeader();
+    const { timeoutMs, acceptsLoss } = call;
+    const version = this.#runnable(call.version);
     if (notes.isShared && member.memberIds.length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
     // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
-    yield* this.#rewritten();
+    yield* this.#earlierChange();
     refuseUnless(yield* callRoll(this.#parts, version, timeoutMs), version);
     if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
     const index = yield* this.#putInForce({ to: version, acceptsLoss });
     const thrown = this.#thrown?.index === index ? this.#thrown : undefined;
-    const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#follow();
+    const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
     if (problems.length === 0) return { index, version };
     const text = `version ${version} is in force, but its change is not complete: ${problems.join(". Also, ")}`;
     throw errorOf({ text, cause: thrown?.error });
+  }
+
+  /** Throws the `EngineError` that `upgrade` would throw after its trial. */
+  *try(call: MemberCall & { readonly type: "tryVersion" }): Procedure<Answers["tryVersion"]> {
+    const change = { to: this.#runnable(call.version), acceptsLoss: call.acceptsLoss };
+    if (this.#migrator === undefined) throw new InvalidArgumentError("only the changes of a service can be tried");
+    yield* this.#earlierChange();
+    const index = yield* this.#parts.commits.alone(
+      this.#afterTrial(change, yield* this.#beginTrial(change), undefined),
+    );
+    return { index, version: change.to };
   }
 
   /** Puts the oldest version of this code in force. */
@@ -102,10 +116,9 @@ export class VersionChanges {
 
   /** Returns the entry at which the version begins. Throws `EngineError`, and changes nothing, if its trial fails. */
   *change(change: VersionChange): Procedure<number> {
-    const { member, commits } = this.#parts;
     // Most rows are looked at while the service goes on.
-    const trial = this.#needsTrial(change) ? yield* member.ask({ type: "beginTrial", change }) : undefined;
-    return yield* commits.alone(this.#tryAndPropose(change, trial));
+    const trial = yield* this.#beginTrial(change);
+    return yield* this.#parts.commits.alone(this.#afterTrial(change, trial, { type: "Version", version: change.to }));
   }
 
   /** Reports what a new leader finds: a change that is under way or has left rows behind, and a version that waits. */
@@ -128,10 +141,31 @@ export class VersionChanges {
     if (forMs > 0 || this.#isPaused) this.#member.emit({ type: "expectPause", forMs });
     this.#isPaused = forMs > 0;
     for (const effect of effects) {
-      if (effect.type === "stateMachineError" && effect.event === "versionChanged") {
+      if (effect.type === "stateMachineError" && effect.event === "versionChanged" && !effect.isKept) {
         this.#thrown = { index: effect.index, error: effect.error };
       }
     }
+  }
+
+  /** The version for an operator's call. Throws unless this member leads and can run it. */
+  #runnable(wanted: number | undefined): number {
+    const { abilities } = this.#parts.notes;
+    const { oldestVersion, version: newest, formatMax } = abilities;
+    const version = wanted ?? newest;
+    if (!isVersion(version) || !canRun(abilities, version)) {
+      const own = formatMax === 1 ? "logFormatMax is 1" : `its state machine has ${oldestVersion} to ${newest}`;
+      throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}`);
+    }
+    this.#member.assertLeader();
+    return version;
+  }
+
+  *#beginTrial(change: VersionChange): Procedure<VersionTrial | undefined> {
+    const { member, entries, time } = this.#parts;
+    const { replicated } = member;
+    if (!this.#needsTrial(change)) return undefined;
+    const context = trialContext({ replicated, limits: entries.limits }, change.to, time.read());
+    return yield* member.ask({ type: "beginTrial", change: { ...change, from: replicated.service.version, context } });
   }
 
   #needsTrial({ to }: VersionChange): boolean {
@@ -144,39 +178,64 @@ export class VersionChanges {
     const index = yield* this.change(change);
     this.#member.report({ type: "versionChanged", index, version: change.to });
     // Older code can start only from a snapshot after the last entry of the newer version.
-    if (isBack) yield* this.#parts.snapshots.saveAnswered(index);
+    if (isBack && !this.#member.replicated.isRewriting) yield* this.#parts.snapshots.saveAnswered(index);
     return index;
   }
 
-  *#tryAndPropose(change: VersionChange, begun: VersionTrial | undefined): Procedure<number> {
+  /** Ends the trial, and proposes the record if there is one. Returns the last entry. */
+  *#afterTrial(
+    change: VersionChange,
+    begun: VersionTrial | undefined,
+    record: ServiceRecord | undefined,
+  ): Procedure<number> {
     const { member, commits, entries, time } = this.#parts;
     const { replicated, engine } = member.options;
-    const record = { type: "Version", version: change.to } as const;
     yield* member.ask({ type: "readBarrier" });
     if (replicated.service.isRetired)
       throw new InvalidArgumentError(
         "the service has moved, and its final backup must not change: upgrade the new store",
       );
-    this.#completion = undefined;
-    if (!this.#needsTrial(change)) return yield* commits.commit(record);
-    const trial = begun ?? (yield* member.ask({ type: "beginTrial", change }));
+    if (record !== undefined) this.#completion = undefined;
+    const trial = this.#needsTrial(change) ? (begun ?? (yield* this.#beginTrial(change))) : undefined;
+    if (trial === undefined) return record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
     const announces = engine.expectsPauses === true && engine.hasNotes === true;
     if (announces) yield* commits.commit(...TRIAL_BEGINS);
     try {
       const refusal = refusalOfVersion(trial, { replicated, limits: entries.limits }, change.to, time.read());
       if (refusal !== undefined) throw errorOf(refusal);
-      return yield* commits.commit(record);
+      return record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
     } finally {
       // Any further entry ends the pause.
       if (announces) yield* outcomeOf(commits.commit());
     }
   }
 
-  *#rewritten(): Procedure {
+  *#earlierChange(): Procedure {
+    yield* this.#rewritten(() => this.#stall !== undefined);
+    const stall = this.#stall;
+    if (stall === undefined) return;
+    throw errorOf({
+      text: `the change to version ${this.#member.replicated.service.version} is not complete: ${stall}`,
+    });
+  }
+
+  /** What the change has left behind, or why it does not get on. */
+  *#outcome(): Procedure<readonly string[]> {
+    const problems = this.#follow();
+    yield* until(() => problems.isOver() || this.#stall !== undefined);
+    const stall = this.#stall;
+    return stall === undefined ? yield* problems : [stall];
+  }
+
+  get #stall(): string | undefined {
+    return this.#migrator?.system?.stall;
+  }
+
+  *#rewritten(givesUp: () => boolean = () => false): Procedure {
     const member = this.#member;
     const { role, replicated } = member;
-    yield* until(() => !replicated.isRewriting || member.role !== role || member.isStopping);
-    if (replicated.isRewriting)
+    yield* until(() => !replicated.isRewriting || member.role !== role || member.isStopping || givesUp());
+    if (replicated.isRewriting && !givesUp())
       throw new UnavailableError("this member has stopped leading while rows are written anew; ask the next leader");
   }
 
@@ -192,6 +251,8 @@ export class VersionChanges {
   *#complete(version: number): Procedure<readonly string[]> {
     if (this.#migrator === undefined) return [];
     yield* this.#rewritten();
+    // After a way back in batches older code needs this snapshot, and tools need its catalog.
+    if (this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
     const problems = yield* this.#leftBehind(version);
     if (problems.length === 0) this.#member.report({ type: "versionComplete", version });
     return problems;

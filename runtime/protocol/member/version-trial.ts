@@ -1,6 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { type Migrator, REWRITE_TIMER, type VersionTrial } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
+import type { ApplyContext } from "../replicated/state-machine.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
 import type { LeaderLimits, LimitRule } from "../server/limit-rules.ts";
 
@@ -11,23 +12,34 @@ export interface Refusal {
   readonly cause?: unknown;
 }
 
+interface TrialParts {
+  readonly replicated: ReplicatedState;
+  readonly limits: LeaderLimits;
+}
+
+/** The context that handlers would get at a change to this version. */
+export function trialContext({ replicated, limits }: TrialParts, version: number, atUnixMs: number): ApplyContext {
+  return replicated.trialContext(
+    version,
+    limits.of({ records: [], service: [{ type: "Version", version }] }),
+    atUnixMs,
+  );
+}
+
 /**
  * Ends the trial of a version on the replicated state's present state. Once the record `Version` is in the log, the former code can
  * no longer start, so a leader proposes it only after this, and proposes nothing in between.
  */
 export function refusalOfVersion(
   trial: VersionTrial,
-  { replicated, limits }: { readonly replicated: ReplicatedState; readonly limits: LeaderLimits },
+  parts: TrialParts,
   version: number,
   atUnixMs: number,
 ): Refusal | undefined {
+  const { replicated } = parts;
   const from = replicated.service.version;
   const start = `version ${version} cannot begin, so version ${from} stays in force`;
-  const context = replicated.trialContext(
-    version,
-    limits.of({ records: [], service: [{ type: "Version", version }] }),
-    atUnixMs,
-  );
+  const context = trialContext(parts, version, atUnixMs);
   const { tablesBytesMax } = replicated.limits.own;
   try {
     const { isRewriting } = replicated;

@@ -1,5 +1,6 @@
 import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import { isBytes } from "../shared/own-bytes.ts";
+import { legible } from "../shared/refusal.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { ChangeCollector } from "./entry-changes.ts";
 import type { WithLimits } from "./limits-in-force.ts";
@@ -7,6 +8,7 @@ import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import { type ChangedParts, StagedChanges } from "./staged-changes.ts";
 import type { ApplyContext, CommandContext, SessionInfo, StateMachine, Timers, Work } from "./state-machine.ts";
+import type { SystemCalls, WithSystemCalls } from "./system-calls.ts";
 import { planOf } from "./work-piece.ts";
 
 /** What `MachineCalls` needs from the replicated state. */
@@ -27,6 +29,7 @@ export class MachineCalls {
   readonly #service: ServiceState;
   readonly #parts: CallParts;
   readonly #staged: StagedChanges;
+  readonly #system: SystemCalls;
   /** The id of the call that runs; 0 between calls. */
   #runningId = 0;
   /** The last call that has used its context in format 1, where that cannot be undone. */
@@ -37,7 +40,21 @@ export class MachineCalls {
   constructor(parts: CallParts) {
     this.#service = parts.service;
     this.#parts = parts;
-    this.#staged = new StagedChanges(parts);
+    const staged = new StagedChanges(parts);
+    this.#staged = staged;
+    this.#system = {
+      timerAt: (name) => staged.timerAt(name),
+      keepTimer: (name, atUnixMs) => staged.keepTimer(name, atUnixMs),
+      hasRoomForJob: (byteLength) => staged.hasRoomForJob(byteLength),
+      reserveWorkId: () => staged.reserveWorkId(),
+      resume: (job) => staged.resume(job),
+      hurry: (workId) => staged.hurry(workId),
+      nextId: () => parts.service.nextId(),
+      report: (where, error) => {
+        const { index, effects } = parts.entry;
+        effects.push({ type: "stateMachineError", ...where, index, sessionId: undefined, error: legible(error) });
+      },
+    };
   }
 
   /** Whether a session's outbox has a place that no staged send was promised. */
@@ -45,7 +62,7 @@ export class MachineCalls {
     return this.#staged.hasRoom(session);
   }
 
-  beginCommand(session: SessionInfo, requestId: RequestId): CommandContext & WithLimits {
+  beginCommand(session: SessionInfo, requestId: RequestId): CommandContext & WithLimits & WithSystemCalls {
     const id = this.#begin(session.sessionId);
     const { index, atUnixMs } = this.#parts.entry;
     // Written out, because spreading the context of an event would take longer than a short command.
@@ -61,12 +78,13 @@ export class MachineCalls {
       discard: this.#discard(id),
       addToDigest: this.#addToDigest(id),
       limits: this.#parts.limits,
+      system: this.#system,
       session,
       requestId,
     };
   }
 
-  beginEvent(): ApplyContext & WithLimits {
+  beginEvent(): ApplyContext & WithLimits & WithSystemCalls {
     const id = this.#begin(undefined);
     const { index, atUnixMs } = this.#parts.entry;
     return {
@@ -81,6 +99,7 @@ export class MachineCalls {
       discard: this.#discard(id),
       addToDigest: this.#addToDigest(id),
       limits: this.#parts.limits,
+      system: this.#system,
     };
   }
 

@@ -5,13 +5,9 @@ import { refusePromise } from "./application-bytes.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkContext } from "./state-machine.ts";
-import { isMistake, type StateMachineReport } from "./state-machine-report.ts";
+import { isMistake } from "./state-machine-report.ts";
+import type { ErrorPlace } from "./system-calls.ts";
 import type { Piece } from "./work-piece.ts";
-
-type Where = Pick<
-  StateMachineReport & { type: "stateMachineError" },
-  "call" | "event" | "timer" | "workId" | "capability"
->;
 
 /**
  * Tells the state machine of everything that is not a command. An error that it throws is reported and does not stop the
@@ -44,9 +40,9 @@ export class MachineEvents {
     this.#notify({ event: "versionChanged" }, undefined, (context) => this.#machine.versionChanged?.(from, context));
   }
 
-  timerFired(name: string): void {
+  timerFired(name: string, dueAtUnixMs: number): void {
     this.#notify({ event: "timerFired", timer: name }, undefined, (context) =>
-      this.#machine.timerFired?.(name, context),
+      this.#machine.timerFired?.(name, Object.assign(context, { dueAtUnixMs })),
     );
   }
 
@@ -73,7 +69,7 @@ export class MachineEvents {
     );
   }
 
-  #notify(where: Where, sessionId: SessionId | undefined, notify: (context: ApplyContext) => unknown): void {
+  #notify(where: ErrorPlace, sessionId: SessionId | undefined, notify: (context: ApplyContext) => unknown): void {
     try {
       refusePromise(notify(this.#calls.beginEvent()), where.call ?? where.event ?? "");
     } catch (error) {
@@ -82,13 +78,13 @@ export class MachineEvents {
     this.#calls.commit();
   }
 
-  #report(where: Where, sessionId: SessionId | undefined, error: unknown): void {
+  #report(where: ErrorPlace, sessionId: SessionId | undefined, error: unknown): void {
     const { index, effects } = this.#entry;
     effects.push({ type: "stateMachineError", ...where, index, sessionId, error });
   }
 }
 
 /** Extends the context, because spreading it into another object takes ten times as long. */
-function withPiece(context: ApplyContext, { workId, capability, begun }: Piece): WorkContext {
-  return Object.assign(context, { workId, capability, attempt: begun });
+function withPiece(context: ApplyContext, { workId, capability, begun, policy }: Piece): WorkContext {
+  return Object.assign(context, { workId, capability, attempt: begun, policy });
 }

@@ -1,5 +1,6 @@
 import type { KeyRecord } from "./key-records.ts";
 import type { ApplyContext, StateMachine, WorkId } from "./state-machine.ts";
+import type { Inspection, ScheduledState, SystemPort } from "./system-port.ts";
 
 /**
  * Carries what is stored from one version of a schema to another. The replicated state keeps work, timers and the results of
@@ -8,13 +9,15 @@ import type { ApplyContext, StateMachine, WorkId } from "./state-machine.ts";
 export interface Migrator {
   /** The memory of all rows, as `limits.tablesBytesMax` counts it. */
   readonly rowBytes: number;
-  hasSystemTables?(version: number): boolean;
+  /** `undefined` unless the schema has `systemTables`. */
+  readonly system?: SystemPort | undefined;
+  inspect(scheduled: ScheduledState): Inspection;
   /** Says what this code would lose, because it cannot read it. */
   unreadable(kept: KeptMessages): readonly string[];
   /** Says which rows are not in this version, although no rewriting is under way. */
   leftBehind(version: number): Promise<readonly string[]>;
   /** Begins the trial of a change. Most rows are looked at here, while the service goes on. */
-  beginTrial(change: VersionChange): Promise<VersionTrial>;
+  beginTrial(change: TriedChange): Promise<VersionTrial>;
   /** How the replicated state's own messages follow a change; `undefined` if both versions have the same schema. */
   rewording(from: number, to: number): Rewording | undefined;
   /**
@@ -32,6 +35,12 @@ export interface VersionChange {
   readonly to: number;
   /** Whether rows, values and answers may be lost that the version has no place for. */
   readonly acceptsLoss: boolean;
+}
+
+export interface TriedChange extends VersionChange {
+  readonly from: number;
+  /** For the functions of `migrations`. Its sends, work and timers are dropped. */
+  readonly context: ApplyContext;
 }
 
 export interface VersionTrial {
@@ -86,6 +95,11 @@ export const REWRITE_TIMER = "rewrite rows";
 
 /** A symbol, so that no property of a released state machine is taken for it. A service may come from another copy of hawser. */
 export const MIGRATOR: unique symbol = Symbol.for("hawser.migrator");
+
+/** Whether a version of a state machine keeps failures, and obeys orders. All members that can run it know of these. */
+export function hasSystemTables(machine: StateMachine, version: number): boolean {
+  return version >= (migratorOf(machine)?.system?.since ?? Number.POSITIVE_INFINITY);
+}
 
 export function migratorOf(machine: StateMachine): Migrator | undefined {
   return (machine as { readonly [MIGRATOR]?: Migrator })[MIGRATOR];

@@ -7,6 +7,7 @@ import type {
 } from "../../../generated/log/messages.ts";
 import type { History, SessionId } from "../../../generated/protocol/messages.ts";
 import { keptBytes } from "../shared/own-bytes.ts";
+import { legible } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
 import { KeptKeys } from "./kept-keys.ts";
@@ -15,7 +16,7 @@ import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
 import { LoggedLimits, type LoggedValues } from "./limits-in-force.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
-import { type KeptMessages, migratorOf, REWRITE_TIMER } from "./migrator.ts";
+import { hasSystemTables, type KeptMessages, migratorOf, REWRITE_TIMER } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { PresentEntry } from "./present-entry.ts";
@@ -25,6 +26,7 @@ import type { RunningAttempt, StateEffect } from "./state-effect.ts";
 import type { ApplyContext, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
 import { StateView } from "./state-view.ts";
 import { identityRoute, storeIdIn } from "./store-identity.ts";
+import { OPERATOR_SESSION, type OrderDone, type ScheduledState } from "./system-port.ts";
 import { TimerTable } from "./timer-table.ts";
 import { WorkAttempts } from "./work-attempts.ts";
 import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./work-queue.ts";
@@ -60,6 +62,8 @@ export class ReplicatedState {
   readonly service: ServiceState = new ServiceState();
   /** @internal */
   readonly limits: LoggedLimits;
+  /** @internal The outcome of the last order of an operator that this process has applied. */
+  lastOrder: OrderDone | { readonly index: number; readonly error: unknown } | undefined;
   readonly #entry = new PresentEntry();
   readonly #changes = new ChangeCollector();
   readonly #digest: OutcomeDigest;
@@ -197,6 +201,15 @@ export class ReplicatedState {
   /** @internal Whether a service is still writing its rows anew after a change of version. */
   get isRewriting(): boolean {
     return this.#timers.has(REWRITE_TIMER) && migratorOf(this.#stateMachine) !== undefined;
+  }
+
+  /** @internal */
+  get scheduled(): ScheduledState {
+    return {
+      timerAt: (name) => this.#timers.timeOf(name),
+      timers: () => this.#timers.view(),
+      work: () => [...this.#work.snapshot()],
+    };
   }
 
   /** @internal */
@@ -366,10 +379,10 @@ export class ReplicatedState {
     const { atUnixMs } = this.#entry;
     const countMax = this.#limits.deadlinesPerEntryMax;
     for (let count = 0; count < countMax; count++) {
-      const name = this.#timers.takeDue(atUnixMs);
-      if (name === undefined) break;
-      this.#digest.timerFired(name);
-      this.#events.timerFired(name);
+      const timer = this.#timers.takeDue(atUnixMs);
+      if (timer === undefined) break;
+      this.#digest.timerFired(timer.name);
+      this.#events.timerFired(timer.name, timer.atUnixMs);
     }
     this.#attempts.passDeadlines(countMax);
     this.#keys.expire(atUnixMs, countMax);
@@ -435,7 +448,10 @@ export class ReplicatedState {
       return;
     }
     const session = this.#sessions.get(record.sessionId);
-    if (session === undefined) return;
+    if (session === undefined) {
+      if (record.type === "Commands" && record.sessionId === OPERATOR_SESSION) this.#obey(record.payloads);
+      return;
+    }
     this.#beforeChange(session);
     const { sessionId } = session;
     const { index, effects } = this.#entry;
@@ -462,6 +478,22 @@ export class ReplicatedState {
         if (session.activeIndex > record.unlessActiveAfter) effects.push({ type: "survived", sessionId });
         else this.#end(session, "Expired");
         return;
+    }
+  }
+
+  #obey(orders: readonly Uint8Array[]): void {
+    const { index } = this.#entry;
+    const system = migratorOf(this.#stateMachine)?.system;
+    if (system === undefined || !hasSystemTables(this.#stateMachine, this.service.version)) return;
+    for (const order of orders) {
+      try {
+        this.lastOrder = { index, changed: system.obey(order, this.#calls.beginEvent()) };
+        this.#calls.commit();
+      } catch (error) {
+        this.#calls.drop();
+        this.#digest.refusal();
+        this.lastOrder = { index, error: legible(error) };
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { Session } from "./session.ts";
 import type { WorkId } from "./state-machine.ts";
+import type { ResumedJob } from "./system-calls.ts";
 import { checkTimerName, firingTime, type TimerTable, timerBytes } from "./timer-table.ts";
 import { checkStorableCapability, type WorkPlan } from "./work-piece.ts";
 import type { SendWork, WorkQueue } from "./work-queue.ts";
@@ -28,7 +29,9 @@ type Change =
       readonly payload: Uint8Array;
       readonly plan: WorkPlan | undefined;
     }
-  | { readonly type: "end"; readonly workId: WorkId }
+  | { readonly type: "reserve" }
+  | { readonly type: "resume"; readonly job: ResumedJob }
+  | { readonly type: "end" | "hurry"; readonly workId: WorkId }
   | { readonly type: "setTimer"; readonly name: string; readonly atUnixMs: number }
   | { readonly type: "cancelTimer"; readonly name: string };
 
@@ -43,10 +46,11 @@ export class StagedChanges {
   readonly #promised = new Map<Session, number>();
   readonly #ended = new Set<WorkId>();
   /** The length of each added piece. */
-  #addedBytes: number[] = [];
+  readonly #addedBytes = new Map<WorkId, number>();
+  #idsTaken = 0;
   #bytesChange = 0;
-  /** Whether each timer that the call has named is set. */
-  readonly #timers = new Map<string, boolean>();
+  /** The time of each timer that the call has named; `undefined` if it is cancelled. */
+  readonly #timers = new Map<string, number | undefined>();
   #timerBytesChange = 0;
 
   constructor(parts: ChangedParts) {
@@ -68,24 +72,50 @@ export class StagedChanges {
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, plan?: WorkPlan): WorkId | undefined {
     const { work, limits } = this.#parts;
     checkStorableCapability(capability);
-    const added = this.#addedBytes.length;
-    if (work.size + added - this.#ended.size >= limits.workPendingMax) return undefined;
-    const workId = work.lastWorkId + added + 1;
+    const taken = this.#idsTaken;
+    if (this.#pieceCount >= limits.workPendingMax) return undefined;
+    const workId = work.lastWorkId + taken + 1;
     const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
-    if (this.#addedBytes.length !== added) throw new TypeError("the function that creates a payload must not add work");
+    if (this.#idsTaken !== taken) throw new TypeError("the function that creates a payload must not add work");
     if (work.bytes + this.#bytesChange + payload.length > limits.workPendingBytesMax) return undefined;
-    this.#addedBytes.push(payload.length);
+    this.#idsTaken += 1;
+    this.#addedBytes.set(workId, payload.length);
     this.#bytesChange += payload.length;
     this.#changes.push({ type: "add", capability, payload, plan });
     return workId;
   }
 
+  hasRoomForJob(byteLength: number): boolean {
+    const { work, limits } = this.#parts;
+    return (
+      this.#pieceCount < limits.workPendingMax &&
+      work.bytes + this.#bytesChange + byteLength <= limits.workPendingBytesMax
+    );
+  }
+
+  reserveWorkId(): WorkId {
+    this.#idsTaken += 1;
+    this.#changes.push({ type: "reserve" });
+    return this.#parts.work.lastWorkId + this.#idsTaken;
+  }
+
+  resume(job: ResumedJob): void {
+    const payload = copyOfPayload(job.payload, "the payload of the work");
+    this.#addedBytes.set(job.workId, payload.length);
+    this.#bytesChange += payload.length;
+    this.#changes.push({ type: "resume", job: { ...job, payload } });
+  }
+
+  hurry(workId: WorkId): boolean {
+    if (this.#parts.work.get(workId)?.stage !== "Delayed" || this.#ended.has(workId)) return false;
+    this.#changes.push({ type: "hurry", workId });
+    return true;
+  }
+
   /** Ends a piece. With `holder`, only if that session held it when the call began. */
   end(workId: WorkId, holder?: SessionId): boolean {
     const { work } = this.#parts;
-    const piece = work.get(workId);
-    const isAdded = Number.isInteger(workId) && workId > work.lastWorkId;
-    const bytes = isAdded ? this.#addedBytes[workId - work.lastWorkId - 1] : piece?.payload.length;
+    const bytes = this.#addedBytes.get(workId) ?? work.get(workId)?.payload.length;
     if (bytes === undefined || this.#ended.has(workId)) return false;
     if (holder !== undefined && !work.isHeldBy(workId, holder)) return false;
     this.#ended.add(workId);
@@ -98,18 +128,25 @@ export class StagedChanges {
     const { timers, entry, limits } = this.#parts;
     checkTimerName(name, limits.timerNameBytesMax);
     const atUnixMs = firingTime(wantedUnixMs, entry.atUnixMs);
-    const bytes = this.#hasTimer(name) ? 0 : timerBytes(name);
-    if (bytes > 0 && timers.bytes + this.#timerBytesChange + bytes > limits.timersBytesMax) {
+    const isNew = this.timerAt(name) === undefined;
+    if (isNew && timers.bytes + this.#timerBytesChange + timerBytes(name) > limits.timersBytesMax) {
       throw limitError("timersBytesMax", `there is no room for another timer: ${moreRoom(limits, "timersBytesMax")}`);
     }
-    this.#timers.set(name, true);
-    this.#timerBytesChange += bytes;
-    this.#changes.push({ type: "setTimer", name, atUnixMs });
+    this.#putTimer(name, atUnixMs, isNew);
+  }
+
+  /** Like `setTimer`, whatever the limits. */
+  keepTimer(name: string, wantedUnixMs: number): void {
+    this.#putTimer(name, firingTime(wantedUnixMs, this.#parts.entry.atUnixMs), this.timerAt(name) === undefined);
+  }
+
+  timerAt(name: string): number | undefined {
+    return this.#timers.has(name) ? this.#timers.get(name) : this.#parts.timers.timeOf(name);
   }
 
   cancelTimer(name: string): boolean {
-    if (!this.#hasTimer(name)) return false;
-    this.#timers.set(name, false);
+    if (this.timerAt(name) === undefined) return false;
+    this.#timers.set(name, undefined);
     this.#timerBytesChange -= timerBytes(name);
     this.#changes.push({ type: "cancelTimer", name });
     return true;
@@ -131,10 +168,14 @@ export class StagedChanges {
       } else if (change.type === "setTimer") {
         digest.timerSet(change.name, change.atUnixMs);
         timers.set(change.name, change.atUnixMs);
-      } else {
+      } else if (change.type === "cancelTimer") {
         digest.timerCancelled(change.name);
         timers.cancel(change.name);
-      }
+      } else if (change.type === "resume") {
+        digest.workAdded(change.job.capability, change.job.payload, change.job);
+        work.resume(change.job);
+      } else if (change.type === "hurry") work.hurry(change.workId);
+      else work.skipIds(1);
     }
     this.drop();
   }
@@ -144,13 +185,20 @@ export class StagedChanges {
     this.#changes.length = 0;
     if (this.#promised.size > 0) this.#promised.clear();
     if (this.#ended.size > 0) this.#ended.clear();
-    if (this.#addedBytes.length > 0) this.#addedBytes = [];
+    if (this.#addedBytes.size > 0) this.#addedBytes.clear();
     if (this.#timers.size > 0) this.#timers.clear();
+    this.#idsTaken = 0;
     this.#bytesChange = 0;
     this.#timerBytesChange = 0;
   }
 
-  #hasTimer(name: string): boolean {
-    return this.#timers.get(name) ?? this.#parts.timers.has(name);
+  get #pieceCount(): number {
+    return this.#parts.work.size + this.#addedBytes.size - this.#ended.size;
+  }
+
+  #putTimer(name: string, atUnixMs: number, isNew: boolean): void {
+    this.#timers.set(name, atUnixMs);
+    if (isNew) this.#timerBytesChange += timerBytes(name);
+    this.#changes.push({ type: "setTimer", name, atUnixMs });
   }
 }

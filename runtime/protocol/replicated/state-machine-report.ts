@@ -27,11 +27,18 @@ export type StateMachineReport =
       /** The piece of work that has ended. */
       readonly workId?: number;
       readonly capability?: string;
+      /** Set if the service keeps the event, and calls its handler again. */
+      readonly isKept?: true;
       /** Index of the log entry that was being applied; `undefined` for a query. */
       readonly index?: number | undefined;
       readonly sessionId: SessionId | undefined;
       readonly error: unknown;
     };
+
+/** Stands for the call that the option `refuseEntries` has kept from the state machine. */
+export function entryRefusedError(index: number): Error {
+  return new Error(`the operator has refused entry ${index} of the log`);
+}
 
 /** Creates the report for an error that `apply` or `query` threw. */
 export function reportOfThrown(

@@ -30,6 +30,10 @@ export class TimerTable {
     return this.#timers.get(name) !== undefined;
   }
 
+  timeOf(name: string): number | undefined {
+    return this.#timers.get(name)?.atUnixMs;
+  }
+
   set(name: string, atUnixMs: number): void {
     if (this.#timers.set({ name, atUnixMs, position: 0 }) === undefined) this.#count(name, 1);
   }
@@ -38,11 +42,11 @@ export class TimerTable {
     if (this.#timers.delete(name) !== undefined) this.#count(name, -1);
   }
 
-  /** Removes the first timer if its time has come, and returns its name. */
-  takeDue(nowUnixMs: number): string | undefined {
-    const name = this.#timers.takeDue(nowUnixMs)?.name;
-    if (name !== undefined) this.#count(name, -1);
-    return name;
+  /** Removes the first timer if its time has come. */
+  takeDue(nowUnixMs: number): Scheduled<string> | undefined {
+    const timer = this.#timers.takeDue(nowUnixMs);
+    if (timer !== undefined) this.#count(timer.name, -1);
+    return timer;
   }
 
   /** The records of the timers of this moment, whenever they are read. */

@@ -3,7 +3,7 @@ import { decodeExtensionMessage } from "../../../generated/work-extension/codec.
 import type { Extend } from "../../../generated/work-extension/messages.ts";
 import { WireError } from "../../wire/index.ts";
 import { extensionWorkId } from "../shared/work-notices.ts";
-import { migratorOf } from "./migrator.ts";
+import { hasSystemTables } from "./migrator.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 /** The request for more time that a report carries; `undefined` for any other report. */
@@ -20,5 +20,5 @@ export function extensionIn({ workId, outcome }: Pick<FinishWork, "workId" | "ou
 
 /** Whether time limits may move in a version. In other versions there may be members that know no extensions. */
 export function allowsExtensions(machine: StateMachine | undefined, version: number): boolean {
-  return machine !== undefined && migratorOf(machine)?.hasSystemTables?.(version) === true;
+  return machine !== undefined && hasSystemTables(machine, version);
 }

@@ -5,6 +5,7 @@ import type { PresentEntry } from "./present-entry.ts";
 import { Schedule } from "./schedule.ts";
 import type { RunningAttempt } from "./state-effect.ts";
 import type { SessionInfo, WorkId } from "./state-machine.ts";
+import type { ResumedJob } from "./system-calls.ts";
 import { checkCapability, type Piece, type WorkPlan } from "./work-piece.ts";
 import { type RouteParts, type RouteRecord, WorkRoutes } from "./work-routes.ts";
 import type { Worker } from "./workers.ts";
@@ -148,7 +149,17 @@ export class WorkQueue {
     this.#begin(this.#lastWorkId, capability, payload, plan);
   }
 
-  #begin(workId: WorkId, capability: string, payload: Uint8Array, plan: WorkPlan | undefined): void {
+  /** Adds a job whose id was reserved, or that has ended before. */
+  resume(job: ResumedJob): void {
+    this.#begin(job.workId, job.capability, job.payload, job, job.begun);
+  }
+
+  hurry(workId: WorkId): void {
+    const piece = this.#pending.get(workId);
+    if (piece?.stage === "Delayed") this.requeue(piece, 0);
+  }
+
+  #begin(workId: WorkId, capability: string, payload: Uint8Array, plan: WorkPlan | undefined, begun = 0): void {
     const policy = plan?.policy;
     const piece: Piece = {
       workId,
@@ -157,7 +168,7 @@ export class WorkQueue {
       policy,
       stage: "Delayed",
       holder: undefined,
-      begun: 0,
+      begun,
       lost: 0,
     };
     this.#insert(piece);

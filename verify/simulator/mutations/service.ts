@@ -21,7 +21,7 @@ const ofTables: readonly Mutation[] = [
   {
     name: "refusal-keeps-actions",
     doc: "the timers, work and sends of a refused command stay queued",
-    file: "../service/service.ts",
+    file: "../service/transactions.ts",
     original: "      context.discard();\n",
     mutated: "",
   },

@@ -1,0 +1,55 @@
+import type { WorkPolicy } from "../../../generated/log/messages.ts";
+import type { ApplyContext, WorkId } from "./state-machine.ts";
+import type { StateMachineReport } from "./state-machine-report.ts";
+
+/**
+ * What the system tables of a service ask of the replicated state. Like all changes of a call, these take effect when it has
+ * returned. None of them meets a limit, because recording a failure must not fail.
+ */
+export interface SystemCalls {
+  /** When a timer fires; `undefined` if there is no such timer. */
+  timerAt(name: string): number | undefined;
+  keepTimer(name: string, atUnixMs: number): void;
+  /** Whether `Work.add` would take a payload of this length. */
+  hasRoomForJob(byteLength: number): boolean;
+  /** An id for a job that `resume` begins later. */
+  reserveWorkId(): WorkId;
+  /** Gives workers a job that has an id already. */
+  resume(job: ResumedJob): void;
+  /** Ends the delay of a job, or its pause after an attempt. Returns false if it has none. */
+  hurry(workId: WorkId): boolean;
+  /** Another id like `context.id`. */
+  nextId(): number;
+  /** Reports an error after which the call goes on. */
+  report(where: ErrorPlace, error: unknown): void;
+}
+
+export interface ResumedJob {
+  readonly workId: WorkId;
+  readonly capability: string;
+  readonly payload: Uint8Array;
+  readonly policy: WorkPolicy;
+  /** Number of earlier attempts. */
+  readonly begun: number;
+  readonly delayMs: number;
+}
+
+/** The event in which a state machine has thrown an error. */
+export type ErrorPlace = Pick<
+  StateMachineReport & { type: "stateMachineError" },
+  "call" | "event" | "timer" | "workId" | "capability" | "isKept"
+>;
+
+/** The part of a context that only a service with system tables reads. */
+export interface WithSystemCalls {
+  readonly system: SystemCalls;
+  /** Only in `timerFired`. */
+  readonly dueAtUnixMs?: number;
+  /** Only in `workDone` and `workFailed`. */
+  readonly policy?: WorkPolicy | undefined;
+}
+
+export function systemCallsOf(context: ApplyContext & Partial<WithSystemCalls>): SystemCalls {
+  if (context.system !== undefined) return context.system;
+  throw new TypeError("a service with systemTables needs the context of a server, or that of hawser/testing");
+}

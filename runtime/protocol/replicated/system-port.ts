@@ -1,0 +1,164 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { Action, ZoneRules } from "../../../generated/tables/messages.ts";
+import type { ApplyContext, WorkId } from "./state-machine.ts";
+
+/** What a member and its operator need of a service whose schema has `systemTables`. */
+export interface SystemPort {
+  /** The first version of the service with system tables. */
+  readonly since: number;
+  readonly figures: SystemFigures;
+  /** Why the change of version that is under way does not get on; `undefined` if it does. */
+  readonly stall: string | undefined;
+  /** A time zone whose rules the leader is to write into the log. */
+  readonly wantedZone: string | undefined;
+  /** The zones whose rules are from a release of the time zone database before this one. */
+  zonesOlderThan(release: string): readonly string[];
+  /** The payload for the log. Throws `OrderError` if the order does not fit the schema, or is too long. */
+  encode(order: Order, version: number): Uint8Array;
+  /** Applies an order of the log, and returns how many rows, jobs or timers it has changed. If it throws, it has changed none. */
+  obey(payload: Uint8Array, context: ApplyContext): number;
+  /** Keeps the events of these entries as failures for the operator, without a call of their handlers. */
+  refuseEntries(indexes: ReadonlySet<number>): void;
+}
+
+/** The session of the records that hold orders. No session has this id, so members of earlier releases ignore them. */
+export const OPERATOR_SESSION = "00000000-0000-0000-0000-000000000000";
+
+/** What an operator or the leader tells a service. Rows and keys are as handlers see them. */
+export type Order =
+  | {
+      readonly type: "ChangeRows";
+      readonly table: string;
+      readonly changes: readonly RowOrder[];
+      readonly onlyNew: boolean;
+    }
+  | { readonly type: "ChangeJobs"; readonly action: Action; readonly workIds: readonly WorkId[] }
+  | { readonly type: "ChangeTimers"; readonly action: Action; readonly names: readonly string[] }
+  | { readonly type: "PutZone"; readonly zone: string; readonly rules: ZoneRules | undefined };
+
+export type RowOrder =
+  /** `was`: the row that must be stored at present. */
+  { readonly put: object; readonly was?: object | undefined } | { readonly delete: readonly unknown[] };
+
+/** The entry that has applied an order, and how many rows, jobs or timers it has changed. */
+export interface OrderDone {
+  readonly index: number;
+  readonly changed: number;
+}
+
+/** An order was refused, and has changed nothing. */
+export class OrderError extends Error {
+  override readonly name = "OrderError";
+  /** The place of the row, job or timer that was refused, from 0; `undefined` if the order was refused as a whole. */
+  readonly position: number | undefined;
+
+  constructor(message: string, position?: number, options?: ErrorOptions) {
+    super(message, options);
+    this.position = position;
+  }
+}
+
+/** The sizes of the system tables. */
+export interface SystemFigures {
+  /** Timers and events of sessions whose handlers have thrown. */
+  readonly failedTimers: number;
+  /** Jobs that wait for an operator, or for their handler to return. */
+  readonly failedJobs: number;
+  /** The memory of those jobs, which counts against `limits.workPendingBytesMax` on its own. */
+  readonly failedJobBytes: number;
+  /** The latest jobs that the handler `failed` has dealt with. */
+  readonly handledJobs: number;
+  readonly lines: number;
+  /** Jobs behind the heads of their lines. */
+  readonly queuedJobs: number;
+  readonly repeatingTimers: number;
+  readonly zones: number;
+}
+
+/** The timers and jobs that the replicated state keeps for a service. */
+export interface ScheduledState {
+  timerAt(name: string): number | undefined;
+  /** The records `Timer` of this moment, in no order. */
+  timers(): Iterable<SnapshotRecord>;
+  /** The records of the work of this moment. Each job has a record `Work`. */
+  work(): Iterable<SnapshotRecord>;
+}
+
+/** The rows, jobs and timers of a service. Each list shows the moment of its call, however slowly it is read. */
+export interface Inspection {
+  tables(): readonly TableSummary[];
+  /** Throws `InvalidArgumentError` for an unknown table or index, and `TypeError` for a bound that does not fit its key. */
+  rows(table: string, selection?: RowSelection): Iterable<Readonly<Record<string, unknown>>>;
+  /** Failed jobs come first. */
+  jobs(selection?: { readonly onlyFailed?: boolean }): Iterable<JobSummary>;
+  /** Failed timers come first. */
+  timers(selection?: { readonly onlyFailed?: boolean }): Iterable<TimerSummary>;
+}
+
+export interface TableSummary {
+  readonly name: string;
+  readonly rows: number;
+  /** As `limits.tablesBytesMax` counts them. */
+  readonly bytes: number;
+  /** The names of the fields. */
+  readonly key: readonly string[];
+  /** The fields of each index: its own, then the rest of the table's key. */
+  readonly indexes: Readonly<Record<string, readonly string[]>>;
+  /** Whether only a migration may use the table at present. */
+  readonly isClosed: boolean;
+}
+
+/** Like the range of a handler, in the order of the key or of an index. */
+export interface RowSelection {
+  readonly index?: string | undefined;
+  readonly prefix?: readonly unknown[] | undefined;
+  readonly from?: readonly unknown[] | undefined;
+  readonly to?: readonly unknown[] | undefined;
+  readonly after?: readonly unknown[] | undefined;
+  readonly before?: readonly unknown[] | undefined;
+  readonly reverse?: boolean | undefined;
+}
+
+export interface JobSummary {
+  readonly workId: WorkId;
+  /**
+   * `queued`: behind the head of its line. `delayed`: before its first or next attempt. `failed`: its last attempt has failed, or its
+   * handler `done` or `failed` throws. `handled`: `failed` has returned, so the job is over.
+   */
+  readonly state: "queued" | "delayed" | "waiting" | "running" | "failed" | "handled";
+  /** The message of the family `work`; `undefined` if this code cannot read it. */
+  readonly piece: { readonly type: string } | undefined;
+  readonly line?: string | undefined;
+  readonly attempts: number;
+  /** The end of the delay or of the attempt, or the next call of the handler that throws. */
+  readonly untilUnixMs?: number | undefined;
+  readonly failedAtUnixMs?: number | undefined;
+  /** Why the last attempt has failed. */
+  readonly problem?: string | undefined;
+  /** The worker's result, if `done` throws. */
+  readonly result?: { readonly type: string } | undefined;
+  /** How often `done` or `failed` has thrown. */
+  readonly throws?: number | undefined;
+  /** What it has thrown last. */
+  readonly error?: string | undefined;
+}
+
+export interface TimerSummary {
+  /** Names the timer in orders and reports. */
+  readonly name: string;
+  /** The timer's name in the schema. A failure may also have `sessionCreated`, `sessionEnded` or `migration`. */
+  readonly kind: string;
+  readonly key: unknown;
+  readonly state: "waiting" | "failed";
+  /** `undefined` while the rules of its time zone are not in the log. */
+  readonly dueAtUnixMs: number | undefined;
+  readonly repeats?:
+    | { readonly everyMs: number }
+    | { readonly cron: string; readonly zone?: string | undefined }
+    | undefined;
+  readonly failedAtUnixMs?: number | undefined;
+  /** The next try of a failed timer; `undefined` if it waits for an operator. */
+  readonly retryAtUnixMs?: number | undefined;
+  readonly throws?: number | undefined;
+  readonly error?: string | undefined;
+}

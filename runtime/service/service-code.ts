@@ -1,0 +1,51 @@
+import type { WorkOptions } from "../protocol/replicated/state-machine.ts";
+import type { ServiceDefinition, ServiceTypes } from "./definition.ts";
+import type {
+  ChangeHandlers,
+  CommandHandlers,
+  EventHandlers,
+  Migrations,
+  QueryHandlers,
+  ServiceContext,
+  TimerHandlers,
+  WorkHandlers,
+} from "./handlers.ts";
+import type { ServiceMessages } from "./service-messages.ts";
+
+/** The types of any service, with all that a context can have. */
+export type AnyTypes = ServiceTypes & { readonly systemTables: true };
+
+export type Context = ServiceContext<AnyTypes>;
+
+export interface AnyHandlers extends EventHandlers<AnyTypes> {
+  readonly commands?: CommandHandlers<AnyTypes>;
+  readonly queries?: QueryHandlers<AnyTypes>;
+  readonly timers?: TimerHandlers<AnyTypes>;
+  readonly work?: WorkHandlers<AnyTypes>;
+  readonly changed?: ChangeHandlers<AnyTypes>;
+  readonly migrations?: Migrations<AnyTypes>;
+}
+
+/** The part of a service that no entry changes. */
+export interface ServiceCode {
+  readonly definition: ServiceDefinition;
+  /** The newest version of the service. */
+  readonly version: number;
+  readonly messages: ServiceMessages;
+  readonly handlers: AnyHandlers;
+  /** The options that stand beside the handlers of each kind of work. */
+  readonly workOptions: ReadonlyMap<string, WorkOptions>;
+  /** See `SystemPort.refuseEntries`. */
+  refusedEntries: ReadonlySet<number>;
+  schemaVersionOf(version: number): number;
+}
+
+export function workOptionsOf({
+  done,
+  failed,
+  combine,
+  combineMax,
+  ...options
+}: WorkHandlers<AnyTypes>[string]): WorkOptions {
+  return options;
+}

@@ -1,0 +1,153 @@
+import type { SnapshotRecord, WorkStage } from "../../generated/log/messages.ts";
+import { REWRITE_TIMER } from "../protocol/replicated/migrator.ts";
+import type {
+  Inspection,
+  JobSummary,
+  RowSelection,
+  ScheduledState,
+  TableSummary,
+  TimerSummary,
+} from "../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { Database } from "./database.ts";
+import { shown } from "./findings.ts";
+import type { RowText } from "./row-text.ts";
+import type { ServiceMessages } from "./service-messages.ts";
+import type { Row, StoredTable } from "./stored-table.ts";
+import { NEVER } from "./system/failures.ts";
+import { jobTimer } from "./system/kept-jobs.ts";
+import { timerStateOf } from "./system/kept-timers.ts";
+import type { SystemRow, SystemTables } from "./system/system-tables.ts";
+import { timerNamed } from "./timer-names.ts";
+
+/** Shows an operator the rows, jobs and timers of a service. It needs no handler. */
+export class ServiceInspection implements Inspection {
+  readonly #database: Database;
+  readonly #messages: ServiceMessages;
+  readonly #scheduled: ScheduledState;
+
+  constructor(database: Database, messages: ServiceMessages, scheduled: ScheduledState) {
+    this.#database = database;
+    this.#messages = messages;
+    this.#scheduled = scheduled;
+  }
+
+  tables(): readonly TableSummary[] {
+    return this.#database.stored.map(({ definition, rows, indexes, bytes, isClosed }) => ({
+      name: definition.name,
+      rows: rows.tree.size,
+      bytes,
+      key: definition.key.map(({ name }) => name),
+      indexes: Object.fromEntries(
+        [...indexes].map(([index, { keys }]) => [index, keys.fields.map(({ name }) => name)]),
+      ),
+      isClosed,
+    }));
+  }
+
+  rows(name: string, { index, ...range }: RowSelection = {}): Iterable<Row> {
+    const { stored } = this.#database;
+    const table = stored.find(({ definition }) => definition.name === name);
+    if (table === undefined)
+      throw unknown(
+        "the service has no table",
+        name,
+        stored.map(({ rows }) => rows.name),
+      );
+    const order = index === undefined ? table.rows : table.indexes.get(index);
+    if (order === undefined) throw unknown(`${name} has no index`, index, [...table.indexes.keys()]);
+    return decoded(table, order.walk(range));
+  }
+
+  jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {
+    return this.#jobs(this.#database.copy().system, onlyFailed ? undefined : this.#scheduled.work());
+  }
+
+  timers({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<TimerSummary> {
+    return this.#timers(this.#database.copy().system, onlyFailed ? [] : this.#scheduled.timers());
+  }
+
+  *#jobs(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
+    const pieceOf = (frame: Uint8Array) => this.#messages.tryDecode("work", frame)?.message;
+    const lineOf = (workId: number) => tables?.heads.firstInIndex(workId)?.line;
+    for (const { workId, piece, attempts, end, failedAt, throws } of tables?.failedJobs.all() ?? []) {
+      const job = { workId, state: "failed", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
+      const outcome =
+        end.type === "Done"
+          ? { result: this.#messages.tryDecode("workResult", end.result)?.message }
+          : { problem: end.problem };
+      const name = jobTimer(workId);
+      const thrown = throws > 0 && {
+        throws,
+        error: tables?.problems.get(name)?.text,
+        untilUnixMs: this.#nextTry(name),
+      };
+      yield { ...job, failedAtUnixMs: failedAt, ...outcome, ...thrown };
+    }
+    for (const { workId, piece, attempts, problem, failedAt } of tables?.handledJobs.all() ?? [])
+      yield { workId, state: "handled", piece: pieceOf(piece), attempts, failedAtUnixMs: failedAt, problem };
+    if (records === undefined) return;
+    for (const record of records) {
+      if (record.type !== "Work") continue;
+      const { workId, payload, attempts: { stage = "Waiting", begun = 0, until = undefined } = {} } = record;
+      yield {
+        workId,
+        state: STATES[stage],
+        piece: pieceOf(payload),
+        line: lineOf(workId),
+        attempts: begun,
+        untilUnixMs: until,
+      };
+    }
+    for (const { workId, piece, line } of tables?.queued.all() ?? [])
+      yield { workId, state: "queued", piece: pieceOf(piece), line, attempts: 0 };
+  }
+
+  *#timers(tables: SystemTables | undefined, records: Iterable<SnapshotRecord>): Generator<TimerSummary> {
+    for (const failed of tables?.failedTimers.all() ?? []) {
+      const { name, failedAt, dueAt } = failed;
+      const tries = {
+        failedAtUnixMs: failedAt,
+        retryAtUnixMs: this.#nextTry(name),
+        error: tables?.problems.get(name)?.text,
+      };
+      yield { name, ...this.#subjectOf(name, failed), state: "failed", ...timerStateOf(tables, name, dueAt), ...tries };
+    }
+    for (const record of records) {
+      if (record.type !== "Timer" || !record.name.startsWith("[")) continue;
+      const { throws, ...state } = timerStateOf(tables, record.name, record.at);
+      if (throws === 0) yield { name: record.name, ...this.#subjectOf(record.name), state: "waiting", ...state };
+    }
+  }
+
+  #subjectOf(name: string, failed?: SystemRow<"FailedTimer">): Pick<TimerSummary, "kind" | "key"> {
+    const events = failed?.events;
+    if (events) return { kind: events.isNew ? "sessionCreated" : "sessionEnded", key: events.session.sessionId };
+    if (name === REWRITE_TIMER) return { kind: "migration", key: this.#database.system?.migration.first()?.to };
+    try {
+      return timerNamed(name, this.#database.definition.timers);
+    } catch {
+      return { kind: "unknown", key: undefined };
+    }
+  }
+
+  #nextTry(name: string): number | undefined {
+    const atUnixMs = this.#scheduled.timerAt(name);
+    return atUnixMs === NEVER ? undefined : atUnixMs;
+  }
+}
+
+function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> {
+  for (const text of texts) yield table.decode(text);
+}
+
+function unknown(what: string, name: unknown, names: readonly string[]): InvalidArgumentError {
+  return new InvalidArgumentError(`${what} ${shown(name)}${names.length > 0 ? `, only ${names.join(", ")}` : ""}`);
+}
+
+const STATES: Readonly<Record<WorkStage, JobSummary["state"]>> = {
+  Delayed: "delayed",
+  Waiting: "waiting",
+  Held: "running",
+  Taken: "running",
+};

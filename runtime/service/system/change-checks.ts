@@ -1,0 +1,30 @@
+import type { Transactions } from "../transactions.ts";
+import { versionsBetween } from "./passes.ts";
+import type { SystemRules } from "./system-rules.ts";
+
+/** What speaks against a change of version, whatever the rows are. */
+export function changeProblems({ code, system }: Transactions, from: number, to: number): readonly string[] {
+  if (system?.migrations.isPassing)
+    return [`the migration to version ${from} has not ended: let code with oldestVersion: ${from} run until it has`];
+  const { migrations } = code.handlers;
+  return versionsBetween(migrations, from, to).flatMap((version) =>
+    to > from || migrations?.[version]?.down !== undefined
+      ? []
+      : [`migrations.${version} has no way back: write its down, which may be {} if the rows can stay as they are`],
+  );
+}
+
+/** What a version without system tables has no place for. */
+export function rowsLeftIn({ tables, since }: SystemRules): readonly string[] {
+  const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
+  const counts = {
+    "failed jobs": failedJobs,
+    "failed timers": failedTimers,
+    "lines of jobs": lines,
+    "repeating timers": repeatingTimers,
+  };
+  const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));
+  if (left.length === 0) return [];
+  const advice = "wait for their end, or cancel them with hawser work and hawser timers";
+  return [`only versions from ${since} on have a place for ${left.join(", ")}: ${advice}`];
+}

@@ -1,0 +1,68 @@
+import type { Cron, CronPattern } from "croner";
+import type { Period } from "../../../generated/tables/messages.ts";
+import { optionalPackage } from "../../shell/optional-package.ts";
+import { shown } from "../findings.ts";
+
+/**
+ * The first time after `afterUnixMs` at which an expression fires, in a zone with these periods or in UTC; `undefined` if there is
+ * none. Throws `TypeError` for an invalid expression.
+ *
+ * A change of the clock is met as by Vixie's cron: an expression with fixed hours and minutes fires at the end of a skipped hour,
+ * and only in the first of two repeated ones. Any other follows the clock as it is.
+ */
+export function nextOfCron(
+  expression: string,
+  periods: readonly Period[] | undefined,
+  afterUnixMs: number,
+): number | undefined {
+  const { cron, isFixedTime } = parsed(expression);
+  const zone = periods ?? UTC;
+  const first = Math.max(
+    0,
+    zone.findLastIndex(({ from }) => from <= afterUnixMs),
+  );
+  for (let at = first; at < zone.length; at++) {
+    const [earlier, period, later] = [zone[at - 1], zone[at] as Period, zone[at + 1]];
+    const offsetMs = period.offsetSeconds * 1_000;
+    // The library is asked in UTC, for the times on the zone's clock.
+    let after = (at === first ? afterUnixMs : period.from - 1) + offsetMs;
+    if (isFixedTime && earlier !== undefined) after = Math.max(after, period.from + earlier.offsetSeconds * 1_000 - 1);
+    const local = cron.nextRun(new Date(after))?.getTime();
+    if (local === undefined) return undefined;
+    if (later === undefined || local - offsetMs < later.from) return local - offsetMs;
+    if (isFixedTime && local < later.from + later.offsetSeconds * 1_000) return later.from;
+  }
+  return undefined;
+}
+
+/** Throws `InvalidArgumentError` if the package is not installed. */
+export function cronPackage(): { readonly Cron: typeof Cron; readonly CronPattern: typeof CronPattern } {
+  return optionalPackage("croner", "a service with timers and systemTables", () => require("croner"));
+}
+
+interface Parsed {
+  readonly cron: Cron;
+  readonly isFixedTime: boolean;
+}
+
+function parsed(expression: string): Parsed {
+  const known = cache.get(expression);
+  if (known !== undefined) return known;
+  const { Cron, CronPattern } = cronPackage();
+  let made: Parsed;
+  try {
+    // `Cron` alone would also take a date.
+    const { isFixedTime } = new CronPattern(expression, undefined, { fixedTimeRule: "no-wildcard" });
+    made = { cron: new Cron(expression, { utcOffset: 0 }), isFixedTime };
+  } catch (cause) {
+    throw new TypeError(`${shown(expression)} is no cron expression: ${(cause as Error).message}`, { cause });
+  }
+  if (cache.size >= CACHED_MAX) cache.clear();
+  cache.set(expression, made);
+  return made;
+}
+
+const cache = new Map<string, Parsed>();
+/** Each has a list of 10,000 years. */
+const CACHED_MAX = 64;
+const UTC: readonly Period[] = [{ from: 0, offsetSeconds: 0 }];

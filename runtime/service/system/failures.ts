@@ -1,0 +1,95 @@
+import type { Session, SessionEvents } from "../../../generated/tables/messages.ts";
+import { userOf } from "../../protocol/replicated/session.ts";
+import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
+import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
+import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import type { Context } from "../service-code.ts";
+import type { Transactor } from "../transactor.ts";
+import type { SystemTables } from "./system-tables.ts";
+
+/** What `reject` throws. It is no failure of the handler, so it passes `Failures.attempt`. */
+export class Rejection extends Error {
+  override readonly name = "Rejection";
+}
+
+/** Runs the handlers of events, keeps their errors, and sets the timers for their next tries. */
+export class Failures {
+  readonly #calls: Transactor;
+  readonly #tables: SystemTables;
+
+  constructor(calls: Transactor, tables: SystemTables) {
+    this.#calls = calls;
+    this.#tables = tables;
+  }
+
+  /** Runs `handle`. If that throws, its changes are undone, `keep` runs in a transaction of its own, and the error is reported. */
+  attempt(
+    context: ApplyContext,
+    where: ErrorPlace,
+    handle: (own: Context) => unknown,
+    keep: (error: unknown) => void,
+  ): void {
+    try {
+      if (this.#isRefused(context)) throw entryRefusedError(context.index);
+      this.#calls.run(context, handle);
+    } catch (error) {
+      if (error instanceof Rejection && where.event === "workDone") throw error;
+      this.#calls.run(context, () => keep(error));
+      systemCallsOf(context).report({ ...where, isKept: true }, error);
+    }
+  }
+
+  /** Stores an error, and sets the timer with this name for the next try. */
+  tryLater(name: string, throws: number, error: unknown): void {
+    const { context } = this.#calls;
+    const { problems } = this.#tables;
+    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), PAUSE_MAX_MS);
+    // An entry is refused because its handler ends the process, which the next try would do too.
+    systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);
+    problems.delete(name);
+    if (problems.stored.bytes < PROBLEM_BYTES_MAX) problems.put({ name, text: shortened(textOfThrown(error)) });
+  }
+
+  /** Stores a timer as failed. If it has failed before, it keeps the time at which it was due. */
+  keepTimer(name: string, dueAt: number, error: unknown, events?: SessionEvents): void {
+    const { failedTimers } = this.#tables;
+    const earlier = failedTimers.get(name);
+    const throws = (earlier?.throws ?? 0) + 1;
+    const failedAt = this.#calls.context.atUnixMs;
+    failedTimers.put({ name, dueAt: earlier?.dueAt ?? dueAt, failedAt, throws, events: events ?? earlier?.events });
+    this.tryLater(name, throws, error);
+  }
+
+  /** Returns false if the timer has not failed. */
+  forgetTimer(name: string): boolean {
+    if (!this.#tables.failedTimers.delete(name)) return false;
+    this.#tables.problems.delete(name);
+    return true;
+  }
+
+  #isRefused({ index }: ApplyContext): boolean {
+    return this.#calls.code.refusedEntries.has(index);
+  }
+}
+
+export function storedSession({ user, createdAtUnixMs, ...session }: SessionInfo): Session {
+  return { ...session, createdAt: createdAtUnixMs };
+}
+
+export function sessionInfoOf({ createdAt, owner, ...session }: Session): SessionInfo {
+  return Object.freeze({ ...session, owner, user: userOf(owner), createdAtUnixMs: createdAt });
+}
+
+function shortened(text: string): string {
+  return (text.length > PROBLEM_LENGTH_MAX ? `${text.slice(0, PROBLEM_LENGTH_MAX)}…` : text).toWellFormed();
+}
+
+/** The time of a try that only an operator brings about: the last that a `Date` can have. */
+export const NEVER: number = 8.64e15;
+
+const FIRST_PAUSE_MS = 1_000;
+const PAUSE_MAX_MS = 5 * 60_000;
+const PROBLEM_LENGTH_MAX = 1_000;
+/** Beyond this, a failure is kept without its text. The report has it all the same. */
+const PROBLEM_BYTES_MAX = 32 * 2 ** 20;

@@ -1,0 +1,246 @@
+import type { Action, JobEnd, Policy } from "../../../generated/tables/messages.ts";
+import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { limitError, moreRoom } from "../../protocol/replicated/limits.ts";
+import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
+import type { ApplyContext, WorkContext, WorkId } from "../../protocol/replicated/state-machine.ts";
+import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
+import { pauseAfter, planOf } from "../../protocol/replicated/work-piece.ts";
+import { refusalOf } from "../../protocol/shared/refusal.ts";
+import { checkKeys } from "../../shell/check-options.ts";
+import type { Message } from "../definition.ts";
+import type { Context } from "../service-code.ts";
+import type { Transactor } from "../transactor.ts";
+import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
+import { JobLines } from "./job-lines.ts";
+import type { SystemRow, SystemTables } from "./system-tables.ts";
+
+type EndedJob = SystemRow<"FailedJob">;
+
+/** Ends the jobs of a service, and keeps each one until a handler or an operator has dealt with it. */
+export class KeptJobs {
+  readonly #calls: Transactor;
+  readonly #tables: SystemTables;
+  readonly #failures: Failures;
+  readonly #lines: JobLines;
+
+  constructor(calls: Transactor, tables: SystemTables, failures: Failures) {
+    this.#calls = calls;
+    this.#tables = tables;
+    this.#failures = failures;
+    this.#lines = new JobLines(calls, tables, (byteLength) => this.#checkRoom(byteLength));
+  }
+
+  /** Failures are never refused, so new jobs are, when the failed ones take too much memory. */
+  checkFailures(): void {
+    const { bytes } = this.#tables.failedJobs.stored;
+    if (bytes === 0) return;
+    const limits = limitsOf(this.#calls.context);
+    if (bytes <= limits.workPendingBytesMax) return;
+    const advice = moreRoom(limits, "workPendingBytesMax");
+    throw limitError(
+      "workPendingBytesMax",
+      `too many jobs have failed: retry or drop them with hawser work, or ${advice}`,
+    );
+  }
+
+  inOrder(line: string, piece: Message): WorkId {
+    const { code, schemaVersion } = this.#calls;
+    const payload = copyOfPayload(code.messages.codec("work").encode(piece, schemaVersion), "the payload of the work");
+    this.checkFailures();
+    return this.#lines.add(line, piece.type, payload);
+  }
+
+  cancel(workId: WorkId): boolean {
+    if (this.#calls.context.work.cancel(workId)) {
+      this.#lines.release(workId, true);
+      return true;
+    }
+    return Number.isSafeInteger(workId) && (this.#drop(workId) || this.#lines.remove(workId));
+  }
+
+  retry(workId: WorkId, options: { readonly delayMs?: number | undefined } = {}): boolean {
+    const { context } = this.#calls;
+    const system = systemCallsOf(context);
+    checkKeys(options, ["delayMs"], "the options of retry");
+    const { delayMs } = planOf(options);
+    const job = Number.isSafeInteger(workId) ? this.#tables.failedJobs.get(workId) : undefined;
+    if (job === undefined) return system.hurry(workId);
+    if (job.throws > 0) system.keepTimer(jobTimer(workId), context.atUnixMs + delayMs);
+    else this.#resume(job, delayMs);
+    return true;
+  }
+
+  /** Returns false if the action does not apply to the job. */
+  obey(action: Action, workId: WorkId): boolean {
+    if (action === "Retry") return this.retry(workId);
+    return action === "Cancel" ? this.cancel(workId) : this.#drop(workId) || this.#tables.handledJobs.delete(workId);
+  }
+
+  /** Calls `done` or `failed` for a job that leaves the replicated state. Throws only a `Rejection`. */
+  ended(payload: Uint8Array, end: JobEnd, context: WorkContext & Partial<WithSystemCalls>): void {
+    const { workId, attempt: attempts, atUnixMs: failedAt, policy = planOf({}).policy } = context;
+    this.#tell({ workId, piece: payload, policy, attempts, end, failedAt, throws: 0 }, context.capability, context);
+  }
+
+  /** Returns false if the timer is not one of those that jobs need. */
+  timerFired(name: string, context: ApplyContext): boolean {
+    if (name === HANDLED_TIMER) this.#calls.run(context, () => this.#trimHandled());
+    else if (name.startsWith(JOB_TIMER)) this.#tellAgain(Number(name.slice(JOB_TIMER.length)), context);
+    else return false;
+    return true;
+  }
+
+  /** Writes the messages of a row of a system table in the version in force. */
+  reword<Row extends { readonly piece: Uint8Array; readonly end?: JobEnd }>(row: Row): Row {
+    const { code, schemaVersion } = this.#calls;
+    const piece = code.messages.nearest("work", row.piece, schemaVersion);
+    if (row.end?.type !== "Done") return { ...row, piece };
+    return {
+      ...row,
+      piece,
+      end: { ...row.end, result: code.messages.nearest("workResult", row.end.result, schemaVersion) },
+    };
+  }
+
+  forgetHandled(): void {
+    for (const { workId } of this.#tables.handledJobs.all()) this.#tables.handledJobs.delete(workId);
+    this.#calls.context.timers.cancel(HANDLED_TIMER);
+  }
+
+  #tellAgain(workId: WorkId, context: ApplyContext): void {
+    const job = this.#tables.failedJobs.get(workId);
+    if (job === undefined) return;
+    const capability = this.#calls.code.messages.tryDecode("work", job.piece)?.message.type ?? "";
+    try {
+      this.#tell(job, capability, context);
+    } catch (error) {
+      if (!(error instanceof Rejection)) throw error;
+      const rejected = { ...job, end: { type: "Failed", problem: refusalOf(error) } } as const;
+      if (job.attempts >= job.policy.attemptsMax) this.#tell(rejected, capability, context);
+      else this.#tell(job, capability, context, () => this.#resume(job, pauseAfter(job.attempts, job.policy)));
+    }
+  }
+
+  /** `job.throws` is 0 only in the call in which the job leaves the replicated state. */
+  #tell(job: EndedJob, capability: string, context: ApplyContext, instead?: () => void): void {
+    const { workId, end } = job;
+    const handle = (own: Context) =>
+      end.type === "Done" ? this.#done(job, end, own) : this.#failed(job, end.problem, own);
+    const where = { event: end.type === "Done" ? "workDone" : "workFailed", workId, capability } as const;
+    this.#failures.attempt(context, where, instead ?? handle, (error) => {
+      this.#tables.failedJobs.put(this.reword({ ...job, throws: job.throws + 1 }));
+      this.#failures.tryLater(jobTimer(workId), job.throws + 1, error);
+    });
+  }
+
+  #done(job: EndedJob, { result, worker }: JobEnd & { readonly type: "Done" }, own: Context): void {
+    const { messages, handlers } = this.#calls.code;
+    const { workId, attempts: attempt } = job;
+    // Decoders return views, which a handler may change before it throws.
+    const piece = messages.codec("work").decode(job.piece.slice()).message;
+    const answer = messages.codec("workResult").decode(result.slice()).message;
+    const context = Object.assign(own, { workId, attempt, session: sessionInfoOf(worker), reject });
+    this.#forget(workId);
+    refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");
+    this.#lines.release(workId, job.throws === 0);
+  }
+
+  #failed(job: EndedJob, problem: string, own: Context): void {
+    const { code } = this.#calls;
+    const { workId, attempts, failedAt } = job;
+    const piece = code.messages.codec("work").decode(job.piece.slice()).message;
+    const handler = code.handlers.work?.[piece.type];
+    const kept = this.reword({ ...job, throws: 0 });
+    // The row comes first, so that the handler can retry or cancel the job.
+    this.#tables.problems.delete(jobTimer(workId));
+    this.#tables.failedJobs.put(kept);
+    if (handler?.failed === undefined) return;
+    refusePromise(handler.failed(piece, problem, Object.assign(own, { workId, attempt: attempts })), "a handler");
+    if (!this.#forget(workId)) return;
+    this.#lines.release(workId, job.throws === 0);
+    if (own.version < (code.definition.systemTablesSince ?? 0)) return;
+    this.#tables.handledJobs.put({ workId, piece: kept.piece, attempts, problem, failedAt });
+    this.#trimHandled();
+  }
+
+  #resume({ workId, piece, policy, attempts }: EndedJob, delayMs: number): void {
+    const { code, schemaVersion, context } = this.#calls;
+    const payload = code.messages.nearest("work", piece, schemaVersion);
+    const capability = code.messages.codec("work").decode(payload).message.type;
+    this.#checkRoom(payload.length);
+    this.#forget(workId);
+    systemCallsOf(context).resume({
+      workId,
+      capability,
+      payload,
+      policy: withAttempt(policy, attempts),
+      begun: attempts,
+      delayMs,
+    });
+  }
+
+  #drop(workId: WorkId): boolean {
+    if (this.#tables.failedJobs.get(workId) === undefined) return false;
+    this.#lines.release(workId, false);
+    return this.#forget(workId);
+  }
+
+  #forget(workId: WorkId): boolean {
+    if (!this.#tables.failedJobs.delete(workId)) return false;
+    this.#tables.problems.delete(jobTimer(workId));
+    this.#calls.context.timers.cancel(jobTimer(workId));
+    return true;
+  }
+
+  #checkRoom(byteLength: number): void {
+    const { context } = this.#calls;
+    const system = systemCallsOf(context);
+    if (system.hasRoomForJob(byteLength)) return;
+    throw tooMuchWork(context, system.hasRoomForJob(0) ? "workPendingBytesMax" : "workPendingMax");
+  }
+
+  #trimHandled(): void {
+    const { context } = this.#calls;
+    const { handledJobs } = this.#tables;
+    for (let oldest = handledJobs.firstInIndex(); oldest !== undefined; oldest = handledJobs.firstInIndex()) {
+      const endsAt = oldest.failedAt + HANDLED_KEPT_MS;
+      if (
+        endsAt > context.atUnixMs &&
+        handledJobs.size <= HANDLED_MAX &&
+        handledJobs.stored.bytes <= HANDLED_BYTES_MAX
+      ) {
+        systemCallsOf(context).keepTimer(HANDLED_TIMER, endsAt);
+        return;
+      }
+      handledJobs.delete(oldest.workId);
+    }
+  }
+}
+
+/** The timer for the next call of a job's handler. Its error has the same name. */
+export function jobTimer(workId: WorkId): string {
+  return `${JOB_TIMER}${workId}`;
+}
+
+export function tooMuchWork(context: ApplyContext, limit: "workPendingMax" | "workPendingBytesMax"): RangeError {
+  const advice = moreRoom(limitsOf(context), "workPendingMax");
+  return limitError(
+    limit,
+    `too much work is waiting: start workers, or ${advice}; long pieces need workPendingBytesMax too`,
+  );
+}
+
+export function reject(problem: string): never {
+  throw new Rejection(String(problem));
+}
+
+/** The policy with at least one attempt after these. */
+function withAttempt(policy: Policy, attempts: number): Policy {
+  return { ...policy, attemptsMax: Math.max(policy.attemptsMax, attempts + 1) };
+}
+
+const JOB_TIMER = "job ";
+const HANDLED_TIMER = "handled jobs";
+const HANDLED_MAX = 1_000;
+const HANDLED_BYTES_MAX = 16 * 2 ** 20;
+const HANDLED_KEPT_MS = 7 * 86_400_000;

@@ -1,0 +1,184 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Action, SessionEvents, ZoneRules } from "../../../generated/tables/messages.ts";
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
+import type { ApplyContext, SessionEndReason, SessionInfo } from "../../protocol/replicated/state-machine.ts";
+import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
+import { shown } from "../findings.ts";
+import type { Context } from "../service-code.ts";
+import type { Repetition, TimerState } from "../system-types.ts";
+import { timerNamed } from "../timer-names.ts";
+import type { Transactor } from "../transactor.ts";
+import { nextOfCron } from "./cron.ts";
+import { type Failures, sessionInfoOf, storedSession } from "./failures.ts";
+import { repetitionOf, ruleOf, zoneOf } from "./repetitions.ts";
+import type { SystemRow, SystemTables } from "./system-tables.ts";
+
+type Schedule = SystemRow<"Schedule">;
+
+/** Timers that repeat, and timers and events of sessions whose handlers have thrown. */
+export class KeptTimers {
+  readonly #calls: Transactor;
+  readonly #tables: SystemTables;
+  readonly #failures: Failures;
+
+  constructor(calls: Transactor, tables: SystemTables, failures: Failures) {
+    this.#calls = calls;
+    this.#tables = tables;
+    this.#failures = failures;
+  }
+
+  /** A handler has set or cancelled the timer. */
+  forget(name: string): void {
+    this.#tables.schedules.delete(name);
+    this.#failures.forgetTimer(name);
+  }
+
+  get(name: string): TimerState | undefined {
+    const atUnixMs = systemCallsOf(this.#calls.context).timerAt(name);
+    return atUnixMs === undefined ? undefined : timerStateOf(this.#tables, name, atUnixMs);
+  }
+
+  repeat(name: string, repetition: Repetition): void {
+    const { atUnixMs: now, timers } = this.#calls.context;
+    const rule = ruleOf(repetition);
+    const first = "everyMs" in repetition ? repetition.firstAtUnixMs : undefined;
+    const present = this.#tables.schedules.get(name);
+    if (present !== undefined && isDeepStrictEqual(repetitionOf(present.rule), repetitionOf(rule))) {
+      if (rule.type === "Cron" || first === undefined) return;
+      if (present.at >= first && (present.at - first) % rule.everyMs === 0) return;
+    }
+    if (rule.type === "Cron" && nextOfCron(rule.cron, undefined, now) === undefined)
+      throw new RangeError(`the cron expression ${shown(rule.cron)} never fires`);
+    const begun = { name, rule, at: first ?? now, awaitsZone: false };
+    const schedule = first === undefined ? this.#after(begun, now) : begun;
+    if (schedule === undefined) return;
+    const timerAt = systemCallsOf(this.#calls.context).timerAt(name);
+    // Both can meet a limit, and a handler may go on after the error.
+    timers.set(name, this.#timeOf(schedule));
+    try {
+      this.#tables.schedules.put(schedule);
+    } catch (error) {
+      if (timerAt === undefined) timers.cancel(name);
+      else timers.set(name, timerAt);
+      throw error;
+    }
+    this.#failures.forgetTimer(name);
+  }
+
+  fired(name: string, context: ApplyContext & Partial<WithSystemCalls>): void {
+    const { definition, handlers } = this.#calls.code;
+    const failed = this.#tables.failedTimers.get(name);
+    let schedule = this.#tables.schedules.get(name);
+    let dueAtUnixMs = failed?.dueAt ?? context.dueAtUnixMs ?? context.atUnixMs;
+    const handle = (own: Context) => {
+      this.#failures.forgetTimer(name);
+      if (failed?.events !== undefined) return this.#tell(failed.events, own);
+      if (schedule !== undefined) {
+        schedule = schedule.awaitsZone ? this.#inZone(schedule) : schedule;
+        if (schedule === undefined || schedule.at > own.atUnixMs) return this.#plan(name, schedule);
+        dueAtUnixMs = schedule.at;
+        // The next time is set first, so that the handler can move or cancel it.
+        this.#plan(name, this.#after(schedule, own.atUnixMs));
+      }
+      const { kind, key } = timerNamed(name, definition.timers);
+      return handlers.timers?.[kind]?.(key, Object.assign(own, { dueAtUnixMs }));
+    };
+    this.#failures.attempt(context, { event: "timerFired", timer: name }, handle, (error) => {
+      if (schedule?.awaitsZone) this.#rulesOf(schedule);
+      this.#failures.keepTimer(name, dueAtUnixMs, error);
+    });
+  }
+
+  /** Without `endReason` the session has begun. The end of a session waits behind a beginning whose handler throws. */
+  sessionChanged(info: SessionInfo, endReason: SessionEndReason | undefined, context: ApplyContext): void {
+    const name = `session ${info.sessionId}`;
+    const waiting = this.#tables.failedTimers.get(name);
+    const events = { session: storedSession(info), isNew: endReason === undefined || waiting !== undefined, endReason };
+    const handle = (own: Context) =>
+      waiting === undefined ? this.#tell(events, own) : this.#tables.failedTimers.put({ ...waiting, events });
+    this.#failures.attempt(context, { call: endReason ? "sessionEnded" : "sessionCreated" }, handle, (error) =>
+      this.#failures.keepTimer(name, context.atUnixMs, error, events),
+    );
+  }
+
+  /** Returns false if the action does not apply to the timer. */
+  obey(action: Action, name: string): boolean {
+    const { context } = this.#calls;
+    const hasFailed = this.#tables.failedTimers.get(name) !== undefined;
+    if (action === "Retry") {
+      if (hasFailed) systemCallsOf(context).keepTimer(name, context.atUnixMs);
+      return hasFailed;
+    }
+    if (name === REWRITE_TIMER)
+      throw new Error("a migration cannot be given up: mend its row or its code, and retry it");
+    if (!hasFailed && (action === "Drop" || !name.startsWith("["))) return false;
+    const schedule = action === "Drop" ? this.#tables.schedules.get(name) : undefined;
+    this.#failures.forgetTimer(name);
+    const wasSet = context.timers.cancel(name);
+    this.#plan(name, schedule && this.#after(schedule, context.atUnixMs));
+    return wasSet;
+  }
+
+  putZone(zone: string, rules: ZoneRules | undefined): void {
+    this.#tables.wantedZones.delete(zone);
+    if (rules !== undefined) this.#tables.zones.put({ zone, rules });
+  }
+
+  #tell({ session, isNew, endReason }: SessionEvents, own: Context): unknown {
+    const { handlers } = this.#calls.code;
+    const info = sessionInfoOf(session);
+    if (isNew) refusePromise(handlers.sessionCreated?.(info, own), "a handler");
+    return endReason && handlers.sessionEnded?.(info, endReason as SessionEndReason, own);
+  }
+
+  /** The schedule at its first time after `unixMs`; `undefined` if it has no more. */
+  #after(schedule: Schedule, unixMs: number): Schedule | undefined {
+    const { rule, at: last } = schedule;
+    if (rule.type === "Every")
+      return { ...schedule, at: last + Math.max(1, Math.floor((unixMs - last) / rule.everyMs) + 1) * rule.everyMs };
+    const rules = this.#rulesOf(schedule);
+    if (rules === undefined && zoneOf(rule) !== undefined) return { ...schedule, at: unixMs, awaitsZone: true };
+    const at = nextOfCron(rule.cron, rules?.periods, unixMs);
+    return at === undefined ? undefined : { ...schedule, at, awaitsZone: false };
+  }
+
+  #inZone(schedule: Schedule): Schedule | undefined {
+    const next = this.#after(schedule, schedule.at);
+    if (next?.awaitsZone) throw new Error(`the leader does not know the time zone ${zoneOf(schedule.rule)}`);
+    return next;
+  }
+
+  /** Asks the leader for rules that are missing, or that will end. */
+  #rulesOf({ rule }: Schedule): ZoneRules | undefined {
+    const zone = zoneOf(rule);
+    if (zone === undefined) return undefined;
+    const rules = this.#tables.zones.get(zone)?.rules;
+    if ((rules?.until ?? 0) < this.#calls.context.atUnixMs + RENEWED_BEFORE_MS) this.#tables.wantedZones.put({ zone });
+    return rules;
+  }
+
+  #plan(name: string, schedule: Schedule | undefined): void {
+    if (schedule === undefined) {
+      this.#tables.schedules.delete(name);
+      return;
+    }
+    this.#tables.schedules.put(schedule);
+    systemCallsOf(this.#calls.context).keepTimer(name, this.#timeOf(schedule));
+  }
+
+  #timeOf({ at, awaitsZone }: Schedule): number {
+    return awaitsZone ? this.#calls.context.atUnixMs + ZONE_WAIT_MS : at;
+  }
+}
+
+/** `atUnixMs`: the time of the timer in the replicated state. */
+export function timerStateOf(tables: SystemTables | undefined, name: string, atUnixMs: number): TimerState {
+  const [failed, schedule] = [tables?.failedTimers.get(name), tables?.schedules.get(name)];
+  const dueAtUnixMs = schedule?.awaitsZone ? undefined : (schedule?.at ?? failed?.dueAt ?? atUnixMs);
+  return { dueAtUnixMs, repeats: schedule && repetitionOf(schedule.rule), throws: failed?.throws ?? 0 };
+}
+
+/** The leader answers with its next entry. */
+const ZONE_WAIT_MS = 1_000;
+const RENEWED_BEFORE_MS = 10 * 365 * 86_400_000;

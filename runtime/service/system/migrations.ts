@@ -1,0 +1,201 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Step } from "../../../generated/tables/messages.ts";
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
+import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import type { TreeKey } from "../keys.ts";
+import { hasTable } from "../row-fit.ts";
+import { rewriteRow } from "../row-rewriting.ts";
+import { bytesOf, type RowText } from "../row-text.ts";
+import type { Context } from "../service-code.ts";
+import type { StoredTable } from "../stored-table.ts";
+import type { Transactor } from "../transactor.ts";
+import type { Failures } from "./failures.ts";
+import type { KeptJobs } from "./kept-jobs.ts";
+import { type Pass, passesOf, runPass } from "./passes.ts";
+import type { SystemRow, SystemTables } from "./system-tables.ts";
+
+type Migration = SystemRow<"Migration">;
+
+/** A step that looks at each row of a table. */
+interface TableStep {
+  readonly step: Step;
+  readonly table: StoredTable;
+  readonly pass?: Pass;
+}
+
+/**
+ * Changes the version in batches, forwards and back: `versionChanged`, then the passes, then all rows and kept jobs are written
+ * anew. Each batch is one transaction, so one that throws is kept like a failed timer, and tried again.
+ */
+export class Migrations {
+  readonly #calls: Transactor;
+  readonly #tables: SystemTables;
+  readonly #jobs: KeptJobs;
+  readonly #failures: Failures;
+
+  constructor(calls: Transactor, tables: SystemTables, jobs: KeptJobs, failures: Failures) {
+    this.#calls = calls;
+    this.#tables = tables;
+    this.#jobs = jobs;
+    this.#failures = failures;
+    this.#closeTables();
+  }
+
+  get present(): Migration | undefined {
+    return this.#tables.migration.first();
+  }
+
+  /** Whether the present migration has yet to end its handlers. */
+  get isPassing(): boolean {
+    const type = this.present?.step.type;
+    return type === "Begin" || type === "Pass";
+  }
+
+  /** The present migration, if this code lacks the step at which it stands. */
+  get unknown(): Migration | undefined {
+    const migration = this.present;
+    if (migration === undefined) return undefined;
+    const isTooNew = this.isPassing && migration.from > this.#calls.code.version;
+    return isTooNew || this.#stepsLeft(migration) === undefined ? migration : undefined;
+  }
+
+  /** Whether a pass will still get the row with this key. */
+  isAhead(table: StoredTable, key: TreeKey): boolean {
+    const migration = this.present;
+    return (
+      (migration && this.#stepsLeft(migration))?.some(
+        (left, at) => left.pass && left.table === table && (at > 0 || isAfter(key, lastKey(migration, table))),
+      ) === true
+    );
+  }
+
+  begin(from: number, context: ApplyContext): void {
+    const { code, database } = this.#calls;
+    const to = context.version;
+    const passes = passesOf(code, from, to);
+    const comesOrGoes = ({ definition }: StoredTable) =>
+      hasTable(code.schemaVersionOf(from), definition) !== hasTable(code.schemaVersionOf(to), definition);
+    const closed = database.stored
+      .filter((table) => comesOrGoes(table) || passes.some((pass) => pass.table === table.definition))
+      .map(({ definition }) => definition.tag);
+    this.#attempt({ from, to, step: { type: "Begin" }, after: undefined, closed }, context);
+  }
+
+  /** Runs the next batch. Returns false if no migration is under way. */
+  goOn(context: ApplyContext): boolean {
+    const migration = this.present;
+    if (migration !== undefined) this.#attempt(migration, context);
+    return migration !== undefined;
+  }
+
+  #attempt(migration: Migration, context: ApplyContext): void {
+    const where = migration.step.type === "Begin" ? ({ event: "versionChanged" } as const) : TIMER_FIRED;
+    const handle = (own: Context) => {
+      this.#failures.forgetTimer(REWRITE_TIMER);
+      this.#store(this.#advance(migration, own));
+    };
+    this.#failures.attempt(context, where, handle, (error) => {
+      this.#store(migration);
+      this.#failures.keepTimer(REWRITE_TIMER, context.atUnixMs, error);
+    });
+    this.#closeTables();
+  }
+
+  /** Returns where the next batch begins; `undefined` at the end. */
+  #advance(migration: Migration, own: Context): Migration | undefined {
+    const { database, code, context } = this.#calls;
+    const steps = this.#stepsLeft(migration);
+    if (steps === undefined) throw new Error(`this code lacks the migration from ${migration.from} to ${migration.to}`);
+    const closed = new Set(migration.closed);
+    const close = (table: StoredTable) => void closed.add(table.definition.tag);
+    let count = limitsOf(context).rowsRewrittenPerEntryMax;
+    database.opensAll = true;
+    if (migration.step.type === "Begin")
+      refusePromise(code.handlers.versionChanged?.(migration.from, own), "a handler");
+    for (const [at, { step, table, pass }] of steps.entries()) {
+      if (pass === undefined) this.#endPasses(own, closed);
+      const { tree } = table.rows;
+      const last = at === 0 ? lastKey(migration, table) : undefined;
+      for (let pair = tree.nextHigherPair(last); pair !== undefined; pair = tree.nextHigherPair(pair[0])) {
+        if (pass === undefined) this.#rewrite(table, pair[1]);
+        else runPass(this.#calls, pass, pair[0], own, close);
+        count -= 1;
+        if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
+      }
+    }
+    return undefined;
+  }
+
+  /** Rows that are only written anew have not changed for the handlers `changed`. */
+  #endPasses(own: Context, closed: Set<number>): void {
+    this.#calls.followChanges(own);
+    this.#calls.database.followsChanges = false;
+    closed.clear();
+  }
+
+  #rewrite(table: StoredTable, text: RowText): void {
+    const { database, schemaVersion, context } = this.#calls;
+    if (table.isSystem) {
+      database.put(table, this.#jobs.reword(table.decode(text) as { readonly piece: Uint8Array }));
+      return;
+    }
+    const problem = rewriteRow(database, table, text, schemaVersion, !hasTable(schemaVersion, table.definition));
+    if (problem !== undefined) systemCallsOf(context).report(TIMER_FIRED, problem);
+  }
+
+  #store(migration: Migration | undefined): void {
+    const { context, code } = this.#calls;
+    const tables = this.#tables;
+    for (const { to } of tables.migration.all()) tables.migration.delete(to);
+    if (migration !== undefined) {
+      tables.migration.put(migration);
+      systemCallsOf(context).keepTimer(REWRITE_TIMER, context.atUnixMs);
+      return;
+    }
+    context.timers.cancel(REWRITE_TIMER);
+    if (context.version >= (code.definition.systemTablesSince ?? 0)) return;
+    // Code without system tables must find none of their rows.
+    this.#jobs.forgetHandled();
+    for (const table of [tables.zones, tables.wantedZones]) for (const { zone } of table.all()) table.delete(zone);
+  }
+
+  /** The steps from the migration's own on; `undefined` if this code lacks that one. */
+  #stepsLeft({ from, to, step }: Migration): readonly TableStep[] | undefined {
+    const { code, database } = this.#calls;
+    const { queued, failedJobs, handledJobs } = this.#tables;
+    const steps: readonly TableStep[] = [
+      ...passesOf(code, from, to).map((pass): TableStep => {
+        const { tag } = pass.table;
+        return {
+          step: { type: "Pass", version: pass.version, table: tag },
+          table: database.tableTagged(tag) as StoredTable,
+          pass,
+        };
+      }),
+      ...database.stored.map((table): TableStep => ({ step: { type: "Rewrite", table: table.definition.tag }, table })),
+      ...[queued, failedJobs, handledJobs].map(
+        ({ stored: table }): TableStep => ({ step: { type: "Reword", table: table.definition.tag }, table }),
+      ),
+    ];
+    const at = step.type === "Begin" ? 0 : steps.findIndex((one) => isDeepStrictEqual(one.step, { ...step }));
+    return at < 0 ? undefined : steps.slice(at);
+  }
+
+  #closeTables(): void {
+    const closed = this.present?.closed;
+    for (const table of this.#calls.database.stored) table.isClosed = closed?.includes(table.definition.tag) === true;
+  }
+}
+
+function lastKey({ after }: Migration, table: StoredTable): TreeKey | undefined {
+  return after && table.keyOf(table.decodeBytes(after));
+}
+
+function isAfter(key: TreeKey, last: TreeKey | undefined): boolean {
+  return last === undefined || key > last;
+}
+
+const TIMER_FIRED = { event: "timerFired", timer: REWRITE_TIMER } as const;

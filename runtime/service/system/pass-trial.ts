@@ -1,0 +1,183 @@
+import type { TriedChange } from "../../protocol/replicated/migrator.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
+import type { Database } from "../database.ts";
+import { Findings } from "../findings.ts";
+import type { TreeKey } from "../keys.ts";
+import { ACCEPT_LOSS, fitOf, hasTable, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
+import type { RowText } from "../row-text.ts";
+import type { Context, ServiceCode } from "../service-code.ts";
+import type { StoredTable } from "../stored-table.ts";
+import { Transactions } from "../transactions.ts";
+import { type Pass, type PutListener, runPass } from "./passes.ts";
+
+/** Does some rows at each step. */
+type Work = Generator<undefined, void, undefined>;
+
+/**
+ * Tries the passes of a change on a copy of the tables, while commands go on. Then it catches up with the rows that these have
+ * changed, so that few are left for `finish`, during which commands wait.
+ */
+export class PassTrial {
+  readonly #code: ServiceCode;
+  readonly #passes: readonly Pass[];
+  readonly #change: TriedChange;
+  readonly #target: RowTarget;
+  readonly #findings = new Findings();
+  /** The tables as the trial has last read them. */
+  #seen: Database;
+  /** The same after the passes. */
+  #tried: Transactions;
+  /** By how many bytes the rows of the passed tables grow when they are written anew. */
+  #growth = 0;
+
+  constructor(code: ServiceCode, database: Database, passes: readonly Pass[], change: TriedChange, target: RowTarget) {
+    this.#code = code;
+    this.#passes = passes;
+    this.#change = change;
+    this.#target = target;
+    this.#seen = database.copy();
+    this.#tried = new Transactions(code, database.copy());
+  }
+
+  async lookAhead(present: () => Database): Promise<void> {
+    for (const _ of this.#untilThrown(this.#passAll())) await nextTurn();
+    for (let round = 0; round < ROUNDS_MAX && this.#findings.isEmpty; round++) {
+      let turns = 0;
+      for (const _ of this.#untilThrown(this.#catchUp(present()))) {
+        turns += 1;
+        await nextTurn();
+      }
+      if (turns <= 1) return;
+    }
+  }
+
+  /** What speaks against the passes, and by how many bytes they let the tables of the new version grow. */
+  finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
+    if (this.#findings.isEmpty) Array.from(this.#untilThrown(this.#catchUp(database)));
+    const bytesOf = ({ stored }: Database) =>
+      stored.reduce((sum, { bytes, definition }) => sum + (hasTable(this.#target.version, definition) ? bytes : 0), 0);
+    const growth = bytesOf(this.#tried.database) - bytesOf(database) + this.#growth;
+    // The change itself needs the heap that the copies take.
+    this.#seen = database;
+    this.#tried = new Transactions(this.#code, database.copy());
+    return { problems: this.#findings.texts, growth };
+  }
+
+  *#passAll(): Work {
+    const { handlers } = this.#code;
+    const { database } = this.#tried;
+    try {
+      this.#tried.run(this.#change.context, (own) => handlers.versionChanged?.(this.#change.from, own));
+    } catch (cause) {
+      throw new Error(`versionChanged throws: ${textOfThrown(cause)}`, { cause });
+    }
+    for (const pass of this.#passes) {
+      const { tree } = tableOf(database, pass).rows;
+      yield* this.#inBatches(keysOf(tree), (key, own) => this.#pass(pass, key, own));
+    }
+    if (!this.#findings.isEmpty) return;
+    for (const table of new Set(this.#passes.map((pass) => tableOf(database, pass))))
+      yield* this.#inBatches(keysOf(table.rows.tree), (key) => this.#checkFit(table, key));
+  }
+
+  /** Takes back what the passes have made of the old form of each changed row, and gives them the new one. */
+  *#catchUp(present: Database): Work {
+    const earlier = new Transactions(this.#code, this.#seen);
+    const [now, tried] = [present.copy(), this.#tried.database];
+    this.#seen = now;
+    const reset = (tag: number, key: TreeKey) => {
+      const table = tried.tableTagged(tag) as StoredTable;
+      table.replace(key, table.rows.tree.get(key), now.tableTagged(tag)?.rows.tree.get(key));
+    };
+    const changed = new Map<number, TreeKey[]>();
+    for (const [position, { rows, definition }] of now.stored.entries()) {
+      const keys: TreeKey[] = [];
+      rows.differences((earlier.database.stored[position] as StoredTable).rows, (key) => keys.push(key));
+      changed.set(definition.tag, keys);
+    }
+    for (const [tag, keys] of changed) {
+      const passes = this.#passes.filter(({ table }) => table.tag === tag);
+      yield* this.#inBatches(keys, (key) => {
+        reset(tag, key);
+        for (const pass of passes)
+          this.#probe(earlier, pass, key, (table, written) => reset(table.definition.tag, written));
+      });
+    }
+    for (const pass of this.#passes)
+      yield* this.#inBatches(changed.get(pass.table.tag) ?? [], (key, own) => this.#pass(pass, key, own));
+    for (const table of new Set(this.#passes.map((pass) => tableOf(tried, pass))))
+      yield* this.#inBatches(changed.get(table.definition.tag) ?? [], (key) => this.#checkFit(table, key));
+  }
+
+  /** Finds the rows that a pass writes for a row, and changes nothing. */
+  #probe(calls: Transactions, pass: Pass, key: TreeKey, onPut: PutListener): void {
+    try {
+      calls.run(this.#change.context, (own) => {
+        runPass(calls, pass, key, own, onPut);
+        throw UNDO;
+      });
+    } catch {
+      // A pass that needs the rows of an earlier one may throw here. Its rows stay as they are then.
+    }
+  }
+
+  #pass(pass: Pass, key: TreeKey, own: Context): void {
+    const from = this.#code.schemaVersionOf(this.#change.from);
+    const checkLoss: PutListener = (table, _, text, given) => {
+      const field = this.#target.version < from && !this.#target.acceptsLoss && lostInPut(table, given, text, from);
+      if (field) throw new Error(`it writes ${rowName(table, given)}, whose ${field} would be lost; ${ACCEPT_LOSS}`);
+    };
+    try {
+      runPass(this.#tried, pass, key, own, checkLoss);
+    } catch (error) {
+      this.#findings.add(pass.name, () => (error as Error).message);
+    }
+  }
+
+  #checkFit(table: StoredTable, key: TreeKey): void {
+    const text = table.rows.tree.get(key);
+    if (text === undefined || !hasTable(this.#target.version, table.definition)) return;
+    const fit = fitOf(table, text, this.#target);
+    const problem = misfitOf(table, text, fit, this.#target);
+    if (problem !== undefined) this.#findings.add(`misfit ${table.definition.name}`, problem);
+    else this.#growth += fit as number;
+  }
+
+  *#inBatches(keys: Iterable<TreeKey>, visit: (key: TreeKey, own: Context) => void): Work {
+    const left = keys[Symbol.iterator]();
+    let next = left.next();
+    const batch = (own: Context): void => {
+      for (let count = 0; count < ROWS_PER_TURN && next.done !== true; count++, next = left.next())
+        visit(next.value, own);
+    };
+    for (let count = 0; next.done !== true; count++) {
+      if (count > 0) yield;
+      this.#tried.run(this.#change.context, batch);
+    }
+  }
+
+  *#untilThrown(work: Work): Work {
+    try {
+      yield* work;
+    } catch (error) {
+      this.#findings.add("thrown", () => (error instanceof Error ? error.message : textOfThrown(error)));
+    }
+  }
+}
+
+function tableOf(database: Database, { table }: Pass): StoredTable {
+  return database.tableTagged(table.tag) as StoredTable;
+}
+
+/** The tree may change meanwhile. */
+function* keysOf(tree: {
+  nextHigherPair(key: TreeKey | undefined): [TreeKey, RowText] | undefined;
+}): Generator<TreeKey> {
+  for (let pair = tree.nextHigherPair(undefined); pair !== undefined; pair = tree.nextHigherPair(pair[0]))
+    yield pair[0];
+}
+
+const UNDO = new Error("the transaction is undone");
+const ROWS_PER_TURN = 1_000;
+const ROUNDS_MAX = 8;

@@ -1,0 +1,51 @@
+import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { Order, SystemFigures, SystemPort } from "../../protocol/replicated/system-port.ts";
+import type { Transactions } from "../transactions.ts";
+import { encodeOrder, obey } from "./orders.ts";
+import type { SystemRules } from "./system-rules.ts";
+
+/** Gives a member the system tables of a service, whichever database a snapshot has brought. */
+export class ServiceSystem implements SystemPort {
+  readonly since: number;
+  readonly #calls: () => Transactions;
+
+  constructor(calls: () => Transactions) {
+    this.#calls = calls;
+    this.since = this.#rules.since;
+  }
+
+  get figures(): SystemFigures {
+    return this.#rules.tables.figures;
+  }
+
+  get stall(): string | undefined {
+    if (!this.#rules.isStalled) return undefined;
+    const text = this.#rules.tables.problems.get(REWRITE_TIMER)?.text.replace(/^Error: /, "") ?? "a batch has failed";
+    return `${text}. The migration is tried again after pauses, and hawser rows can mend a row meanwhile`;
+  }
+
+  get wantedZone(): string | undefined {
+    return this.#rules.tables.wantedZones.first()?.zone;
+  }
+
+  zonesOlderThan(release: string): readonly string[] {
+    return [...this.#rules.tables.zones.all()].flatMap(({ zone, rules }) => (rules.release < release ? [zone] : []));
+  }
+
+  encode(order: Order, version: number): Uint8Array {
+    return encodeOrder(this.#calls(), order, version);
+  }
+
+  obey(payload: Uint8Array, context: ApplyContext): number {
+    return obey(this.#calls(), this.#rules, payload, context);
+  }
+
+  refuseEntries(indexes: ReadonlySet<number>): void {
+    this.#calls().code.refusedEntries = indexes;
+  }
+
+  get #rules(): SystemRules {
+    return this.#calls().system as SystemRules;
+  }
+}

@@ -1,0 +1,55 @@
+import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { Transactor } from "../transactor.ts";
+import { Failures } from "./failures.ts";
+import { KeptJobs } from "./kept-jobs.ts";
+import { KeptTimers } from "./kept-timers.ts";
+import { Migrations } from "./migrations.ts";
+import type { SystemTables } from "./system-tables.ts";
+
+/**
+ * The rules that a service follows from `systemTables.since` on.
+ *
+ * Theory of operation. The replicated state forgets a timer when it fires, and a job when its last attempt ends. So these rules
+ * catch what the handler throws, undo its transaction, and store the event in a second one, with a timer for the next try.
+ * Lines, repetitions and migrations are rows as well, and only what is next to happen is a job or a timer of the replicated state.
+ *
+ * Invariants: (1) before `since` no system row is written and no digest changes, unless a way back has left rows; (2) recording a
+ * failure meets no limit, and no digest has the text of an error; (3) a timer ends only by a handler that returns, a cancel or a
+ * drop, and a job only as done, handled, cancelled or dropped; (4) each failed timer and each schedule has a timer with its name;
+ * (5) a line with jobs has one head, which is a job of the replicated state or a failed one; (6) a removed table loses no row before
+ * all passes of its migration have ended.
+ */
+export class SystemRules {
+  readonly since: number;
+  readonly tables: SystemTables;
+  readonly timers: KeptTimers;
+  readonly jobs: KeptJobs;
+  readonly migrations: Migrations;
+
+  constructor(calls: Transactor, tables: SystemTables) {
+    const failures = new Failures(calls, tables);
+    this.since = calls.code.definition.systemTablesSince as number;
+    this.tables = tables;
+    this.timers = new KeptTimers(calls, tables, failures);
+    this.jobs = new KeptJobs(calls, tables, failures);
+    this.migrations = new Migrations(calls, tables, this.jobs, failures);
+  }
+
+  /** Whether the last batch of a migration has thrown. */
+  get isStalled(): boolean {
+    return this.tables.failedTimers.get(REWRITE_TIMER) !== undefined;
+  }
+
+  /** Whether failures are kept in this version. A way back has its own to finish. */
+  holdIn(version: number): boolean {
+    return version >= this.since || !this.tables.isEmpty;
+  }
+
+  /** Returns false if the timer goes on with a rewriting of rows that began without these rules. */
+  timerFired(name: string, context: ApplyContext): boolean {
+    if (name === REWRITE_TIMER) return this.migrations.goOn(context);
+    if (!this.jobs.timerFired(name, context)) this.timers.fired(name, context);
+    return true;
+  }
+}

@@ -1,0 +1,152 @@
+import { decodeSystemMessage, encodeSystemMessage } from "../../../generated/tables/codec.ts";
+import type { SystemMessage } from "../../../generated/tables/messages.ts";
+import type { SystemFigures } from "../../protocol/replicated/system-port.ts";
+import type { FamilyCodec, KeyField } from "../definition.ts";
+import type { RowOrder } from "../row-order.ts";
+import { RowSums } from "../row-sums.ts";
+import { rowIn, StoredTable } from "../stored-table.ts";
+import type { Range } from "../table-types.ts";
+
+export type SystemRow<Type extends SystemMessage["type"]> = Omit<
+  Extract<SystemMessage, { readonly type: Type }>,
+  "type"
+>;
+
+/** What the system tables need of their `Database`. */
+interface RowWriter {
+  readonly sums: RowSums;
+  put(table: StoredTable, row: unknown): void;
+  delete(table: StoredTable, key: readonly unknown[]): boolean;
+}
+
+/** The tables in which hawser keeps what a service has not finished. `schema/tables.yaml` describes their rows. */
+export class SystemTables {
+  readonly heads: SystemTable<"Head">;
+  readonly queued: SystemTable<"Queued">;
+  readonly failedJobs: SystemTable<"FailedJob">;
+  readonly handledJobs: SystemTable<"HandledJob">;
+  readonly failedTimers: SystemTable<"FailedTimer">;
+  readonly schedules: SystemTable<"Schedule">;
+  readonly zones: SystemTable<"Zone">;
+  readonly wantedZones: SystemTable<"WantedZone">;
+  readonly migration: SystemTable<"Migration">;
+  readonly problems: SystemTable<"Problem">;
+  readonly stored: StoredTable[] = [];
+  /** Of the rows that no limit refuses. If they counted, failures at full tables would keep the tables full. */
+  readonly unlimitedSums: RowSums = new RowSums();
+  /** No digest has them. */
+  readonly problemSums: RowSums = new RowSums();
+
+  constructor(database: RowWriter) {
+    const table = <Type extends SystemMessage["type"]>(
+      message: Type,
+      tag: number,
+      sums: RowSums,
+      key: readonly KeyField[],
+      index?: KeyField,
+    ) => {
+      const definition = { name: message, message, tag, since: 1, key, indexes: index ? { [INDEX]: [index] } : {} };
+      const stored = new StoredTable(definition, systemCodec, sums, true);
+      this.stored.push(stored);
+      return new SystemTable<Type>(stored, database);
+    };
+    const [limited, unlimited] = [database.sums, this.unlimitedSums];
+    this.heads = table("Head", 1, limited, [text("line")], number("workId"));
+    this.queued = table("Queued", 2, limited, [text("line"), number("workId")], number("workId"));
+    this.failedJobs = table("FailedJob", 3, unlimited, [number("workId")]);
+    this.handledJobs = table("HandledJob", 4, unlimited, [number("workId")], number("failedAt"));
+    this.failedTimers = table("FailedTimer", 5, unlimited, [text("name")]);
+    this.schedules = table("Schedule", 6, limited, [text("name")]);
+    this.zones = table("Zone", 7, unlimited, [text("zone")]);
+    this.wantedZones = table("WantedZone", 8, unlimited, [text("zone")]);
+    this.migration = table("Migration", 9, unlimited, [number("to")]);
+    this.problems = table("Problem", 10, this.problemSums, [text("name")]);
+  }
+
+  get isEmpty(): boolean {
+    return this.stored.every(({ bytes }) => bytes === 0);
+  }
+
+  get figures(): SystemFigures {
+    return {
+      failedTimers: this.failedTimers.size,
+      failedJobs: this.failedJobs.size,
+      failedJobBytes: this.failedJobs.stored.bytes,
+      handledJobs: this.handledJobs.size,
+      lines: this.heads.size,
+      queuedJobs: this.queued.size,
+      repeatingTimers: this.schedules.size,
+      zones: this.zones.size,
+    };
+  }
+}
+
+/** One system table. It changes only in a transaction, and can be read at any time. */
+export class SystemTable<Type extends SystemMessage["type"]> {
+  readonly stored: StoredTable;
+  readonly #database: RowWriter;
+
+  constructor(stored: StoredTable, database: RowWriter) {
+    this.stored = stored;
+    this.#database = database;
+  }
+
+  get size(): number {
+    return this.stored.rows.tree.size;
+  }
+
+  get(...key: readonly unknown[]): SystemRow<Type> | undefined {
+    const { tree, keys } = this.stored.rows;
+    return this.#decoded(tree.size === 0 ? undefined : tree.get(keys.ofParts(key)));
+  }
+
+  first(range: Range<unknown[]> = {}): SystemRow<Type> | undefined {
+    return this.#first(this.stored.rows, range);
+  }
+
+  /** The first row with this value in the table's index, or the first of the index. */
+  firstInIndex(value?: number): SystemRow<Type> | undefined {
+    return this.#first(this.stored.indexes.get(INDEX) as RowOrder, value === undefined ? {} : { prefix: [value] });
+  }
+
+  /** The table may change meanwhile. */
+  *all(): Generator<SystemRow<Type>, void, undefined> {
+    for (const row of this.stored.rows.walk({})) yield this.#decoded(row) as SystemRow<Type>;
+  }
+
+  put(row: SystemRow<Type>): void {
+    this.#database.put(this.stored, row);
+  }
+
+  delete(...key: readonly unknown[]): boolean {
+    return this.size > 0 && this.#database.delete(this.stored, key);
+  }
+
+  #first(order: RowOrder, range: Range<unknown[]>): SystemRow<Type> | undefined {
+    return this.#decoded(this.size === 0 ? undefined : order.scan({ ...range, limit: 1 }, undefined)[0]);
+  }
+
+  #decoded(row: string | undefined): SystemRow<Type> | undefined {
+    return row === undefined ? undefined : (this.stored.decode(row) as SystemRow<Type>);
+  }
+}
+
+/** Gives the messages of the family `system` the form of those of the family `row`. */
+export const systemCodec: FamilyCodec = {
+  encode: (message) => encodeSystemMessage({ ...rowIn(message), type: message.type } as SystemMessage, 2),
+  decode(frame) {
+    const { version, message: row } = decodeSystemMessage(frame);
+    const message = { type: row.type, row };
+    return { version, message };
+  },
+};
+
+function text(name: string): KeyField {
+  return { name, kind: "string" };
+}
+
+function number(name: string): KeyField {
+  return { name, kind: "number" };
+}
+
+const INDEX = "index";

@@ -1,0 +1,84 @@
+import { refusePromise } from "../protocol/replicated/application-bytes.ts";
+import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
+import type { Database } from "./database.ts";
+import type { RowChange } from "./handlers.ts";
+import { ServiceActions } from "./service-actions.ts";
+import type { Context, ServiceCode } from "./service-code.ts";
+import type { Row } from "./stored-table.ts";
+import { SystemRules } from "./system/system-rules.ts";
+import type { Transactor } from "./transactor.ts";
+
+/** Runs handlers on one database. The rows, timers, work and server requests of each take effect together, or not at all. */
+export class Transactions implements Transactor {
+  readonly code: ServiceCode;
+  readonly database: Database;
+  readonly actions: ServiceActions;
+  /** `undefined` unless the schema has `systemTables`. */
+  readonly system: SystemRules | undefined;
+  schemaVersion = 1;
+  #context: ApplyContext | undefined;
+
+  constructor(code: ServiceCode, database: Database) {
+    this.code = code;
+    this.database = database;
+    this.system = database.system && new SystemRules(this, database.system);
+    this.actions = new ServiceActions(this, this.system);
+    for (const table of database.stored)
+      table.isFollowed = code.handlers.changed?.[table.definition.name] !== undefined;
+  }
+
+  get context(): ApplyContext {
+    if (this.#context !== undefined) return this.#context;
+    throw new TypeError("timers, work and send work only during the call of a handler; use them before you return");
+  }
+
+  run(context: ApplyContext, handler: (own: Context) => unknown): void {
+    const { id, index, version, atUnixMs } = context;
+    const { timers, work, send } = this.actions;
+    const tables = this.database.tables as Context["tables"];
+    let isKept = false;
+    this.begin(context, this.code.schemaVersionOf(version));
+    try {
+      const own = { id, index, version, atUnixMs, tables, timers, work, send };
+      refusePromise(handler(own), "a handler");
+      this.followChanges(own);
+      isKept = true;
+    } finally {
+      this.end(isKept);
+    }
+  }
+
+  begin(context: ApplyContext, schemaVersion: number): void {
+    this.#context = context;
+    this.schemaVersion = schemaVersion;
+    this.database.begin(context, schemaVersion);
+  }
+
+  followChanges(own: Context): void {
+    for (let round = 1; this.database.hasFollowedChanges; round++) {
+      for (const { table, before, after } of this.database.takeChanges()) {
+        if (round > ROUNDS_MAX)
+          throw new RangeError(
+            `changed.${table} is called again and again, because handlers of changes change its rows`,
+          );
+        const change = { before, after, row: after ?? before } as RowChange<Row>;
+        refusePromise(this.code.handlers.changed?.[table]?.(change, own), "a handler");
+      }
+    }
+  }
+
+  /** The end of a transaction that is not kept drops all that the state machine's call has staged, also before it began. */
+  end(isKept: boolean): void {
+    const { context } = this;
+    this.#context = undefined;
+    if (isKept) {
+      this.database.commit();
+    } else {
+      this.database.rollBack();
+      context.discard();
+    }
+  }
+}
+
+/** A tree whose rows each sum up their children needs one round for each level. */
+const ROUNDS_MAX = 100;

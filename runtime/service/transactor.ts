@@ -1,0 +1,17 @@
+import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
+import type { Database } from "./database.ts";
+import type { Context, ServiceCode } from "./service-code.ts";
+
+/** What the actions of handlers and the rules of the system tables need of `Transactions`. */
+export interface Transactor {
+  readonly code: ServiceCode;
+  readonly database: Database;
+  /** The context of the running transaction. Throws if none runs. */
+  readonly context: ApplyContext;
+  /** The version of the schema in which the running transaction writes. */
+  readonly schemaVersion: number;
+  /** Runs a handler that has no result, and undoes its changes if it throws. */
+  run(context: ApplyContext, handler: (own: Context) => unknown): void;
+  /** Calls the handlers `changed` for the rows that the transaction has changed so far, and for those that they change. */
+  followChanges(own: Context): void;
+}

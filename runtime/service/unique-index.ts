@@ -1,0 +1,77 @@
+import type { KeyField } from "./definition.ts";
+import type { TreeKey } from "./keys.ts";
+import type { RowOrder } from "./row-order.ts";
+
+/** `put` was given a row whose fields in a unique index are those of another row. The table is unchanged. */
+export class DuplicateError extends Error {
+  override readonly name = "DuplicateError";
+  readonly table: string;
+  readonly index: string;
+
+  constructor(table: string, index: string, fields: readonly string[]) {
+    super(`${table}.${index} is unique, and another row has the same ${fields.join(" and ")}`);
+    this.table = table;
+    this.index = index;
+  }
+}
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** An index in which no two rows have the same fields, in some versions of the schema. A row that lacks one is not in it. */
+export class UniqueIndex {
+  readonly name: string;
+  readonly fields: readonly string[];
+  readonly #table: string;
+  readonly #order: RowOrder;
+  readonly #versions: { readonly since: number; readonly removed?: number };
+
+  constructor(
+    table: string,
+    name: string,
+    order: RowOrder,
+    fields: readonly KeyField[],
+    versions: { readonly since: number; readonly removed?: number },
+  ) {
+    this.name = name;
+    this.fields = fields.map((field) => field.name);
+    this.#table = table;
+    this.#order = order;
+    this.#versions = versions;
+  }
+
+  holdsIn(version: number): boolean {
+    const { since, removed = Number.POSITIVE_INFINITY } = this.#versions;
+    return since <= version && version < removed;
+  }
+
+  /** Throws `TypeError` unless these are as many values as the index has fields. */
+  checked(values: unknown[]): unknown[] {
+    if (values.length === this.fields.length) return values;
+    const fields = this.fields.join(", ");
+    throw new TypeError(`${this.#order.name} has the fields [${fields}], but the number of values is ${values.length}`);
+  }
+
+  /** Throws unless a row may take the place of `old`. A duplicate of an earlier version may stay, until a migration mends it. */
+  check(row: Row, old: Row | undefined): void {
+    const prefix = this.#prefixOf(row);
+    if (prefix !== (old && this.#prefixOf(old)) && this.#count(prefix) > 0) throw this.error;
+  }
+
+  /** Whether a stored row has a duplicate. */
+  isBrokenBy(row: Row): boolean {
+    return this.#count(this.#prefixOf(row)) > 1;
+  }
+
+  get error(): DuplicateError {
+    return new DuplicateError(this.#table, this.name, this.fields);
+  }
+
+  #prefixOf(row: Row): TreeKey | undefined {
+    const parts = this.fields.map((name) => row[name]);
+    return parts.includes(undefined) ? undefined : this.#order.keys.ofFirstParts(parts);
+  }
+
+  #count(prefix: TreeKey | undefined): number {
+    return prefix === undefined ? 0 : this.#order.tree.forRange(prefix, this.#order.keys.above(prefix), false);
+  }
+}

@@ -1,0 +1,176 @@
+import type { Passes } from "hawser/service";
+import { describe, expect, test } from "vitest";
+import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "./club.ts";
+
+const built = await build(schemaOf(2));
+const up: Passes<Types> = { users: (row, { tables }) => tables.people.put(row) };
+const down: Passes<Types> = { people: (row, { tables }) => tables.users.put(row) };
+const MAILS = ["e", "d", "c", "b", "a"];
+const mails = (rows: readonly Record<string, unknown>[]) => rows.map(({ mail }) => mail).join("");
+
+/** Five users, and batches of two rows. */
+async function club(own: Own, addresses = MAILS) {
+  const begun = await begin(built, own, { limits: { rowsRewrittenPerEntryMax: 2 } });
+  await begun.run(({ tables }) => addresses.map((mail, id) => tables.users.put({ id, mail })));
+  return begun;
+}
+
+test("rows get a new key in batches, forwards and back, while other tables are used", async () => {
+  const { machine, session, run, rows, timers } = await club({ migrations: { 2: { up, down } } });
+  await machine.upgrade(2);
+  expect(mails(rows("people"))).toBe("de");
+  await run(({ tables }) => tables.counts.put(count(1)));
+  await expect(run(({ tables }) => tables.people.has("a"))).rejects.toThrow("the table people is being migrated");
+  await expect(run(({ tables }) => tables.users.delete(4))).rejects.toThrow("the table users is being migrated");
+  await machine.advance(10);
+  expect([mails(rows("people")), rows("users"), timers()]).toEqual(["abcde", [], []]);
+  await machine.upgrade(1);
+  expect(mails(rows("users"))).toBe("ba");
+  await machine.advance(10);
+  expect([mails(rows("users")), rows("people"), machine.figures.timers]).toEqual(["edcba", [], 0]);
+  expect(await session.query({ type: "Read", table: "users" })).toMatchObject({ n: 5 });
+});
+
+test("a pass gets each row once, with an id of its own, and changed sees only what it changes", async () => {
+  const own: Own = {
+    changed: { counts: ({ row }, { work }) => work.inOrder("feed", mail(row["id"])) },
+    migrations: {
+      2: {
+        up: {
+          ...up,
+          counts: (row, { tables, id }) =>
+            row["id"] !== 3 && tables.counts.put({ ...row, paid: Number(row["paid"]) + 1, owed: id }),
+        },
+      },
+    },
+  };
+  const { machine, run, rows, drain } = await club(own);
+  await run(({ tables }) => [1, 2, 3, 4].map((id) => tables.counts.put(count(id))));
+  await machine.upgrade(2);
+  await machine.advance(20);
+  expect(rows("counts").map(({ paid }) => paid)).toEqual([1, 1, 0, 1]);
+  expect(new Set(rows("counts").map(({ owed }) => owed)).size).toBe(4);
+  expect((await drain()).join("")).toBe("1234124");
+  await expect(machine.upgrade(1)).rejects.toThrow("migrations.2 has no way back");
+});
+
+test("a timer that meets a closed table fires after the migration", async () => {
+  const timers = {
+    tick: (_: unknown, { tables }: { tables: { people: { delete(key: string): boolean } } }) =>
+      tables.people.delete("a"),
+  };
+  const { machine, run, rows } = await club({ migrations: { 2: { up } }, timers });
+  await run(({ timers }) => timers.tick.set(1, START + 1));
+  await machine.upgrade(2);
+  await machine.advance(1_001);
+  expect(mails(rows("people"))).toBe("bcde");
+});
+
+describe("the trial refuses", () => {
+  test.each<[string, Passes<Types>, string, string[]?]>([
+    [
+      "a throw",
+      { users: (row, context) => (Number(row["id"]) > 2 ? JSON.parse("{") : up.users?.(row, context)) },
+      "migrations.2.up.users fails at the row [ 3 ] of users: SyntaxError",
+    ],
+    ["a row that is not copied", { users: () => {} }, "the row would be lost with its table"],
+    [
+      "two rows with one new key",
+      up,
+      "fails at the row [ 2 ] of users: Error: it replaces the row [ 'a' ] of people",
+      ["a", "b", "a"],
+    ],
+    ["a table without a pass", {}, "the row [ 0 ] of users would be deleted"],
+    [
+      "a new key in the same table",
+      { ...up, counts: (row, { tables }) => tables.counts.put({ ...row, id: 2 }) },
+      "a new key needs a new table",
+    ],
+  ])("%s, and changes nothing", async (_, passes, text, addresses = MAILS) => {
+    const { machine, run, rows } = await club({ migrations: { 2: { up: passes } } }, addresses);
+    await run(({ tables }) => tables.counts.put(count(1)));
+    await expect(machine.upgrade(2)).rejects.toThrow(text);
+    expect([await run(({ version }) => version), mails(rows("users")), rows("people")]).toEqual([
+      1,
+      addresses.join(""),
+      [],
+    ]);
+  });
+
+  test("a way back that loses a field, unless that is accepted", async () => {
+    const counts = (row: Record<string, unknown>, { tables }: Parameters<NonNullable<Passes<Types>["users"]>>[1]) =>
+      tables.counts.put(row);
+    const { machine, run } = await club({ migrations: { 2: { up, down: { ...down, counts } } } }, []);
+    await machine.upgrade(2);
+    await run(({ tables }) => tables.counts.put(count(1, { note: "dear" })));
+    await expect(machine.upgrade(1)).rejects.toThrow("whose note would be lost");
+    await machine.upgrade(1, { acceptLoss: true });
+  });
+
+  test("an index that becomes unique while rows are alike, unless a pass mends them", async () => {
+    const later = await build(schemaOf(2).replace("unique: true", "unique: true, since: 2"));
+    for (const mends of [false, true]) {
+      const passes: Passes<Types> = {
+        ...up,
+        ...(mends && { counts: (row, { tables }) => row["id"] === 2 && tables.counts.put({ ...row, mail: "b" }) }),
+      };
+      const { machine, run } = await begin(later, { migrations: { 2: { up: passes } } });
+      await run(({ tables }) => [1, 2].map((id) => tables.counts.put(count(id, { mail: "a" }))));
+      if (mends) await machine.upgrade(2);
+      else
+        await expect(machine.upgrade(2)).rejects.toThrow("counts.byMail is unique, and another row has the same mail");
+    }
+  });
+});
+
+test("a migration that stops after its trial loses no row, and goes on when an operator has mended it", async () => {
+  const users: Passes<Types>["users"] = (row, { tables }) => {
+    if (row["mail"] === "b" && tables.counts.size > 0) throw new Error("not b");
+    tables.people.put(row);
+  };
+  const { machine, run, order, rows, timers } = await club({ migrations: { 2: { up: { users } } } });
+  const put = (row: object) => order({ type: "ChangeRows", table: "users", changes: [{ put: row }], onlyNew: false });
+  await machine.upgrade(2);
+  await expect(put({ id: 3, mail: "x" })).rejects.toThrow("is being migrated");
+  await run(({ tables }) => tables.counts.put(count(1)));
+  await machine.advance(5_000);
+  expect(timers()).toMatchObject([
+    { kind: "migration", key: 2, error: expect.stringContaining("the row [ 3 ] of users") },
+  ]);
+  await expect(order({ type: "ChangeTimers", action: "Drop", names: [timers()[0]?.name ?? ""] })).rejects.toThrow(
+    "cannot be given up",
+  );
+  await expect(put({ id: 0, mail: "late" })).rejects.toThrow("would be lost");
+  await put({ id: 3, mail: "x" });
+  await machine.advance(5_000);
+  expect([mails(rows("people")), timers()]).toEqual(["acdex", []]);
+});
+
+describe("a service that switches in its version 2", async () => {
+  const switching = await build(schemaOf(1, 2));
+  const versions = { version: 2, oldestVersion: 1 };
+
+  test("takes no order and has no lines before", async () => {
+    const { run, order } = await begin(switching, {}, versions);
+    await expect(run(({ work }) => work.inOrder("a", mail(1)))).rejects.toThrow("needs version 2");
+    await expect(order({ type: "ChangeJobs", action: "Drop", workIds: [] })).rejects.toThrow("orders need version 2");
+  });
+
+  test("goes back only when nothing is left for which version 1 has no place", async () => {
+    const { machine, run, take, jobs } = await begin(
+      switching,
+      { work: { Mail: { attemptsMax: 1, failed() {} } } },
+      versions,
+    );
+    await machine.upgrade(2);
+    await run(({ work, timers }) => [
+      work.inOrder("a", mail(1)),
+      timers.tick.repeat(1, { cron: "@daily", zone: "Asia/Tokyo" }),
+    ]);
+    await expect(machine.upgrade(1)).rejects.toThrow("lines of jobs (1), repeating timers (1)");
+    await (await take())?.fail("503");
+    await run(({ timers }) => timers.tick.cancel(1));
+    await machine.upgrade(1);
+    expect([jobs(), machine.figures.timers]).toEqual([[], 0]);
+  });
+});

@@ -1,0 +1,227 @@
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "hawser/client";
+import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import type { Passes, ServiceOptions } from "hawser/service";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { MIGRATOR, type Migrator } from "../../runtime/protocol/replicated/migrator.ts";
+import type { BuiltService } from "../support/build-service.ts";
+import { build, clubOf, count, mail, type Own, runner, schemaOf, type Types } from "./club.ts";
+
+// Tests system tables on a server with a disk: starts of other code, replays, and changes beside commands.
+
+const [first, second] = await Promise.all([build(schemaOf(1)), build(schemaOf(2))]);
+const up: Passes<Types> = { users: (row, { tables }) => tables.people.put(row) };
+const down: Passes<Types> = { people: (row, { tables }) => tables.users.put(row) };
+const refused = (text: string) => ({ code: "ERR_STATE_MACHINE_VERSION", message: expect.stringContaining(text) });
+
+function newStore(copyOf?: string) {
+  const directory = mkdtempSync(join(tmpdir(), "hawser-club-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  if (copyOf !== undefined) cpSync(copyOf, directory, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  async function start(
+    built: BuiltService<Types>,
+    own: Own = {},
+    versions: ServiceOptions = {},
+    more: Partial<ServerOptions> = {},
+  ) {
+    const reports: ServerReport[] = [];
+    const stateMachine = clubOf(built, own, versions);
+    const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory }) };
+    const server = await startServer({ ...place, stateMachine, onReport: (one) => reports.push(one), ...more });
+    const client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
+    const stop = async () => {
+      await client.close();
+      await server.stop();
+    };
+    onTestFinished(stop);
+    const rows = (table: string) => [...(server.inspect()?.rows(table) ?? [])];
+    const timers = () => [...(server.inspect()?.timers() ?? [])];
+    return {
+      server,
+      client,
+      stateMachine,
+      reports,
+      stop,
+      rows,
+      timers,
+      run: runner((command) => client.submit(command)),
+    };
+  }
+  return Object.assign(start, { directory });
+}
+
+describe("a start with another schema", () => {
+  async function used() {
+    const start = newStore();
+    const { run, stop } = await start(first);
+    await run(({ tables, work, timers }) => {
+      for (const id of [1, 2]) tables.counts.put(count(id, { paid: 5, owed: 7 }));
+      for (const n of [1, 2]) work.inOrder("a", mail(n));
+      timers.tick.repeat(1, { everyMs: 2 ** 40 });
+    });
+    await stop();
+    return start;
+  }
+
+  test.each([
+    ["paid: N, owed: N", "owed: N, paid: N", "misread the rows of counts (paid is stored where this code reads owed)"],
+    ["to: Text, from: Text?", "from: Text, to: Text?", "piece 1 of the work Mail would be misread"],
+    ["timers: { tick: N }", "timers: { tick: Text }", 'the timer ["tick",1] would be misread'],
+    ["fields: [mail], unique", "fields: [paid], unique", "counts.byMail is unique, and another row has the same paid"],
+    ["systemTables: { since: 1 }", "", "keep systemTables in the schema"],
+  ])("is refused if %s becomes %s", async (from, to, text) => {
+    const start = await used();
+    const own = { work: { Mail: { done() {}, failed() {} } } };
+    await expect(start(await build(schemaOf(1).replace(from, to)), own)).rejects.toMatchObject(refused(text));
+    expect((await start(first)).rows("counts")).toHaveLength(2);
+  });
+
+  test("passes with a renamed field, and with any change of a table without rows", async () => {
+    const start = await used();
+    const changed = schemaOf(1).replace("owed: N", "debt: N").replace("{ id: N, mail: Text }", "{ mail: Text, id: N }");
+    expect((await start(await build(changed))).rows("counts")[0]).toMatchObject({ paid: 5, debt: 7 });
+  });
+
+  test("is refused if it gives system tables to a version that has run without them", async () => {
+    const start = newStore();
+    const old = await start(await build(schemaOf(1, 0)), { work: { Mail: { done() {}, failed() {} } } });
+    await old.run(({ tables }) => tables.counts.put(count(1)));
+    await old.stop();
+    await expect(start(first)).rejects.toMatchObject(refused("add version 2, and set since to it"));
+    const switched = await start(await build(schemaOf(1, 2)), {}, { version: 2 });
+    expect([switched.server.status().version, switched.rows("counts").length]).toEqual([2, 1]);
+  });
+});
+
+test("a replay of the log has the same failures, orders and zones", async () => {
+  const start = newStore();
+  const own: Own = { timers: { tick: (n) => n === 1 && JSON.parse("{") } };
+  const { server, run, timers, stop, reports } = await start(first, own, {}, { snapshotAtStop: false });
+  await run(({ timers }) => [timers.tick.set(1, 0), timers.tick.repeat(2, { cron: "@yearly", zone: "Asia/Tokyo" })]);
+  await server.order({ type: "ChangeRows", table: "counts", changes: [{ put: count(1) }], onlyNew: false }, "ann");
+  await vi.waitFor(() => expect(timers()[0]?.state).toBe("failed"));
+  expect(reports).toContainEqual(
+    expect.objectContaining({ type: "stateMachineError", timer: '["tick",1]', isKept: true }),
+  );
+  await stop();
+  const again = await start(first, own);
+  expect([again.rows("counts").length, again.server.serviceStatus().systemTables]).toMatchObject([
+    1,
+    { failedTimers: 1, repeatingTimers: 1, zones: 1 },
+  ]);
+});
+
+test("refuseEntries keeps a timer for the operator, without a call of its handler", async () => {
+  const start = newStore();
+  const before = await start(first, {}, {}, { snapshotAtStop: false });
+  await before.run(({ timers, atUnixMs }) => timers.tick.set(1, atUnixMs + 60_000));
+  await before.stop();
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 120_000, shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  const tick = vi.fn();
+  const refuseEntries = [1, 2, 3].map((ahead) => before.server.appliedIndex + ahead);
+  const { server, timers, run } = await start(first, { timers: { tick } }, {}, { refuseEntries });
+  await vi.waitFor(() => expect(timers()).toMatchObject([{ state: "failed", retryAtUnixMs: undefined }]));
+  expect(tick).not.toHaveBeenCalled();
+  while (server.appliedIndex < (refuseEntries.at(-1) ?? 0)) await run(() => {}).catch(() => {});
+  await server.order({ type: "ChangeTimers", action: "Retry", names: ['["tick",1]'] }, "ann");
+  await vi.waitFor(() => expect(tick).toHaveBeenCalledOnce());
+});
+
+describe("a migration on a server", () => {
+  const users = (from: number, to: number) =>
+    Array.from({ length: to - from }, (_, at) => ({ id: from + at, mail: `m${from + at}` }));
+  const limits = { rowsRewrittenPerEntryMax: 10 };
+
+  test("can be tried, keeps watches, and lets the old code start after the way back", async () => {
+    const start = newStore();
+    const old = await start(first);
+    await old.run(({ tables }) => users(0, 100).map(tables.users.put));
+    await old.stop();
+    const { server, client, rows, stop } = await start(
+      second,
+      { migrations: { 2: { up, down } } },
+      { oldestVersion: 1 },
+      { limits },
+    );
+    expect([await server.upgrade({ onlyTry: true }), server.status().version]).toMatchObject([{ version: 2 }, 1]);
+    const sizes = client.watch({ type: "Read", table: "people" })[Symbol.asyncIterator]();
+    expect((await sizes.next()).value).toMatchObject({ n: 0 });
+    await server.upgrade();
+    expect([(await sizes.next()).value, rows("users")]).toMatchObject([{ n: 100 }, []]);
+    await server.upgrade({ version: 1 });
+    const atOnce = newStore(start.directory);
+    await stop();
+    expect(await (await atOnce(first)).rows("users")).toEqual(users(0, 100));
+  });
+
+  test.each([
+    ["a new row with a key that is taken", { id: 200, mail: "m5" }, "it replaces the row [ 'm5' ] of people"],
+    ["a changed row that throws", { id: 7, mail: "bad" }, "the row [ 7 ] of users: Error: bad"],
+    ["a changed row that passes", { id: 7, mail: "m7b" }, undefined],
+  ])("meets %s that a command writes during the trial", async (_, late, text) => {
+    const strict: Passes<Types> = {
+      users(row, { tables }) {
+        if (row["mail"] === "bad") throw new Error("bad");
+        tables.people.put(row);
+      },
+    };
+    const start = newStore();
+    const old = await start(first);
+    await old.run(({ tables }) => users(0, 20).map(tables.users.put));
+    await old.stop();
+    const { server, stateMachine, run, rows } = await start(
+      second,
+      { migrations: { 2: { up: strict } } },
+      { oldestVersion: 1 },
+    );
+    const migrator: Migrator = Reflect.get(stateMachine, MIGRATOR);
+    const beginTrial = migrator.beginTrial.bind(migrator);
+    migrator.beginTrial = async (change) => {
+      const trial = await beginTrial(change);
+      // The second row takes the new key that the first has given up.
+      await run(({ tables }) => [late, { id: 3, mail: "m3b" }, { id: 100, mail: "m3" }].map(tables.users.put));
+      return trial;
+    };
+    if (text === undefined) await server.upgrade();
+    else await expect(server.upgrade()).rejects.toMatchObject(refused(text));
+    expect([server.status().version, rows("people").length]).toEqual(text === undefined ? [2, 21] : [1, 0]);
+  });
+
+  test("that stops is reported by upgrade, refuses code without it, and ends with mended code", async () => {
+    const start = newStore();
+    const old = await start(first);
+    await old.run(({ tables }) => users(0, 30).map(tables.users.put));
+    await old.stop();
+    let index = 0;
+    const flawed: Passes<Types> = {
+      users(row, context) {
+        if (row["id"] === 0) index = context.index;
+        // The trial has all rows in one entry.
+        if (context.index > index + 1) throw new Error("a flaw");
+        context.tables.people.put(row);
+      },
+    };
+    const { server, stop } = await start(
+      second,
+      { migrations: { 2: { up: flawed } } },
+      { oldestVersion: 1 },
+      { limits },
+    );
+    await expect(server.upgrade()).rejects.toMatchObject(
+      refused("its change is not complete: migrations.2.up.users fails at"),
+    );
+    await stop();
+    await expect(start(second)).rejects.toMatchObject(refused("lacks the migration from 1 to 2"));
+    const mended = await start(second, { migrations: { 2: { up } } });
+    await mended.server.order(
+      { type: "ChangeTimers", action: "Retry", names: mended.timers().map(({ name }) => name) },
+      "ann",
+    );
+    await vi.waitFor(() => expect(mended.reports).toContainEqual({ type: "versionComplete", version: 2 }), 10_000);
+    expect([mended.rows("people").length, mended.rows("users")]).toEqual([30, []]);
+  });
+});
