@@ -27,7 +27,7 @@ const client = { port: 50_000 };
 const server = { port: 7000 };
 
 /** Names that Wireshark's own dissectors have. */
-const wiresharks = new Set(["bitcoin", "coap", "dns", "mqtt", "ntp", "radius"]);
+const wiresharks = new Set(["bitcoin", "coap", "dns", "http2", "mqtt", "ntp", "radius"]);
 
 /** Protocols with values that only a function of the schema's own module can read. */
 const withOwnFunctions = ["coap", "dns", "ntp"];

@@ -4,9 +4,11 @@ import { typeOf } from "../../../cli/family-codecs.ts";
 import type { PostgresOptions } from "../../../examples/postgresql/client.ts";
 import type { BackendMessage } from "../../../examples/postgresql/generated/messages.ts";
 import { findPostgres, startPostgres } from "../../../examples/postgresql/postgres-server.ts";
+import { decoded } from "../../capture/decoded.ts";
 import { shippedCodecs } from "../../support/shipped-codecs.ts";
 import { DecodingProxy, endOf } from "./decoding-proxy.ts";
 import { lacks, run } from "./programs.ts";
+import { recordingProxy } from "./recording-proxy.ts";
 
 describe.skipIf(lacks("psql") || findPostgres() === undefined)("PostgreSQL, psql and pgbench", () => {
   let options: PostgresOptions;
@@ -76,6 +78,29 @@ SELECT repeat('x', 3000000);
       "ErrorResponse",
     ];
     expect([...proxy.types]).toEqual(expect.arrayContaining(types));
+  });
+
+  test("decode reads a session of psql with its default settings, as a capture and as two raw streams", async () => {
+    const { port, capture, sent } = await recordingProxy(options.port);
+    const connection = `postgresql://${options.user}:${encodeURIComponent(options.password)}@127.0.0.1:${port}/postgres`;
+    const script = "SELECT 1;\nSELECT repeat('x', 100000);\nSELECT 1 / 0;\n";
+    expect(await run("psql", ["-X", "-A", connection], script)).toContain("division by zero");
+    await expect.poll(() => Buffer.concat(sent.client).subarray(-5).toString()).toBe("X\0\0\0\x04");
+    const read = async (bytes: Uint8Array) => {
+      const { lines, notes, exitCode } = await decoded(await shippedCodecs("postgresql"), bytes);
+      expect([notes, exitCode]).toEqual([[], 0]);
+      return lines.map(({ message }) => message["type"]).filter((type) => type !== "ParameterStatus");
+    };
+    const login = [
+      ["SslRequest", "Unwilling", "StartupMessage", "Authentication", "SaslInitialResponse", "Authentication"],
+      ["SaslResponse", "Authentication", "Authentication", "BackendKeyData", "ReadyForQuery"],
+    ].flat();
+    const select = ["Query", "RowDescription", "DataRow", "CommandComplete", "ReadyForQuery"];
+    const all = [...login, ...select, ...select, "Query", "ErrorResponse", "ReadyForQuery", "Terminate"];
+    expect(await read(capture.toBytes())).toEqual(all);
+    const isClients = (type: string) => /^(Ssl|Startup|Sasl|Query|Terminate)/.test(type);
+    expect(await read(Buffer.concat(sent.client))).toEqual(all.filter(isClients));
+    expect(await read(Buffer.concat(sent.server))).toEqual(all.filter((type) => !isClients(type)));
   });
 
   test("pgbench runs prepared statements in pipelines", async () => {
