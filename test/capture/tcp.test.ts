@@ -1,6 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type CaptureLimits, captureLimits } from "../../cli/capture/limits.ts";
+import { FamilyCodecs } from "../../cli/family-codecs.ts";
+import { frameOnLine, type Line } from "../../runtime/wire/index.ts";
+import { dataSchema, lines } from "../support/line-schemas.ts";
 import { type FileOptions, hex, ipv4, pcap, type Sent } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
 import { decoded, numbersOf, piecesOf, publish } from "./decoded.ts";
@@ -213,6 +216,54 @@ describe("families", () => {
       capture([{ payload: query }, syn, ...stream]),
     );
     expect([lines.map(({ message }) => message["id"]), exitCode]).toEqual([[7, 7, 7], 0]);
+  });
+});
+
+describe.each(lines)("a line with %s", async (line, onLine) => {
+  const codecs = await FamilyCodecs.load(dataSchema("serial", `tag: u8, line: { ${line} }`), "serial.yaml");
+  const sent = (data: string) => frameOnLine(codecs.model.line as Line, hex(`01${data}`));
+  const read = async (all: readonly Sent[]) => {
+    const { lines: found, notes, exitCode } = await decoded(codecs, capture(all));
+    return {
+      data: found.map(({ message }) => message["data"]),
+      packets: found.map(({ packet }) => packet),
+      notes,
+      exitCode,
+    };
+  };
+
+  test("is read from segments that are cut and out of order", async () => {
+    const stream = Buffer.concat([hex(onLine), sent("05"), hex(onLine)]);
+    for (const size of [1, 4, 100])
+      expect(await read([syn, ...segments(piecesOf(stream, [size])).reverse()])).toMatchObject({
+        data: ["007ec011", "05", "007ec011"],
+        notes: [],
+        exitCode: 0,
+      });
+  });
+
+  // Without its start, the long frame ends like a whole one.
+  const [long, tail] = [sent("0001 08"), /slip|hdlc/.test(line) ? -3 : -4];
+
+  test("loses only the frame that lacks a segment, and invents none from its tail", async () => {
+    const all = segments([sent("05"), long.subarray(0, 1), long.subarray(1, tail), long.subarray(tail), sent("06")]);
+    const found = await read([syn, ...all.filter((_, index) => index !== 2)]);
+    expect(found).toMatchObject({ data: ["05", "06"], packets: [2, 5], exitCode: 1 });
+    expect(found.notes).toContainEqual(expect.stringContaining("they follow missing bytes"));
+  });
+
+  test("begins behind the first delimiter if the capture begins within a connection", async () => {
+    const found = await read(segments([long.subarray(tail), sent("06")]));
+    expect(found).toMatchObject({ data: ["06"], exitCode: 1 });
+    expect((await read([syn, ...segments([long.subarray(tail)])])).data).toEqual(["08"]);
+  });
+
+  test("reports a last frame without its delimiter", async () => {
+    const found = await read([syn, ...segments([sent("05"), sent("06").subarray(0, -1)])]);
+    expect(found).toMatchObject({
+      data: ["05"],
+      notes: [expect.stringContaining("needs a delimiter"), "1 message, 1 problem"],
+    });
   });
 });
 

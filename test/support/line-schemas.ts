@@ -1,5 +1,6 @@
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
+import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 
 /** Each kind of line, with the frame `01 00 7e c0 11` as that line carries it. */
@@ -24,7 +25,18 @@ messages:
 }
 
 export function lineModel(line: string): Model {
-  const loaded = loadSchema(lineSchema(line), "serial.yaml");
+  return lowerSchema(documentOf(lineSchema(line)));
+}
+
+/** A schema whose family `packet` has the message `Data`, with the tag 1 and any bytes. Further messages and families can follow. */
+export function dataSchema(protocol: string, frame: string, messages = "", families = ""): SchemaDocument {
+  const data = "Data: { tag: 1, doc: Any., fields: { data: { type: bytes<rest>, example: a, doc: Any. } } }";
+  const all = `packet: { ${data}, ${messages} }, ${families}`;
+  return documentOf(`protocol: ${protocol}\ndoc: A test.\nframe: { ${frame} }\nmessages: { ${all} }`);
+}
+
+function documentOf(text: string): SchemaDocument {
+  const loaded = loadSchema(text, "schema.yaml");
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
-  return lowerSchema(loaded.document);
+  return loaded.document;
 }

@@ -44,6 +44,8 @@ export class FrameWalk {
   /** The search within the unfinished frame at the start of the queue. */
   #within: FrameSearch | undefined;
   #hasFrames = false;
+  /** How far the judgements of lengths have looked, in sum. */
+  #judgedBytes = 0;
 
   constructor(formats: readonly StreamFormat[], host: WalkHost, limits: SearchLimits) {
     this.#formats = formats;
@@ -205,9 +207,12 @@ export class FrameWalk {
   }
 
   #judgeLength(size: number, end: End): "whole" | "overrun" | "open" {
-    const wanted = size + this.#limits.aheadBytes;
+    const { aheadBytes } = this.#limits;
+    const reach = Math.min(aheadBytes, judgedTimesMax * (aheadBytes + this.#offset) - this.#judgedBytes);
+    const wanted = size + reach;
     if (end === "chunk" && this.#queue.length < wanted) return "open";
-    const skip = Math.max(1, size - this.#limits.aheadBytes);
+    this.#judgedBytes += reach;
+    const skip = Math.max(1, size - reach);
     const options = { formats: this.#formats, from: this.#offset + skip, isReaderPlace: false };
     const search = new FrameSearch({ ...options, across: this.#offset + size }, this.#limits);
     const count = Math.min(wanted, this.#queue.length);
@@ -269,5 +274,7 @@ interface Loss {
 }
 
 const overrun = "the length of the frame there leads into other frames";
+/** Judgements look less far where damage is dense. So together they go through a stream at most so many times. */
+const judgedTimesMax = 16;
 /** Tiny frames confirm nothing, so the judgement looks past so many of them. */
 const tinyFramesMax = 8;

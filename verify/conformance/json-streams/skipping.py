@@ -1,6 +1,7 @@
-"""Answers each task of standard input with a line of JSON: python3 skipping.py FOLDER"""
+"""Answers each task of standard input with a line of JSON: python3 skipping.py FOLDER [count]"""
 
 import asyncio
+import cProfile
 import importlib
 import json
 import sys
@@ -8,15 +9,46 @@ from collections.abc import AsyncIterator
 from typing import Any
 
 
-def skipping(package: Any, chunks: list[str]) -> list[str]:
+def answer(task: Any) -> list[str]:
+    package = importlib.import_module(task["protocol"])
+    families = [name for name in ("packet", "reply") if hasattr(package, f"{name}_message_decoder")]
     found: list[str] = []
-    decoder = package.packet_message_decoder(on_skip=lambda count, offset, _: found.append(f"{offset}+{count}"))
-    for chunk in [*chunks, None]:
-        read = decoder.finish() if chunk is None else decoder.feed(bytes.fromhex(chunk)) if chunk else decoder.pause()
-        for message in read:
-            frame = package.encode_packet_message(message)
+    on_skip = (lambda count, offset, _: found.append(f"{offset}+{count}")) if task["skips"] else None
+    decoder = package.packet_message_decoder(on_skip=on_skip)
+    messages = errors = 0
+    for chunk in [*task["chunks"], None]:
+        _ = decoder.finish() if chunk is None else decoder.feed(bytes.fromhex(chunk)) if chunk else decoder.pause()
+        while errors < 3:
+            family = families[messages % len(families)]
+            try:
+                message = decoder.read_as(getattr(package, f"{family}_message_decoder"))
+            except package.WireError as error:
+                found.append(error.code)
+                errors += 1
+                continue
+            if message is None:
+                break
+            frame = getattr(package, f"encode_{family}_message")(message)
             found.append(getattr(package, "to_line", bytes)(frame).hex())
+            messages += 1
     return found
+
+
+def calls(task: Any) -> int:
+    importlib.import_module(task["protocol"]).packet_message_decoder()
+    profile = cProfile.Profile()
+    profile.runcall(answer, task)
+    return sum(entry.callcount for entry in profile.getstats())
+
+
+async def check_turns(turns: Any) -> None:
+    """Readers of two families share a source whose frames have all come in one chunk."""
+    reader = asyncio.StreamReader()
+    reader.feed_data(bytes.fromhex("020107 00020161 0101"))
+    reader.feed_eof()
+    packets, replies = turns.read_packet_messages(reader), turns.read_reply_messages(reader)
+    found = [await anext(one, None) for one in (packets, replies, packets, replies)]
+    assert found == [turns.Data(b"\7"), turns.Text("a"), turns.Data(b""), None], found
 
 
 async def check_timeouts(mqtt: Any, is_generator: bool) -> None:
@@ -41,5 +73,6 @@ async def check_timeouts(mqtt: Any, is_generator: bool) -> None:
 sys.path.insert(0, sys.argv[1])
 for is_generator in (False, True):
     asyncio.run(check_timeouts(importlib.import_module("mqtt"), is_generator))
+asyncio.run(check_turns(importlib.import_module("turns")))
 for task in map(json.loads, sys.stdin):
-    print(json.dumps(skipping(importlib.import_module(task["protocol"]), task["chunks"])))
+    print(json.dumps(calls(task) if "count" in sys.argv[2:] else answer(task)))

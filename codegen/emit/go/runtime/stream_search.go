@@ -14,6 +14,7 @@ const (
 	wireStreamCandidateBytes = 4 << 20
 	wireStreamUnmeasured     = 4096
 	wireStreamAhead          = 128 << 10
+	wireStreamJudgedTimes    = 16
 	wireStreamPoints         = 6
 	wireStreamOverrun        = "the length of the frame there leads into other frames"
 )
@@ -24,7 +25,7 @@ type wireStreamWalk struct {
 
 	family *wireStreamFamily
 
-	limit, confirmed, lostAt int64
+	limit, confirmed, lostAt, judged int64
 
 	starts map[int64]*wireStreamStart
 
@@ -185,8 +186,11 @@ func (w *wireStreamWalk) isWhole(size int64) bool {
 			break
 		}
 		if size > 2 {
-			search := w.newSearch(offset+max(1, size-wireStreamAhead), false, offset+size)
-			if _, isFound := search.find(min(offset+size+wireStreamAhead, w.end())); isFound {
+			// Where damage is dense the search looks less far, so that the work stays linear.
+			reach := min(wireStreamAhead, wireStreamJudgedTimes*(wireStreamAhead+offset)-w.judged)
+			w.judged += reach
+			search := w.newSearch(offset+max(1, size-reach), false, offset+size)
+			if _, isFound := search.find(min(offset+size+reach, w.end())); isFound {
 				w.lose(false, wireStreamOverrun)
 			}
 		} else if !isUnfinished || !w.hasFrames || w.end()-at >= wireStreamAhead {

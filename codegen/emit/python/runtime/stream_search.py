@@ -16,6 +16,7 @@ SkipListener: TypeAlias = Callable[[int, int, str], None]
 _CANDIDATES_MAX = _UNMEASURED_MAX = 4096
 _CANDIDATE_BYTES_MAX = 4 << 20
 _AHEAD = 128 << 10
+_JUDGED_TIMES_MAX = 16
 _POINTS = 6
 _OVERRUN = "the length of the frame there leads into other frames"
 
@@ -81,7 +82,7 @@ class Walk:
         self._search: _Search | None = None
         self._within: _Search | None = None
         self._loss = (0, "", False)
-        self._confirmed = 0
+        self._confirmed = self._judged = 0
         self._has_frames = False
 
     @property
@@ -160,8 +161,11 @@ class Walk:
                     break
                 at += following.size or 0
             elif size > 2:
-                limit = min(self.offset + size + _AHEAD, self.end)
-                search = _Search(self, self.offset + max(1, size - _AHEAD), False, self.offset + size)
+                # Where damage is dense the search looks less far, so that the work stays linear.
+                reach = min(_AHEAD, _JUDGED_TIMES_MAX * (_AHEAD + self.offset) - self._judged)
+                self._judged += reach
+                limit = min(self.offset + size + reach, self.end)
+                search = _Search(self, self.offset + max(1, size - reach), False, self.offset + size)
                 if search.find(limit, end if limit == self.end else "arrival") is not None:
                     self._lose(False, _OVERRUN)
                 break
