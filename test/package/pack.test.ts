@@ -244,6 +244,24 @@ describe("hawser", () => {
     ]);
   });
 
+  test("code from the shipped schemas with functions runs after tsc", () => {
+    const [project, names] = [join(consumer, "shipped"), ["bitcoin", "coap", "dns", "ntp"]];
+    for (const name of names) {
+      const shipped = `node_modules/hawser/schema/protocols/${name}.yaml`;
+      expect(hawser("generate", shipped, "--out", join(project, name))).toMatchObject({ status: 0, stderr: "" });
+    }
+    const program = `${names.map((name) => `import * as ${name} from "./${name}/codec.js";`).join("\n")}
+console.log(dns.decodeMessageMessage(Buffer.from("00070100000100000000000001610000010001", "hex")).questions[0].name);
+export { ${names.join(", ")} };
+`;
+    writeFileSync(join(project, "main.ts"), program);
+    const compilerOptions = { target: "es2022", module: "nodenext", strict: true, types: ["node"], outDir: "dist" };
+    writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, files: ["main.ts"] }));
+    const node = (...args: string[]) => spawnSync(process.execPath, args, { cwd: project, encoding: "utf8" });
+    expect(node(join(root, "node_modules/typescript/bin/tsc")).stdout).toBe("");
+    expect(node("dist/main.js")).toMatchObject({ stdout: "a\n", stderr: "", status: 0 });
+  });
+
   test.each([
     ["check", schema],
     ["lint", schema],
