@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { publish } from "../support/decoded.ts";
 import { hex, ipv4, pcap, pcapng } from "../support/make-capture.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { shippedSchema } from "../support/shipped-codecs.ts";
-import { publish } from "./decoded.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "hawser-captures-"));
 afterAll(() => rmSync(folder, { recursive: true }));

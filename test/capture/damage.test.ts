@@ -5,12 +5,12 @@ import { FamilyCodecs } from "../../cli/family-codecs.ts";
 import { parseTrafficOptions } from "../../cli/traffic-options.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { collected, decoded, numbersOf, piecesOf, publish } from "../support/decoded.ts";
 import { tries } from "../support/effort.ts";
 import { hex, ipv4, pcap } from "../support/make-capture.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
-import { collected, decoded, numbersOf, piecesOf, publish } from "./decoded.ts";
 
 /** What `hawser decode` prints of damaged streams, compared with what was sent. */
 const loaded = loadSchema(

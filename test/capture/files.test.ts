@@ -2,6 +2,7 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeFragmentMessage } from "../../generated/packet-headers/codec.ts";
+import { decoded, numbersOf, piecesOf, publish } from "../support/decoded.ts";
 import {
   blocks,
   hex,
@@ -15,7 +16,6 @@ import {
   transport,
 } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
-import { decoded, numbersOf, piecesOf, publish } from "./decoded.ts";
 
 const mqtt = await shippedCodecs("mqtt");
 const datagram = (number: number) => ipv4({ payload: publish(number) });

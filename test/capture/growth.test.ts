@@ -4,10 +4,9 @@ import { countWork } from "../support/counted-work.ts";
 
 const { FamilyCodecs } = await import("../../cli/family-codecs.ts");
 const { messageStream } = await import("../../runtime/wire/index.ts");
-const { endOf } = await import("../protocols/real/decoding-proxy.ts");
 const { dataSchema } = await import("../support/line-schemas.ts");
 const { shippedCodecs } = await import("../support/shipped-codecs.ts");
-const { decoded, piecesOf } = await import("./decoded.ts");
+const { decoded, piecesOf } = await import("../support/decoded.ts");
 
 /** The work on lines and of the search for the next frame grows no faster than the stream. */
 describe.each(costlyStreams)("$name", async ({ protocol, bytes, chunkBytes, pauses }) => {
@@ -15,10 +14,12 @@ describe.each(costlyStreams)("$name", async ({ protocol, bytes, chunkBytes, paus
   const codecs = await (frame === undefined
     ? shippedCodecs(protocol)
     : FamilyCodecs.load(dataSchema(protocol, frame), "p"));
-  const family = codecs.named("packet");
+  const { end, decode } = codecs.named("packet");
+  if ("reason" in end) throw new Error(end.reason);
+  const stream = messageStream(end, (one) => decode(one).message);
 
   function read(chunks: readonly Uint8Array[]): void {
-    const decoder = messageStream(endOf(family), (one) => family.decode(one).message).decoder({ onSkip() {} });
+    const decoder = stream.decoder({ onSkip() {} });
     for (const chunk of chunks) {
       Array.from(decoder.push(chunk));
       if (pauses) Array.from(decoder.pause());

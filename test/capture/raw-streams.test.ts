@@ -5,9 +5,9 @@ import { describe, expect, test } from "vitest";
 import { type EncodeOptions, writeFrames } from "../../cli/encode-lines.ts";
 import type { FamilyCodecs } from "../../cli/family-codecs.ts";
 import { parseFramesFile } from "../../codegen/trial/frames-file.ts";
+import { collected, decoded, fileOf, numbersOf, piecesOf, publish } from "../support/decoded.ts";
 import { hex } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
-import { collected, decoded, fileOf, numbersOf, piecesOf, publish } from "./decoded.ts";
 
 const [mqtt, modbus] = await Promise.all([shippedCodecs("mqtt"), shippedCodecs("modbus-tcp")]);
 

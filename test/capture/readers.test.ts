@@ -6,9 +6,9 @@ import { type FamilyCodec, FamilyCodecs } from "../../cli/family-codecs.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { frameOnLine, type Line, MessageReader, messageStream } from "../../runtime/wire/index.ts";
+import { collected, decoded, fileOf, piecesOf, publish } from "../support/decoded.ts";
 import { hex } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
-import { collected, decoded, fileOf, piecesOf, publish } from "./decoded.ts";
 
 /** The readers of streams on damaged bytes and on lines, beside `hawser decode`. */
 const [mqtt, postgresql] = await Promise.all([shippedCodecs("mqtt"), shippedCodecs("postgresql")]);

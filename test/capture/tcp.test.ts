@@ -3,10 +3,10 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { type CaptureLimits, captureLimits } from "../../cli/capture/limits.ts";
 import { FamilyCodecs } from "../../cli/family-codecs.ts";
 import { frameOnLine, type Line } from "../../runtime/wire/index.ts";
+import { decoded, numbersOf, piecesOf, publish } from "../support/decoded.ts";
 import { dataSchema, lines } from "../support/line-schemas.ts";
 import { type FileOptions, hex, ipv4, pcap, type Sent } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";
-import { decoded, numbersOf, piecesOf, publish } from "./decoded.ts";
 
 const mqtt = await shippedCodecs("mqtt");
 const capture = (segments: readonly Sent[], options?: FileOptions) =>

@@ -43,10 +43,13 @@ export class Fuzzer {
     if (this.corpus.size === 0) this.corpus.add(new Uint8Array());
   }
 
-  /** Tries a new input, made from one in the corpus. The same seed gives the same inputs in the same order. */
-  step(): void {
+  /**
+   * Tries a new input, made from one in the corpus. The same seed gives the same inputs in the same order. Trimming a kept input
+   * takes many executions, so it pays only in a long run.
+   */
+  step(trims = true): void {
     const sources = { dictionary: this.target.dictionary, other: () => this.corpus.any(this.#chance) };
-    const decoded = this.#try(mutated(this.corpus.choose(this.#chance), sources, this.#chance));
+    const decoded = this.#try(mutated(this.corpus.choose(this.#chance), sources, this.#chance), trims);
     if (decoded !== undefined) this.#attack(decoded.frame, decoded.decoded);
   }
 
@@ -67,7 +70,7 @@ export class Fuzzer {
       .filter(reachesNewCode);
   }
 
-  #try(input: Uint8Array, trims = true): { readonly frame: Uint8Array; readonly decoded: Decoded } | undefined {
+  #try(input: Uint8Array, trims: boolean): { readonly frame: Uint8Array; readonly decoded: Decoded } | undefined {
     this.executions += 1;
     this.coverage.clear();
     let decoded: Decoded | undefined;

@@ -45,7 +45,7 @@ test.each(parsers)(
   "$name keeps its promises for its seeds, for every input that was kept, and for 300 new ones",
   (target) => {
     const fuzzer = new Fuzzer(target, anySeed(), readCorpus(target.name));
-    for (let count = 0; count < 300; count++) fuzzer.step();
+    for (let count = 0; count < 300; count++) fuzzer.step(false);
     expect(fuzzer.findings.map(({ frame, error }) => `${hex(frame)}: ${error.message}`)).toEqual([]);
     expect(fuzzer.corpus.size).toBeGreaterThan(1);
   },

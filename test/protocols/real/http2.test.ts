@@ -3,7 +3,7 @@ import { connect, constants, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { decoded } from "../../capture/decoded.ts";
+import { decoded } from "../../support/decoded.ts";
 import { shippedCodecs } from "../../support/shipped-codecs.ts";
 import { recordingProxy } from "./recording-proxy.ts";
 
@@ -40,7 +40,7 @@ test("decode reads a session of Node's HTTP/2 with its default settings, as a ca
     expect([notes, exitCode]).toEqual([[], 0]);
     return lines;
   };
-  const lines = await read(capture.toBytes());
+  const lines = await read(capture());
   const types = "Continuation Data GoAway Headers Ping Preface PushPromise RstStream Settings WindowUpdate";
   expect([...new Set(lines.map(({ message }) => message["type"]))].sort()).toEqual(types.split(" "));
   for (const [side, chunks] of Object.entries(sent)) {

@@ -1,31 +1,35 @@
-import type { Socket } from "node:net";
 import { onTestFinished } from "vitest";
-import { Capture, type Conversation } from "../../dissector/capture.ts";
+import { piecesOf } from "../../support/decoded.ts";
+import { ipv4, pcap } from "../../support/make-capture.ts";
 import { type Side, TcpProxy } from "../../support/proxy.ts";
 
 export interface Recording {
-  /** Where clients connect. */
+  /** Where the client connects. */
   readonly port: number;
-  readonly capture: Capture;
   readonly sent: Readonly<Record<Side, readonly Buffer[]>>;
+  /** A pcap file of all that has passed. */
+  capture(): Buffer;
 }
 
-/** Starts a proxy that records what passes, because capturing packets needs privileges. It stops with its test. */
+/** Starts a proxy that records one connection, because capturing packets needs privileges. It stops with its test. */
 export async function recordingProxy(serverPort: number): Promise<Recording> {
   const proxy = await TcpProxy.start(serverPort);
   onTestFinished(() => proxy.close());
-  const [capture, conversations] = [new Capture(), new Map<Socket, Conversation>()];
   const sent: Record<Side, Buffer[]> = { client: [], server: [] };
-  proxy.passes = (bytes, from, { client }) => {
-    const conversation =
-      conversations.get(client) ?? capture.converse({ port: client.remotePort ?? 0 }, { port: serverPort });
-    conversations.set(client, conversation);
+  const sequences = { client: 1, server: 1 };
+  const packets = [
+    ipv4({ sequence: 0, flags: "S" }),
+    ipv4({ sequence: 0, acknowledged: 1, flags: "S", isFromServer: true }),
+  ];
+  proxy.passes = (bytes, from) => {
     sent[from].push(bytes);
-    for (let at = 0; at < bytes.length; at += segmentBytes)
-      capture.send(conversation, conversation[from], bytes.subarray(at, at + segmentBytes));
+    for (const payload of piecesOf(bytes, [segmentBytes])) {
+      packets.push(ipv4({ payload, sequence: sequences[from], isFromServer: from === "server" }));
+      sequences[from] += payload.length;
+    }
     return bytes;
   };
-  return { port: proxy.port, capture, sent };
+  return { port: proxy.port, sent, capture: () => pcap(packets) };
 }
 
 /** The segment size of Ethernet. */

@@ -36,7 +36,8 @@ function lineParser(line: wire.Line, seed: string): Parser<Wire> {
     name: `line.${line.kind}`,
     seeds: [hex(seed), hex(`${seed}${"01".repeat(2 * maxSize)}${seed}`)],
     dictionary: ["c0", "dbdc", "dbdd", "7e", "7d", "ff", "0d0a0d"].map(hex),
-    run(exports, input) {
+    run(exports, all) {
+      const input = all.subarray(0, inputBytesMax);
       const end: wire.FrameEnd = { instructions: [], line };
       const parts = read(exports, end, 0, [input]);
       for (const size of [1, 7]) deepStrictEqual(read(exports, end, 0, chunksOf(input, size)), parts);
@@ -59,7 +60,8 @@ function searchParser(name: string, search: wire.FrameSigns): Parser<Wire> {
       "090102030405040102030404010203040401020304",
     ].map(hex),
     dictionary: ["0101", "020100", "050102030405"].map(hex),
-    run(exports, input) {
+    run(exports, all) {
+      const input = all.subarray(0, inputBytesMax);
       const end: wire.FrameEnd = { instructions: exports.lengthPrefix(1).instructions, search };
       const withPauses = chunksOf(input, 7).flatMap((chunk) => [chunk, new Uint8Array()]);
       for (const chunks of [[input], withPauses]) {
@@ -77,6 +79,8 @@ function searchParser(name: string, search: wire.FrameSigns): Parser<Wire> {
 }
 
 const maxSize = 40;
+/** Longer inputs reach no other code, and nearly each of their bytes gives an error, which is slow. */
+const inputBytesMax = 200;
 
 export const parsers: readonly Parser<Wire>[] = [
   lineParser({ kind: "slip" }, "c001dbdcdbddc0"),
