@@ -10,6 +10,7 @@ import { limits } from "./limits.ts";
 import { operatorRoutes } from "./operations.ts";
 import { type AdminOptions, type CheckedAdminOptions, checkAdminOptions, checkReach } from "./options.ts";
 import { RequestHandler } from "./request-handler.ts";
+import { stateRoutes } from "./state-routes.ts";
 
 /**
  * Starts an endpoint that answers questions about a server over HTTP: `/healthz` and `/readyz` for programs that start
@@ -55,7 +56,7 @@ export class AdminEndpoint implements AsyncDisposable {
     const handler = new RequestHandler({
       answers: this.#answers,
       token,
-      operatorRoutes: operatorRoutes(server),
+      operatorRoutes: { ...operatorRoutes(server), ...stateRoutes(server) },
       operatorToken,
       isLocal,
     });

@@ -13,7 +13,7 @@ export class AdminLimits {
   readonly adminAnswerTimeoutMs: number = 10_000;
   /** Number of backups that are sent at the same time. Each takes the room of a snapshot in the temporary directory. */
   readonly adminBackupsMax: number = 2;
-  /** How long the reader of a backup may need for the next 256 KiB before its connection is closed. */
+  /** How long the reader of a backup or a list may need for the next 256 KiB before its connection is closed. */
   readonly adminBackupSilenceMaxMs: number = 120_000;
   /** How long a connection without a request is kept. This is longer than the page's pause between two requests. */
   readonly adminKeepAliveMs: number = 10_000;
@@ -41,6 +41,18 @@ export class AdminLimits {
   readonly adminScansWaitingMax: number = 8;
   /** Number of capabilities whose unfinished work the page lists. A service may have one for each customer. */
   readonly adminWorkRowsMax: number = 20;
+  /** Number of rows, jobs or timers in a page, unless the request has a `limit`. */
+  readonly adminItemsPerPage: number = 100;
+  /** Greatest `limit` of a page. A page is written without a pause, so longer lists are streams. */
+  readonly adminItemsPerPageMax: number = 1_000;
+  /** Number of characters of JSON after which a page takes no further item. */
+  readonly adminPageCharactersMax: number = 1024 * KiB;
+  /** Number of whole lists that are sent at the same time. Each keeps the rows that change meanwhile in memory. */
+  readonly adminStreamsMax: number = 4;
+  /** Greatest number of rows, jobs or timers in an order. Commands wait while it is applied. */
+  readonly adminOrderLinesMax: number = 1_000;
+  /** Greatest length of the JSON of an order, in bytes. JSON is several times as long as the row that it describes. */
+  readonly adminOrderBytesMax: number = 16 * 1024 * KiB;
 }
 
 const KiB = 1024;

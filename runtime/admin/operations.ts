@@ -1,5 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { EngineError, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
+import { OrderError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
 import type { Server } from "../server/server.ts";
@@ -10,6 +11,7 @@ import { limits } from "./limits.ts";
 /** A route that needs the operator's token. It returns nothing if it has written the response itself. */
 export interface OperatorRoute {
   readonly method: "GET" | "POST";
+  readonly hasBody?: boolean;
   answer(parameters: URLSearchParams, response: ServerResponse): Promise<Answer | undefined>;
 }
 
@@ -30,6 +32,10 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
     "/api/backup": route("GET", (_, response) => backup(response)),
     "/api/snapshot": route("POST", async () => json(200, await server.snapshot())),
     "/api/upgrade": route("POST", async (parameters) => json(200, await server.upgrade(upgradeOf(parameters)))),
+    // A path of its own, so that no earlier release can take a trial for an upgrade.
+    "/api/try-upgrade": route("POST", async (parameters) =>
+      json(200, await server.upgrade({ ...upgradeOf(parameters), onlyTry: true })),
+    ),
     "/api/time": route("GET", async () =>
       json(200, { wallUnixMs: Date.now(), aheadMs: server.status().timeAheadMs ?? 0 }),
     ),
@@ -38,11 +44,12 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
   };
 }
 
-function route(method: OperatorRoute["method"], answer: OperatorRoute["answer"]): OperatorRoute {
+export function route(method: OperatorRoute["method"], answer: OperatorRoute["answer"]): OperatorRoute {
   return { method, answer: (parameters, response) => answer(parameters, response).catch(refusalFor) };
 }
 
 function refusalFor(error: unknown): Answer {
+  if (error instanceof OrderError) return json(422, { error: error.message, position: error.position });
   if (error instanceof InvalidArgumentError) return refusal(400, error.message);
   if (error instanceof NotLeaderError || error instanceof EngineError) return refusal(409, error.message);
   return refusal(error instanceof UnavailableError ? 503 : 500, messageOf(error));
@@ -97,7 +104,7 @@ async function sendBackup(backup: AsyncIterable<Uint8Array>, response: ServerRes
 }
 
 /** Resolves with whether the connection has taken the bytes in time. */
-function sent(bytes: Uint8Array, response: ServerResponse): Promise<boolean> {
+export function sent(bytes: Uint8Array, response: ServerResponse): Promise<boolean> {
   if (response.destroyed) return Promise.resolve(false);
   return new Promise((resolve) => {
     const late = setTimeout(() => response.destroy(), limits.adminBackupSilenceMaxMs);

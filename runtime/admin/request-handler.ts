@@ -61,7 +61,7 @@ export class RequestHandler {
     if (target.path === "*") return { status: 200, contentType: "text/plain", body: "", headers: METHODS };
     const { path, parameters } = target;
     const operation = this.#operatorRoutes.get(path);
-    const problem = this.#problem(request, target, operation === undefined ? READING : [operation.method]);
+    const problem = this.#problem(request, target, operation);
     if (problem !== undefined) return problem;
     if (operation !== undefined) {
       if (this.#operatorToken === undefined) return refusal(403, CLOSED);
@@ -78,17 +78,19 @@ export class RequestHandler {
     return route.answer(parameters, () => !response.destroyed);
   }
 
-  /** The problem with a request for a route with these methods; `undefined` if there is none. */
+  /** The problem with a request for this route, or for one that only reads; `undefined` if there is none. */
   #problem(
     { method = "", headers, headersDistinct }: IncomingMessage,
     { host }: RequestTarget,
-    methods: readonly string[],
+    operation: OperatorRoute | undefined,
   ): Answer | undefined {
+    const methods = operation === undefined ? READING : [operation.method];
     if (!methods.includes(method)) {
       const headers = { Allow: methods.join(", ") };
       return { ...refusal(405, `${method} is not supported here, use ${methods.join(" or ")}`), headers };
     }
-    if (headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0") {
+    const hasBody = headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
+    if (hasBody && !operation?.hasBody) {
       return { ...refusal(400, "a request must not have a body"), headers: { Connection: "close" } };
     }
     if ((headersDistinct["host"]?.length ?? 0) > 1) return refusal(400, "the request has more than one header Host");

@@ -5,14 +5,14 @@ import type {
   JobSummary,
   RowSelection,
   ScheduledState,
+  StateJson,
   TableSummary,
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { Database } from "./database.ts";
-import { shown } from "./findings.ts";
 import type { RowText } from "./row-text.ts";
 import type { ServiceMessages } from "./service-messages.ts";
+import { stateJsonOf, unknownName } from "./state-json.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
 import { NEVER } from "./system/failures.ts";
 import { jobTimer } from "./system/kept-jobs.ts";
@@ -49,13 +49,13 @@ export class ServiceInspection implements Inspection {
     const { stored } = this.#database;
     const table = stored.find(({ definition }) => definition.name === name);
     if (table === undefined)
-      throw unknown(
+      throw unknownName(
         "the service has no table",
         name,
         stored.map(({ rows }) => rows.name),
       );
     const order = index === undefined ? table.rows : table.indexes.get(index);
-    if (order === undefined) throw unknown(`${name} has no index`, index, [...table.indexes.keys()]);
+    if (order === undefined) throw unknownName(`${name} has no index`, index, [...table.indexes.keys()]);
     return decoded(table, order.walk(range));
   }
 
@@ -65,6 +65,10 @@ export class ServiceInspection implements Inspection {
 
   timers({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<TimerSummary> {
     return this.#timers(this.#database.copy().system, onlyFailed ? [] : this.#scheduled.timers());
+  }
+
+  json(): StateJson {
+    return stateJsonOf(this.#database.definition);
   }
 
   *#jobs(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
@@ -139,10 +143,6 @@ export class ServiceInspection implements Inspection {
 
 function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> {
   for (const text of texts) yield table.decode(text);
-}
-
-function unknown(what: string, name: unknown, names: readonly string[]): InvalidArgumentError {
-  return new InvalidArgumentError(`${what} ${shown(name)}${names.length > 0 ? `, only ${names.join(", ")}` : ""}`);
 }
 
 const STATES: Readonly<Record<WorkStage, JobSummary["state"]>> = {

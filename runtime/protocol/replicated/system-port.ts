@@ -93,6 +93,20 @@ export interface Inspection {
   jobs(selection?: { readonly onlyFailed?: boolean }): Iterable<JobSummary>;
   /** Failed timers come first. */
   timers(selection?: { readonly onlyFailed?: boolean }): Iterable<TimerSummary>;
+  /** Throws `InvalidArgumentError` if the generated code has no catalog. */
+  json(): StateJson;
+}
+
+/** The JSON of a service's state, as in its HTTP API. Wrong names and wrong JSON throw `InvalidArgumentError`. */
+export interface StateJson {
+  rowText(table: string, row: object): string;
+  readRow(table: string, text: string): object;
+  /** The parts of a row's key in the table or in an index, as an array. */
+  keyText(table: string, index: string | undefined, row: object): string;
+  /** Reads the first parts of a key, or all. A number or a boolean may also be a string. */
+  readKey(table: string, index: string | undefined, text: string): readonly unknown[];
+  jobText(job: JobSummary): string;
+  timerText(timer: TimerSummary): string;
 }
 
 export interface TableSummary {

@@ -1,0 +1,100 @@
+import type { Inspection } from "../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { limits } from "./limits.ts";
+
+/** The rows, jobs or timers that a request has selected. */
+export interface StateList {
+  /** Each item as JSON. Only rows have keys. */
+  readonly items: Iterable<{ readonly text: string; key?(): string }>;
+  readonly limit: number | undefined;
+}
+
+export type ListName = "rows" | "jobs" | "timers";
+
+/** Throws `InvalidArgumentError` for a wrong parameter. `hawser rows` calls this for a directory or a backup. */
+export function stateList(name: ListName, inspection: Inspection, parameters: URLSearchParams): StateList {
+  const json = inspection.json();
+  const limit = limitOf(parameters);
+  if (name !== "rows") {
+    checkParameters(parameters, ["limit"], ["failed"]);
+    const selection = { onlyFailed: parameters.has("failed") };
+    return name === "jobs"
+      ? { limit, items: mapped(inspection.jobs(selection), (job) => ({ text: json.jobText(job) })) }
+      : { limit, items: mapped(inspection.timers(selection), (timer) => ({ text: json.timerText(timer) })) };
+  }
+  checkParameters(parameters, ["table", "index", "prefix", "from", "to", "after", "limit"], ["reverse"]);
+  const [table, index, reverse] = [
+    tableOf(parameters),
+    parameters.get("index") ?? undefined,
+    parameters.has("reverse"),
+  ];
+  const [prefix, from, to, after] = ["prefix", "from", "to", "after"].map((bound) => {
+    const text = parameters.get(bound);
+    return text === null ? undefined : json.readKey(table, index, text);
+  });
+  const rows = inspection.rows(table, { index, prefix, from, to, reverse, [reverse ? "before" : "after"]: after });
+  const items = mapped(rows, (row) => ({ text: json.rowText(table, row), key: () => json.keyText(table, index, row) }));
+  return { limit, items };
+}
+
+/** One page as JSON. It ends early if its items are long. */
+export function pageOf(name: ListName, { items, limit = limits.adminItemsPerPage }: StateList): string {
+  const { adminItemsPerPageMax: most, adminPageCharactersMax } = limits;
+  if (limit > most) throw new InvalidArgumentError(`limit is ${limit}, and a page has at most ${most} ${name}`);
+  const [texts, keys]: [string[], string[]] = [[], []];
+  let characters = 0;
+  let hasMore = false;
+  for (const { text, key } of items) {
+    hasMore = texts.length === limit || characters > adminPageCharactersMax;
+    if (hasMore) break;
+    texts.push(text);
+    if (key !== undefined) keys.push(key());
+    characters += text.length;
+  }
+  return `{"${name}":[${texts}],${name === "rows" ? `"keys":[${keys}],` : ""}"hasMore":${hasMore}}\n`;
+}
+
+/** The whole list as JSON lines, in pieces that take about a millisecond each. */
+export function* linesOf({ items, limit = Number.POSITIVE_INFINITY }: StateList): Generator<string> {
+  let piece = "";
+  let count = 0;
+  for (const { text } of items) {
+    piece += `${text}\n`;
+    if (++count === limit) break;
+    if (piece.length < PIECE_CHARACTERS) continue;
+    yield piece;
+    piece = "";
+  }
+  if (piece !== "") yield piece;
+}
+
+/** A misspelt parameter must not select or change other data than the operator meant. */
+export function checkParameters(given: URLSearchParams, withValue: readonly string[], flags: readonly string[]): void {
+  for (const [name, value] of given) {
+    if (given.getAll(name).length > 1) throw new InvalidArgumentError(`the parameter ${name} is given twice`);
+    if (withValue.includes(name) || (flags.includes(name) && value === "")) continue;
+    const known = [...withValue.map((one) => `${one}=…`), ...flags].join(", ");
+    throw new InvalidArgumentError(
+      `the parameter ${JSON.stringify(name)} is wrong, this path takes ${known || "none"}`,
+    );
+  }
+}
+
+export function tableOf(parameters: URLSearchParams): string {
+  const table = parameters.get("table");
+  if (table === null) throw new InvalidArgumentError("the parameter table is missing");
+  return table;
+}
+
+function limitOf(parameters: URLSearchParams): number | undefined {
+  const limit = parameters.get("limit");
+  if (limit === null) return undefined;
+  if (/^[1-9]\d{0,14}$/.test(limit)) return Number(limit);
+  throw new InvalidArgumentError("limit must be a whole number from 1");
+}
+
+function* mapped<Item, Result>(items: Iterable<Item>, map: (item: Item) => Result): Generator<Result> {
+  for (const item of items) yield map(item);
+}
+
+const PIECE_CHARACTERS = 16 * 1024;

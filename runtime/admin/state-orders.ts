@@ -1,0 +1,89 @@
+import type { Action } from "../../generated/tables/messages.ts";
+import { type Order, OrderError, type RowOrder, type StateJson } from "../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { limits } from "./limits.ts";
+import { checkParameters, tableOf } from "./state-lists.ts";
+
+/** Reads the order of a request. Throws `OrderError` for a wrong line, and `InvalidArgumentError` for a wrong parameter. */
+export type OrderReader = (body: string, parameters: URLSearchParams, json: StateJson) => Order;
+
+/** By path. Each body has JSON lines. */
+export const orderReaders: Readonly<Record<string, OrderReader>> = {
+  "/api/rows/put": (body, parameters, json) => {
+    checkParameters(parameters, ["table", "operator"], ["new", "was"]);
+    const table = knownTable(parameters, json);
+    const rows = eachLine(body, (line) => json.readRow(table, line));
+    const onlyNew = parameters.has("new");
+    if (!parameters.has("was")) return { type: "ChangeRows", table, changes: rows.map((put) => ({ put })), onlyNew };
+    const [put, was, ...more] = rows;
+    if (put === undefined || was === undefined || more.length > 0 || onlyNew)
+      throw new InvalidArgumentError("was needs two lines, the new row and the present one, and excludes new");
+    if (json.keyText(table, undefined, put) !== json.keyText(table, undefined, was))
+      throw new OrderError("the new row has another key than the present one: put it, and delete the other", 0);
+    return { type: "ChangeRows", table, changes: [{ put, was }], onlyNew };
+  },
+  "/api/rows/delete": (body, parameters, json) => {
+    checkParameters(parameters, ["table", "operator"], []);
+    const table = knownTable(parameters, json);
+    const changes = eachLine(body, (line): RowOrder => ({ delete: json.readKey(table, undefined, line) }));
+    return { type: "ChangeRows", table, changes, onlyNew: false };
+  },
+  ...actionReaders("Retry"),
+  ...actionReaders("Cancel"),
+  ...actionReaders("Drop"),
+};
+
+/** What the log says about the giver of an order. All operators share one token, so the name is only a claim. */
+export function operatorOf(parameters: URLSearchParams): string {
+  const name = parameters.get("operator") ?? "operator";
+  if (/^\P{C}{1,100}$/u.test(name)) return name;
+  throw new InvalidArgumentError("the operator's name must have 1 to 100 printable characters");
+}
+
+function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {
+  return {
+    [`/api/jobs/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): Order => {
+      checkParameters(parameters, ["operator"], []);
+      return { type: "ChangeJobs", action, workIds: eachLine(body, workIdIn) };
+    },
+    [`/api/timers/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): Order => {
+      checkParameters(parameters, ["operator"], []);
+      return { type: "ChangeTimers", action, names: eachLine(body, nameIn) };
+    },
+  };
+}
+
+function workIdIn(line: string): number {
+  if (/^\s*\d{1,15}\s*$/.test(line)) return Number(line);
+  throw new InvalidArgumentError("the id of a job must be a whole number");
+}
+
+function nameIn(line: string): string {
+  try {
+    const name: unknown = JSON.parse(line);
+    if (typeof name === "string") return name;
+  } catch {
+    // The error below says what is needed.
+  }
+  throw new InvalidArgumentError("the name of a timer must be a string in JSON");
+}
+
+/** An unknown table is no fault of the first line. */
+function knownTable(parameters: URLSearchParams, json: StateJson): string {
+  const table = tableOf(parameters);
+  json.readKey(table, undefined, "[]");
+  return table;
+}
+
+function eachLine<Item>(body: string, read: (line: string) => Item): Item[] {
+  const { adminOrderLinesMax: most } = limits;
+  const lines = body.trimEnd().split("\n", most + 1);
+  if (lines.length > most) throw new OrderError(`an order has at most ${most} lines: divide it`);
+  return lines.map((line, position) => {
+    try {
+      return read(line);
+    } catch (cause) {
+      throw cause instanceof InvalidArgumentError ? new OrderError(cause.message, position, { cause }) : cause;
+    }
+  });
+}

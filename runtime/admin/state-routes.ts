@@ -1,0 +1,94 @@
+import { isUtf8 } from "node:buffer";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { UnavailableError } from "../engine/consensus.ts";
+import type { Inspection } from "../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { Server } from "../server/server.ts";
+import { nextTurn } from "../shell/next-turn.ts";
+import { type Answer, HEADERS, json, refusal } from "./http-answer.ts";
+import { limits } from "./limits.ts";
+import { type OperatorRoute, route, sent } from "./operations.ts";
+import { checkParameters, type ListName, linesOf, pageOf, stateList } from "./state-lists.ts";
+import { type OrderReader, operatorOf, orderReaders } from "./state-orders.ts";
+
+/** The routes that show and change the rows, jobs and timers of a service, by path. */
+export function stateRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {
+  let streamCount = 0;
+  const page = (name: ListName) =>
+    route("GET", async (parameters) => ({
+      ...json(200, null),
+      body: pageOf(name, stateList(name, inspectionOf(server), parameters)),
+    }));
+  const stream = (name: ListName) =>
+    route("GET", async (parameters, response) => {
+      if (streamCount >= limits.adminStreamsMax) return refusal(503, "too many lists are under way: try again later");
+      const pieces = linesOf(stateList(name, inspectionOf(server), parameters));
+      streamCount += 1;
+      try {
+        return await sendLines(pieces, response);
+      } finally {
+        streamCount -= 1;
+      }
+    });
+  const order = (read: OrderReader) => ({
+    ...route("POST", (parameters, response) => give(server, read, parameters, response.req)),
+    hasBody: true,
+  });
+  return Object.fromEntries([
+    ["/api/tables", route("GET", async (parameters) => tablesOf(server, parameters))],
+    ...LISTS.map((name) => [`/api/${name}`, page(name)]),
+    ...LISTS.map((name) => [`/api/${name}.jsonl`, stream(name)]),
+    ...Object.entries(orderReaders).map(([path, read]) => [path, order(read)]),
+  ]);
+}
+
+function tablesOf(server: Server, parameters: URLSearchParams): Answer {
+  checkParameters(parameters, [], []);
+  return json(200, { tables: inspectionOf(server).tables() });
+}
+
+function inspectionOf(server: Server): Inspection {
+  const { phase, loading } = server.status();
+  if (phase === "starting" || loading !== undefined)
+    throw new UnavailableError("the member has not loaded its state yet: try again later");
+  const inspection = server.inspect();
+  if (inspection !== undefined) return inspection;
+  throw new InvalidArgumentError("the state machine is not made by service(), so hawser cannot read its state");
+}
+
+async function give(server: Server, read: OrderReader, parameters: URLSearchParams, request: IncomingMessage) {
+  const { adminOrderBytesMax: most } = limits;
+  const pieces: Buffer[] = [];
+  let byteCount = 0;
+  // The rest of a long body is read too, because a client that is still sending would miss the refusal.
+  for await (const piece of request as AsyncIterable<Buffer>) {
+    byteCount += piece.length;
+    if (byteCount <= most) pieces.push(piece);
+  }
+  if (byteCount > most) return refusal(413, `the body has ${byteCount} bytes, the limit is ${most}: divide it`);
+  const body = Buffer.concat(pieces);
+  if (!isUtf8(body)) return refusal(400, "the body must be UTF-8");
+  const order = read(new TextDecoder().decode(body), parameters, inspectionOf(server).json());
+  return json(200, await server.order(order, operatorOf(parameters)));
+}
+
+/** A list that fails halfway ends without HTTP's last chunk, so that every client notices. */
+async function sendLines(pieces: Iterable<string>, response: ServerResponse): Promise<undefined> {
+  const begin = () => response.headersSent || response.writeHead(200, { ...HEADERS, "Content-Type": LINES });
+  try {
+    for (const piece of pieces) {
+      begin();
+      if (!(await sent(Buffer.from(piece), response))) return;
+      // A fast reader takes each piece at once, and commands must run in between.
+      await nextTurn();
+    }
+    begin();
+    response.end();
+  } catch (error) {
+    if (!response.headersSent) throw error;
+    response.destroy();
+  }
+}
+
+const LISTS: readonly ListName[] = ["rows", "jobs", "timers"];
+const LINES = "application/jsonl; charset=utf-8";

@@ -1,0 +1,138 @@
+import type { JobSummary, StateJson, TimerSummary } from "../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { isBytes, type JsonCodec, jsonCodec, WireError } from "../wire/index.ts";
+import { parseJson } from "../wire/json/parse-json.ts";
+import { hexBytes, hexText } from "../wire/json/scalar-texts.ts";
+import type { JsonShapes } from "../wire/json/shapes.ts";
+import type { KeyField, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
+import { shown } from "./findings.ts";
+import { checkPart } from "./keys.ts";
+import type { ServiceCatalog } from "./layouts.ts";
+
+/** Throws `InvalidArgumentError` if the definition has no catalog. */
+export function stateJsonOf(definition: ServiceDefinition): StateJson {
+  const { catalog } = definition;
+  if (catalog === undefined)
+    throw new InvalidArgumentError("the service's generated code is too old: run hawser generate, and deploy it");
+  const json = known.get(definition) ?? new CatalogJson(definition, catalog);
+  known.set(definition, json);
+  return json;
+}
+
+export function unknownName(what: string, name: unknown, names: readonly string[]): InvalidArgumentError {
+  return new InvalidArgumentError(`${what} ${shown(name)}${names.length > 0 ? `, only ${names.join(", ")}` : ""}`);
+}
+
+class CatalogJson implements StateJson {
+  readonly #definition: ServiceDefinition;
+  readonly #rows: JsonCodec<Message>;
+  readonly #pieces: JsonCodec<Message>;
+  readonly #results: JsonCodec<Message>;
+
+  constructor(definition: ServiceDefinition, catalog: ServiceCatalog) {
+    const shapes: JsonShapes = JSON.parse(catalog.json);
+    const codecOf = (family: ServiceFamily, typeName: string) => {
+      const codec = definition.codecs[family];
+      const checks = definition.versions.toReversed().flatMap((version) => {
+        if (codec === undefined) return [];
+        const encode = (message: Message) => codec.encode(message, version);
+        return { encode, decode: (frame: Uint8Array) => codec.decode(frame).message };
+      });
+      return jsonCodec<Message>(shapes, typeName, () => checks);
+    };
+    this.#definition = definition;
+    this.#rows = codecOf("row", "RowMessage");
+    this.#pieces = codecOf("work", "WorkMessage");
+    this.#results = codecOf("workResult", "WorkResultMessage");
+  }
+
+  rowText(table: string, row: object): string {
+    const message = { type: this.#table(table).message, row };
+    return this.#rows.toJson(message).slice(`{"type":"${message.type}","row":`.length, -1);
+  }
+
+  readRow(table: string, text: string): object {
+    const type = this.#table(table).message;
+    try {
+      return Reflect.get(this.#rows.fromJsonValue({ type, row: parseJson(text) }), "row");
+    } catch (cause) {
+      if (!(cause instanceof WireError)) throw cause;
+      const path = cause.path.replace(new RegExp(`^(json|${type}(\\.row)?)`), table);
+      throw new InvalidArgumentError(`${path}: ${cause.problem}`, { cause });
+    }
+  }
+
+  keyText(table: string, index: string | undefined, row: Readonly<Record<string, unknown>>): string {
+    return plainJson(this.#keyFields(table, index).map(({ name }) => row[name]));
+  }
+
+  readKey(table: string, index: string | undefined, text: string): readonly unknown[] {
+    const fields = this.#keyFields(table, index);
+    const owner = index === undefined ? table : `${table}.${index}`;
+    try {
+      const parts = parseJson(text);
+      if (!Array.isArray(parts)) throw new TypeError("a key must be an array in JSON");
+      return parts.map((json, position) => {
+        const field = fields[position];
+        if (field !== undefined) return partOf(field, json, owner);
+        const names = fields.map(({ name }) => name).join(", ");
+        throw new TypeError(`the key of ${owner} is [${names}], but the number of parts is ${parts.length}`);
+      });
+    } catch (cause) {
+      if (!(cause instanceof WireError || cause instanceof TypeError)) throw cause;
+      throw new InvalidArgumentError(cause.message, { cause });
+    }
+  }
+
+  jobText({ piece, result, ...job }: JobSummary): string {
+    const resultText = result === undefined ? "" : `,"result":${this.#results.toJson(result)}`;
+    return `${JSON.stringify(job).slice(0, -1)},"piece":${piece ? this.#pieces.toJson(piece) : null}${resultText}}`;
+  }
+
+  timerText(timer: TimerSummary): string {
+    return plainJson(timer);
+  }
+
+  #table(name: string): ServiceDefinition["tables"][number] {
+    const { tables } = this.#definition;
+    const table = tables.find((one) => one.name === name);
+    if (table !== undefined) return table;
+    throw unknownName(
+      "the service has no table",
+      name,
+      tables.map((one) => one.name),
+    );
+  }
+
+  #keyFields(table: string, index: string | undefined): readonly KeyField[] {
+    const { key, indexes } = this.#table(table);
+    if (index === undefined) return key;
+    const own = Object.hasOwn(indexes, index) ? indexes[index] : undefined;
+    if (own === undefined) throw unknownName(`${table} has no index`, index, Object.keys(indexes));
+    return [...own, ...key.filter(({ name }) => !own.some((field) => field.name === name))];
+  }
+}
+
+/** A part may also be its text, because a command line and a search field have no types. */
+function partOf(field: KeyField, json: unknown, owner: string): unknown {
+  const isWhole = (typeof json === "string" && /^-?\d{1,20}$/.test(json)) || Number.isSafeInteger(json);
+  let part = json;
+  if (field.kind === "number" && isWhole && Number.isSafeInteger(Number(json))) part = Number(json) || 0;
+  else if (field.kind === "bigint" && isWhole) part = BigInt(json as string | number);
+  else if (field.kind === "boolean" && (json === "true" || json === "false")) part = json === "true";
+  else if (field.kind === "bytes") part = hexBytes(json);
+  if (field.kind === "bytes" && part === undefined)
+    throw new TypeError(`${field.name} of ${owner} must have two hexadecimal digits for each byte`);
+  checkPart(field, part, field.name, owner);
+  return part;
+}
+
+/** For values that have only the types of keys. `toJSON` of a Buffer runs before the replacer, so it reads the holder. */
+function plainJson(value: unknown): string {
+  return JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, item: unknown) {
+    const own = this[name];
+    return isBytes(own) ? hexText(own) : typeof item === "bigint" ? String(item) : item;
+  });
+}
+
+const known = new WeakMap<ServiceDefinition, StateJson>();
