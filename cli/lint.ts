@@ -14,7 +14,7 @@ Options:
   --allow ID    do not report this; can be repeated
 
 To keep a definition as it is, write a comment above or beside it, with the reason:
-  # lint: allow L012, the unit is a tenth of a second
+  # lint: allow L012, it counts hops
 The bytes of a frozen version are not checked, because they cannot change.
 
 ${Object.entries(lints)

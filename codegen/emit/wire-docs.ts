@@ -1,5 +1,6 @@
 import { describeChecks, describeLifetime, wireLine } from "../model/documentation.ts";
 import type { Lifetime, Part, Plain, Step } from "../model/model.ts";
+import { formulaText } from "../model/scaling.ts";
 
 /** Whether a part or value is not there as long as its owner. */
 export function isYounger(part: Lifetime, owner: Lifetime): boolean {
@@ -16,10 +17,17 @@ export function partWireLine(part: Part, owner: Lifetime): string | undefined {
   return parts.length === 0 ? undefined : wireLine(...parts);
 }
 
-/** The type in the notation of schemas, its unit and its own constraints. */
-export function wireParts({ notation, checks = [] }: Step, unit: string | undefined): string[] {
+/** The type in the notation of schemas, its scale, its unit and its own constraints. */
+export function wireParts(step: Step, unit: string | undefined): string[] {
+  const { notation, checks = [] } = step;
+  const formula = step.kind === "number" && step.scaling !== undefined ? [`value ${formulaText(step.scaling)}`] : [];
   const limits = checks.flatMap((one) => describeChecks(one) ?? []);
-  return [...(notation === undefined ? [] : [notation]), ...(unit === undefined ? [] : [`unit ${unit}`]), ...limits];
+  return [
+    ...(notation === undefined ? [] : [notation]),
+    ...formula,
+    ...(unit === undefined ? [] : [`unit ${unit}`]),
+    ...limits,
+  ];
 }
 
 /** Describes the field with the tag of a message. A message without tags has those that no other one has. */

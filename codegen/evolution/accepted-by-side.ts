@@ -1,6 +1,7 @@
 import { type AcceptedValues, acceptedValues, type Bounds } from "../model/accepted-values.ts";
 import { baseOf, checksOf } from "../model/measure.ts";
-import type { Step } from "../model/model.ts";
+import type { Scaling, Step } from "../model/model.ts";
+import { physicalText } from "../model/scaling.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 import { rangeText } from "./projection.ts";
 
@@ -11,6 +12,8 @@ export interface AcceptedBySide {
   /** What the type carries without constraints. */
   readonly natural: Bounds | undefined;
   readonly isNumber: boolean;
+  /** The numbers are raw ones, which programs see with this scaling. */
+  readonly scaling: Scaling | undefined;
   readonly form: AcceptedForm;
 }
 
@@ -32,7 +35,8 @@ export function acceptedBySide(step: Step, { version }: ProjectedVersion): Accep
     return isCounted ? values : { ...values, extent: undefined };
   };
   const decode = left(checks.filter(({ encodeOnly }) => encodeOnly !== true));
-  return { decode, encode: left(checks), natural: left([]).extent, isNumber, form: formOf(base) };
+  const scaling = base.kind === "number" ? base.scaling : undefined;
+  return { decode, encode: left(checks), natural: left([]).extent, isNumber, scaling, form: formOf(base) };
 }
 
 /** That of a varint, of a length prefix, or of a string of a fixed size. */
@@ -70,8 +74,10 @@ export function isWithin(inner: AcceptedValues, outer: AcceptedValues, { isNumbe
 }
 
 /** Describes both sides for people: `1..36`, `1.., not "7"`, `texts like [A-Z]+`, or `any`. */
-export function describeAccepted({ decode, encode, natural, form }: AcceptedBySide): string {
-  const [decoded, encoded] = [describeSide(decode, natural), describeSide(encode, natural)];
+export function describeAccepted({ decode, encode, natural, scaling, form }: AcceptedBySide): string {
+  const describe = (side: AcceptedValues) =>
+    scaling && side.extent ? physicalText(side.extent, scaling) : describeSide(side, natural);
+  const [decoded, encoded] = [describe(decode), describe(encode)];
   return [
     decoded === encoded ? decoded : `${decoded} (when encoding ${encoded})`,
     ...(form.isShortest ? ["in the shortest form"] : []),

@@ -1,5 +1,6 @@
 import { typeNamed } from "../model/measure.ts";
 import type { Extent, NamedType, Step } from "../model/model.ts";
+import { formulaText } from "../model/scaling.ts";
 import { child } from "../schema/schema-source.ts";
 import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./accepted-by-side.ts";
 import { canonicalJson } from "./canonical-json.ts";
@@ -86,12 +87,13 @@ function numberBefore(extent: Extent) {
 /** The name of a type, and the type that it stands for. */
 function fullText(step: Step, from: ProjectedVersion): string {
   const base = baseText(step, from);
-  return textOf(step) === base ? base : `${textOf(step)} (${base})`;
+  return textOf(step) === base || step.kind === "number" ? base : `${textOf(step)} (${base})`;
 }
 
 function baseText(step: Step, from: ProjectedVersion): string {
   const { type, step: base } = meaningOf(step, from);
-  return type?.name ?? textOf(base);
+  const formula = base.kind === "number" && base.scaling !== undefined ? ` as ${formulaText(base.scaling)}` : "";
+  return type?.name ?? textOf(base) + formula;
 }
 
 function putBack(step: Step, from: ProjectedVersion): string {

@@ -43,7 +43,11 @@ export interface EvolutionRule {
 
 /** The rules that compare a schema with its lock or with another state of it. */
 export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = {
-  C001: { topic: "wire", summary: "The bytes of a frozen version do not change.", verdict: "refuses" },
+  C001: {
+    topic: "wire",
+    summary: "The bytes, scales and offsets of a frozen version do not change.",
+    verdict: "refuses",
+  },
   C002: {
     topic: "narrower",
     summary: "A frozen version accepts every value that it accepted before.",

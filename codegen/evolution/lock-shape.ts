@@ -111,8 +111,10 @@ function memberShape(more: Readonly<Record<string, object>>): object {
 
 function constraintShapes(): Readonly<Record<string, object>> {
   const range = { type: "string", pattern: "^(-?[0-9]+)?\\.\\.(-?[0-9]+)?$" };
+  // A number with a scale has its range in physical values.
+  const end = "(-?[0-9]+(\\.[0-9]+)?(e[-+][0-9]+)?)?";
   return {
-    range,
+    range: { type: "string", pattern: `^${end}\\.\\.${end}$` },
     length: range,
     count: range,
     not: listOf({ type: "string" }),
@@ -120,6 +122,8 @@ function constraintShapes(): Readonly<Record<string, object>> {
     check: { const: "encode" },
     overlong: { const: "reject" },
     bytesMax: { type: "integer" },
+    scale: { type: "string" },
+    offset: { type: "string" },
     encoding: { type: "string" },
     trailingZeros: { const: "omit" },
     bytesMin: { type: "integer" },

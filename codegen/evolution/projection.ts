@@ -3,7 +3,8 @@ import { type CanonicalLine, canonicalLine } from "../model/line.ts";
 import { lowerVersion } from "../model/lower.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
 import { fieldsOf, sequencesOf, typeNamed } from "../model/measure.ts";
-import type { Part, Range, SequenceStep, VersionModel } from "../model/model.ts";
+import type { Part, PhysicalRange, Range, SequenceStep, VersionModel } from "../model/model.ts";
+import { parsePhysicalRange, scalingOf } from "../model/scaling.ts";
 import { parseFieldType } from "../model/type-expression.ts";
 import { typeText } from "../model/type-notation.ts";
 import {
@@ -16,11 +17,12 @@ import {
   fieldDefinition,
   type MessageDefinition,
   type Nesting,
+  type ScaleForm,
   type SchemaDocument,
   type TypeDefinition,
   type VarintForm,
 } from "../schema/document.ts";
-import { parseRange } from "../schema/rules/integer-range.ts";
+import { isIntegerRange, parseRange } from "../schema/rules/integer-range.ts";
 import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";
 import { canonicalValue } from "./canonical-value.ts";
@@ -92,6 +94,8 @@ export interface ConstraintsProjection {
   readonly check?: "encode";
   readonly overlong?: "reject";
   readonly bytesMax?: number;
+  readonly scale?: string;
+  readonly offset?: string;
   readonly encoding?: string;
   readonly trailingZeros?: "omit";
   readonly bytesMin?: number;
@@ -417,10 +421,12 @@ function fieldTypeText(text: string): string {
   return `${typeText(type)}${optional ? "?" : ""}`;
 }
 
-function projectChecks(constraints: Constraints & VarintForm & ContentForm): ConstraintsProjection {
+function projectChecks(constraints: Constraints & VarintForm & ContentForm & ScaleForm): ConstraintsProjection {
   const { range, length, count, not = [], pattern, check, overlong, bytesMax } = constraints;
   const { encoding = "utf-8", trailingZeros, bytesMin = 0 } = constraints;
+  const scaling = scalingOf(constraints);
   const form = {
+    ...(scaling && { scale: scaling.scale, offset: scaling.offset }),
     ...(overlong === "reject" ? { overlong } : {}),
     ...(bytesMax === undefined ? {} : { bytesMax }),
     ...(encoding === "utf-8" ? {} : { encoding }),
@@ -428,7 +434,9 @@ function projectChecks(constraints: Constraints & VarintForm & ContentForm): Con
     ...(bytesMin === 0 ? {} : { bytesMin }),
   };
   const checks = {
-    ...(range === undefined ? {} : { range: rangeText(parseRange(range)) }),
+    ...(range === undefined
+      ? {}
+      : { range: rangeText(isIntegerRange(range) ? parseRange(range) : parsePhysicalRange(range)) }),
     ...(length === undefined ? {} : { length: rangeText(parseRange(length)) }),
     ...(count === undefined ? {} : { count: rangeText(parseRange(count)) }),
     ...(not.length === 0 ? {} : { not: not.map(String).toSorted() }),
@@ -438,7 +446,7 @@ function projectChecks(constraints: Constraints & VarintForm & ContentForm): Con
 }
 
 /** A range in the notation of schemas. */
-export function rangeText({ min, max }: Range): string {
+export function rangeText({ min, max }: Range | PhysicalRange): string {
   return `${min ?? ""}..${max ?? ""}`;
 }
 

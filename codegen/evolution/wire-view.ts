@@ -39,12 +39,13 @@ export function numberText(
   { bits, coding, isSigned, order, value }: NumberStep,
   { projection }: ProjectedVersion,
 ): string {
-  if (value === "boolean") return bits === 8 || projection.packing === "bit" ? "bool" : "bit";
+  if (value === "boolean" && (bits === 8 || projection.packing === "bit")) return "bool";
   if (coding !== "fixed") return `${coding === "zigzag" ? "z" : "v"}${bits}`;
   const { byteOrder, bitOrder = "big" } = projection.frame;
   const usual = bits % 8 === 0 ? byteOrder : bitOrder;
   const width = bits === 64 && value === "number" ? 53 : bits;
-  return `${isSigned ? "i" : "u"}${width}${bits === 8 || order === usual ? "" : orderText(order)}`;
+  const name = value === "boolean" ? "bit" : `${isSigned ? "i" : "u"}${width}`;
+  return `${name}${bits === 8 || order === usual ? "" : orderText(order)}`;
 }
 
 /** Where something ends, in the notation of schemas. An earlier part is called `$0`. */
@@ -154,12 +155,14 @@ class WireView {
   #number(step: NumberStep): JsonValue {
     const text = numberText(step, this.#from);
     if (step.value === "name") return { tag: text, cases: [] };
-    if (step.longer === undefined && step.null === undefined) return text;
+    const { scaling } = step;
+    if (step.longer === undefined && step.null === undefined && scaling === undefined) return text;
     const longer = step.longer?.map((one) => (one === null ? null : numberText(one, this.#from)));
     return {
       number: text,
       ...(longer === undefined ? {} : { longer }),
       ...(step.null === undefined ? {} : { null: String(step.null) }),
+      ...(scaling && { scaling: [scaling.times, scaling.plus, scaling.over] }),
     };
   }
 

@@ -20,10 +20,10 @@ export interface CheckedValue {
 
 /** Throws WireProblem if a value belongs to its type but breaks a constraint of the decoder. */
 export function requireChecks(checks: readonly Checks[], { value, size = 0, path, at }: CheckedValue): void {
-  for (const { range, length, count, not, pattern, encodeOnly } of checks) {
+  for (const { range, physicalRange, length, count, not, pattern, encodeOnly } of checks) {
     if (encodeOnly === true) continue;
     if (typeof value === "number" || typeof value === "bigint") {
-      requireRange(range, value, (limit) => outOfRange(path, at, value, limit));
+      requireRange(range, value, (limit) => outOfRange(path, at, value, limit), physicalRange && " raw number");
     }
     requireRange(length, size, (limit) => lengthOutOfRange(path, at, size, limit));
     requireRange(count, size, (limit) => countOutOfRange(path, at, size, limit));
@@ -37,7 +37,12 @@ export function requireChecks(checks: readonly Checks[], { value, size = 0, path
   }
 }
 
-function requireRange(range: Range | undefined, value: number | bigint, problem: (limit: string) => WireProblem): void {
-  if (range?.min !== undefined && value < range.min) throw problem(`the smallest is ${range.min}`);
-  if (range?.max !== undefined && value > range.max) throw problem(`the largest is ${range.max}`);
+function requireRange(
+  range: Range | undefined,
+  value: number | bigint,
+  problem: (limit: string) => WireProblem,
+  noun = "",
+): void {
+  if (range?.min !== undefined && value < range.min) throw problem(`the smallest${noun} is ${range.min}`);
+  if (range?.max !== undefined && value > range.max) throw problem(`the largest${noun} is ${range.max}`);
 }

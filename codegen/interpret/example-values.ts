@@ -12,6 +12,7 @@ import type {
   VersionModel,
 } from "../model/model.ts";
 import { usesAny } from "../model/outer-parts.ts";
+import { physicalOf, rawOf } from "../model/scaling.ts";
 import { unlistedTag } from "../model/unused-tag.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import { ExampleGrowth } from "./example-growth.ts";
@@ -386,6 +387,7 @@ function canBeNull(step: Step): boolean {
 function givenNumber(step: NumberStep, given: SchemaValue): Value | undefined {
   if (step.value === "boolean") return given === true;
   if (step.value === "bigint") return BigInt(given as number | bigint);
+  if (step.scaling !== undefined) return physicalOf(rawOf(Number(given), step.scaling), step.scaling);
   if (step.value === "number") return Number(given);
   return step.names?.some(({ name }) => name === given) ? String(given) : firstName(step);
 }

@@ -1,4 +1,5 @@
 import type { NumberStep } from "../model/model.ts";
+import { rawOf } from "../model/scaling.ts";
 import { isRecord, type Value } from "./value.ts";
 
 /** A value does not fit its length or count, or does not belong to its type. */
@@ -19,6 +20,11 @@ export function integerOf(step: NumberStep, value: Value): bigint {
   if (typeof value === "string") {
     const found = step.names?.find(({ name }) => name === value);
     if (found !== undefined) return BigInt(found.number);
+  }
+  if (step.scaling !== undefined && typeof value === "number") {
+    const raw = rawOf(value, step.scaling);
+    if (Number.isSafeInteger(raw)) return BigInt(raw);
+    throw new NotEncodable(`${value} is not a number of its type`);
   }
   if (typeof value === "bigint" || Number.isInteger(value)) return BigInt(value as number | bigint);
   throw new NotEncodable(`${String(value)} is not a number of its type`);

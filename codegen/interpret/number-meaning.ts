@@ -1,5 +1,6 @@
 import { typeNamed } from "../model/measure.ts";
 import type { NumberStep, Step, VersionModel } from "../model/model.ts";
+import { physicalOf } from "../model/scaling.ts";
 import type { Value } from "./value.ts";
 import { outOfRange, unknownDiscriminator, type WireProblem, type WireScalar } from "./wire-problem.ts";
 
@@ -42,8 +43,9 @@ export function meaningOf(
     case "bigint":
       return { value: number, checked: number, text };
     case "number": {
-      const meaning = { value: plain, checked: plain, text };
-      return isSafe(number) ? meaning : { ...meaning, problem: unsafe(path, at, number) };
+      if (!isSafe(number)) return { value: plain, checked: plain, text, problem: unsafe(path, at, number) };
+      const value = step.scaling === undefined ? plain : physicalOf(plain, step.scaling);
+      return { value, checked: plain, text: String(value) };
     }
   }
 }

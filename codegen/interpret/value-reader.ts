@@ -71,7 +71,8 @@ export class ValueReader {
       meaning.problem === undefined && (typeof meaning.value === "number" || typeof meaning.value === "bigint")
         ? measureText(meaning.text, meaning.value, place.unit, measureOf(place.step, this.#version))
         : meaning.text;
-    this.#cursor.note(from, { path, doc: meaning.doc ?? this.docOf(place) }, text, { order: step.order, number });
+    const raw = step.scaling === undefined ? "" : ` (raw ${number})`;
+    this.#cursor.note(from, { path, doc: meaning.doc ?? this.docOf(place) }, text + raw, { order: step.order, number });
     if (meaning.problem !== undefined) throw pending?.() ?? meaning.problem;
     if (meaning.value !== null) this.check(place, { value: meaning.checked, size: undefined }, pending);
     return { value: meaning.value, number };

@@ -45,8 +45,16 @@ export function jsonSchemaDefinitions(
       },
     ]),
     ...recordsOf(all).map((record) => [record.typeName, schemas.record(record)]),
-    ...types.map((type) => [type.name, { description: type.doc, ...schemas.of(type.step, surroundingsOf(type, all)) }]),
+    ...types.map((type) => [
+      type.name,
+      { description: withUnit(type.doc, type.unit), ...schemas.of(type.step, surroundingsOf(type, all)) },
+    ]),
   ]);
+}
+
+/** JSON Schema has no keyword for a unit. */
+function withUnit(doc: string | undefined, unit: string | undefined): string | undefined {
+  return unit === undefined ? doc : `${doc ?? ""} Unit: ${unit}.`.trim();
 }
 
 class Schemas {
@@ -117,7 +125,8 @@ class Schemas {
   }
 
   #field(part: Part, record: JsonRecord): JsonSchema {
-    const { doc, deprecated, step } = part;
+    const { deprecated, step } = part;
+    const doc = withUnit(part.doc, part.unit);
     const otherwise = defaultText(part, this.#all);
     return {
       ...(doc === undefined ? {} : { description: doc }),

@@ -166,6 +166,8 @@ function presentShape(step: Exclude<Step, NumberStep>, around: Context): Shape {
 /** The bounds are those of the constraints, so that an error names the limit which counts. `step` has them. */
 function numberShape(base: NumberStep, step: Step, all: VersionModel): Shape {
   if (base.value === "boolean") return { kind: "boolean" };
+  // The encoder checks the bounds, after it has rounded.
+  if (base.scaling !== undefined) return { kind: "float", bits: 64 };
   if (base.value === "name") {
     const names = (base.names ?? []).map(({ name }) => name);
     const numbers = (base.names ?? []).map(({ number }) => number);

@@ -1,6 +1,7 @@
-import { type AcceptedValues, type Bounds, integerBounds } from "../model/accepted-values.ts";
+import { type AcceptedValues, type Bounds, integerBounds, withoutEnds } from "../model/accepted-values.ts";
 import { charactersOf, isUtf16 } from "../model/encodings.ts";
 import type { BytesStep, FloatStep, NumberStep } from "../model/model.ts";
+import { physicalBounds } from "../model/scaling.ts";
 import { integerPattern } from "./integer-pattern.ts";
 
 /** A schema of JSON Schema 2020-12. */
@@ -17,6 +18,11 @@ export function numberSchema(step: NumberStep, { extent = integerBounds(step), n
       names.map(({ number }) => number),
     );
     return { anyOf: [known, objectSchema({ unknown }, ["unknown"])] };
+  }
+  if (step.scaling !== undefined) {
+    // No `multipleOf`: encoders round, and validators compute it inexactly.
+    const { min, max } = physicalBounds(withoutEnds(extent, not), step.scaling);
+    return { type: "number", minimum: min, maximum: max };
   }
   if (step.value === "number") return integerSchema(extent, not.map(Number));
   const text = { type: "string", pattern: integerPattern(extent), ...without(not) };

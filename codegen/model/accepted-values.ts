@@ -65,6 +65,11 @@ export function integerBounds(step: NumberStep): Bounds {
     : { min: numberRange(step).min, max: numberRange(longest).max };
 }
 
+/** Bounds without an end that is refused, such as the number for null. */
+export function withoutEnds({ min, max }: Bounds, not: readonly string[]): Bounds {
+  return { min: not.includes(String(min)) ? min + 1n : min, max: not.includes(String(max)) ? max - 1n : max };
+}
+
 /** The lengths or counts that fit. `isFilled`: shorter content is possible in a fixed size. */
 function sizeBounds(extent: Extent, isFilled: boolean, numberNamed: (name: string) => NumberStep | undefined): Bounds {
   if (extent.kind === "fixed") return { min: isFilled ? 0n : BigInt(extent.count), max: BigInt(extent.count) };

@@ -1,4 +1,4 @@
-import type { Checks, Lifetime, Range } from "./model.ts";
+import type { Checks, Lifetime, PhysicalRange, Range } from "./model.ts";
 
 /** Width of a generated comment's text. Together with its indentation a line stays under 120 columns. */
 const commentWidth = 110;
@@ -58,7 +58,7 @@ export function describeTag(tag: number | string): string {
 export function describeChecks(checks: Checks | undefined): string | undefined {
   if (checks === undefined) return undefined;
   const parts = [
-    ...(checks.range === undefined ? [] : [`range ${describeRange(checks.range)}`]),
+    ...(checks.range === undefined ? [] : [`range ${describeRange(checks.physicalRange ?? checks.range)}`]),
     ...(checks.length === undefined ? [] : [`length ${describeRange(checks.length)}`]),
     ...(checks.count === undefined ? [] : [`count ${describeRange(checks.count)}`]),
     ...(checks.not === undefined || checks.not.length === 0 ? [] : [`not ${checks.not.join(" or ")}`]),
@@ -68,7 +68,7 @@ export function describeChecks(checks: Checks | undefined): string | undefined {
   return parts.join(", ");
 }
 
-function describeRange({ min, max }: Range): string {
+function describeRange({ min, max }: Range | PhysicalRange): string {
   if (min === max) return `${min}`;
   if (max === undefined) return `at least ${min}`;
   return min === undefined ? `at most ${max}` : `${min} to ${max}`;

@@ -22,6 +22,16 @@ export function numberStep(name: string, endianness: Endianness): NumberStep | u
   return { kind: "number", bits, coding: "fixed", isSigned, order: orderOf(bits, order, endianness), value };
 }
 
+/** Whether a type is a flag of one bit: `bit`, `bitle` or `bitbe`. */
+export function isBit(name: string): boolean {
+  return /^bit(le|be)?$/.test(name);
+}
+
+/** The name of the integer that a type is on the wire. That of a flag is `u1`. */
+export function integerName(name: string): string {
+  return isBit(name) ? name.replace("bit", "u1") : name;
+}
+
 /** `f32`, `f64le` */
 export function floatStep(name: string, endianness: Endianness): FloatStep | undefined {
   const [, digits, order] = /^f(32|64)(le|be)?$/.exec(name) ?? [];

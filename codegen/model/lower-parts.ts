@@ -18,7 +18,7 @@ import {
   type TaggedMessage,
   valuesOfCases,
 } from "./conditions.ts";
-import { type Endianness, floatStep, numberStep } from "./integers.ts";
+import { type Endianness, floatStep, integerName, isBit, numberStep } from "./integers.ts";
 import {
   unscaled,
   withChecks,
@@ -27,6 +27,7 @@ import {
   withNull,
   withoutUndefined,
   withRangeOfLength,
+  withScaling,
   withVarintForm,
 } from "./lower-step.ts";
 import { enumNumbers, integerValues } from "./lower-values.ts";
@@ -45,12 +46,14 @@ import type {
   Presence,
   Role,
   Scale,
+  Scaling,
   SequenceStep,
   Step,
   VersionModel,
 } from "./model.ts";
 import type { OuterParts } from "./outer-parts.ts";
 import { namesIn } from "./recursion.ts";
+import { scalingOf } from "./scaling.ts";
 import { type Length, parseFieldType, type TypeExpression, terminatorOf } from "./type-expression.ts";
 import { typeText } from "./type-notation.ts";
 
@@ -117,7 +120,7 @@ export class PartLowering {
         default: definition.default,
         isIgnorable: definition.ignorable === true ? true : undefined,
         example: definition.example,
-        unit: definition.unit,
+        unit: unitOf(definition, this.#context),
       };
       if (definition.inline === true) return this.#inline(type, definition, lifetime);
       const step = this.#field(definition, type, optional);
@@ -210,11 +213,10 @@ export class PartLowering {
     const { endianness, isBitPacked } = this.#context;
     const number = numberStep(name, endianness) ?? floatStep(name, endianness);
     if (number !== undefined) return number;
+    if (isBit(name)) return flag(1, numberStep(integerName(name), endianness)?.order ?? "big");
     switch (name) {
       case "bool":
         return flag(isBitPacked ? 1 : 8, "big");
-      case "bit":
-        return flag(1, endianness.bits);
       case "uuid":
         return fixedText(name, 16);
       case "ipv4":
@@ -241,6 +243,7 @@ export class PartLowering {
     const step = withChecks(
       formed.kind === "padding" && definition.padding ? { ...formed, isKept: true } : formed,
       definition,
+      scalingAlong(definition, this.#context),
     );
     if (when !== undefined) return { kind: "optional", by: this.#presence(when), step, ...notationOf(step) };
     if (!isOptional) return step;
@@ -361,14 +364,37 @@ export class PartLowering {
 export function withAlias(step: Step, definition: AliasDefinition, context: LoweringContext): Step {
   const { endianness } = context;
   const formed = withForm(step, definition, context);
-  if (definition.longer === undefined || formed.kind !== "number") return withChecks(formed, definition);
+  const scaling = scalingAlong(definition, context);
+  if (definition.longer === undefined || formed.kind !== "number") return withChecks(formed, definition, scaling);
   const longer = definition.longer.map((name) => (name === "none" ? null : (numberStep(name, endianness) ?? null)));
-  return withChecks({ ...formed, longer }, definition);
+  return withChecks({ ...formed, longer }, definition, scaling);
+}
+
+type Typed = AliasDefinition | FieldDefinition;
+
+/** A definition, and the named types that its type leads to, also through `null<n, T>`. */
+function definitionsAlong(definition: Typed, context: LoweringContext): readonly Typed[] {
+  const { type } = parseFieldType(definition.type);
+  const content = type.kind === "null" ? type.content : type;
+  const next = content.kind === "named" ? context.document.types[content.name] : undefined;
+  return [definition, ...(next !== undefined && "type" in next ? definitionsAlong(next, context) : [])];
+}
+
+/** The scaling of the values that the range of a definition is about. */
+function scalingAlong(definition: Typed, context: LoweringContext): Scaling | undefined {
+  if (definition.range === undefined) return undefined;
+  return definitionsAlong(definition, context).map(scalingOf).find(Boolean);
+}
+
+/** The step of `null<n, T>` does not name T, so the unit of T becomes that of the definition. */
+export function unitOf(definition: Typed, context: LoweringContext): string | undefined {
+  if (!/^ *null\b/.test(definition.type)) return definition.unit;
+  return definitionsAlong(definition, context).find(({ unit }) => unit !== undefined)?.unit;
 }
 
 /** Adds the keys that say which form a value has on the wire. */
-function withForm(step: Step, definition: AliasDefinition | FieldDefinition, { earlierPass }: LoweringContext): Step {
-  const formed = withEncoding(withVarintForm(step, definition), definition);
+function withForm(step: Step, definition: Typed, { earlierPass }: LoweringContext): Step {
+  const formed = withEncoding(withScaling(withVarintForm(step, definition), definition), definition);
   if (formed.kind !== "scope" || definition.trailingZeros === undefined) return formed;
   // A version that lacks the field can lack its types too.
   const types = earlierPass?.version.types ?? [];

@@ -1,22 +1,28 @@
-import type { Constraints, FieldDefinition, VarintForm } from "../schema/document.ts";
+import type { Constraints, FieldDefinition, ScaleForm, VarintForm } from "../schema/document.ts";
 import { countedBy, integerBounds } from "./accepted-values.ts";
 import { endsAtZero } from "./measure.ts";
-import type { Checks, Range, Scale, Step } from "./model.ts";
+import type { Checks, Range, Scale, Scaling, Step } from "./model.ts";
+import { parsePhysicalRange, rawRange, scalingOf } from "./scaling.ts";
 
 /** A copy without the properties that are undefined, so that a model as JSON is the model itself. */
 export function withoutUndefined<Value extends object>(value: Value): Value {
   return Object.fromEntries(Object.entries(value).filter(([, entry]) => entry !== undefined)) as Value;
 }
 
-/** Adds constraints to a step. */
-export function withChecks(step: Step, constraints: Constraints): Step {
-  const checks = checksOf(constraints);
+/** Adds constraints to a step. With `scaling` their range has physical values. */
+export function withChecks(step: Step, constraints: Constraints, scaling: Scaling | undefined): Step {
+  const checks = checksOf(constraints, scaling);
   return checks === undefined ? step : { ...step, checks: [...(step.checks ?? []), checks] };
 }
 
 export function withVarintForm(step: Step, { overlong, bytesMax }: VarintForm): Step {
   if (step.kind !== "number") return step;
   return { ...step, ...withoutUndefined({ isShortest: overlong === "reject" ? true : undefined, bytesMax }) };
+}
+
+export function withScaling(step: Step, form: ScaleForm): Step {
+  const scaling = scalingOf(form);
+  return step.kind === "number" && scaling !== undefined ? { ...step, scaling } : step;
 }
 
 /** A constant with an encoding is ASCII, whose bytes are the same in UTF-8. */
@@ -35,9 +41,11 @@ export function withFill(step: Step, { fill, terminator, value }: FieldDefinitio
   return hasZeros && endsAtZero(filled) ? { ...filled, keepsZeros: true } : filled;
 }
 
-function checksOf(constraints: Constraints): Checks | undefined {
+function checksOf(constraints: Constraints, scaling: Scaling | undefined): Checks | undefined {
+  const physicalRange = scaling && constraints.range !== undefined ? parsePhysicalRange(constraints.range) : undefined;
   const checks = withoutUndefined<Checks>({
-    range: rangeOf(constraints.range),
+    range: scaling && physicalRange ? rawRange(physicalRange, scaling) : rangeOf(constraints.range),
+    physicalRange,
     length: rangeOf(constraints.length),
     count: rangeOf(constraints.count),
     not: constraints.not,

@@ -7,7 +7,7 @@ import type {
   UnionDefinition,
 } from "../schema/document.ts";
 import { numberStep } from "./integers.ts";
-import { type LoweringContext, lifetimeOf, outerPartsOf, PartLowering, withAlias } from "./lower-parts.ts";
+import { type LoweringContext, lifetimeOf, outerPartsOf, PartLowering, unitOf, withAlias } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import type { Case, ChoiceStep, NamedType, NumberStep, SequenceStep, Step } from "./model.ts";
 import { parseFieldType } from "./type-expression.ts";
@@ -24,7 +24,7 @@ export function lowerNamedTypes(context: LoweringContext): NamedType[] {
       ...lifetime,
       ...lowerDefinition(context, name, definition),
       example: definition.example,
-      unit: "unit" in definition ? definition.unit : undefined,
+      unit: "type" in definition ? unitOf(definition, context) : undefined,
       as: "as" in definition ? definition.as : undefined,
       reserved: "reserved" in definition ? definition.reserved : undefined,
       depth: "depth" in definition ? definition.depth : undefined,

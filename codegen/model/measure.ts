@@ -191,6 +191,11 @@ export function numberRange(step: NumberStep): { readonly min: bigint; readonly 
   return { min: -(2n ** (width - 1n)), max: 2n ** (width - 1n) - 1n };
 }
 
+/** The order of bits that the schema has written into the type of a number that shares bytes: `le`, `be` or nothing. */
+export function writtenOrder({ bits, notation = "" }: NumberStep): string {
+  return bits % 8 === 0 ? "" : (/(?:[ui][0-9]+|bit)(le|be)\b/.exec(notation)?.[1] ?? "");
+}
+
 /** Whether a string of a fixed size ends at its first zero, as in an array of C. */
 export function endsAtZero({ form, fill, keepsZeros }: BytesStep): boolean {
   return form === "utf8" && fill === 0 && keepsZeros !== true;

@@ -157,9 +157,9 @@ export const parameterizedTypes: Readonly<Record<Parameterized, string>> = {
   align: "align<4>",
 };
 
-/** Types without arguments that `primitiveTypes` does not list: `u24`, `u3`, `u16le`, `bit`, `v32`, `ipv4`. */
+/** Types without arguments that `primitiveTypes` does not list: `u24`, `u3`, `u16le`, `i12be`, `bit`, `v32`, `ipv4`. */
 const simpleType =
-  /^(?:[ui](?:[1-9]|[1-5][0-9]|6[0-4])|[ui](?:16|24|32|40|48|53|56|64)(?:le|be)|f(?:32|64)(?:le|be)|[vz](?:32|64)|bit|ipv4|ipv6)$/;
+  /^(?:(?:[ui](?:[1-9]|[1-5][0-9]|6[0-4])|bit)(?:le|be)?|f(?:32|64)(?:le|be)|[vz](?:32|64)|ipv4|ipv6)$/;
 
 /**
  * The greatest length of `bytes[N]`. Every message would carry all of these bytes, so a greater number is a mistake.

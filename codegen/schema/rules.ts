@@ -48,6 +48,8 @@ export type RuleId =
   | "P010"
   | "P011"
   | "P012"
+  | "P013"
+  | "P014"
   | "B001"
   | "B002"
   | "R001"
@@ -84,6 +86,7 @@ export type RuleId =
   | "A002"
   | "A003"
   | "K020"
+  | "K021"
   | "L001"
   | "L002";
 
@@ -221,6 +224,16 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary:
       "`encoding` is for a string, `padding` for `align<n>`, and `trailingZeros` for a `sized<L, T>` whose T has a fixed size.",
   },
+  P013: {
+    topic: "scale",
+    summary:
+      "`scale` and `offset` are decimal numbers or fractions beside an integer type, which is no length, tag, checksum or constant, and decides nothing.",
+  },
+  P014: {
+    topic: "precision",
+    summary:
+      "A physical value is at most 2^49 steps of its scale away from 0, so that its raw number comes back from a double.",
+  },
 
   B001: { topic: "line", summary: "A line has an escaping or a delimiter. `escaped` lists bytes, and is for `hdlc`." },
   B002: { topic: "opening", summary: "`openings` names families, and an opening has no openings itself." },
@@ -234,7 +247,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   R004: { topic: "pattern", summary: "A pattern is a regular expression of JavaScript with the flag u." },
   R005: {
     topic: "no effect",
-    summary: "`check` needs a constraint, `unit` and `as` need an integer, and `as` needs a unit of time.",
+    summary: "`check` needs a constraint, `unit` a number, and `as` an integer with a unit of time.",
   },
   R006: { topic: "not", summary: "`not` lists values of the type, each once." },
   R007: { topic: "constraint", summary: "Constraints together allow at least one value." },
@@ -293,6 +306,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary:
       "Bits fill whole bytes before a text, list or structure. In a bit-packed version no bool is optional, and structured types contain no flags.",
   },
+  K021: { topic: "bit order", summary: "The fields from one whole byte to the next have one order of bits." },
 
   L001: { topic: "unused", summary: "Every type is used." },
   L002: { topic: "missing doc", summary: "A field of an unnamed type has a doc." },

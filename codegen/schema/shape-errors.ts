@@ -183,6 +183,10 @@ const habits: ReadonlyMap<string, string> = new Map(
     required: "every field is required, unless its type ends in a question mark",
     nullable: "an optional field has a type with a question mark: T?",
     regex: 'write "pattern"',
+    factor: 'write "scale"',
+    resolution: 'write "scale"',
+    bitOrder: "the type says the order: u12le, i12be",
+    byteOrder: "the type says the order: u16le, i12be",
     aliases: "an alias is a type with the key type",
   }),
 );

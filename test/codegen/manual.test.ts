@@ -305,6 +305,7 @@ test("the manual reads the file of the output model, and nothing else of the sch
     "model/measure.ts",
     "model/read-model.ts",
     "model/recursion.ts",
+    "model/scaling.ts",
     "model/step-search.ts",
     "model/unused-lengths.ts",
     "type model/model.ts",

@@ -105,10 +105,18 @@ test.each<[Fields, string | undefined]>([
 
 const [paid, both] = [{ sum: "Money" }, { sum: "Money", fee: "Money" }];
 const children = { type: "list<u8, Inner>", example: [], doc: "-" };
+const scaled = (scale: number | string) => ({ type: "u8", scale, example: 0, doc: "-" });
 const tree = (fields: Fields) => ({ ...struct({ ...fields, children }), depth: 4 });
 
 test.each<[string, unknown, unknown, string | undefined]>([
   ["a new value", enumOf("Open"), enumOf("Open", "Shut"), undefined],
+  ["the same scale in other words", scaled(0.25), scaled("1/4"), undefined],
+  [
+    "another scale",
+    scaled(0.1),
+    scaled(0.01),
+    "it is stored as u8 (raw*1+0)/10, and this code reads it as u8 (raw*1+0)/100",
+  ],
   ["a renamed value", enumOf("Open", "Shut"), enumOf("Open", "Closed"), undefined],
   [
     "swapped values",

@@ -1,4 +1,4 @@
-import { fixedBits } from "../../model/measure.ts";
+import { fixedBits, writtenOrder } from "../../model/measure.ts";
 import type { BytesStep, Extent, FloatStep, NumberStep } from "../../model/model.ts";
 import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
@@ -20,6 +20,8 @@ export class BitAttributes {
   #isPacked = false;
   /** Which bit of a byte comes first. */
   #order: "big" | "little" = "big";
+  /** Whether a type has said that order. Without that, released readers give a number of another byte order as its bytes. */
+  #isOwnOrder = false;
 
   constructor(file: KsyFile) {
     this.#file = file;
@@ -42,6 +44,8 @@ export class BitAttributes {
   attributes(value: PlacedValue): KsyAttribute[] {
     const { presence, step } = value;
     if (step.kind === "number" && isPartial(step)) {
+      if (this.#bitCount % 8 === 0) this.#isOwnOrder = false;
+      this.#isOwnOrder ||= writtenOrder(step) !== "";
       this.#bitCount += step.bits;
       this.#order = step.order;
     }
@@ -70,7 +74,7 @@ export class BitAttributes {
     if (bits === undefined || !isSimple(step)) throw new Error(`a ${step.kind} does not begin within a byte`);
     if (step.kind === "number" && isPartial(step))
       return [{ ...named, ...numberAttribute(this.#file, step, { checks, isOptional, enumName: composite?.name }) }];
-    const isWhole = step.kind !== "bytes" && (bits === 8 || step.order === this.#order);
+    const isWhole = step.kind !== "bytes" && (bits === 8 || step.order === this.#order || this.#isOwnOrder);
     if (step.kind === "number" && step.value === "name" && isWhole)
       return [{ ...named, type: this.#type(bits), ...enumPart(this.#file, step, composite?.name ?? "") }];
     if (isWhole && bits < 64) {

@@ -1,6 +1,8 @@
+import { measureOf } from "../../interpret/number-meaning.ts";
 import { type BaseStep, baseOf, checksOf, typeNamed } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Presence, Step, VersionModel } from "../../model/model.ts";
 import { circleOf } from "../../model/recursion.ts";
+import { formulaText } from "../../model/scaling.ts";
 
 /** A value that becomes attributes: a part, or an entry of a list or map. */
 export interface PlacedValue {
@@ -17,16 +19,16 @@ export interface PlacedValue {
   readonly doc: string | undefined;
 }
 
-export function placedPart({ name = "", step, doc }: Part, version: VersionModel): PlacedValue {
-  if (step.kind !== "optional") return placed(name, step, version, { doc });
-  return placed(name, step.step, version, { doc, presence: step.by });
+export function placedPart({ name = "", step, doc, unit }: Part, version: VersionModel): PlacedValue {
+  if (step.kind !== "optional") return placed(name, step, version, { doc, unit });
+  return placed(name, step.step, version, { doc, unit, presence: step.by });
 }
 
 export function placed(
   name: string,
   step: Step,
   version: VersionModel,
-  { doc, presence }: { readonly doc?: string | undefined; readonly presence?: Presence } = {},
+  { doc, unit, presence }: Pick<Part, "doc" | "unit"> & { readonly presence?: Presence } = {},
 ): PlacedValue {
   const type = step.kind === "named" ? typeNamed(step.name, version) : undefined;
   return {
@@ -37,8 +39,15 @@ export function placed(
     notation: step.notation ?? step.kind,
     presence,
     checks: checksOf(step, version),
-    doc: doc ?? type?.doc,
+    doc: withFormula(doc ?? type?.doc, baseOf(step, version), unit ?? measureOf(step, version).unit),
   };
+}
+
+/** The languages of Kaitai Struct differ in how they round and divide, so its readers give the raw number. */
+function withFormula(doc: string | undefined, step: BaseStep, unit: string | undefined): string | undefined {
+  if (step.kind !== "number" || step.scaling === undefined) return doc;
+  const note = `This is the raw number. The value is ${formulaText(step.scaling)}${unit === undefined ? "" : `, in ${unit}`}.`;
+  return doc === undefined ? note : `${doc}\n\n${note}`;
 }
 
 function compositeOf(step: Step, version: VersionModel): NamedType | undefined {

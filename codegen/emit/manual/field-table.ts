@@ -5,7 +5,7 @@ import { code, type Lines, type Phrase, type Row, type Table } from "./block.ts"
 import type { ManualSource } from "./manual-source.ts";
 import { roleLines } from "./part-roles.ts";
 import { proseLines } from "./prose.ts";
-import { docOfType, fieldLimits, lifetimeLines, typeLines, withoutOptional } from "./type-facts.ts";
+import { docOfType, fieldLimits, lifetimeLines, scalingLines, typeLines, withoutOptional } from "./type-facts.ts";
 
 /** What has fields. `around` has all parts that these can depend on. */
 export interface FieldOwner extends Lifetime {
@@ -29,6 +29,7 @@ export function fieldRow(anchor: string, field: Part, owner: FieldOwner, source:
   const siblings = owner.around ?? owner.fields;
   const rules = [
     ...roleLines(field, siblings, source),
+    ...scalingLines(field.step, source),
     ...fieldLimits(field, source),
     ...unitLines(field, source),
     ...lifetimeLines(field, owner, source),
@@ -47,7 +48,7 @@ function meaningOf({ doc, step }: Part, source: ManualSource): Lines {
 
 function unitLines({ unit, step }: Part, source: ManualSource): Phrase[] {
   const found = unit ?? unitOf(withoutOptional(step), source);
-  return found === undefined ? [] : [[`in ${unitNames[found] ?? found}`]];
+  return found === undefined ? [] : [[`in ${unitName(found)}`]];
 }
 
 /** The unit of a type, from its nearest named type that has one. */
@@ -57,10 +58,13 @@ function unitOf(step: Step, source: ManualSource): string | undefined {
   return type.kind === "alias" ? (type.unit ?? unitOf(type.step, source)) : undefined;
 }
 
-export const unitNames: Readonly<Record<string, string>> = {
-  ns: "nanoseconds",
-  us: "microseconds",
-  ms: "milliseconds",
-  s: "seconds",
-  bytes: "bytes",
-};
+export function unitName(unit: string): string {
+  return timeUnits.get(unit) ?? unit;
+}
+
+const timeUnits: ReadonlyMap<string, string> = new Map([
+  ["ns", "nanoseconds"],
+  ["us", "microseconds"],
+  ["ms", "milliseconds"],
+  ["s", "seconds"],
+]);

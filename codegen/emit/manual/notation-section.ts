@@ -4,7 +4,7 @@ import { stepSearch } from "../../model/step-search.ts";
 import { type Block, code, paragraph, type Row, row, type Section, section } from "./block.ts";
 import { headerOf } from "./frame-header.ts";
 import { describedIn, type ManualSource, messagesOf } from "./manual-source.ts";
-import { numberName, numberText } from "./notation.ts";
+import { numberName, numberText, writtenName } from "./notation.ts";
 import { hasBits } from "./overview-sections.ts";
 import { byteCount } from "./sizes.ts";
 
@@ -15,6 +15,7 @@ export function notationSection(source: ManualSource): Section {
   for (const { step } of source.model.all.types) notes.add(step);
   return section("notation", "How to read this", [
     ...rulerNotes(source),
+    ...numberNotes(source),
     {
       kind: "table",
       caption: "Types on the wire",
@@ -35,6 +36,22 @@ function rulerNotes(source: ManualSource): Block[] {
     ),
     { kind: "key" },
     ...(bits === undefined ? [] : [paragraph(bits)]),
+  ];
+}
+
+const hasScaling = stepSearch((step) => step.kind === "number" && step.scaling !== undefined);
+
+const hasLowBitsFirst = stepSearch((step) => step.kind === "number" && step.bits % 8 !== 0 && step.order === "little");
+
+function numberNotes({ model: { all } }: ManualSource): Block[] {
+  const steps = [...all.families.map(({ frame }) => frame), ...all.types.map(({ step }) => step)];
+  const scaling =
+    "Where a formula is given, raw is the integer on the wire, and programs see its value. Units, limits and examples are about this value. Encoders write the raw number whose value is nearest, and of two that are equally near the one further from 0. They refuse a value whose raw number is not allowed.";
+  const orders =
+    "The fields from one whole byte to the next have one order of bits. If it is the lowest bits first, they fill each byte from its lowest bit up, although the pictures list them from left to right. A number of whole bytes that begins inside a byte has the order of the fields before it.";
+  return [
+    ...(steps.some((step) => hasScaling(step, all)) ? [paragraph(scaling)] : []),
+    ...(steps.some((step) => hasLowBitsFirst(step, all)) ? [paragraph(orders)] : []),
   ];
 }
 
@@ -126,8 +143,8 @@ class TypeNotes {
     const [, role] = /^(tag|length|check)</.exec(notation) ?? [];
     if (step.null !== undefined) this.#note("null<N, T>", nullText);
     if (longer !== undefined || step.null !== undefined) return;
-    const name = role === undefined ? notation : numberName(step);
-    this.#note(name, numberText(step) + orderText(name));
+    const name = role === undefined ? notation : writtenName(step);
+    this.#note(name, numberText(step) + (step.bits % 8 === 0 ? orderText(name) : bitOrderText(step, name)));
   }
 
   #bytes(step: Extract<Step, { readonly kind: "bytes" }>): void {
@@ -212,6 +229,11 @@ function isNullable(extent: Extent): boolean {
 function orderText(notation = ""): string {
   if (notation.endsWith("be")) return "; the most significant byte comes first";
   return notation.endsWith("le") ? "; the least significant byte comes first" : "";
+}
+
+function bitOrderText({ order }: NumberStep, name: string): string {
+  if (order === "little") return "; the lowest bits come first, in the number and in each byte";
+  return name.endsWith("be") ? "; the highest bits come first, in the number and in each byte" : "";
 }
 
 function optionalText(source: ManualSource): string {

@@ -1,4 +1,4 @@
-import { numberRange } from "../../model/measure.ts";
+import { numberRange, writtenOrder } from "../../model/measure.ts";
 import type { NumberStep, Plain } from "../../model/model.ts";
 import type { SchemaValue } from "../../schema/document.ts";
 import { byteCount, sizeText } from "./sizes.ts";
@@ -9,6 +9,11 @@ export function numberName({ bits, coding, isSigned, value }: NumberStep): strin
   if (value === "boolean") return bits === 1 ? "bit" : "bool";
   const isSafe = bits === 64 && value === "number";
   return `${isSigned ? "i" : "u"}${isSafe ? 53 : bits}`;
+}
+
+/** The same with the order of bits that the schema has written for it: `u4be`. */
+export function writtenName(step: NumberStep): string {
+  return numberName(step) + writtenOrder(step);
 }
 
 /** How many bits a number takes: always the same, or from `least` on. */

@@ -15,7 +15,7 @@ import type {
 } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
 import { anchorOfType } from "./anchors.ts";
-import { constantText, numberName, sizeOfNumber, tagRuns } from "./notation.ts";
+import { constantText, numberName, sizeOfNumber, tagRuns, writtenName } from "./notation.ts";
 import { byteCount, sizeText } from "./sizes.ts";
 
 /** The layout of a message or type on the wire in one version, from the first bit to the last. */
@@ -139,7 +139,7 @@ class RulerBuilder {
         .map((run) => run.map((plain) => JSON.stringify(plain)).join(".."))
         .join(", ") || "any other";
     if (tag.kind === "number") {
-      this.#number({ name, role, detail: `${numberName(tag)} = ${values}` }, tag);
+      this.#number({ name, role, detail: `${writtenName(tag)} = ${values}` }, tag);
       return;
     }
     const [first] = is;

@@ -1,6 +1,7 @@
 import { deciderText } from "../../model/conditions.ts";
-import { checksOf, typeNamed } from "../../model/measure.ts";
-import type { Checks, ChoiceStep, Decider, Lifetime, Part, Range, Step } from "../../model/model.ts";
+import { baseOf, checksOf, typeNamed } from "../../model/measure.ts";
+import type { Checks, ChoiceStep, Decider, Lifetime, Part, PhysicalRange, Range, Step } from "../../model/model.ts";
+import { formulaText } from "../../model/scaling.ts";
 import { anchorOfType } from "./anchors.ts";
 import { code, codeLink, type Inline, type Lines, type Phrase } from "./block.ts";
 import { groupBy } from "./group-by.ts";
@@ -61,11 +62,20 @@ export function fieldLimits({ step }: Part, { model }: ManualSource): Lines {
   return checksOf(withoutOptional(step), model.all).flatMap((checks) => limitLines(checks));
 }
 
+/** How the value of a number follows from the wire, if it has a scale or an offset. */
+export function scalingLines(step: Step, { model }: ManualSource): Lines {
+  const base = baseOf(withoutOptional(step), model.all);
+  return base.kind === "number" && base.scaling !== undefined ? [["value = ", code(formulaText(base.scaling))]] : [];
+}
+
 /** `1 to 36`, `at least 1 byte`. If only one side checks the limit, the line says which one. */
 export function limitLines(checks: Checks): Lines {
-  const { range, length, count, not = [], pattern, encodeOnly } = checks;
+  const { range, physicalRange, length, count, not = [], pattern, encodeOnly } = checks;
   const lines: Phrase[] = [];
-  if (range !== undefined) lines.push([rangeText(range, undefined)]);
+  if (range !== undefined) {
+    const text = rangeText(range, undefined);
+    lines.push([physicalRange === undefined ? text : `${rangeText(physicalRange, undefined)} (raw ${text})`]);
+  }
   if (length !== undefined) lines.push([rangeText(length, ["byte", "bytes"])]);
   if (count !== undefined) lines.push([rangeText(count, ["entry", "entries"])]);
   if (not.length > 0) lines.push(["not ", code(not.map((value) => schemaValueText(value)).join(", "))]);
@@ -101,8 +111,9 @@ export function docOfType(step: Step, { model }: ManualSource): string {
   return inner.kind === "named" ? typeNamed(inner.name, model.all).doc : "";
 }
 
-function rangeText({ min, max }: Range, units: readonly [string, string] | undefined): string {
-  const unit = (number: bigint): string => (units === undefined ? "" : ` ${number === 1n ? units[0] : units[1]}`);
+function rangeText({ min, max }: Range | PhysicalRange, units: readonly [string, string] | undefined): string {
+  const unit = (number: bigint | number): string =>
+    units === undefined ? "" : ` ${number === 1n ? units[0] : units[1]}`;
   if (min !== undefined && min === max) return `${min}${unit(min)}`;
   if (max === undefined) return `at least ${min}${unit(min ?? 0n)}`;
   return min === undefined ? `at most ${max}${unit(max)}` : `${min} to ${max}${unit(max)}`;

@@ -14,7 +14,7 @@ import {
   type Section,
   section,
 } from "./block.ts";
-import { fieldTable, unitNames } from "./field-table.ts";
+import { fieldTable, unitName } from "./field-table.ts";
 import { headerOf } from "./frame-header.ts";
 import { headerGroups } from "./frame-section.ts";
 import { groupBy } from "./group-by.ts";
@@ -34,13 +34,13 @@ import {
   versionsText,
 } from "./manual-source.ts";
 import { reservedParagraph, trimmedBlocks } from "./message-sections.ts";
-import { numberName, schemaValueText } from "./notation.ts";
+import { numberName, schemaValueText, writtenName } from "./notation.ts";
 import { formLines, varintLines } from "./part-roles.ts";
 import { proseBlocks, proseLines } from "./prose.ts";
 import { registryTable, reservedNames } from "./registry-table.ts";
 import { caseRuler, structRuler } from "./ruler.ts";
 import { rulerSize } from "./ruler-size.ts";
-import { limitLines, typePhrase } from "./type-facts.ts";
+import { limitLines, scalingLines, typePhrase } from "./type-facts.ts";
 
 /** Describes every named type, in the order of the schema. */
 export function typesSection(source: ManualSource): Section {
@@ -105,8 +105,9 @@ function aliasBlocks({ unit, as, step, example }: NamedType, source: ManualSourc
     ...(step.kind === "function" ? [["Read and written by the function ", code(step.name)]] : []),
     ...(step.kind === "number" ? [...longerPhrases(step), ...varintLines(step)] : []),
     ...formLines(step),
+    ...scalingLines(step, source).map((line): Phrase => ["Scale: ", ...line]),
     ...limits.map((line): Phrase => ["Limit: ", ...line]),
-    ...(unit === undefined ? [] : [[`Unit: ${unitNames[unit] ?? unit}${meaning}`]]),
+    ...(unit === undefined ? [] : [[`Unit: ${unitName(unit)}${meaning}`]]),
     ...(example === undefined ? [] : [["Example: ", code(schemaValueText(example))]]),
   ];
   return [{ kind: "listing", items }];
@@ -135,7 +136,7 @@ function enumBlocks(type: NamedType, step: NumberStep, anchor: string, source: M
     ? "A decoder keeps the number of a value that is not listed."
     : "A decoder refuses what is not listed for its version.";
   return [
-    paragraph("On the wire: the tag as ", code(numberName(step)), `. ${unknown}`),
+    paragraph("On the wire: the tag as ", code(writtenName(step)), `. ${unknown}`),
     registryTable(`Values of ${type.name}`, taken, reserved, step),
     ...reservedParagraph(reservedNames(reserved)),
   ];

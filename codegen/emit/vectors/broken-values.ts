@@ -1,6 +1,7 @@
 import { isList, isRecord, type Value } from "../../interpret/value.ts";
 import { type AcceptedValues, acceptedValues } from "../../model/accepted-values.ts";
-import type { Step } from "../../model/model.ts";
+import type { Scaling, Step } from "../../model/model.ts";
+import { physicalOf } from "../../model/scaling.ts";
 import { unusedTag } from "../../model/unused-tag.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
 import { bytesOfSize, isAcceptedText, matches, sampleSizeMax, textOfSize } from "./sample-values.ts";
@@ -46,6 +47,7 @@ function outside(site: ValueSite, base: Step, inner: AcceptedValues, outer: Acce
   switch (base.kind) {
     case "number":
       if (base.value !== "number" && base.value !== "bigint") return [];
+      if (base.scaling !== undefined) return outsidePhysical(base.scaling, inner, outer);
       return outsideIntegers(base.value === "bigint" ? (value) => value : Number, inner, outer);
     case "bytes":
       if (base.form === "utf8") return outsideTexts(String(site.value), inner, outer);
@@ -74,6 +76,11 @@ function outsideIntegers(
     ...ends.map(({ end, value, note }) => brokenValue(`range-${end}`, "range", toValue(value), note)),
     ...excluded.map((value) => brokenValue(`not-${value}`, "not", toValue(BigInt(value)), `${value} is not allowed.`)),
   ];
+}
+
+function outsidePhysical(scaling: Scaling, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {
+  const values = outsideIntegers((raw) => physicalOf(raw, scaling), inner, outer);
+  return values.map((one) => ({ ...one, note: one.note.replace(" is ", " raw number is ") }));
 }
 
 function outsideTexts(example: string, inner: AcceptedValues, outer: AcceptedValues): readonly BrokenValue[] {

@@ -3,6 +3,7 @@ import { type AcceptedValues, acceptedValues } from "../../model/accepted-values
 import { usesOfField } from "../../model/field-uses.ts";
 import { baseOf, leastBits } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, Extent, ListStep, NumberStep, Step } from "../../model/model.ts";
+import { physicalOf } from "../../model/scaling.ts";
 import { unusedTag } from "../../model/unused-tag.ts";
 import {
   bytesOfSize,
@@ -72,7 +73,11 @@ class GoldenValues {
       case "number":
         if (base.value === "boolean") return [golden("true", true, "Set."), golden("false", false, "Not set.")];
         if (base.value === "name") return this.#enumValues(base);
-        return integerSamples(base.value === "bigint", this.#accepted(site)).map(ofSample);
+        return integerSamples(base.value === "bigint", this.#accepted(site)).map((sample) => {
+          if (base.scaling === undefined) return ofSample(sample);
+          const value = physicalOf(Number(sample.value), base.scaling);
+          return golden(sample.name, value, `The raw number is ${sample.value}. ${sample.note}`);
+        });
       case "float":
         return floatSamples(base.bits).map(ofSample);
       case "bytes":

@@ -95,6 +95,8 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   type: [
     "type",
     "longer",
+    "scale",
+    "offset",
     ...varintForm,
     ...contentForm,
     "depth",
@@ -116,6 +118,8 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
   ],
   field: [
     "type",
+    "scale",
+    "offset",
     "by",
     "cases",
     "inline",

@@ -66,7 +66,12 @@ function checkBitOrder({ document, source, sink }: SchemaFile, imported: readonl
   const others = imported.filter(({ bitOrder = usual, definition }) => bitOrder !== usual && hasBitFields(definition));
   for (const { pointer, name, bitOrder } of others) {
     const message = `${name} has fields that share a byte in the order ${bitOrder}, and the schema that imports it has ${usual}`;
-    sink.report("I004", source.key(pointer), message, "give both the same frame.bitOrder");
+    sink.report(
+      "I004",
+      source.key(pointer),
+      message,
+      "give both the same frame.bitOrder, or write the order into the types: u4le",
+    );
   }
   return others.length === 0;
 }

@@ -1,6 +1,8 @@
+import { parsePhysicalRange, rawRange } from "../../model/scaling.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import type { AliasDefinition } from "../document.ts";
 import { cutRange, integerRangeOf, parseRange } from "../rules/integer-range.ts";
+import { isScaled, scalingIn } from "../rules/scale-rules.ts";
 import { type LintContext, type TypedThing, typedThings } from "./lint-context.ts";
 
 /** L012, L014 for ranges, and L015: numbers have a unit and a type of suitable size. */
@@ -13,8 +15,11 @@ export function lintNumbers(context: LintContext): void {
     lintUnit(context, thing);
     lintSafety(context, thing);
     const { range } = thing.definition;
-    if (range === undefined) continue;
-    const { min = carried.min, max = carried.max } = parseRange(range);
+    if (range === undefined || (base?.type.kind === "null" && isScaled(context.schema, base.type.content))) continue;
+    const scaling = scalingIn([...(base?.constraints ?? []), thing.definition]);
+    const { min = carried.min, max = carried.max } = scaling
+      ? rawRange(parsePhysicalRange(range), scaling)
+      : parseRange(range);
     if (min > carried.min || max < carried.max) continue;
     const message = `every ${thing.definition.type.replace("?", "")} is in the range ${range}`;
     context.reportValue("L014", `${thing.pointer}/range`, message, "leave the range out");
@@ -26,7 +31,7 @@ function lintUnit(context: LintContext, { name, pointer, site, definition }: Typ
   // A type whose name is a measure was already reported.
   if (site.type.kind === "named" && measureName.test(site.type.name)) return;
   const message = `"${name}" is a time or a size, and nothing says in which unit`;
-  context.reportKey("L012", pointer, message, "add unit: and one of ns, us, ms, s, bytes");
+  context.reportKey("L012", pointer, message, "add a unit, such as unit: ms or unit: bytes");
 }
 
 /** Names of times and sizes, recognized by their last word. */
@@ -51,7 +56,7 @@ function lintSafety(context: LintContext, { name, site, definition, lifetime }: 
   const allowed = cutRange(carried, definition.range);
   const isSafe = allowed !== undefined && allowed.min >= safe.min && allowed.max <= safe.max;
   // In nanoseconds a safe integer reaches only 104 days, too few for a point in time.
-  const isMeasure = definition.unit !== undefined && definition.unit !== "ns";
+  const isMeasure = ["us", "ms", "s", "bytes"].includes(definition.unit ?? "");
   if (!isSafe && !isMeasure) return;
   const why = isSafe ? `with the range ${definition.range}` : `of ${definition.unit}`;
   const hint = `write ${type.name.replace("64", "53")}: the same bytes, and a number in TypeScript`;

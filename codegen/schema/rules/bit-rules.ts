@@ -1,7 +1,9 @@
-import { numberStep } from "../../model/integers.ts";
+import { isBit, numberStep } from "../../model/integers.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
+import { BitOrderRule } from "./bit-order-rule.ts";
 import { type FieldSequence, fieldSequences, type SequenceEntry } from "./field-sequences.ts";
+import { integerOf } from "./number-rules.ts";
 import { isRest } from "./rest-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
@@ -20,6 +22,7 @@ class BitRule {
   readonly #version: number;
   readonly #isPacked: boolean;
   readonly #sequence: FieldSequence;
+  readonly #orders: BitOrderRule;
   /** The bits after the last whole byte, and the first field of the bits that do not fill it. */
   #bits = 0;
   #first: Field | undefined;
@@ -31,6 +34,7 @@ class BitRule {
     this.#version = version;
     this.#isPacked = isPacked;
     this.#sequence = sequence;
+    this.#orders = new BitOrderRule(context, isPacked);
   }
 
   check(): void {
@@ -58,6 +62,11 @@ class BitRule {
       const message = `"${field.name}" does not always take as many bits, so what follows has no place of its own`;
       this.#report(field, message, "leave it always there, or let it take whole bytes");
       return;
+    }
+    for (const { type } of sites) {
+      const integer = integerOf(this.#context, type.kind === "tag" || type.kind === "check" ? type.content : type);
+      if (integer !== undefined)
+        this.#orders.check({ field, name: integer.name, bits: integer.step.bits, used: this.#bits });
     }
     const hasFlag = this.#isPacked && field.site.optional;
     if (hasFlag || (this.#first !== undefined && types.some((type) => type !== undefined && !this.#isNumber(type)))) {
@@ -125,7 +134,7 @@ class BitRule {
 
   #isNumber(type: TypeExpression): boolean {
     if (type.kind === "named") return this.#isEnum(type.name);
-    return (type.kind === "primitive" || type.kind === "simple") && /^([ui]\d|bool$|bit$)/.test(type.name);
+    return (type.kind === "primitive" || type.kind === "simple") && /^([ui]\d|bool$|bit)/.test(type.name);
   }
 
   #needsWholeBytes(type: TypeExpression): boolean {
@@ -149,7 +158,7 @@ class BitRule {
     }
     if (type.kind === "length") return typeof type.length === "object" ? bitsOfNumber(type.length.name) : 0;
     if (type.kind !== "primitive" && type.kind !== "simple") return 0;
-    return type.name === "bit" || (type.name === "bool" && this.#isPacked) ? 1 : bitsOfNumber(type.name);
+    return isBit(type.name) || (type.name === "bool" && this.#isPacked) ? 1 : bitsOfNumber(type.name);
   }
 
   /** What a type stands for, without the tag, checksum or null around it. */

@@ -18,6 +18,7 @@ import { checkRecursion } from "./recursion-rules.ts";
 import { checkReferences } from "./reference-rules.ts";
 import { checkRests } from "./rest-rules.ts";
 import { RuleContext } from "./rule-context.ts";
+import { checkScales } from "./scale-rules.ts";
 import { checkStreams } from "./stream-rules.ts";
 import { checkTables } from "./table-rules.ts";
 import { checkTags } from "./tag-rules.ts";
@@ -40,6 +41,7 @@ export function checkRules({ document, damaged }: ShapeResult, source: SchemaSou
   checkKeys(context);
   checkForms(context);
   checkNumbers(context);
+  checkScales(context);
   checkComputed(context);
   checkRests(context);
   checkRecursion(context);

@@ -1,13 +1,23 @@
+import { parsePhysicalRange, physicalText, rawRange } from "../../model/scaling.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
-import type { AliasDefinition, Constraints, Unit } from "../document.ts";
-import { cutRange, type IntegerRange, integerRangeOf, lengthRangeOf, parseRange } from "./integer-range.ts";
+import type { AliasDefinition, Constraints, ScaleForm } from "../document.ts";
+import type { RuleId } from "../rules.ts";
+import {
+  cutRange,
+  type IntegerRange,
+  integerRangeOf,
+  isIntegerRange,
+  lengthRangeOf,
+  parseRange,
+} from "./integer-range.ts";
 import type { BaseType, RuleContext } from "./rule-context.ts";
+import { hasScale, rawNumbersLeft, scalingIn } from "./scale-rules.ts";
 
 /** An alias or field, which can have constraints. */
 interface ConstraintSite {
   readonly pointer: string;
-  readonly own: Constraints & Pick<AliasDefinition, "longer"> & { readonly unit?: Unit; readonly as?: string };
+  readonly own: Constraints & ScaleForm & Pick<AliasDefinition, "longer" | "unit" | "as">;
   /** The type as written, before aliases are followed. */
   readonly type: TypeExpression;
 }
@@ -19,7 +29,9 @@ export function checkConstraints(context: RuleContext): void {
     if (base === undefined) continue;
     const applicable = checkApplicable(context, site, base.type);
     const integers = integerRangeOf(base.type, site.own.longer ?? base.longer);
-    if (applicable) checkRanges(context, site, base, integers);
+    const isPhysical = integers !== undefined && [...base.constraints, site.own].some(hasScale);
+    if (applicable && isPhysical) checkPhysicalRange(context, site, base, integers);
+    else if (applicable) checkRanges(context, site, base, integers);
     checkPattern(context, site);
     checkNot(context, site, base.type, integers);
     checkWithoutEffect(context, site, base.type);
@@ -118,6 +130,31 @@ function checkRanges(
   checkSomethingLeft(context, site, left, inherited);
 }
 
+/** R002, R003 and R007 for a number with a scale. */
+function checkPhysicalRange(
+  context: RuleContext,
+  { pointer, own }: ConstraintSite,
+  { type, constraints }: BaseType,
+  carried: IntegerRange,
+): void {
+  const scaling = scalingIn([...constraints, own]);
+  if (own.range === undefined || scaling === undefined) return;
+  const report = (rule: RuleId, message: string, hint: string) =>
+    context.reportValue(rule, `${pointer}/range`, message, hint);
+  const { min, max } = parsePhysicalRange(own.range);
+  const raw = rawRange({ min, max }, scaling);
+  const left = rawNumbersLeft(carried, [...constraints, own], scaling);
+  const all = `the physical values of this ${typeText(type)} are ${physicalText(carried, scaling)}`;
+  if (min === undefined && max === undefined)
+    report("R002", `".." has no end, so it says nothing`, "give it one, or remove range");
+  else if (min !== undefined && max !== undefined && min > max)
+    report("R002", `${own.range} is empty: ${min} is greater than ${max}`, `write ${max}..${min}`);
+  else if ([raw.min, raw.max].some((end) => end !== undefined && (end < carried.min || end > carried.max)))
+    report("R003", `${own.range} is beyond what ${typeText(type)} carries with its scale and offset`, all);
+  else if (left.min > left.max)
+    report("R007", `no value is left: no step of ${scaling.scale} is in all ranges of this number`, "widen the range");
+}
+
 /** Checks that `not` and the range together leave some value. */
 function checkSomethingLeft(
   context: RuleContext,
@@ -142,6 +179,11 @@ function checkRange(
 ): boolean {
   const { min, max } = parseRange(text);
   const key = pointer.slice(pointer.lastIndexOf("/") + 1);
+  if (!isIntegerRange(text)) {
+    const hint = "write whole numbers, or give it a scale";
+    context.reportValue("R003", pointer, `${text} has an end that is no integer of ${typeText(base)}`, hint);
+    return false;
+  }
   if (min === undefined && max === undefined) {
     context.reportValue("R002", pointer, `".." has no end, so it says nothing`, `give it one, or remove ${key}`);
     return false;
@@ -215,10 +257,14 @@ function checkWithoutEffect(context: RuleContext, site: ConstraintSite, base: Ty
     const message = "check belongs to the constraints beside it, but there are none";
     context.reportKey("R005", `${pointer}/check`, message, "remove it, or write it where the constraints are");
   }
-  if (own.unit !== undefined && integerRangeOf(base) === undefined) {
-    context.reportKey("R005", `${pointer}/unit`, `a unit is for integers, not for ${typeText(site.type)}`, "remove it");
+  const isFloat = /^f(32|64)/.test(typeText(base));
+  if (own.unit !== undefined && integerRangeOf(base) === undefined && !isFloat) {
+    context.reportKey("R005", `${pointer}/unit`, `a unit is for numbers, not for ${typeText(site.type)}`, "remove it");
   }
-  if (own.as !== undefined && (own.unit === undefined || own.unit === "bytes" || integerRangeOf(base) === undefined)) {
+  if (
+    own.as !== undefined &&
+    (!["ns", "us", "ms", "s"].includes(own.unit ?? "") || integerRangeOf(base) === undefined)
+  ) {
     const message = `as: ${own.as} is for an integer with a unit of time`;
     context.reportKey("R005", `${pointer}/as`, message, "add unit: ns, us, ms or s");
   }

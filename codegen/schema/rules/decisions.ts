@@ -8,6 +8,7 @@ import type { SequenceEntry } from "./field-sequences.ts";
 import { type IntegerRange, integerRangeOf } from "./integer-range.ts";
 import { integerOf, type Problem, tooWide } from "./number-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
+import { isScaled, scaledProblem } from "./scale-rules.ts";
 import { isFlag } from "./value-fields.ts";
 
 /** Checks the values that a `when`, or the cases of a `by`, list for the field that decides. */
@@ -37,6 +38,8 @@ export class Decisions {
     const { name, site } = this.#field;
     const [type, range] = [this.#type, this.#range];
     if (type === undefined) return [];
+    if (isScaled(this.#context, site.type, this.#field.definition))
+      return [scaledProblem(`"${name}"`, "decide on other fields")];
     if (type.kind === "string") {
       if (is !== undefined && !isComparison) return [];
       return [[`"${name}" is a text, so it needs a value`, `write when: ${name}=VALUE`]];

@@ -1,3 +1,4 @@
+import { isBit } from "../../model/integers.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import type { SchemaValue } from "../document.ts";
@@ -28,8 +29,13 @@ export function checkExamples(context: RuleContext): void {
   for (const sequence of fieldSequences(context)) checkMessageExamples(context, sequence);
 }
 
-function report(context: RuleContext, problems: readonly ValueProblem[]): void {
-  for (const { rule, pointer, message, hint, atKey } of problems) {
+/** An example is rounded to its scale. A default is compared with values, so it must be one. */
+function ofExample(problems: readonly ValueProblem[]): readonly ValueProblem[] {
+  return problems.filter(({ isRounded }) => !isRounded);
+}
+
+function report(context: RuleContext, problems: readonly ValueProblem[], isDefault = false): void {
+  for (const { rule, pointer, message, hint, atKey } of isDefault ? problems : ofExample(problems)) {
     if (atKey) context.reportKey(rule, pointer, message, hint);
     else context.reportValue(rule, pointer, message, hint);
   }
@@ -43,7 +49,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     return;
   }
   if (definition.default !== undefined) {
-    report(context, fieldValueProblems(context, field, definition.default, child(pointer, "default")));
+    report(context, fieldValueProblems(context, field, definition.default, child(pointer, "default")), true);
   }
   if (definition.example !== undefined) {
     report(context, fieldValueProblems(context, field, definition.example, child(pointer, "example")));
@@ -84,8 +90,9 @@ function checkInherited(context: RuleContext, field: Field): void {
   const { type } = field.site;
   if (type.kind !== "named") return;
   const inherited = context.typeNamed(type.name)?.example;
-  if (inherited === undefined || valueProblems(context, type, [], inherited, field.pointer).length > 0) return;
-  const [problem] = valueProblems(context, type, [field.definition], inherited, field.pointer);
+  if (inherited === undefined || ofExample(valueProblems(context, type, [], inherited, field.pointer)).length > 0)
+    return;
+  const [problem] = ofExample(valueProblems(context, type, [field.definition], inherited, field.pointer));
   if (problem === undefined) return;
   const message = `the example of ${type.name} is none for "${field.name}": ${problem.message}`;
   context.reportKey("E004", field.pointer, message, "add example: and a value that fits");
@@ -101,7 +108,7 @@ function lackingExample(context: RuleContext, type: TypeExpression, count: strin
       return undefined;
     case "primitive":
     case "simple":
-      return type.name === "bool" || type.name === "bit" ? undefined : `nothing says what a typical ${type.name} is`;
+      return type.name === "bool" || isBit(type.name) ? undefined : `nothing says what a typical ${type.name} is`;
     case "string":
     case "bytes":
     case "fixedBytes":

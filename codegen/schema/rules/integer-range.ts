@@ -46,11 +46,19 @@ export function lengthRangeOf(length: Length): IntegerRange {
   return { min: 0n, max: range?.max ?? 2n ** 53n - 1n };
 }
 
-/** Parses a text such as `1..36`, `0..` or `..1024`. A missing bound is `undefined`. */
+/** Parses a text such as `1..36`, `0..` or `..1024`. A missing bound is `undefined`, and so is one that is no integer. */
 export function parseRange(text: string): { min: bigint | undefined; max: bigint | undefined } {
   const [min = "", max = ""] = text.split("..");
-  return { min: min === "" ? undefined : BigInt(min), max: max === "" ? undefined : BigInt(max) };
+  const end = (one: string) => (integerForm.test(one) ? BigInt(one) : undefined);
+  return { min: end(min), max: end(max) };
 }
+
+/** Whether the ends of a range are written as integers. Only a number with a scale can have others. */
+export function isIntegerRange(text: string): boolean {
+  return text.split("..").every((end) => end === "" || integerForm.test(end));
+}
+
+const integerForm = /^(?:-?[0-9]+|0x[0-9a-fA-F]+)$/;
 
 /** The intersection of two ranges; `undefined` if it is empty. */
 export function cutRange(range: IntegerRange, text: string | undefined): IntegerRange | undefined {

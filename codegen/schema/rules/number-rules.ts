@@ -1,5 +1,5 @@
 import { checksumAlgorithm } from "../../model/checksums.ts";
-import { numberStep } from "../../model/integers.ts";
+import { integerName, numberStep } from "../../model/integers.ts";
 import type { NumberStep } from "../../model/model.ts";
 import { type Length, parseFieldType, type TypeExpression, TypeSyntaxError } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
@@ -50,7 +50,7 @@ export function integerOf(context: RuleContext, type: TypeExpression): Integer |
   if (base === undefined || !("name" in base.type) || base.type.kind === "function") return undefined;
   const definition = context.typeNamed(base.type.name);
   const name = definition !== undefined && "enum" in definition ? definition.enum : base.type.name;
-  const step = numberStep(name === "bit" ? "u1" : name, { bytes: "big", bits: "big" });
+  const step = numberStep(integerName(name), { bytes: "big", bits: "big" });
   return step && { name, step, varies: step.coding !== "fixed" || base.longer !== undefined };
 }
 

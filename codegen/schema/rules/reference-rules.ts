@@ -25,6 +25,7 @@ import { integerRangeOf } from "./integer-range.ts";
 import { integerOf, integerOfLength, type Problem, tooWide } from "./number-rules.ts";
 import { isOnlyInlined, outerField } from "./outer-fields.ts";
 import type { Alias, Field, RuleContext, TypeSite } from "./rule-context.ts";
+import { isScaled, scaledLengthProblem } from "./scale-rules.ts";
 import { valueFields } from "./value-fields.ts";
 
 /** P001 and P002: lengths, `when`, `by` and `check` refer to fields that can say what they need. */
@@ -86,6 +87,7 @@ function lengthProblem(
   const type = typeText(field.site.type);
   if (field.site.type.kind === "tag")
     return [`"${field.name}" is the tag, which tells messages apart`, "a length has a field of its own"];
+  if (isScaled(context, field.site.type, field.definition)) return scaledLengthProblem(`"${field.name}"`);
   const content = base?.kind === "null" ? context.baseOf(base.content)?.type : base;
   if (content !== undefined && (integerRangeOf(content) === undefined || sites.length > 1))
     return [

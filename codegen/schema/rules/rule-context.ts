@@ -14,6 +14,7 @@ import {
   type FieldDefinitions,
   fieldDefinition,
   type Lifetime,
+  type ScaleForm,
   type SchemaDocument,
   type TypeDefinition,
   type VarintForm,
@@ -77,7 +78,7 @@ export interface ResolvedLifetime {
 export interface BaseType {
   /** A built-in type, or the name of an enum, union or struct. */
   readonly type: TypeExpression;
-  readonly constraints: readonly (Constraints & VarintForm & ContentForm)[];
+  readonly constraints: readonly (Constraints & VarintForm & ContentForm & ScaleForm)[];
   /** The types of longer integers that its greatest numbers announce. */
   readonly longer?: readonly string[] | undefined;
 }

@@ -8,6 +8,7 @@ import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { integerRangeOf } from "./integer-range.ts";
 import { objectMembers } from "./name-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
+import { isScaled, scaledProblem } from "./scale-rules.ts";
 import { isFlag, propertiesOf } from "./value-fields.ts";
 
 /** D001 to D007. The rules for messages check the tags and versions of tables, because each row is a message. */
@@ -108,7 +109,9 @@ function checkTimerKey(context: RuleContext, timer: TimerDefinition, pointer: st
   }
   const struct = structNamed(context, type);
   if (struct === undefined) {
-    if (!isSortable(context, { kind: "named", name: type })) {
+    if (isScaled(context, { kind: "named", name: type })) {
+      context.reportValue("D003", pointer, ...scaledProblem(type, "be the key of a timer"));
+    } else if (!isSortable(context, { kind: "named", name: type })) {
       context.reportValue("D003", pointer, `${type} cannot be the key of a timer`, `${SORTABLE}, or a struct of them`);
     }
     return;
@@ -144,6 +147,10 @@ function fieldsNamed(
 }
 
 function checkPart(context: RuleContext, { name, definition, site }: Field, pointer: string): void {
+  if (isScaled(context, site.type, definition)) {
+    context.reportValue("D003", pointer, ...scaledProblem(`"${name}"`, "be part of a key"));
+    return;
+  }
   if (definition.by === undefined && isSortable(context, site.type)) return;
   const type = definition.by === undefined ? `is ${definition.type}` : `has a type that "${definition.by}" chooses`;
   context.reportValue("D003", pointer, `"${name}" ${type}, which cannot be part of a key`, SORTABLE);

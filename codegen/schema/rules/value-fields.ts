@@ -1,4 +1,5 @@
 import { conditionOf } from "../../model/conditions.ts";
+import { isBit } from "../../model/integers.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { type FieldSequence, fieldSequences, visitFieldLengths } from "./field-sequences.ts";
 import { integerRangeOf } from "./integer-range.ts";
@@ -79,5 +80,5 @@ export function usedNames(context: RuleContext, { entries }: FieldSequence): Rea
 
 /** Whether a type is only true or false. */
 export function isFlag(type: TypeExpression): boolean {
-  return (type.kind === "primitive" || type.kind === "simple") && (type.name === "bool" || type.name === "bit");
+  return (type.kind === "primitive" || type.kind === "simple") && (type.name === "bool" || isBit(type.name));
 }

@@ -1,5 +1,7 @@
 import { isIP } from "node:net";
 import { encodeText } from "../../model/encodings.ts";
+import { isBit } from "../../model/integers.ts";
+import { physicalOf, physicalText, rawOf } from "../../model/scaling.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
@@ -10,6 +12,7 @@ import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import { encodingOf } from "./form-rules.ts";
 import { type IntegerRange, integerRangeOf, lengthRangeOf, parseRange, withinBytesMax } from "./integer-range.ts";
 import { type BaseType, type Field, type RuleContext, sitesOfField } from "./rule-context.ts";
+import { hasScale, rawNumbersLeft, scalingIn } from "./scale-rules.ts";
 import { propertiesOf } from "./value-fields.ts";
 
 /** Why a value does not belong to its type. The pointer leads to a place within the value. */
@@ -20,6 +23,8 @@ export interface ValueProblem {
   readonly hint?: string;
   /** Whether the problem is about the key at the pointer. */
   readonly atKey?: boolean;
+  /** The value lies between two steps of a scale. An example is rounded then. */
+  readonly isRounded?: boolean;
 }
 
 /** E001 to E003 and E005: checks a value against a type and additional constraints. */
@@ -106,10 +111,10 @@ function wrongKind(at: ValueSite, expected: string, value: SchemaValue, hint?: s
 
 function primitiveProblems(at: ValueSite, value: SchemaValue): ValueProblem[] {
   const range = withinBytesMax(integerRangeOf(at.base.type, at.base.longer), at.base.constraints);
+  if (range !== undefined && at.base.constraints.some(hasScale)) return physicalProblems(at, range, value);
   if (range !== undefined) return integerProblems(at, range, value);
   const name = typeText(at.base.type);
-  if (name === "bool" || name === "bit")
-    return typeof value === "boolean" ? [] : [wrongKind(at, "true or false", value)];
+  if (name === "bool" || isBit(name)) return typeof value === "boolean" ? [] : [wrongKind(at, "true or false", value)];
   if (name === "uuid") {
     const isUuid = typeof value === "string" && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value);
     const hint = "lower-case hexadecimal: 0b9e2c64-5d0f-4c1a-9a37-6a5f1f0d7e21";
@@ -118,6 +123,25 @@ function primitiveProblems(at: ValueSite, value: SchemaValue): ValueProblem[] {
   if (name === "ipv4" || name === "ipv6")
     return isIP(String(value)) === Number(name.at(-1)) ? [] : [wrongKind(at, "an address", value)];
   return typeof value === "number" ? [] : [wrongKind(at, "a number", value)];
+}
+
+function physicalProblems(at: ValueSite, carried: IntegerRange, value: SchemaValue): ValueProblem[] {
+  const { pointer, base } = at;
+  const scaling = scalingIn(base.constraints);
+  if (scaling === undefined) return [];
+  if (typeof value !== "bigint" && !Number.isFinite(value)) return [wrongKind(at, "a finite number", value)];
+  const left = rawNumbersLeft(carried, base.constraints, scaling);
+  // An empty range is reported at its definition.
+  if (left.min > left.max) return [];
+  const raw = rawOf(Number(value), scaling);
+  if (raw < left.min || raw > left.max) {
+    const message = `${value} is not within ${physicalText(left, scaling)}`;
+    return [{ rule: "E003", pointer, message, hint: "write the physical value, not the raw number" }];
+  }
+  const nearest = physicalOf(raw, scaling);
+  if (Object.is(nearest, value)) return [];
+  const message = `${value} is between two steps of ${scaling.scale}, so no frame could have it`;
+  return [{ rule: "E003", pointer, message, hint: `write ${nearest}`, isRounded: true }];
 }
 
 function integerProblems(at: ValueSite, range: IntegerRange, value: SchemaValue): ValueProblem[] {

@@ -3,7 +3,7 @@
 # 22 |   Id: { type: u32, check: encode, example: 7, doc: "A number." }
 #    |                    ^^^^^ remove it, or write it where the constraints are
 #
-# constraint-without-effect.yaml:23:29 R005 no effect: a unit is for integers, not for string<u8>
+# constraint-without-effect.yaml:23:29 R005 no effect: a unit is for numbers, not for string<u8>
 #    |
 # 23 |   Name: { type: string<u8>, unit: ms, example: a, doc: "A name." }
 #    |                             ^^^^ remove it

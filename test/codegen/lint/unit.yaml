@@ -23,14 +23,14 @@ messages:
 # unit.yaml:8:3 warning L012 unit: "Timestamp" is a time or a size, and nothing says in which unit
 #   |
 # 8 |   Timestamp: { type: i53, example: 5, doc: "Since the epoch." }
-#   |   ^^^^^^^^^ add unit: and one of ns, us, ms, s, bytes
+#   |   ^^^^^^^^^ add a unit, such as unit: ms or unit: bytes
 #
 # unit.yaml:18:9 warning L012 unit: "payloadBytes" is a time or a size, and nothing says in which unit
 #    |
 # 18 |         payloadBytes: { type: u32, example: 5, doc: "How long it is." }
-#    |         ^^^^^^^^^^^^ add unit: and one of ns, us, ms, s, bytes
+#    |         ^^^^^^^^^^^^ add a unit, such as unit: ms or unit: bytes
 #
 # unit.yaml:19:9 warning L012 unit: "timeout" is a time or a size, and nothing says in which unit
 #    |
 # 19 |         timeout: { type: u16, example: 5, doc: "When to give up." }
-#    |         ^^^^^^^ add unit: and one of ns, us, ms, s, bytes
+#    |         ^^^^^^^ add a unit, such as unit: ms or unit: bytes

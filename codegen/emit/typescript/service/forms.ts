@@ -72,7 +72,7 @@ export function valuesForm({ is = [], ranges = [] }: Values): string {
 }
 
 function numberForm(step: NumberStep): string {
-  const { bits, coding, isSigned, order, value, longer, null: none, ...others } = step;
+  const { bits, coding, isSigned, order, value, longer, null: none, scaling, ...others } = step;
   others satisfies Only<typeof others, "names" | "lacking" | "keepsUnknown" | "isShortest" | "bytesMax">;
   const letter = value === "boolean" ? "bool" : { fixed: isSigned ? "i" : "u", base128: "v", zigzag: "z" }[coding];
   return [
@@ -82,6 +82,7 @@ function numberForm(step: NumberStep): string {
     coding === "fixed" && bits !== 8 ? ORDERS[order] : "",
     longer === undefined ? "" : ` longer(${longer.map((one) => (one === null ? "none" : numberForm(one))).join()})`,
     none === undefined ? "" : ` null ${none}`,
+    scaling === undefined ? "" : ` (raw*${scaling.times}+${scaling.plus})/${scaling.over}`,
   ].join("");
 }
 
