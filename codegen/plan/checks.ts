@@ -33,10 +33,13 @@ export type EncoderCheck =
 /** The checks for the constraints of a value, in order. They do not apply to null. */
 export function constraintChecks(step: Step, version: VersionModel, side: "decode" | "encode"): readonly Check[] {
   const base = baseOf(step, version);
+  const isScaled = base.kind === "number" && base.scaling !== undefined;
+  // The range applies to the rounded number, so it is a part of `ScalePlan`.
+  if (isScaled && side === "encode") return [];
   return checksOf(step, version).flatMap(({ range, length, count, not = [], pattern, encodeOnly }): Check[] => {
     if (side === "decode" && encodeOnly) return [];
     return [
-      ...rangeChecks("value", "outOfRange", range, base.kind === "number" ? integerBounds(base) : {}),
+      ...rangeChecks("value", "outOfRange", range, base.kind === "number" ? integerBounds(base) : {}, isScaled),
       ...rangeChecks("size", "lengthOutOfRange", length, { min: 0n }),
       ...rangeChecks("size", "countOutOfRange", count, { min: 0n }),
       ...not.map((one) =>
@@ -63,7 +66,7 @@ export function sizeChecks(number: NumberStep, scale: Scale, unit: Unit): readon
 
 /** The checks that a number fits a varint with fewer bytes than its type allows. */
 export function varintRangeChecks(step: NumberStep): readonly Check[] {
-  if (step.bytesMax === undefined) return [];
+  if (step.bytesMax === undefined || step.scaling !== undefined) return [];
   return rangeChecks("value", "outOfRange", integerBounds(step), step.isSigned ? {} : { min: 0n });
 }
 
@@ -91,13 +94,15 @@ function rangeChecks(
   error: Limit["error"],
   range: Range | undefined,
   possible: Range,
+  isRaw = false,
 ): Check[] {
+  const noun = isRaw ? " raw number" : "";
   const { min, max } = range ?? {};
   const hasMin = min !== undefined && (possible.min === undefined || min > possible.min);
   const hasMax = max !== undefined && (possible.max === undefined || max < possible.max);
   return [
-    ...(hasMin ? [limit(subject, "<", min, error, `the smallest is ${min}`)] : []),
-    ...(hasMax ? [limit(subject, ">", max, error, `the largest is ${max}`)] : []),
+    ...(hasMin ? [limit(subject, "<", min, error, `the smallest${noun} is ${min}`)] : []),
+    ...(hasMax ? [limit(subject, ">", max, error, `the largest${noun} is ${max}`)] : []),
   ];
 }
 

@@ -34,6 +34,7 @@ import {
 import { isUtf8 } from "./fields.ts";
 import { deciderName, Nesting } from "./inherited.ts";
 import { isVarint } from "./numbers.ts";
+import { planScale } from "./scales.ts";
 import { enumNameOf } from "./type-names.ts";
 import { numbersOfElements } from "./unused-fields.ts";
 
@@ -318,21 +319,36 @@ export class ValuePlanner {
     return into;
   }
 
-  /** Plans what follows from a number, which `read` fetches: null, the value of an enum, constraints. */
+  /** Plans what follows from a number, which `read` fetches: null, the value of an enum, constraints, its scale. */
   interpret(field: Field, at: Offset, read: (raw: NumberStep, into: Local) => void): Local {
     const { name, path, step } = field;
     const base = baseOf(step, this.version) as NumberStep;
     const enumName = enumNameOf(step, this.version);
-    const raw: NumberStep = { ...base, null: undefined, value: base.value === "name" ? "number" : base.value };
-    const isPlain = enumName === undefined && base.null === undefined;
+    const raw: NumberStep = {
+      ...base,
+      null: undefined,
+      scaling: undefined,
+      value: base.value === "name" ? "number" : base.value,
+    };
+    const scale = planScale(step, this.version);
+    const isPlain = enumName === undefined && base.null === undefined && scale === undefined;
     const number = isPlain ? this.local(name, step) : this.local(`${name}Number`, raw);
     read(raw, number);
     this.earlier.set(name, number);
+    const present = (wanted: string, type: Step) => {
+      this.constrain(field, number, at);
+      return scale === undefined ? number : this.let(wanted, type, { kind: "physical", number, scale });
+    };
     if (base.null !== undefined) {
       const isPresent = compare(number, "!=", literal(base.null));
-      return this.optional(field, isPresent, () => this.constrain(field, number, at), literal(null));
+      return this.optional(
+        field,
+        isPresent,
+        () => present(`${name}Value`, { ...base, null: undefined }),
+        literal(null),
+      );
     }
-    if (enumName === undefined) return this.constrain(field, number, at);
+    if (enumName === undefined) return present(name, step);
     const into = this.local(name, step);
     this.add({ op: "enum", into, name: enumName, number, keepsUnknown: base.keepsUnknown === true, path, at });
     return this.constrain(field, into, at);

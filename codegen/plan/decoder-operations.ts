@@ -1,6 +1,7 @@
 import type { Values } from "../model/conditions.ts";
 import type { BytesStep, Case, Decider, FloatStep, NumberStep, Part, Plain, Scale, Step } from "../model/model.ts";
 import type { SchemaValue } from "../schema/document.ts";
+import type { ScalePlan } from "./scales.ts";
 
 /**
  * What the decoders of a schema do, as plain data. The plan fixes the functions, the order of all checks, and the path, offset and text
@@ -65,6 +66,8 @@ export type Expression =
       /** A constant or default of the schema. */
       | { kind: "constant"; value: SchemaValue; step: Step }
       | { kind: "scaled"; number: Local; scale: Scale }
+      /** The physical value of a raw number. */
+      | { kind: "physical"; number: Local; scale: ScalePlan }
       | { kind: "distance"; from: Offset; to: Offset }
       | { kind: "advance"; from: Offset; length: Local }
       | { kind: "max"; of: readonly Offset[] }

@@ -44,7 +44,7 @@ export function addNumberChecks(body: EncoderBody, step: NumberStep, value: Term
   const shown = unary("shown", value);
   if (step.null !== undefined)
     body.fail(binary(value, "==", step.null), "outOfRange", site, shown, "which stands for null");
-  if (shape.kind === "bool") return;
+  if (shape.kind === "bool" || step.scaling !== undefined) return;
   if (shape.kind === "enum" && !step.keepsUnknown) {
     const lacking = (step.lacking ?? []).map((name) => binary(value, "==", named(value, name, shapes)));
     if (lacking.length > 0) body.fail(anyOf(lacking), "notInVersion", site, shown);

@@ -2,6 +2,7 @@ import type { Values } from "../model/conditions.ts";
 import type { FloatStep, NumberStep, VersionModel } from "../model/model.ts";
 import type { Literal } from "./literals.ts";
 import type { BoundedScale } from "./numbers.ts";
+import type { ScalePlan } from "./scales.ts";
 import type { Shape } from "./shapes.ts";
 
 /**
@@ -131,6 +132,8 @@ export type ControlStatement = Readonly<
   | { op: "each"; value: Term; by: Variable; into: Variable; body: Block }
   /** With `path`, the paths of the callee's errors are relative to it. */
   | { op: "call"; key: string; value: Term; inherited: readonly Term[]; path: WritePath | undefined }
+  /** `into` is the raw number for a physical value. Fails as `ScalePlan` says. */
+  | (Site & { op: "raw"; into: Variable; value: Term; scale: ScalePlan })
   /** Fails with `error` if the encoding lacks a character. */
   | { op: "encodeText"; into: Variable; value: Term; encoding: string; error: Refusal }
 >;

@@ -16,6 +16,7 @@ export * from "./odd-integers.ts";
 export * from "./own-functions.ts";
 export type { Checksum, OwnType as CustomCodec, OwnType, OwnValue, WrittenFrame } from "./own-type.ts";
 export * from "./scalars.ts";
+export { Scale } from "./scale.ts";
 export * from "./shared-bits.ts";
 export { copyInto, hasRoom, reserve, Slab } from "./slab.ts";
 export { FrameCutter, frameMeasurer, type StreamOptions } from "./stream/frame-cutter.ts";

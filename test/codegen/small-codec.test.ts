@@ -119,6 +119,7 @@ test.each([
   ['{ type: string<u8>, pattern: "[a-z]+", example: a, doc: A field. }', "a pattern"],
   ["{ type: bytes<u8+1>, example: a, doc: A field. }", "a scaled length"],
   ['{ type: "null<0, u8>", example: 1, doc: A field. }', "null"],
+  ["{ type: u8, scale: 0.5, example: 1, doc: A field. }", "a scale"],
   ["{ type: v32, example: 1, doc: A field. }", "a varint"],
   ["{ type: u16le, example: 1, doc: A field. }", "u16le"],
   ["{ type: u8, not: [0], example: 1, doc: A field. }", "not"],

@@ -115,7 +115,7 @@ function isReserved(name: string): boolean {
     keywords.has(name) ||
     usedWords.has(name) ||
     runtimeNames().has(name) ||
-    /^(?:decode|encode|known)[A-Z]|^(?:pattern|encoding|wireChecksum)\d/.test(name)
+    /^(?:decode|encode|known)[A-Z]|^(?:pattern|encoding|wireChecksum|wireScale)\d/.test(name)
   );
 }
 

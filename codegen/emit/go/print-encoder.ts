@@ -103,6 +103,13 @@ class Printer {
         return this.#each(one);
       case "call":
         return this.#call(one);
+      case "raw": {
+        const [scale, value] = [this.#file.scale(one.scale), terms.text(one.value)];
+        const [number, fits] = ["Rounded", "Fits"].map((role) => terms.names.declare(one.into.name, role));
+        writer.line(`${number}, ${fits} := ${scale}.fitted(${value})`);
+        this.#refuse(`!${fits}`, `${scale}.refusal(${terms.site(one)}, ${value})`);
+        return writer.line(`${terms.declare(one.into)} := ${this.#file.types.text(one.into.shape)}(${number})`);
+      }
       case "encodeText": {
         const [data, fits] = [terms.declare(one.into), terms.names.declare(one.into.name, "Fits")];
         writer.line(`${data}, ${fits} := ${this.#file.encoding(one.encoding)}.bytes(${terms.text(one.value)})`);

@@ -37,6 +37,7 @@ export function emitPython(
     ...streams.texts,
     ...(codec.needsMatcher ? { "pattern.py": runtimeSource("python/runtime/pattern.py") } : {}),
     ...(codec.needsChecksums ? { "wire_checksums.py": runtimeSource("python/runtime/checksums.py") } : {}),
+    ...(codec.needsScales ? { "wire_scales.py": runtimeSource("python/runtime/scales.py") } : {}),
     ...(python.functions === undefined ? {} : { "functions.py": python.functions }),
     // Says to type checkers that the package has types.
     "py.typed": "",

@@ -59,6 +59,7 @@ const modules = {
   pattern: ".",
   wire: ".",
   wire_checksums: ".",
+  wire_scales: ".",
   Null: ".wire",
   UnknownCase: ".wire",
 } as const;

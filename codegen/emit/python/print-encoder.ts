@@ -372,5 +372,5 @@ function hasPlainEquality({ step }: Part, { file }: Context): boolean {
   let base = baseOf(step, file.model.all);
   while (base.kind === "lacking" || base.kind === "optional" || base.kind === "scope")
     base = baseOf(base.step, file.model.all);
-  return base.kind === "number" || (base.kind === "bytes" && base.form !== "bytes");
+  return (base.kind === "number" && base.scaling === undefined) || (base.kind === "bytes" && base.form !== "bytes");
 }

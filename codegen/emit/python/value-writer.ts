@@ -18,6 +18,7 @@ import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import { deciderName, inheritedBy } from "../../plan/inherited.ts";
 import { isVarint, reservedSizeOf } from "../../plan/numbers.ts";
 import { planValue, withOnly } from "../../plan/plan-encoder.ts";
+import { planScale } from "../../plan/scales.ts";
 import { enumNameOf } from "../../plan/type-names.ts";
 import { amongText, pythonOperators } from "../among-text.ts";
 import { scaledText } from "../arithmetic-text.ts";
@@ -150,20 +151,20 @@ export class ValueWriter {
   number(value: WireValue, base: NumberStep, local: string, at: string): string {
     const writer = this.#writer;
     if (base.null === undefined) {
-      this.#numberType(value, base, local, at);
-      this.#print(this.#plan(value), value, { value: local, at });
-      return local;
+      const integer = this.#integer(value, base, local, at);
+      this.#print(this.#plan(value), value, { value: integer, at });
+      return integer;
     }
     const number = this.#names.declare(`${value.name}Number`);
     writer.line(`${number} = ${base.null}`);
     writer.block(`if ${local} is not None`, () => {
-      this.#numberType(value, base, local, at);
+      const integer = this.#integer(value, base, local, at);
       writer.raiseIf(
-        `${local} == ${base.null}`,
-        `wire.out_of_range(${value.path}, ${at}, ${local}, "which stands for null")`,
+        `${integer} == ${base.null}`,
+        `wire.out_of_range(${value.path}, ${at}, ${integer}, "which stands for null")`,
       );
-      this.#print(this.#plan(value), value, { value: local, at });
-      writer.line(`${number} = ${local}`);
+      this.#print(this.#plan(value), value, { value: integer, at });
+      writer.line(`${number} = ${integer}`);
     });
     return number;
   }
@@ -187,6 +188,18 @@ export class ValueWriter {
   }
 
   // -------------------------------------------------------------------- kinds
+
+  /** Returns the variable with an integer that fits its type: the value itself, or the raw number for it. */
+  #integer(value: WireValue, base: NumberStep, local: string, at: string): string {
+    const scale = planScale(value.step, this.#context.version);
+    if (scale === undefined) {
+      this.#numberType(value, base, local, at);
+      return local;
+    }
+    const raw = this.#names.declare(`${value.name}Raw`);
+    this.#writer.line(`${raw} = ${this.#context.file.scale(scale)}.to_raw(${local}, ${value.path}, ${at})`);
+    return raw;
+  }
 
   #numberType({ step, path }: WireValue, base: NumberStep, local: string, at: string): void {
     const { file, version } = this.#context;

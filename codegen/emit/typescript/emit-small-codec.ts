@@ -178,6 +178,7 @@ function requireExpressible(step: Step): void {
     "a constraint on a named type": step.kind === "named" && checks.length > 0,
     "a scaled length": prefix !== undefined && (prefix.scale.times !== 1 || prefix.scale.more !== 0),
     null: prefix?.null !== undefined || number?.null !== undefined,
+    "a scale or an offset": number?.scaling !== undefined,
     "a varint": number !== undefined && isVarint(number),
     "an encoding": step.kind === "bytes" && step.encoding !== undefined,
     "missing zeros": step.kind === "scope" && step.trimmed !== undefined,

@@ -7,7 +7,7 @@ import { planValue } from "../../plan/plan-encoder.ts";
 import { after, type Position, positionText } from "../arithmetic-text.ts";
 import type { Context, NameScope } from "./codec-file.ts";
 import { emitChecks, unscaledText } from "./emit-checks.ts";
-import { scalarWrite } from "./emit-scalars.ts";
+import { scalarWrite, wireNumber } from "./emit-scalars.ts";
 import { catchBeginning } from "./emit-try.ts";
 import { setFunction } from "./number-functions.ts";
 import { isBigint } from "./value-type.ts";
@@ -96,14 +96,17 @@ export class PackedWriter {
     if (isSized(base)) {
       ({ size, end } = this.#sized(value, base, expression));
     } else if (base.kind === "number" || base.kind === "float" || base.kind === "bytes") {
-      const write = () => writer.writeLine(scalarWrite(value, this.#context, expression, start));
+      const written = wireNumber(writer, this.#context, this.#scope, value, expression, at);
+      const write = () => writer.writeLine(scalarWrite(value, this.#context, written, start));
       if (start === at) write();
       else catchBeginning(writer, at, write);
     } else {
       throw notPackable(value);
     }
     const checked = { isBigint: isBigint(value.step, version), value: expression, size, path: value.path, at };
-    emitChecks(writer, planValue(value.step, version).filter(isCheck), checked);
+    const checks = planValue(value.step, version).filter(isCheck);
+    if (base.kind !== "number" || base.null === undefined || checks.length === 0) emitChecks(writer, checks, checked);
+    else writer.write(`if (${expression} !== null)`).block(() => emitChecks(writer, checks, checked));
     if (isSized(base)) {
       const { number, scale } = base.extent;
       writer.writeLine(`${setFunction(number)}(target, ${start}, ${unscaledText(size ?? "", scale)});`);

@@ -25,7 +25,7 @@ import { type Deciding, decidingText, earlierIn, inheritedArguments, type Place,
 import { type CheckedValue, emitChecks, unscaledText } from "./emit-checks.ts";
 import { customWriter } from "./emit-custom-codecs.ts";
 import { tagOfEnumName } from "./emit-enums.ts";
-import { scalarWrite } from "./emit-scalars.ts";
+import { scalarWrite, wireNumber } from "./emit-scalars.ts";
 import { setVarintLength, writeVarint } from "./emit-varints.ts";
 import { setFunction } from "./number-functions.ts";
 import { countText, isBigint, typeText } from "./value-type.ts";
@@ -108,15 +108,6 @@ export class ValueWriter {
     this.#moveTo(end);
   }
 
-  /** The expression for a number on the wire. If one stands for null, emits a check that the value is not this number. */
-  orNull(value: WireValue, base: NumberStep, local: string, at: string): string {
-    if (base.null === undefined) return local;
-    const none = `${base.null}${base.value === "bigint" ? "n" : ""}`;
-    const error = `wire.outOfRange(${value.path}, ${at}, ${local}, "which stands for null")`;
-    throwIf(this.#writer, `${local} === ${none}`, error);
-    return `${local} === null ? ${none} : ${local}`;
-  }
-
   /** Emits the constraints of a number, which do not apply to null. */
   checkNumber(value: WireValue, base: NumberStep, local: string, at: string): void {
     if (this.#plan(value).length === 0) return;
@@ -188,14 +179,16 @@ export class ValueWriter {
       this.fields.earlier.set(value.name, { value: local, number });
       return;
     }
-    this.#writer.writeLine(scalarWrite(value, this.#context, this.orNull(value, base, local, at), at));
+    this.#writer.writeLine(
+      scalarWrite(value, this.#context, wireNumber(this.#writer, this.#context, this.#scope, value, local, at), at),
+    );
     this.checkNumber(value, base, local, at);
   }
 
   #varint(value: WireValue, base: NumberStep, local: string): void {
     const at = positionText(this.#position);
     const end = this.#scope.declare(`${value.name}End`);
-    const number = this.orNull(value, base, local, at);
+    const number = wireNumber(this.#writer, this.#context, this.#scope, value, local, at);
     this.#writer.writeLine(`const ${end} = ${writeVarint(this.#context.file, base, at, number, value.path)};`);
     this.checkNumber(value, base, local, at);
     this.#moveTo(end);

@@ -1,5 +1,6 @@
 import { baseOf, fieldsOf } from "../../../model/measure.ts";
 import type { Step, VersionModel } from "../../../model/model.ts";
+import { physicalOf } from "../../../model/scaling.ts";
 
 /**
  * The condition that the bytes of a value begin with zero, which would end a list of such values too early. `undefined` if they never
@@ -14,6 +15,7 @@ export function beginsWithZero(step: Step, value: string, all: VersionModel): st
         if (zero !== undefined) return `${value} === ${JSON.stringify(zero)}`;
         return base.keepsUnknown === true ? `typeof ${value} === "object" && ${value}.unknown === 0` : undefined;
       }
+      if (base.scaling !== undefined) return `${value} === ${physicalOf(0, base.scaling)}`;
       return base.value === "boolean" ? `!${value}` : `Number(${value}) === 0`;
     }
     case "bytes": {

@@ -146,7 +146,9 @@ function numberExpression(base: NumberStep, { extent, not }: AcceptedValues): st
   const isBig = base.value === "bigint";
   const literal = (value: bigint | string) => `${value}${isBig ? "n" : ""}`;
   const range = `${isBig ? "fc.bigInt" : "fc.integer"}({ min: ${literal(extent?.min ?? 0n)}, max: ${literal(extent?.max ?? 0n)} })`;
-  return range + excluded(not.map(literal));
+  const { scaling } = base;
+  const physical = scaling && `.map((raw) => (raw * ${scaling.times} + ${scaling.plus}) / ${scaling.over})`;
+  return range + excluded(not.map(literal)) + (physical ?? "");
 }
 
 function bytesExpression(base: BytesStep, accepted: Accepted, context: ValueContext): string {
