@@ -110,13 +110,15 @@ export class StepTables {
   }
 
   #number(step: NumberStep): LuaTable {
-    const { bits, coding, isSigned, value, names, keepsUnknown, longer } = step;
+    const { bits, coding, isSigned, value, names, keepsUnknown, longer, scaling } = step;
     return {
       bits,
       coding: coding === "fixed" ? undefined : coding,
       is_signed: isSigned || undefined,
       is_little: isLittle(step),
       value,
+      scaling: scaling && { times: scaling.times, plus: scaling.plus, over: scaling.over },
+      is_packed_flag: (bits === 1 && this.#version.packing === "bit") || undefined,
       names: names && Object.fromEntries(names.map((one) => [one.number, one.name])),
       keeps_unknown: keepsUnknown,
       is_shortest: step.isShortest,

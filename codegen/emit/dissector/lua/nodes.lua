@@ -81,6 +81,12 @@ end
 
 function completing.number(node, place)
   node.is_wide = widest(node) > 32
+  if node.scaling then
+    local name = show(node, place, ftypes.DOUBLE).name
+    node.label = place.label
+    node.raw_field = field_of(place.owner .. "/raw", name .. ".raw", "Raw", number_type(node), decimal)
+    return
+  end
   show(node, place, number_type(node), node.value ~= "boolean" and { base = base.DEC, values = node.labels } or nil)
 end
 

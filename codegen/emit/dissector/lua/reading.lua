@@ -89,10 +89,13 @@ end
 function Walk:halves(step, path)
   local bits, is_little = step.bits, step.is_little
   if bits % 8 == 0 then
+    -- Inside a byte a number has the order of the bits before it. After a flag of a bit-packed version it keeps its own.
+    if self.bit ~= 0 and not self.is_packed then is_little = self.lowest_first end
     local bytes = self:take(bits / 8, path)
     if is_little then bytes = bytes:reverse() end
     return unsigned(bytes:sub(1, -5)), unsigned(bytes:sub(-4))
   end
+  self.is_packed = step.is_packed_flag
   local size = math.ceil((self.bit + bits) / 8)
   if self.at + size > self.last then truncated(path, self.at, self.last, size) end
   if bits <= 32 then return 0, self:bits(bits, is_little) end

@@ -14,9 +14,9 @@ local function quoted(text)
   return '"' .. text:gsub('[\\"]', "\\%0"):gsub("\n", "\\n") .. '"'
 end
 
-local function require_range(range, value, refuse, text)
-  if range.min and value < range.min then refuse("the smallest is " .. text(range.min)) end
-  if range.max and range.max < value then refuse("the largest is " .. text(range.max)) end
+local function require_range(range, value, refuse, text, noun)
+  if range.min and value < range.min then refuse("the smallest " .. (noun or "") .. "is " .. text(range.min)) end
+  if range.max and range.max < value then refuse("the largest " .. (noun or "") .. "is " .. text(range.max)) end
 end
 
 -- What a size, of bytes or entries, must be.
@@ -38,7 +38,7 @@ local function check_value(node, value, text, path, at)
     local range = checks.range
     if range then
       range = { min = range.min and same_kind(range.min), max = range.max and same_kind(range.max) }
-      require_range(range, value, refuse, text)
+      require_range(range, value, refuse, text, node.scaling and "raw number ")
     end
     for _, refused in ipairs(checks.refused or {}) do
       if value == same_kind(refused) then refuse("which is not allowed") end
@@ -59,7 +59,7 @@ local function unit_text(node, value)
   local per_second = ({ s = 1, ms = 1000, us = 1000000, ns = 1000000000 })[node.unit]
   local number = as_number(value)
   local seconds = per_second and math.floor(number / per_second)
-  if node.as == "instant" and seconds and seconds >= 0 and seconds < 253402300800 then
+  if node.as == "instant" and not node.scaling and seconds and seconds >= 0 and seconds < 253402300800 then
     local rest = string.format("%.0f", number % per_second)
     local digits = #string.format("%.0f", per_second) - 1
     local fraction = digits == 0 and "" or "." .. string.rep("0", digits - #rest) .. rest
@@ -99,13 +99,38 @@ local function check_safe(node, value, text, path, at)
   problem("ERR_WIRE_OUT_OF_RANGE", path, at, form:format(text(value), which, text(limit)))
 end
 
+-- The shortest text of 15 to 17 digits that gives the number again.
+local function float_text(number)
+  for digits = 15, 16 do
+    local text = string.format("%." .. digits .. "g", number)
+    if tonumber(text) == number then return text end
+  end
+  return string.format("%.17g", number)
+end
+
+-- Shows the physical value of a number, and the raw one below it. Null has only the raw one. Gives the text of the value.
+local function add_scaled(walk, node, tree, range, value, is_null)
+  local raw = node.is_wide and wide_object(value, node.is_signed) or value
+  if is_null then
+    return walk:add(tree, node.raw_field, range, raw):set_text(node.label .. ": raw " .. integer_text(value, node.is_signed))
+  end
+  -- Integers of Lua 5.3 would overflow, so the number becomes a float first.
+  local physical = ((as_number(value) + 0.0) * node.scaling.times + node.scaling.plus) / node.scaling.over
+  local item = walk:add(tree, node.field, range, physical)
+  item:add(node.raw_field, range, raw)
+  return item, float_text(physical)
+end
+
 function readers.number(walk, node, tree, path)
   local at = walk.at
   local value = walk:number(node, path)
   if node.is_wide then value = as_wide(value) end
-  local item = walk:add(tree, node.field, walk:covered(at), node.is_wide and wide_object(value, node.is_signed) or value)
+  local is_null = node.null and as_number(value) == as_number(node.null)
+  local item, physical
+  if node.scaling then item, physical = add_scaled(walk, node, tree, walk:covered(at), value, is_null)
+  else item = walk:add(tree, node.field, walk:covered(at), node.is_wide and wide_object(value, node.is_signed) or value) end
   local function text(number) return integer_text(number, node.is_signed) end
-  if node.null and as_number(value) == as_number(node.null) then
+  if is_null then
     item:append_text(" (null)")
   elseif node.value == "boolean" then
     if value > 1 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, "is " .. text(value) .. ", a flag is 0 or 1") end
@@ -118,7 +143,7 @@ function readers.number(walk, node, tree, path)
     if node.value == "number" and node.is_wide then check_safe(node, value, text, path, at) end
     check_value(node, value, text, path, at)
   end
-  return text(value), value
+  return physical or text(value), value
 end
 
 function readers.float(walk, node, tree, path)
@@ -127,6 +152,7 @@ function readers.float(walk, node, tree, path)
   range = byte_aligned(range, bit, bytes, path)
   if not walk:counted() then return end
   walk.item = node.is_little and tree:add_le(node.field, range) or tree:add(node.field, range)
+  if node.unit then walk.item:append_text(" " .. node.unit) end
 end
 
 local size_form, count_form = "has a length of %.0f bytes, the smallest is 0", "has %.0f entries, the smallest is 0"
