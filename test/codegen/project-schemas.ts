@@ -12,10 +12,16 @@ export const protocolSchemas: readonly string[] = schemasIn("schema/protocols");
 /** What the language has and no protocol above uses. */
 export const rareSchema = "test/codegen/manual/rare.yaml";
 
-/** Unlisted messages, encodings, imports, outer fields, types that contain themselves, and checksums. */
-export const composingSchemas: readonly string[] = ["open", "composed", "circles", "headers", "checksums"].map(
-  (name) => `test/codegen/emit/steps/${name}.yaml`,
-);
+/** Unlisted messages, encodings, imports, outer fields, types that contain themselves, checksums, scales and orders of bits. */
+export const composingSchemas: readonly string[] = [
+  "open",
+  "composed",
+  "circles",
+  "headers",
+  "checksums",
+  "scales",
+  "signals",
+].map((name) => `test/codegen/emit/steps/${name}.yaml`);
 
 /** Small schemas which together have everything that the language has. */
 export const emittedSchemas: readonly string[] = schemasIn("test/codegen/emit");

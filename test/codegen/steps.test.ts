@@ -9,6 +9,7 @@ import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { WireError } from "../../runtime/wire/index.ts";
+import { withDefaults } from "../../verify/conformance/vector-files.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
 import { tries } from "../support/effort.ts";
 import { RandomMessages } from "../support/random-message.ts";
@@ -25,7 +26,9 @@ const names = [
   "headers",
   "numbers",
   "open",
+  "scales",
   "shared-bytes",
+  "signals",
   "strict",
 ] as const;
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
@@ -89,9 +92,10 @@ test.each(names)(`%s: the codec does what the interpreter does (HAWSER_SEED=${se
       expect(codec.decode(frame)).toEqual(message);
       if (codec.frameLength !== undefined) expect(codec.frameLength(Buffer.concat([frame, frame]))).toBe(frame.length);
       const damaged = damage(frame, random);
-      const { value, problem } = readFrame(damaged, model, family, functions);
+      const { value, problem, version: found } = readFrame(damaged, model, family, functions);
       const { code, path, offset, message: text } = problem ?? {};
-      const expected = problem === undefined ? value : { code, path, offset, message: text };
+      const expected =
+        problem === undefined ? withDefaults(model, found!, family, value!) : { code, path, offset, message: text };
       const subject = Buffer.from(damaged).toString("hex");
       expect({ subject, found: outcome(() => codec.decode(damaged)) }).toEqual({ subject, found: expected });
     }

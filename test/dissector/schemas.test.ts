@@ -38,6 +38,7 @@ const schemas = [
     "message-head",
     "messages",
   ].map((name) => `schema/${name}.yaml`),
+  ...["scales", "signals"].map((name) => `test/codegen/emit/steps/${name}.yaml`),
   "examples/key-value/kv.yaml",
 ];
 
@@ -109,6 +110,15 @@ for (const { name, describes, read } of readers) {
         return isRight ? [] : [{ ...sent, problem: problem?.message, experts }];
       });
       expect(wrong).toEqual([]);
+    });
+  });
+
+  describes(name, () => {
+    test("shows a physical value with its unit, and the raw number below it", () => {
+      const { script } = outputsOf("test/codegen/emit/steps/scales.yaml");
+      const [packet = []] = read(["0201fffd"], "scales", script, "sensor").packets;
+      const lines = ["air", "air.raw"].flatMap((field) => findAll(packet, `scales.tenths.${field}`));
+      expect(lines.map(({ line }) => line)).toEqual(["air: -0.3 °C", "Raw: -3"]);
     });
   });
 }

@@ -39,7 +39,7 @@ function shownFields(items: readonly Item[], prefix: string, expected: Shape, pr
     const filter = `${prefix}.${snakeCase(name)}`;
     // A value whose type an earlier number selects is called after that number too.
     const item =
-      items.find((candidate) => candidate.name === filter) ??
+      items.find((candidate) => isCalled(candidate, filter)) ??
       items.find((candidate) => /^\.\w+_\w+$/.test(candidate.name.replace(filter, "")));
     known.add(item?.name ?? filter);
     if (item !== undefined) fields[name] = shownValue(item, value, protocol);
@@ -48,6 +48,11 @@ function shownFields(items: readonly Item[], prefix: string, expected: Shape, pr
     if (!known.has(name) && !isOwn(name, protocol) && !name.endsWith(".presence")) fields[name] = show;
   }
   return fields;
+}
+
+/** A number with a scale that stands for null has only its raw field. */
+function isCalled({ name, line }: Item, filter: string): boolean {
+  return name === filter || (name === `${filter}.raw` && line.endsWith("(null)"));
 }
 
 function shownValue(item: Item, expected: unknown, protocol: string): unknown {
@@ -74,11 +79,11 @@ function shownValue(item: Item, expected: unknown, protocol: string): unknown {
   }
   const keys = item.children.filter(({ name }) => name === `${item.name}.key`);
   if (item.children.some(({ name }) => name === `${item.name}.count`)) {
-    const values = item.children.filter(({ name }) => name === `${item.name}.value`);
+    const values = item.children.filter((child) => isCalled(child, `${item.name}.value`));
     return Object.fromEntries(
       keys.map(({ show }, index) => {
         const value = values[index];
-        return [show, value && shownValue(value, shape[show] ?? "", protocol)];
+        return [show, value && shownValue(value, shape[show] === undefined ? "" : shape[show], protocol)];
       }),
     );
   }
@@ -86,7 +91,7 @@ function shownValue(item: Item, expected: unknown, protocol: string): unknown {
 }
 
 function shownList({ name, children }: Item, expected: readonly unknown[], protocol: string): readonly unknown[] {
-  const elements = children.filter((child) => child.name === `${name}.element`);
+  const elements = children.filter((child) => isCalled(child, `${name}.element`));
   return elements.map((element, index) => {
     const isMessage = element.children.some((child) => child.name === `${protocol}.frame.tag`);
     if (isMessage) return shownMessage(element.children, protocol, (expected[index] ?? {}) as Shape);

@@ -120,7 +120,7 @@ end
 
 local function given_text(ftype, value)
   if ftype == "BOOLEAN" then return (value == true or value == 1) and "1" or "0" end
-  if type(value) == "number" then return string.format("%d", value) end
+  if type(value) == "number" then return string.format(ftype == "DOUBLE" and "%.15g" or "%d", value) end
   return tostring(value)
 end
 

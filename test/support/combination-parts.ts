@@ -23,8 +23,8 @@ export type Uses = Readonly<Record<string, Omit<Combination, "name">>>;
 
 /** A field that fills up the byte of a number with an odd width. */
 export function bitsBefore(number: string): Fields {
-  const missing = { u4: 4, u12: 4, Narrow: 1 }[number];
-  return missing === undefined ? {} : { bits: field(`u${missing}`, 1) };
+  const missing = { u4: "u4", u12: "u4", u4le: "u4le", i12be: "u4be", Narrow: "u1" }[number];
+  return missing === undefined ? {} : { bits: field(missing, 1) };
 }
 
 export function field(type: string, example?: unknown): object {
@@ -42,10 +42,14 @@ export const namedTypes: Readonly<Record<string, object>> = {
   Brief: { type: "v32", bytesMax: 2, example: 1 },
   Least: { type: "z32", overlong: "reject", example: 1 },
   Compact: { type: "u8", longer: ["u16", "u32"], overlong: "reject", example: 1 },
+  Tenths: { type: "i16", scale: 0.1, offset: -40, unit: "°C", example: 0.3 },
+  Falling: { type: "null<1, z32>", scale: "-1/3", range: "-1000..1000.5", example: 1 },
   Point: { struct: { x: field("u8", 1), label: field("string<u8>", "a") } },
 };
 export const numbers: readonly string[] =
-  "u4 u12 u8 i16le u24 u32 u53 u64 v32 z32 v64 z64 Alias Wide Huge Narrow Brief Least Compact".split(" ");
+  "u4 u12 u8 i16le u24 u32 u53 u64 v32 z32 v64 z64 Alias Wide Huge Narrow Brief Least Compact u4le i12be Tenths".split(
+    " ",
+  );
 export const scales: readonly string[] = ["", "+1", "-2", "*4"];
 export const ends: readonly string[] = ["zero", "until 0x0a", "until 0xff"];
 export const values: Readonly<Record<string, unknown>> = {
@@ -53,6 +57,8 @@ export const values: Readonly<Record<string, unknown>> = {
   i24: -1,
   z64: -1,
   f32le: 0.5,
+  Tenths: 0.3,
+  Falling: 1,
   ipv6: "2001:db8::1",
   "string[4]": "a",
   "string<zero>": "a",

@@ -115,6 +115,7 @@ function usesOfNumber(type: string): Uses {
     constant: { fields: { ...bits, number: { type, value: 5 }, last } },
     nullable: { fields: { ...bits, number: field(`null<5, ${type}>`, 1), last } },
     ranged: { fields: { ...bits, number: { ...number, range: "1..9" }, last } },
+    scaled: { fields: { ...bits, number: { ...number, scale: 0.25, offset: -1, range: "-0.5..2.5" }, last } },
     element: { fields: { items: field(`list<u8, ${type}>`, [1]), last } },
     condition: {
       fields: { ...bits, number, maybe: { ...last, when: "number=1" }, other: { ...last, when: "number" } },

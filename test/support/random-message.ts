@@ -28,6 +28,7 @@ import type {
   Step,
   VersionModel,
 } from "../../codegen/model/model.ts";
+import { physicalOf } from "../../codegen/model/scaling.ts";
 import { stepsIn } from "../../codegen/model/steps-in.ts";
 import { depthsIn } from "../../codegen/plan/inherited.ts";
 import type { SchemaValue } from "../../codegen/schema/document.ts";
@@ -245,7 +246,9 @@ export class RandomMessages {
         this.#random() < 0.4
           ? this.pick(edges)
           : min + ((BigInt(Math.floor(this.#random() * 2 ** 48)) * (max - min)) >> 48n);
-      if (!refused.some((one) => String(one) === String(value))) return step.value === "bigint" ? value : Number(value);
+      if (refused.some((one) => String(one) === String(value))) continue;
+      if (step.scaling !== undefined) return physicalOf(value, step.scaling);
+      return step.value === "bigint" ? value : Number(value);
     }
   }
 

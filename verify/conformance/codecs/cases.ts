@@ -36,6 +36,8 @@ export interface Case {
   /** The error of the decoder, or that of the encoder if there is no frame. */
   readonly refusal?: Refusal;
   readonly decodeOnly?: boolean;
+  /** Encoders write the frame for the message, but decoders give another one, because a value lies between two steps of its scale. */
+  readonly isRounded?: boolean;
   /** The language also tries the message with values of other types in it. */
   readonly isVaried?: boolean;
 }
@@ -89,7 +91,7 @@ function isValid(
 
 /** The messages and frames that come with a schema, each with the verdict of the codec for TypeScript. */
 function givenCases(
-  { model, messages = [], frames = [] }: CheckedSchema,
+  { model, messages = [], frames = [], isRounded = false }: CheckedSchema,
   codecs: ReadonlyMap<string, BuiltCodec>,
 ): readonly Case[] {
   const [family] = model.all.families as [Family];
@@ -105,7 +107,7 @@ function givenCases(
     const common = { id: JSON.stringify(message), family, version: undefined, message };
     return frame instanceof WireError
       ? { ...common, columns: ["unwritable"], refusal: frame }
-      : { ...common, columns: ["written"], frame };
+      : { ...common, columns: ["written"], frame, isRounded };
   });
   return [...read, ...written];
 }

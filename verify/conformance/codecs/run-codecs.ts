@@ -3,7 +3,6 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { ValueRecord } from "../../../codegen/interpret/value.ts";
 import type { Family } from "../../../codegen/model/model.ts";
 import { isVersioned, messagesIn } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
@@ -154,11 +153,13 @@ async function checkWith(
       continue;
     }
     written.push(one);
-    const { frame, refusal, decodeOnly } = one;
+    const { frame, refusal, decodeOnly, isRounded } = one;
     const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
     // A number without a name is an object in TypeScript alone.
     const path = refusal?.path.replace(/\.unknown$/, "");
-    lines.push(JSON.stringify({ hex, decodeOnly, code: refusal?.code, path, offset: refusal?.offset, ...message }));
+    lines.push(
+      JSON.stringify({ hex, decodeOnly, isRounded, code: refusal?.code, path, offset: refusal?.offset, ...message }),
+    );
   }
   writeFileSync(file, lines.map((line) => `${line}\n`).join(""));
   const { output, errors, status } = await built.check(schema, file);
@@ -202,7 +203,7 @@ function checkTypeScript(
 }
 
 function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): string | undefined {
-  const { family, frame, message, refusal, decodeOnly, version = model.versions[0]?.number ?? 1 } = one;
+  const { family, frame, message, refusal, decodeOnly, isRounded, version = model.versions[0]?.number ?? 1 } = one;
   const found = outcome(() => (frame === undefined ? codec.encode(message, version) : codec.decode(frame)));
   if (found instanceof WireError || refusal !== undefined) {
     const isSame =
@@ -213,12 +214,12 @@ function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): stri
     return isSame ? undefined : `gives ${found}, expected ${refusal?.code} at ${refusal?.path}`;
   }
   const layout = model.versions.find(({ number }) => number === version);
-  if (layout !== undefined && message !== undefined) {
+  if (layout !== undefined && message !== undefined && !isRounded) {
     const expected = withDefaults(model, layout, family.name, message);
     if (!isDeepStrictEqual(plain(found), plain(expected))) return `is read as ${JSON.stringify(plain(found))}`;
   }
   if (decodeOnly === true || frame === undefined) return undefined;
-  const written = outcome(() => codec.encode(found as ValueRecord, version));
+  const written = outcome(() => codec.encode(isRounded ? message : found, version));
   if (written instanceof WireError) return `is not written: ${written.message}`;
   return Buffer.compare(written, frame) === 0 ? undefined : `is written as ${Buffer.from(written).toString("hex")}`;
 }

@@ -19,6 +19,8 @@ export interface CheckedSchema {
   readonly randomMessages: number;
   /** Further messages of the first family, which may break the schema. */
   readonly messages?: readonly ValueRecord[];
+  /** Encoders round the values of these messages, so decoders give other ones. */
+  readonly isRounded?: boolean;
   /** Further frames of the first family, which may be no messages. */
   readonly frames?: readonly Uint8Array[];
 }
@@ -62,9 +64,19 @@ const files: readonly string[] = [
   ...["align", "bits", "corners", "costly", "growing", "numbers", "odd-tags"].map(
     (name) => `verify/conformance/schemas/${name}.yaml`,
   ),
-  ...["checksums", "choices", "circles", "composed", "ends", "headers", "numbers", "open", "strict"].map(
-    (name) => `test/codegen/emit/steps/${name}.yaml`,
-  ),
+  ...[
+    "checksums",
+    "choices",
+    "circles",
+    "composed",
+    "ends",
+    "headers",
+    "numbers",
+    "open",
+    "scales",
+    "signals",
+    "strict",
+  ].map((name) => `test/codegen/emit/steps/${name}.yaml`),
   ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
   `test/support/${otherSteps}.yaml`,
 ];

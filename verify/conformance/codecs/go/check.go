@@ -30,6 +30,7 @@ type testCase struct {
 	Code, Path     string
 	Offset         int
 	DecodeOnly     bool
+	IsRounded      bool
 	IsVaried       bool
 }
 
@@ -91,7 +92,7 @@ func problemOf(one *testCase) (problem string) {
 	if !wanted.IsValid() {
 		wanted = reflect.ValueOf(found)
 	}
-	if version != one.Version || !same(reflect.ValueOf(found), wanted) {
+	if version != one.Version || !one.IsRounded && !same(reflect.ValueOf(found), wanted) {
 		return fmt.Sprintf("is read as %s, expected %s", shownValue(found), shownValue(wanted.Interface()))
 	}
 	if one.DecodeOnly {

@@ -80,7 +80,7 @@ export class GoValues {
       const inner = this.#value(value, chosen, known);
       return typeOf(step, family) === "any" ? this.#typed(typeOf(chosen, family), inner) : inner;
     }
-    if (base.kind === "number") {
+    if (base.kind === "number" && base.scaling === undefined) {
       const number = this.#numberOf(value, step);
       return typeof value === "boolean" ? value : String(number);
     }

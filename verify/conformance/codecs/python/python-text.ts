@@ -69,7 +69,10 @@ export class PythonText {
       return `package.${className(this.#nameOf(step))}.${memberName(value)}`;
     }
     if (typeof value === "string") return quoted(value);
-    if (typeof value === "number" && base.kind === "float") {
+    if (
+      typeof value === "number" &&
+      (base.kind === "float" || (base.kind === "number" && base.scaling !== undefined))
+    ) {
       if (Number.isFinite(value)) return Object.is(value, -0) ? "-0.0" : `float("${value}")`;
       return `float("${String(value).replace("Infinity", "inf")}")`;
     }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 from array import array
-from collections.abc import Iterator, Sized
+from collections.abc import Collection, Iterator, Sized
 from dataclasses import fields, is_dataclass
 from types import MappingProxyType
 from typing import Any
@@ -96,13 +96,24 @@ def variations(value: Any) -> Iterator[tuple[Any, Any, bool]]:
             yield changed, new, is_equivalent
 
 
-def is_equal(given: Any, read: Any) -> bool:
-    """Whether a decoder has read what an encoder was given."""
+def is_equal(given: Any, read: Any, scales: Collection[Any] = ()) -> bool:
+    """Whether a decoder has read what an encoder was given, or the nearest step of one of the scales."""
     if is_dataclass(read):
-        return all(is_equal(getattr(given, field.name), getattr(read, field.name)) for field in fields(read))
+        return all(is_equal(getattr(given, field.name), getattr(read, field.name), scales) for field in fields(read))
     if isinstance(read, list):
         is_list = isinstance(given, Sized) and not isinstance(given, str | dict | set)
-        return is_list and len(given) == len(read) and all(map(is_equal, given, read))
+        if not is_list or len(given) != len(read):
+            return False
+        return all(is_equal(one, other, scales) for one, other in zip(given, read, strict=True))
     if isinstance(read, dict):
-        return list(given) == list(read) and all(is_equal(given[key], read[key]) for key in read)
+        return list(given) == list(read) and all(is_equal(given[key], read[key], scales) for key in read)
+    if isinstance(read, float) and any(rounded(given, scale) == read for scale in scales):
+        return True
     return bool(numpy.all(given == read)) or (given != given and read != read)
+
+
+def rounded(value: Any, scale: Any) -> Any:
+    try:
+        return scale.from_raw(scale.to_raw(value))
+    except ValueError:
+        return None
