@@ -1,7 +1,7 @@
 import { type AcceptedValues, type Bounds, integerBounds, withoutEnds } from "../model/accepted-values.ts";
 import { charactersOf, isUtf16 } from "../model/encodings.ts";
-import type { BytesStep, FloatStep, NumberStep } from "../model/model.ts";
-import { physicalBounds } from "../model/scaling.ts";
+import type { BytesStep, FloatStep, NumberStep, Scaling } from "../model/model.ts";
+import { physicalOf, rawOf } from "../model/scaling.ts";
 import { integerPattern } from "./integer-pattern.ts";
 
 /** A schema of JSON Schema 2020-12. */
@@ -19,17 +19,30 @@ export function numberSchema(step: NumberStep, { extent = integerBounds(step), n
     );
     return { anyOf: [known, objectSchema({ unknown }, ["unknown"])] };
   }
-  if (step.scaling !== undefined) {
-    // No `multipleOf`: encoders round, and validators compute it inexactly.
-    const { min, max } = physicalBounds(withoutEnds(extent, not), step.scaling);
-    return { type: "number", minimum: min, maximum: max };
-  }
+  if (step.scaling !== undefined) return physicalSchema(withoutEnds(extent, not), not, step.scaling);
   if (step.value === "number") return integerSchema(extent, not.map(Number));
   const text = { type: "string", pattern: integerPattern(extent), ...without(not) };
   const safe = { min: extent.min < -safeMax ? -safeMax : extent.min, max: extent.max > safeMax ? safeMax : extent.max };
   return safe.min > safe.max
     ? text
     : { anyOf: [text, integerSchema(safe, not.map(Number).filter(Number.isSafeInteger))] };
+}
+
+/** Readers round, so there is no `multipleOf`, and each bound is half a step beyond the last value. */
+function physicalSchema(raw: Bounds, not: readonly string[], scaling: Scaling): JsonSchema {
+  const roundedTo = ({ min, max }: Bounds): JsonSchema => {
+    const halves = [Number(min) - 0.5, Number(max) + 0.5].map((half) => physicalOf(half, scaling));
+    const [least, most] = [Math.min(...halves), Math.max(...halves)];
+    const isInside = (value: number) => rawOf(value, scaling) >= min && rawOf(value, scaling) <= max;
+    return {
+      type: "number",
+      [isInside(least) ? "minimum" : "exclusiveMinimum"]: least,
+      [isInside(most) ? "maximum" : "exclusiveMaximum"]: most,
+    };
+  };
+  // Only the number for null can be refused.
+  const none = not.map(BigInt).find((one) => one > raw.min && one < raw.max);
+  return { ...roundedTo(raw), ...(none !== undefined && { not: roundedTo({ min: none, max: none }) }) };
 }
 
 export function integerSchema({ min, max }: Bounds, not: readonly number[]): JsonSchema {

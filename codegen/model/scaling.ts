@@ -64,16 +64,10 @@ export function rawRange({ min, max }: PhysicalRange, scaling: Scaling): Range {
   return { ...(low === undefined ? {} : { min: low }), ...(high === undefined ? {} : { max: high }) };
 }
 
-/** The least and the greatest physical value of some raw numbers. */
-export function physicalBounds({ min, max }: Bounds, scaling: Scaling): { readonly min: number; readonly max: number } {
+/** The least and the greatest physical value of some raw numbers: `-40..215` */
+export function physicalText({ min, max }: Bounds, scaling: Scaling): string {
   const ends = [physicalOf(min, scaling), physicalOf(max, scaling)];
-  return { min: Math.min(...ends), max: Math.max(...ends) };
-}
-
-/** `-40..215` */
-export function physicalText(range: Bounds, scaling: Scaling): string {
-  const { min, max } = physicalBounds(range, scaling);
-  return `${min}..${max}`;
+  return `${Math.min(...ends)}..${Math.max(...ends)}`;
 }
 
 /** `raw * 0.1 - 40` */

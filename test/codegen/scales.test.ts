@@ -175,11 +175,20 @@ test.each([
     ["value = `raw * 0.03125 - 273.15`", "in km/h", "-90 to 90 (raw -900000000 to 900000000)", "in constructor"],
   ],
   ["kaitai", "kaitai/scales_v2_sensor.ksy", ["This is the raw number. The value is raw * 1/256, in km/h."]],
-  ["json-schema", "scales.schema.json", ['"A temperature. Unit: °C."', '"maximum":3276.7']],
+  ["json-schema", "scales.schema.json", ['"A temperature. Unit: °C."']],
   ["go", "scales/codec.go", ["var Scales = ", "is raw * 1/256."]],
   ["typescript", "messages.ts", ["Wire: u8, value raw - 40, unit °C."]],
 ] as const)("the output %s says the scale and the unit", (output, file, texts) => {
   const options = { emit: [output], wireImport: "", importExtension: ".ts", sourceName: "scales.yaml" } as const;
   const { text } = generate(scales!.document, options).find(({ name }) => name === file) ?? {};
   for (const wanted of texts) expect(text).toContain(wanted);
+});
+
+test("the JSON Schema has the bounds of what encoders round to a step", () => {
+  const options = { emit: ["json-schema"], wireImport: "", importExtension: ".ts", sourceName: "scales.yaml" } as const;
+  const { $defs } = JSON.parse(generate(scales!.document, options)[0]!.text);
+  expect($defs.Celsius).toMatchObject({ exclusiveMinimum: -3276.85, exclusiveMaximum: 3276.75 });
+  const { narrow, missing } = $defs.Places.properties;
+  expect(narrow.anyOf[0]).toEqual({ type: "number", minimum: 0.45, exclusiveMaximum: 99.95 });
+  expect(missing.anyOf[0].not).toEqual({ type: "number", exclusiveMinimum: -0.05, exclusiveMaximum: 0.05 });
 });
