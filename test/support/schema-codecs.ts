@@ -33,7 +33,9 @@ function codecsOf(file: string, functions: Readonly<Record<string, unknown>>): C
   const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
   if (!loaded.ok) throw new Error(`${file} is no schema`);
   const model = lowerSchema(loaded.document);
-  const inEveryVersion = model.versions.flatMap((version) => version.families.map((family) => ({ family, version })));
+  const inEveryVersion = model.versions.flatMap((version) =>
+    version.families.filter(hasMessages).map((family) => ({ family, version })),
+  );
   return inEveryVersion.map(({ family, version }) => {
     const encode = functionNamed(functions, `encode${family.typeName}`);
     const decode = functionNamed(functions, `decode${family.typeName}`);
@@ -57,6 +59,12 @@ function functionNamed(functions: Readonly<Record<string, unknown>>, name: strin
   const found = functions[name];
   if (typeof found !== "function") throw new Error(`${name} is missing`);
   return (...args) => Reflect.apply(found, undefined, args);
+}
+
+/** A family that a later version adds has none before. */
+function hasMessages({ frame }: Family): boolean {
+  const last = frame.parts.at(-1)?.step;
+  return frame.type !== undefined || last?.kind !== "choice" || last.cases.length > 0;
 }
 
 /** Every version of every family of every schema here. */
