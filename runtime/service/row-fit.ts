@@ -50,11 +50,12 @@ export function misfitOf(
 
 /** The field of a row that the newer version `from` would have stored, and that its stored `text` has dropped. */
 export function lostInPut(table: StoredTable, row: Row, text: RowText, from: number): string | undefined {
+  if (!hasTable(from, table.definition)) return undefined;
   let whole: Row;
   try {
     whole = table.decodeBytes(table.encode(row, from));
   } catch {
-    // The table or a value of the row belongs to the older version alone.
+    // A value of the row belongs to the older version alone.
     return undefined;
   }
   const stored = table.decode(text);

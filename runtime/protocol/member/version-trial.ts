@@ -70,13 +70,16 @@ export function refusalOfStart(
 /**
  * Doubles the room for rows during a change of version, because a removed table stands beside its copy until its rows are
  * deleted. The trial has shown that the tables fit the usual limit afterwards. The rewriting also needs room for its timer.
+ * With system tables a batch also calls handlers, and a command waits for two entries, so batches are shorter.
  */
 export function roomForMigration(replicated: ReplicatedState, migrator: Migrator | undefined): LimitRule {
   return (limits, { service }) => {
     const isChange = replicated.appliedIndex > 0 && service?.some(({ type }) => type === "Version");
     if (migrator === undefined || !(isChange || replicated.isRewriting)) return limits;
     const timersBytesMax = Math.max(limits.timersBytesMax, replicated.usage.timerBytes + timerBytes(REWRITE_TIMER));
-    return { ...limits, tablesBytesMax: 2 * limits.tablesBytesMax, timersBytesMax };
+    const rows = limits.rowsRewrittenPerEntryMax;
+    const rowsRewrittenPerEntryMax = migrator.system ? Math.max(Math.min(rows, SHORT_BATCH_ROWS), rows / 4) : rows;
+    return { ...limits, tablesBytesMax: 2 * limits.tablesBytesMax, timersBytesMax, rowsRewrittenPerEntryMax };
   };
 }
 
@@ -100,6 +103,7 @@ export function pauseAfter(
   return PAUSE_MIN_MS + migrator.rowBytes / ROW_BYTES_PER_MS + items / ITEMS_PER_MS;
 }
 
+const SHORT_BATCH_ROWS = 500;
 const PAUSE_MIN_MS = 10_000;
 /** About a fifth of the rates of a small machine. */
 const ROW_BYTES_PER_MS = 2_000;

@@ -45,7 +45,10 @@ export class ReplicatedLimits {
    * leader lowers this limit, and those of timers and work, to what its heap can hold.
    */
   readonly tablesBytesMax: number = 1 * GiB;
-  /** Rows that one entry writes anew after a change of the schema's version. They delay commands by some milliseconds. */
+  /**
+   * Rows that one entry writes anew after a change of the schema's version. They delay commands by some
+   * milliseconds. A service with system tables takes a quarter of this, or up to 500.
+   */
   readonly rowsRewrittenPerEntryMax: number = 2000;
 }
 

@@ -179,5 +179,5 @@ function* keysOf(tree: {
 }
 
 const UNDO = new Error("the transaction is undone");
-const ROWS_PER_TURN = 1_000;
+const ROWS_PER_TURN = 500;
 const ROUNDS_MAX = 8;
