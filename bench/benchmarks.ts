@@ -6,6 +6,7 @@ import { type SessionsFigures, sessions } from "./show/sessions.ts";
 import type { Show } from "./show/show.ts";
 import { type SnapshotsFigures, snapshots } from "./show/snapshots.ts";
 import { type StateFigures, state } from "./show/state.ts";
+import { type SystemFigures, system } from "./show/system.ts";
 import { type TablesFigures, tables } from "./show/tables.ts";
 import { type TelemetryFigures, telemetry } from "./show/telemetry.ts";
 import { type TimersFigures, timers } from "./show/timers.ts";
@@ -25,6 +26,7 @@ export interface Figures {
   readonly sessions: SessionsFigures;
   readonly watchers: WatchersFigures;
   readonly tables: TablesFigures;
+  readonly system: SystemFigures;
   readonly timers: TimersFigures;
   readonly state: StateFigures;
   readonly snapshots: SnapshotsFigures;
@@ -50,6 +52,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   sessions: { show: sessions, runsBuild: true },
   watchers: { show: watchers, runsBuild: true },
   tables: { show: tables },
+  system: { show: system },
   timers: { show: timers, runsBuild: true },
   state: { show: state, runsBuild: true },
   snapshots: { show: snapshots },

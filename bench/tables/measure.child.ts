@@ -1,14 +1,14 @@
 /** Measures one kind of state in a process of its own, and prints the figures as JSON: `measure.child.ts KIND ROWS`. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { percentile } from "../measure.ts";
 import type { OrdersFigures } from "../show/tables.ts";
+import { cpuMsOf, heapBytes, longestPauseMs } from "../turns.ts";
 import { clientCodec } from "./generated/codec.ts";
 import type { Order } from "./generated/messages.ts";
 import { machines } from "./machines.ts";
@@ -77,43 +77,4 @@ function start(): ReturnType<typeof startServer> {
 function orderOf(id: number): Order {
   const user = `customer-${(id * 7_919) % 100_003}`;
   return { id, user, seat: `R${id % 40}-${id % 97}`, price: 4_500, at: 1_767_225_600_000 + id, isPaid: false };
-}
-
-function heapBytes(): number {
-  // The second collection waits until the buffers that the first has found are freed.
-  globalThis.gc?.();
-  globalThis.gc?.();
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
-}
-
-/** The longest turn of the event loop, in processor time of its thread, so that other programs do not count. */
-async function longestPauseMs(run: () => Promise<unknown>): Promise<number> {
-  let isRunning = true;
-  let longestMs = 0;
-  const running = nextTurn()
-    .then(run)
-    .finally(() => {
-      isRunning = false;
-    });
-  while (isRunning) {
-    const beforeMs = threadMs();
-    await nextTurn();
-    longestMs = Math.max(longestMs, threadMs() - beforeMs);
-  }
-  await running;
-  return longestMs;
-}
-
-/** Linux brings this figure up to date when a process asks for its usage. */
-function threadMs(): number {
-  process.cpuUsage();
-  return Number.parseInt(readFileSync("/proc/thread-self/schedstat", "utf8"), 10) / 1e6;
-}
-
-async function cpuMsOf(run: () => Promise<unknown>): Promise<number> {
-  const before = process.cpuUsage();
-  await run();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1_000;
 }

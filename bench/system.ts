@@ -1,0 +1,22 @@
+/** `npm run bench -- system` fills the system tables of a service, and gives its rows a new key. See bench/README.md. */
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { chosen, readOptions } from "./options.ts";
+import { progress, report } from "./report.ts";
+import { KEPT, type KeptFigures, type MigrationFigures } from "./show/system.ts";
+
+const parts = [...KEPT, "migration"] as const;
+const options = readOptions({ items: "other numbers than 100000,1000000", only: `some of: ${parts.join(",")}` });
+const { quick, items = quick ? "10000" : "100000,1000000", only } = options;
+const wanted = chosen(only, parts);
+const measureAll = <Figures>(part: string) => items.split(",").flatMap((count) => measure<Figures>(part, count));
+report("system", {
+  kept: wanted.flatMap((part) => (part === "migration" ? [] : measureAll<KeptFigures>(part))),
+  migrations: wanted.includes("migration") ? measureAll<MigrationFigures>("migration") : [],
+});
+
+function measure<Figures>(part: string, count: string): readonly Figures[] {
+  progress(`${part}, ${count}`);
+  const args = [...process.execArgv, "--expose-gc", join(import.meta.dirname, "system/measure.child.ts"), part, count];
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }));
+}

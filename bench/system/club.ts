@@ -1,0 +1,43 @@
+import type { StateMachine } from "hawser/server";
+import { service } from "hawser/service";
+import { definition } from "./generated/service.ts";
+
+/** A service whose timers always throw, and whose jobs have one attempt. */
+export function club(): StateMachine {
+  return service(
+    definition,
+    {
+      commands: {
+        Add({ kind, first, count }, { tables, timers, work }) {
+          for (let id = first; id < first + count; id++) {
+            // The addresses have another order than the numbers, as they have in life.
+            const mail = `member-${(id * 7_919) % 1_000_003}-${id}@example.com`;
+            if (kind === "Member") tables.byNumber.put({ id, mail, name: `Member ${id}` });
+            else if (kind === "QueuedJob") work.inOrder("letters", { type: "Mail", to: mail });
+            else if (kind === "Job") work.add({ type: "Mail", to: mail });
+            else if (kind === "Timer") timers.reminder.set(id, 0);
+            else timers.reminder.repeat(id, { cron: "30 2 1 1 *", zone: "Europe/Berlin" });
+          }
+          return { type: "Done" };
+        },
+        Raise(_, { tables }) {
+          tables.counters.put({ id: 0, value: (tables.counters.get(0)?.value ?? 0) + 1 });
+          return { type: "Done" };
+        },
+      },
+      timers: {
+        reminder() {
+          throw new Error("the reminder cannot be written");
+        },
+      },
+      work: { Mail: { attemptsMax: 1 } },
+      migrations: {
+        2: {
+          up: { byNumber: (member, { tables }) => tables.byMail.put(member) },
+          down: { byMail: (member, { tables }) => tables.byNumber.put(member) },
+        },
+      },
+    },
+    { oldestVersion: 1 },
+  );
+}
