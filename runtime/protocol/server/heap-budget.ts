@@ -16,6 +16,8 @@ export interface TableSizes {
   /** What the rows count against `limits.tablesBytesMax`. */
   readonly bytes: number;
   readonly heapBytes: number;
+  /** The heap of the failures that a service keeps, which no limit refuses; `undefined` if it keeps none. */
+  readonly failureHeapBytes?: number | undefined;
   /** The most heap that new rows take for each byte that they count. */
   readonly worstRatio: number;
   /** The same for rows whose keys have no zeros and only characters of Latin-1. */
@@ -61,9 +63,11 @@ export class HeapBudget {
   /** Takes the sizes after an entry or a snapshot. `liveBytes`: what a full collection has left, if there was one meanwhile. */
   update(sizes: StateSizes, liveBytes?: number): void {
     this.#parts = partsOf(sizes);
-    this.#stateBytes = sizes.keys * KEY_BYTES;
+    const unusedRoom = failureRoom(sizes) - (sizes.tables?.failureHeapBytes ?? 0);
+    this.#stateBytes = sizes.keys * KEY_BYTES + Math.max(0, -unusedRoom);
     for (const { heapBytes } of this.#parts) this.#stateBytes += heapBytes;
-    if (liveBytes !== undefined) this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes];
+    if (liveBytes === undefined) return;
+    this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes + Math.max(0, unusedRoom)];
   }
 
   get load(): HeapLoad {
@@ -154,7 +158,9 @@ interface Part {
 }
 
 /** Work comes first. A part passes the room that it does not want on to the later ones, and tables want most. */
-function partsOf({ tables, timerBytes, timerHeapBytes, pieces }: StateSizes): readonly Part[] {
+function partsOf(sizes: StateSizes): readonly Part[] {
+  const { tables, timerBytes, timerHeapBytes, pieces } = sizes;
+  const extra = tables?.failureHeapBytes === undefined ? 0 : FAILED_TIMER_RATIO;
   const parts: Part[] = [
     {
       limit: "workPendingMax",
@@ -163,11 +169,22 @@ function partsOf({ tables, timerBytes, timerHeapBytes, pieces }: StateSizes): re
       firstRatio: PIECE_BYTES,
       worstRatio: PIECE_BYTES,
     },
-    { limit: "timersBytesMax", size: timerBytes, heapBytes: timerHeapBytes, firstRatio: 1, worstRatio: 2.5 },
+    {
+      limit: "timersBytesMax",
+      size: timerBytes,
+      heapBytes: timerHeapBytes + failureRoom(sizes),
+      firstRatio: 1 + extra,
+      worstRatio: 2.5 + extra,
+    },
   ];
   if (tables === undefined) return parts;
   const { bytes: size, heapBytes, worstRatio, usualRatio } = tables;
   return [...parts, { limit: "tablesBytesMax", size, heapBytes, firstRatio: 1, worstRatio, usualRatio }];
+}
+
+/** All timers may fail at once, and each then needs a row that cannot be refused. A job that fails frees more than its row takes. */
+function failureRoom({ tables, timerBytes }: StateSizes): number {
+  return tables?.failureHeapBytes === undefined ? 0 : timerBytes * FAILED_TIMER_RATIO;
 }
 
 /** Shares of a part's room. A new limit gives the `usual` one, and stays while it gives between the `least` and the `most`. */
@@ -209,6 +226,8 @@ const PART_FACTOR = 31;
 const PROCESS_BYTES = 16 * 2 ** 20;
 /** A piece with a payload of up to 64 bytes, and its record during a snapshot. V8 keeps longer payloads outside the heap. */
 const PIECE_BYTES = 850;
+/** The row of a failed timer has its name twice. */
+const FAILED_TIMER_RATIO = 2;
 /** A session with its lease and a few answers, without its connection. */
 const SESSION_BYTES = 2 * 1024;
 /** The place of an idempotency key in the order of expiry, and in a snapshot's copy of it. */

@@ -67,6 +67,11 @@ export class SystemTables {
     return this.stored.every(({ bytes }) => bytes === 0);
   }
 
+  /** The heap of the rows that `limits.tablesBytesMax` does not count. */
+  get failureHeapBytes(): number {
+    return this.unlimitedSums.heapBytes + this.problemSums.heapBytes;
+  }
+
   get figures(): SystemFigures {
     return {
       failedTimers: this.failedTimers.size,

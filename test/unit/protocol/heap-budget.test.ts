@@ -133,3 +133,18 @@ test("a change of version may copy tables that take a quarter of the heap", () =
   const change: NextEntry = { records: [], service: [{ type: "Version", version: 2 }] };
   expect([stage.put(400 * MiB, 2.25), stage.put(400 * MiB, 2.25, stage.limits(change))]).toEqual([false, true]);
 });
+
+test("failures leave small tables their room, and all timers can fail within the heap", () => {
+  const limitsWith = (timerBytes: number, failureHeapBytes: number) => {
+    const budget = new HeapBudget(256 * MiB);
+    const tables = { bytes: 200, heapBytes: 200, usualRatio: 2, worstRatio: 4, failureHeapBytes };
+    budget.update({ tables, timerBytes, timerHeapBytes: 1.3 * timerBytes, pieces: 0, keys: 0 });
+    return budget.cap(budget.share(limits, PLAIN), PLAIN);
+  };
+  expect(limitsWith(0, 50 * MiB).tablesBytesMax).toBeGreaterThan(MiB);
+  expect(limitsWith(0, 170 * MiB).tablesBytesMax).toBeLessThan(1_000);
+  let timerBytes = 0;
+  for (let entry = 0; entry < 100; entry++) timerBytes = limitsWith(timerBytes, 0).timersBytesMax;
+  expect(timerBytes * (1.3 + 2)).toBeGreaterThan(128 * MiB);
+  expect(timerBytes * (1.3 + 2)).toBeLessThan(0.7 * 256 * MiB);
+});
