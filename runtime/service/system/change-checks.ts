@@ -1,11 +1,21 @@
+import { hasTable } from "../row-fit.ts";
 import type { Transactions } from "../transactions.ts";
 import { versionsBetween } from "./passes.ts";
 import type { SystemRules } from "./system-rules.ts";
 
-/** What speaks against a change of version, whatever the rows are. */
-export function changeProblems({ code, system }: Transactions, from: number, to: number): readonly string[] {
+/** What speaks against a change of version, whatever the rows contain. */
+export function changeProblems({ code, database, system }: Transactions, from: number, to: number): readonly string[] {
   if (system?.migrations.isPassing)
     return [`the migration to version ${from} has not ended: let code with oldestVersion: ${from} run until it has`];
+  // Commands have changed the copies of such rows since, so a deleted row would return.
+  const outdated = database.stored.find(
+    ({ definition, bytes }) =>
+      bytes > 0 && !hasTable(code.schemaVersionOf(from), definition) && hasTable(code.schemaVersionOf(to), definition),
+  );
+  if (outdated !== undefined && system?.migrations.present !== undefined) {
+    const { name } = outdated.definition;
+    return [`the change to version ${from} has not yet deleted the old rows of ${name}: wait for versionComplete`];
+  }
   const { migrations } = code.handlers;
   return versionsBetween(migrations, from, to).flatMap((version) =>
     to > from || migrations?.[version]?.down !== undefined
