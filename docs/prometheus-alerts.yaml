@@ -147,6 +147,26 @@ groups:
         for: 0s
         annotations:
           description: The last attempt at a piece of work has failed. The leader's admin page shows the piece and its problem.
+      - alert: TimersHaveFailed
+        expr: max by (job) (hawser_server_system_tables_rows{table="failed_timers"}) > 0
+        for: 5m
+        annotations:
+          description: The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Mend the code or the rows, or drop the timers.
+      - alert: JobsHaveFailed
+        expr: max by (job) (hawser_server_system_tables_rows{table="failed_jobs"}) > 0
+        for: 5m
+        annotations:
+          description: Failed jobs wait for an operator, and hold up their lines. hawser work --failed shows why. Retry or drop them.
+      - alert: LinesOnlyGrow
+        expr: max by (job) (hawser_server_system_tables_rows{table="queued_jobs"} > hawser_server_system_tables_rows{table="queued_jobs"} offset 10m unless resets(hawser_server_system_tables_rows{table="queued_jobs"}[10m]) > 0)
+        for: 20m
+        annotations:
+          description: "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser work shows the lines."
+      - alert: MigrationStalls
+        expr: max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1
+        for: 1m
+        annotations:
+          description: A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can mend the row.
       - alert: WorkWaits
         expr: min by (job) (hawser_server_work{state="waiting"}) > 0
         for: 15m
@@ -166,7 +186,7 @@ groups:
         expr: max by (job, part) (hawser_server_memory_size_bytes / hawser_server_memory_limit_bytes) > 0.8
         for: 5m
         annotations:
-          description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For the part heap, start all members with a higher --max-old-space-size.
+          description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.
       - alert: ClientsDoNotRead
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m

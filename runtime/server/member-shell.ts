@@ -16,7 +16,7 @@ import type {
 } from "../protocol/member/member-events.ts";
 import { readNotes, wantedIndex } from "../protocol/member/note-board.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
-import { migratorOf } from "../protocol/replicated/migrator.ts";
+import { hasSystemTables, migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import { requestHeadOf } from "../protocol/shared/message-head.ts";
 import { Alarm } from "../shell/alarm.ts";
@@ -94,7 +94,7 @@ export class MemberShell {
       () => replicated.service.isRetired,
     );
     this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
-    this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget);
+    this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
     this.loading = new LoadWatch(options.onReport);
     this.#reader = new SnapshotReader(state, (byteLength) => this.step({ type: "stateRead", byteLength }));
     this.core = this.#newCore();
@@ -228,6 +228,8 @@ export class MemberShell {
   }
 
   #started(): void {
+    const service = migratorOf(this.#state.stateMachine);
+    if (service !== undefined && service.system === undefined) this.#options.logLackOfSystemTables?.();
     this.loading.ended();
     // This timer does not keep the process alive.
     this.#looking = setInterval(
@@ -391,7 +393,10 @@ export class MemberShell {
   #report({ report }: MemberEffect & { readonly type: "report" }, now: number): void {
     if (report.type === "commitFailed" && !this.commitProblems.failed(report.error, now)) return;
     if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
-    this.#options.onReport(report);
+    const { stateMachine, replicated } = this.#state;
+    const isKept =
+      report.type === "attemptFailed" && report.isLast && hasSystemTables(stateMachine, replicated.service.version);
+    this.#options.onReport(isKept ? { ...report, isKept } : report);
     if (report.type === "failed") this.ended.reject(report.error);
   }
 

@@ -3,7 +3,7 @@ import type { ServerReport } from "../protocol/server/server-events.ts";
 import { roughDuration } from "../protocol/shared/rough-duration.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { harmlessly, warn as warnOnStandardError } from "../shell/harmless.ts";
-import { loggedText } from "../telemetry/logged-text.ts";
+import { keptAdvice, loggedText } from "../telemetry/logged-text.ts";
 
 type Taker = (report: ServerReport) => void;
 
@@ -62,7 +62,7 @@ function troubleOf(report: ServerReport): string | undefined {
     case "snapshotFailed":
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
-      return `the state machine has a mistake${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}`;
+      return `the state machine has a mistake${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
     case "diverged":
       return `the state machine decides entry ${report.index} otherwise than clients were told`;
     case "memberDiverged":

@@ -88,13 +88,14 @@ export class ServerTelemetry {
   #collect(observe: Observe): void {
     const tally = this.#server.tally();
     const traffic = this.#server.traffic();
+    const service = this.#server.serviceStatus();
     this.#collectSessions(observe);
     this.#collectLog(observe);
-    this.#collectHealth(observe);
+    this.#collectHealth(observe, service);
     this.#collectConnections(observe);
     collectService(
       observe,
-      this.#server.serviceStatus(),
+      service,
       tally,
       Date.now() + (this.#server.status().timeAheadMs ?? 0),
       this.#server.limits(),
@@ -147,7 +148,7 @@ export class ServerTelemetry {
     observe("hawser.server.log.lag", Math.max(0, committedIndex - appliedIndex));
   }
 
-  #collectHealth(observe: Observe): void {
+  #collectHealth(observe: Observe, service: ServiceStatus): void {
     const status = this.#server.status();
     const { phase, leadership } = status;
     const { storageBytes, storageQuotaBytes, lacksCopies } = this.#engine.figures();
@@ -165,6 +166,7 @@ export class ServerTelemetry {
       name_taken: status.isNameTaken,
       led_by_stranger: status.isLedByStranger,
       retired: status.isRetired,
+      migration_stalls: service.isMigrationStalled,
     };
     for (const problem of keysOf(problems)) observe("hawser.server.problems", problems[problem] ? 1 : 0, { problem });
   }

@@ -3,7 +3,7 @@ import type { Observe } from "../telemetry/telemetry.ts";
 import type { OwnLimits } from "./limit-option.ts";
 import type { ServiceStatus } from "./service-status.ts";
 
-/** Reads the metrics of timers, work, idempotency keys and watches. `nowUnixMs`: the service's time. */
+/** Reads the metrics of tables, handlers, timers, work, idempotency keys and watches. `nowUnixMs`: the service's time. */
 export function collectService(
   observe: Observe,
   status: ServiceStatus,
@@ -28,14 +28,46 @@ export function collectService(
   observe("hawser.server.watches.runs", tally.watchRuns);
   observe("hawser.server.watches.answers", tally.watchAnswers, { outcome: "result" });
   observe("hawser.server.watches.answers", tally.watchErrors, { outcome: "error" });
+  collectTables(observe, status);
+  collectHandlers(observe, status);
+  const { systemTables: system } = status;
   for (const [part, size, limit] of [
     ["timers", status.timerBytes, replicated.timersBytesMax],
     ["idempotency_keys", status.keyBytes, replicated.idempotencyKeysBytesMax],
     ["watches", status.watchBytes, endpoint.watchBytesMax],
     ...(status.tables === undefined ? [] : [["tables", status.tables.bytes, status.tables.bytesMax] as const]),
+    ...(system === undefined ? [] : [["failed_jobs", system.failedJobBytes, replicated.workPendingBytesMax] as const]),
     ...(status.heap === undefined ? [] : [["heap", status.heap.bytes, status.heap.bytesMax] as const]),
   ] as const) {
     observe("hawser.server.memory.size", size, { part });
     observe("hawser.server.memory.limit", limit, { part });
+  }
+}
+
+function collectTables(observe: Observe, { tableSizes = [], systemTables: system }: ServiceStatus): void {
+  for (const { name: table, rows, bytes } of tableSizes) {
+    observe("hawser.server.tables.rows", rows, { table });
+    observe("hawser.server.tables.size", bytes, { table });
+  }
+  if (system === undefined) return;
+  for (const [table, rows] of [
+    ["failed_timers", system.failedTimers],
+    ["failed_jobs", system.failedJobs],
+    ["handled_jobs", system.handledJobs],
+    ["lines", system.lines],
+    ["queued_jobs", system.queuedJobs],
+    ["repeating_timers", system.repeatingTimers],
+    ["zones", system.zones],
+  ] as const) {
+    observe("hawser.server.system_tables.rows", rows, { table });
+  }
+}
+
+function collectHandlers(observe: Observe, { handlers = [] }: ServiceStatus): void {
+  for (const { kind, message, totalMs, ...counts } of handlers) {
+    for (const outcome of ["answered", "refused", "threw"] as const) {
+      observe("hawser.server.handlers.calls", counts[outcome], { kind, message, outcome });
+    }
+    observe("hawser.server.handlers.time", totalMs / 1e3, { kind, message });
   }
 }

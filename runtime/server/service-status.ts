@@ -6,6 +6,7 @@ import type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 import type { HeapBudget } from "../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { WatchLoad } from "../protocol/server/server-load.ts";
+import { CallMeter } from "./call-meter.ts";
 import { limits } from "./limits.ts";
 
 /** The timers, work, idempotency keys and watches of a service, as one member sees them now. */
@@ -23,6 +24,12 @@ export interface ServiceStatus extends WatchLoad {
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** Only a service whose schema has `systemTables` has them. */
   readonly systemTables?: SystemFigures | undefined;
+  /** Whether the last batch of the migration that is under way has thrown. */
+  readonly isMigrationStalled?: boolean | undefined;
+  /** Each table of a service. `bytes` counts as `limits.tablesBytesMax` does. */
+  readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
+  /** Each command and query of a service, if the server has a telemetry. */
+  readonly handlers?: readonly HandlerFigures[] | undefined;
   /** The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
   readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** The unfinished work of each capability that has some. */
@@ -31,6 +38,19 @@ export interface ServiceStatus extends WatchLoad {
   readonly workFailed: number;
   /** The latest failed attempts that this process has seen as the leader, newest first. */
   readonly failedAttempts: readonly FailedAttempt[];
+}
+
+/** The calls of one command or query in this process, with those that it has applied as a follower or at its start. */
+export interface HandlerFigures {
+  readonly kind: "command" | "query";
+  /** The name of the message in the schema. */
+  readonly message: string;
+  readonly answered: number;
+  readonly refused: number;
+  readonly threw: number;
+  /** The time of all calls. It includes the encoding of the answers, and no waiting. */
+  readonly totalMs: number;
+  readonly longestMs: number;
 }
 
 /** The unfinished pieces of work of one capability. */
@@ -54,9 +74,12 @@ export class ServiceMonitor {
   readonly #replicated: ReplicatedState;
   readonly #machine: StateMachine & { tableMemory?(): ServiceStatus["tables"] };
   readonly #heap: HeapBudget;
+  readonly #calls: CallMeter | undefined;
   #failures: readonly FailedAttempt[] = [];
 
-  constructor(replicated: ReplicatedState, machine: StateMachine, heap: HeapBudget) {
+  constructor(replicated: ReplicatedState, machine: StateMachine, heap: HeapBudget, timesCalls: boolean) {
+    const service = migratorOf(machine);
+    this.#calls = service && timesCalls ? new CallMeter(service) : undefined;
     this.#heap = heap;
     this.#replicated = replicated;
     this.#machine = machine;
@@ -79,8 +102,19 @@ export class ServiceMonitor {
     const memory = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
     const tables = memory && { ...memory, bytesMax: this.#replicated.limits.own.tablesBytesMax };
     const heap = this.#heap.load;
-    const systemTables = migratorOf(this.#machine)?.system?.figures;
     const own = { nextDeadlineUnixMs, tables, heap, work, failedAttempts: this.#failures };
-    return { ...figures, ...watches, ...own, ...(systemTables && { systemTables }) };
+    return { ...figures, ...watches, ...own, ...this.#ofService() };
+  }
+
+  #ofService(): Pick<ServiceStatus, "tableSizes" | "handlers" | "systemTables" | "isMigrationStalled"> {
+    const service = migratorOf(this.#machine);
+    if (service === undefined) return {};
+    const { system } = service;
+    const tables = service.inspect(this.#replicated.scheduled).tables();
+    return {
+      tableSizes: tables.map(({ name, rows, bytes }) => ({ name, rows, bytes })),
+      ...(this.#calls && { handlers: this.#calls.figures }),
+      ...(system && { systemTables: system.figures, isMigrationStalled: system.stall !== undefined }),
+    };
   }
 }

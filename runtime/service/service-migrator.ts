@@ -1,4 +1,5 @@
 import type {
+  CallWatcher,
   FirstCommand,
   KeptMessages,
   Migrator,
@@ -31,6 +32,7 @@ import { Transactions } from "./transactions.ts";
 /** The state of a service. A snapshot replaces it. */
 export interface PresentState {
   calls: Transactions;
+  watcher?: CallWatcher;
 }
 
 /** Tries a service's changes of version, and carries its work and idempotency keys over them. */
@@ -54,6 +56,11 @@ export class ServiceMigrator implements Migrator {
 
   inspect(scheduled: ScheduledState): Inspection {
     return new ServiceInspection(this.#database, this.#messages, scheduled);
+  }
+
+  watchCalls(watcher: CallWatcher): ReturnType<Migrator["watchCalls"]> {
+    this.#present.watcher = watcher;
+    return this.#code.definition.flows;
   }
 
   unreadable(kept: KeptMessages): readonly string[] {

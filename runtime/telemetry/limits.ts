@@ -7,6 +7,8 @@ export class TelemetryLimits {
    * This is as many timers as fire in one entry.
    */
   readonly logSubjectLinesMax: number = 1_000;
+  /** The same for failures that a service keeps. Few lines suffice, because a command lists all, and each is tried again and again. */
+  readonly logKeptLinesMax: number = 10;
   /** Number of characters of an application's or a worker's text in a line of the log. */
   readonly logTextLengthMax: number = 1_024;
 }

@@ -21,6 +21,12 @@ export function loggedTimer(name: string): { readonly timer: string; readonly ke
   return { timer: visibleText(kind), key: key.map((part) => (typeof part === "string" ? visibleText(part) : part)) };
 }
 
+/** Says that the event of a handler that has thrown is kept, and where an operator finds it. */
+export function keptAdvice({ workId }: { readonly workId?: number }): string {
+  const [subject, command] = workId === undefined ? ["event", "timers"] : ["job", "work"];
+  return `the ${subject} is kept and tried again, and hawser ${command} --failed shows it`;
+}
+
 function partsOf(name: string): readonly unknown[] {
   try {
     return name.startsWith("[") ? JSON.parse(name) : [];

@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
 import { limits } from "./limits.ts";
-import { loggedText, loggedTimer } from "./logged-text.ts";
+import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
 
 /** Receives log lines: a pino logger, or any object with these methods. */
 export interface Logger {
@@ -44,6 +44,8 @@ export interface ServerLog {
   (report: ServerReport): void;
   /** Writes the counts of the lines that were left out, because the server stops. */
   flush(): void;
+  /** Says that a service loses its failures. It is no report and no warning, because released programs may fail at either. */
+  lacksSystemTables(): void;
 }
 
 /**
@@ -54,7 +56,9 @@ export interface ServerLog {
  */
 export function serverLog(options: LoggingOptions): ServerLog {
   const { write, flush } = new Log<ServerReport>(options, serverLines);
-  return Object.assign(write, { flush });
+  const lacksSystemTables = () =>
+    harmlessLogger(options.logger).info({ ...options.fields, event: "systemTablesMissing" }, SYSTEM_TABLES_MISSING);
+  return Object.assign(write, { flush, lacksSystemTables });
 }
 
 /** Creates a function that logs a client's statuses, with the same restrictions. */
@@ -84,8 +88,7 @@ class Log<Event extends { readonly type: string }> {
   readonly #write = (event: Event): unknown => {
     const line = this.#lines[event.type as Event["type"]] as Line<Event>;
     const level = typeof line.level === "function" ? line.level(event) : line.level;
-    const hasSubject = line.hasSubject?.(event) ?? false;
-    const leftOut = line.isFrequent === true ? this.#pass(event.type, level, hasSubject) : 0;
+    const leftOut = line.isFrequent === true ? this.#pass(event.type, level, line.subject?.(event)) : 0;
     if (leftOut === undefined) return undefined;
     const { logger, fields, logSessionIds } = this.#options;
     const named = logSessionIds ? { ...sessionOf(event), ...line.identity?.(event) } : {};
@@ -95,15 +98,16 @@ class Log<Event extends { readonly type: string }> {
   };
 
   /** The number of similar events that were left out before this one; `undefined` if this one must be left out too. */
-  #pass(type: string, level: Level, hasSubject: boolean): number | undefined {
+  #pass(type: string, level: Level, subject: Subject | undefined): number | undefined {
     const now = this.#options.now();
     // Events of one type have separate gates, so that a flood of lesser ones hides no graver one.
-    const name = `${type} ${level} ${hasSubject}`;
+    const name = `${type} ${level} ${subject}`;
     const gate = this.#gates.get(name) ?? { type, level, openAt: Number.NEGATIVE_INFINITY, linesLeft: 0, leftOut: 0 };
     this.#gates.set(name, gate);
     if (now >= gate.openAt) {
       gate.openAt = now + limits.logIntervalMs;
-      gate.linesLeft = hasSubject ? limits.logSubjectLinesMax : 1;
+      gate.linesLeft =
+        subject === undefined ? 1 : limits[subject === "kept" ? "logKeptLinesMax" : "logSubjectLinesMax"];
     }
     if (gate.linesLeft > 0) {
       gate.linesLeft -= 1;
@@ -152,9 +156,12 @@ interface Line<Event> {
   readonly identity?: (event: Event) => Readonly<Record<string, unknown>>;
   /** Set for events that others can cause as often as they like. */
   readonly isFrequent?: true;
-  /** Whether a frequent event is the only record of what happened to one timer or piece of work, so that many pass. */
-  readonly hasSubject?: (event: Event) => boolean;
+  /** Set if a frequent event is about one timer or piece of work, so that more of them pass. */
+  readonly subject?: (event: Event) => Subject | undefined;
 }
+
+/** `lost`: the line is the only record of what has happened. `kept`: the service has the failure too. */
+type Subject = "lost" | "kept";
 
 type Level = "debug" | "info" | "warn" | "error";
 
@@ -244,7 +251,8 @@ const serverLines: Lines<ServerReport> = {
   },
   stateMachineError: {
     level: "error",
-    message: "the state machine has a mistake",
+    message: (report) =>
+      report.isKept ? `a handler has thrown; ${keptAdvice(report)}` : "the state machine has a mistake",
     fields: (report) => {
       const { call, event, index, timer, workId, capability, error } = report;
       const told = hasCaller(report) ? {} : { message: loggedText(messageOf(error)) };
@@ -257,7 +265,7 @@ const serverLines: Lines<ServerReport> = {
       };
     },
     isFrequent: true,
-    hasSubject: (report) => !hasCaller(report),
+    subject: (report) => (hasCaller(report) ? undefined : report.isKept ? "kept" : "lost"),
   },
   diverged: {
     level: "error",
@@ -282,12 +290,15 @@ const serverLines: Lines<ServerReport> = {
   logUnchecked: { level: "warn", message: "the log is in format 1, whose outcomes are not checked" },
   attemptFailed: {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
-    message: "an attempt at a piece of work has failed",
+    message: ({ isKept }) =>
+      isKept
+        ? "the last attempt at a job has failed; the job is kept, and hawser work --failed shows it"
+        : "an attempt at a piece of work has failed",
     fields: ({ workId, capability, attempt, isLast, problem }) => {
       return { workId, capability, attempt, isLast, problem: loggedText(problem) };
     },
     isFrequent: true,
-    hasSubject: () => true,
+    subject: ({ isKept }) => (isKept ? "kept" : "lost"),
   },
   workUnreadable: {
     level: "warn",
@@ -483,6 +494,9 @@ const clientLines: Lines<ClientStatus> = {
   },
   closed: { level: "info", message: "the application closed the client" },
 };
+
+const SYSTEM_TABLES_MISSING =
+  "this service loses timers and jobs that fail, because its schema has no systemTables; see docs/services.md#switching-to-system-tables";
 
 function hasCaller({ call }: ServerReport & { readonly type: "stateMachineError" }): boolean {
   return call === "apply" || call === "query";

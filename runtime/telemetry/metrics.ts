@@ -15,7 +15,10 @@ export interface Metric {
   /** The unit as a UCUM code: `s`, `By`, `1`, or in braces the counted thing. */
   readonly unit: string;
   readonly description: string;
-  /** The attributes that distinguish the metric's figures, each with all of its possible values. */
+  /**
+   * The attributes that distinguish the metric's figures, each with all of its possible values. An empty list stands
+   * for the names in a service's schema.
+   */
   readonly attributes: Readonly<Record<string, readonly string[]>>;
 }
 

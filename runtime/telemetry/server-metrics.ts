@@ -274,7 +274,7 @@ export const serverMetrics = {
     kind: "gauge",
     unit: "{problem}",
     description:
-      "1 while this member has the problem, else 0. storage_full: the store refuses writes for lack of space; storage_stalls: a write has lasted for 5 s; copies_missing: too few members store snapshots, so the log grows; snapshot_missing: the member cannot get the snapshot that it needs; loading_stalls: loading makes no progress; no_leader: the member has started and knows no leader; name_taken: another process runs under its name; led_by_stranger: the leader is not among its members; retired: the service has moved, and this store serves no client.",
+      "1 while this member has the problem, else 0. storage_full: the store refuses writes for lack of space; storage_stalls: a write has lasted for 5 s; copies_missing: too few members store snapshots, so the log grows; snapshot_missing: the member cannot get the snapshot that it needs; loading_stalls: loading makes no progress; no_leader: the member has started and knows no leader; name_taken: another process runs under its name; led_by_stranger: the leader is not among its members; retired: the service has moved, and this store serves no client; migration_stalls: a batch of a migration throws.",
     attributes: {
       problem: [
         "storage_full",
@@ -286,6 +286,7 @@ export const serverMetrics = {
         "name_taken",
         "led_by_stranger",
         "retired",
+        "migration_stalls",
       ],
     },
   },

@@ -1,5 +1,44 @@
-/** The metrics of a server's timers, work, idempotency keys and watches. They have the attribute `member` too. */
+/** The metrics of a server's tables, handlers, timers, work, idempotency keys and watches. They have the attribute `member` too. */
 export const serviceMetrics = {
+  "hawser.server.handlers.calls": {
+    kind: "counter",
+    unit: "{call}",
+    description:
+      "Calls of each command and query of a service. Every member applies each command, also again at its start; a query runs on the leader, also for watches. refused: the handler returned a refusal of its flow.",
+    attributes: {
+      kind: ["command", "query"],
+      message: [] as readonly string[],
+      outcome: ["answered", "refused", "threw"],
+    },
+  },
+  "hawser.server.handlers.time": {
+    kind: "counter",
+    unit: "s",
+    description:
+      "The time that those calls took, without any waiting. Its rate is the share of the server's thread; divided by the rate of handlers.calls it is the mean time of a call.",
+    attributes: { kind: ["command", "query"], message: [] as readonly string[] },
+  },
+  "hawser.server.tables.rows": {
+    kind: "gauge",
+    unit: "{row}",
+    description: "Rows of each table of a service.",
+    attributes: { table: [] as readonly string[] },
+  },
+  "hawser.server.tables.size": {
+    kind: "gauge",
+    unit: "By",
+    description: "Memory of each table of a service, as it counts against memory.limit.",
+    attributes: { table: [] as readonly string[] },
+  },
+  "hawser.server.system_tables.rows": {
+    kind: "gauge",
+    unit: "{row}",
+    description:
+      "What a service with systemTables keeps. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the heads of their lines.",
+    attributes: {
+      table: ["failed_timers", "failed_jobs", "handled_jobs", "lines", "queued_jobs", "repeating_timers", "zones"],
+    },
+  },
   "hawser.server.work": {
     kind: "gauge",
     unit: "{piece}",
@@ -67,14 +106,14 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "By",
     description:
-      "Memory of the timers, the kept idempotency keys, the watches and the tables, as it counts against memory.limit. heap: what the state really takes of Node's heap, with indexes and work.",
-    attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "heap"] },
+      "Memory of the timers, the kept idempotency keys, the watches, the tables and the failed jobs, as it counts against memory.limit. heap: what the state really takes of Node's heap, with indexes and work.",
+    attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "failed_jobs", "heap"] },
   },
   "hawser.server.memory.limit": {
     kind: "gauge",
     unit: "By",
     description:
-      "The size at which new timers, idempotency keys, watches or rows are refused. heap: 70 % of Node's heap; near it the leader lowers the other limits.",
-    attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "heap"] },
+      "The size at which new timers, idempotency keys, watches or rows are refused. failed_jobs: new jobs are refused. heap: 70 % of Node's heap; near it the leader lowers the other limits.",
+    attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "failed_jobs", "heap"] },
   },
 } as const;

@@ -132,6 +132,52 @@ export const alertScenarios: readonly AlertScenario[] = [
     heardAt: [13, 14],
     silentAt: [9, 11, 16],
   },
+  ...(
+    [
+      ["TimersHaveFailed", "failed_timers"],
+      ["JobsHaveFailed", "failed_jobs"],
+    ] as const
+  ).map(([alert, table]) => ({
+    alert,
+    title: "a failure passes at its next try, and another stays until it is mended",
+    series: {
+      [`hawser_server_system_tables_rows{job="kv",member="a",table="${table}"}`]: level(
+        [2, 0],
+        [1, 9],
+        [7, 0],
+        [10, 1],
+        [5, 0],
+      ),
+      'hawser_server_system_tables_rows{job="kv",member="a",table="handled_jobs"}': level([25, 3]),
+    },
+    labels: { job: "kv" },
+    heardAt: [16, 19],
+    silentAt: [2.5, 8, 14, 21],
+  })),
+  {
+    alert: "LinesOnlyGrow",
+    title: "a line is held up for forty minutes; another service's lines are long, but move",
+    series: {
+      'hawser_server_system_tables_rows{job="kv",member="a",table="queued_jobs"}': [
+        ...growth([15, 0], [40, 2]),
+        ...level([15, 0]),
+      ],
+      'hawser_server_system_tables_rows{job="other",member="a",table="queued_jobs"}': alternating(70, 500, 900),
+    },
+    labels: { job: "kv" },
+    heardAt: [37, 54],
+    silentAt: [14, 30, 56, 65],
+  },
+  {
+    alert: "MigrationStalls",
+    title: "a row is mended after ten minutes",
+    series: {
+      'hawser_server_problems{job="kv",member="a",problem="migration_stalls"}': level([5, 0], [10, 1], [5, 0]),
+    },
+    labels: { job: "kv" },
+    heardAt: [7, 14],
+    silentAt: [4, 5.5, 16],
+  },
   {
     alert: "MemoryFillsUp",
     title: "the keys come near their limit, and the watches do not",

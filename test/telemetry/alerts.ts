@@ -18,6 +18,8 @@ export interface Alert {
   readonly detail?: string;
 }
 
+const queuedJobs = 'hawser_server_system_tables_rows{table="queued_jobs"}';
+
 export const alerts: readonly Alert[] = [
   {
     name: "NoLeader",
@@ -239,6 +241,38 @@ export const alerts: readonly Alert[] = [
     meaning: "The last attempt at a piece of work has failed. The leader's admin page shows the piece and its problem.",
   },
   {
+    name: "TimersHaveFailed",
+    metric: "hawser.server.system_tables.rows",
+    expression: `${systemRows("failed_timers")} > 0`,
+    for: "5m",
+    meaning:
+      "The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Mend the code or the rows, or drop the timers.",
+  },
+  {
+    name: "JobsHaveFailed",
+    metric: "hawser.server.system_tables.rows",
+    expression: `${systemRows("failed_jobs")} > 0`,
+    for: "5m",
+    meaning:
+      "Failed jobs wait for an operator, and hold up their lines. hawser work --failed shows why. Retry or drop them.",
+  },
+  {
+    name: "LinesOnlyGrow",
+    metric: "hawser.server.system_tables.rows",
+    expression: `max by (job) (${queuedJobs} > ${queuedJobs} offset 10m unless resets(${queuedJobs}[10m]) > 0)`,
+    for: "20m",
+    meaning:
+      "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser work shows the lines.",
+  },
+  {
+    name: "MigrationStalls",
+    metric: "hawser.server.problems",
+    expression: 'max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1',
+    for: "1m",
+    meaning:
+      "A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can mend the row.",
+  },
+  {
     name: "WorkWaits",
     metric: "hawser.server.work",
     expression: 'min by (job) (hawser_server_work{state="waiting"}) > 0',
@@ -267,7 +301,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job, part) (hawser_server_memory_size_bytes / hawser_server_memory_limit_bytes) > 0.8",
     for: "5m",
     meaning:
-      "New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For the part heap, start all members with a higher --max-old-space-size.",
+      "New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.",
   },
   {
     name: "ClientsDoNotRead",
@@ -292,6 +326,10 @@ export const alerts: readonly Alert[] = [
     meaning: "Something holds the process up: the state machine, a snapshot, or the application around it.",
   },
 ];
+
+function systemRows(table: AttributesOf<"hawser.server.system_tables.rows">["table"]): string {
+  return `max by (job) (hawser_server_system_tables_rows{table="${table}"})`;
+}
 
 function hasProblem(problem: AttributesOf<"hawser.server.problems">["problem"]): string {
   return `max by (job, member) (hawser_server_problems{problem="${problem}"}) == 1`;

@@ -22,7 +22,7 @@ describe.each(names)("%s", (name) => {
   });
 
   test("has few attributes, each with few values", () => {
-    const series = Object.values(attributes).reduce((product, values) => product * values.length, 1);
+    const series = Object.values(attributes).reduce((product, values) => product * (values.length || 1), 1);
     expect(series).toBeLessThanOrEqual(30);
     for (const values of Object.values(attributes)) expect(new Set(values).size).toBe(values.length);
   });

@@ -36,10 +36,11 @@ export function dashboard(): Readonly<Record<string, unknown>> & { readonly pane
 
 /** Lists every metric once. */
 const groups: readonly { readonly title: string; readonly names: () => readonly MetricName[] }[] = [
+  { title: "Service", names: () => ofServer(/^(handlers|tables|system_tables)/) },
   { title: "Log and leadership", names: () => ofServer(/^(leader|log|proposal|commit|apply|read_barrier|snapshot)/) },
   { title: "Storage and problems", names: () => ofServer(/^(storage|problems|engine|loading)/) },
   { title: "Releases", names: () => ofServer(/^(state_machine|divergence)/) },
-  { title: "Sessions", names: () => ofServer(/^(sessions|table|handshakes|authorizations)/) },
+  { title: "Sessions", names: () => ofServer(/^(sessions|table\.|handshakes|authorizations)/) },
   {
     title: "Requests and queries",
     names: () => ofServer(/^(requests|queries|server_requests|overloads|rate_limits|faults)/),
@@ -123,7 +124,7 @@ function legendOf(labels: readonly string[]): string {
 }
 
 function grafanaUnit(kind: string, unit: string): string {
-  if (unit === "s") return "s";
+  if (unit === "s") return kind === "counter" ? "percentunit" : "s";
   if (unit === "By") return kind === "counter" ? "Bps" : "bytes";
   return kind === "counter" ? "ops" : "short";
 }

@@ -59,7 +59,7 @@ function metricTable(prefix: string): string {
   const rows = names.map((name) => {
     const { kind, unit, description, attributes } = metrics[name];
     const told = Object.entries(attributes).map(([attribute, values]) => {
-      return `\`${attribute}\`: ${values.map((value) => `\`${value}\``).join(" ")}`;
+      return `\`${attribute}\`: ${values.map((value) => `\`${value}\``).join(" ") || "a name in the schema"}`;
     });
     return [`\`${name}\``, kind, `\`${unit}\``, [description, ...told].join("<br>"), `\`${prometheusName(name)}\``];
   });

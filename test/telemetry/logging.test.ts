@@ -39,6 +39,32 @@ describe("a server's log", () => {
     ]);
   });
 
+  test("says that a failure is kept and where, and lets few of them pass", () => {
+    const { logger, lines } = keeping();
+    const log = serverLog({ logger, fields: {}, logSessionIds: false, now: () => 0 });
+    const thrown = { type: "stateMachineError", index: 7, sessionId: undefined, error: new Error("no") } as const;
+    log({ ...thrown, event: "workDone", workId: 1, capability: "Mail", isKept: true });
+    for (let id = 0; id < 150_000; id++) log({ ...thrown, event: "timerFired", timer: `["tick",${id}]`, isKept: true });
+    log({ ...thrown, call: "apply" });
+    log({
+      type: "attemptFailed",
+      workId: 2,
+      capability: "Mail",
+      attempt: 1,
+      isLast: true,
+      isKept: true,
+      problem: "no",
+    });
+    log.flush();
+    expect(lines.map(({ message, leftOut }) => leftOut ?? message)).toEqual([
+      "a handler has thrown; the job is kept and tried again, and hawser work --failed shows it",
+      ...Array(9).fill("a handler has thrown; the event is kept and tried again, and hawser timers --failed shows it"),
+      "the state machine has a mistake",
+      "the last attempt at a job has failed; the job is kept, and hawser work --failed shows it",
+      149_991,
+    ]);
+  });
+
   test("has the level, the words and the fields of what happens", () => {
     const { logger, lines } = keeping();
     const log = serving(logger);

@@ -4,7 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type PrometheusTelemetry, prometheus } from "hawser/prometheus";
-import { type ConsensusEngine, type Limits, limits, type Server, type ServerOptions, startServer } from "hawser/server";
+import {
+  type ConsensusEngine,
+  type Limits,
+  limits,
+  type Server,
+  type ServerOptions,
+  type ServerReport,
+  startServer,
+} from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
@@ -24,6 +32,7 @@ import { Pinboard } from "../support/pinboard.ts";
 import { ProtocolRelay } from "../support/protocol-relay.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { until } from "../support/until.ts";
+import { build, clubOf, count, mail, REFUSE, runner, schemaOf } from "../system-tables/club.ts";
 
 const usual: Limits = { ...limits };
 const cleanups: (() => unknown)[] = [];
@@ -445,6 +454,92 @@ flows:
   shown.length = 0;
   await server.upgrade();
   expect(shown).toEqual([1, 0]);
+});
+
+test("the tables, failures and handlers of a service", async () => {
+  const built = await build(schemaOf(1));
+  const codec = built.clientCodec(1);
+  const watch = new Watch();
+  const tick = () => {
+    throw new Error("not yet");
+  };
+  const server = await watch.serve({ stateMachine: clubOf(built, { timers: { tick } }), onReport() {} });
+  const client = await connect({ members: { a: server.address }, codec });
+  cleanups.push(() => client.close());
+  const run = runner((command) => client.submit(command));
+  await run(({ tables, timers, work, atUnixMs }) => {
+    for (const id of [1, 2]) tables.counts.put(count(id));
+    for (const id of [1, 2, 3]) timers.tick.set(id, atUnixMs);
+    for (const to of ["a", "b", "c"]) work.inOrder("line", mail(to));
+  });
+  await run(() => REFUSE);
+  await run(() => REFUSE);
+  await expect(run(tick)).rejects.toThrow("not yet");
+  await run(() => {
+    for (const end = performance.now() + 20; performance.now() < end; );
+  });
+  await client.query({ type: "Read", table: "counts" });
+  await expect(client.query({ type: "Read", table: "of a user" })).rejects.toThrow();
+  const calls = (kind: string, message: string) =>
+    ["answered", "refused", "threw"].map((outcome) =>
+      watch.of("hawser.server.handlers.calls", { kind, message, outcome }),
+    );
+  expect(calls("command", "Run")).toEqual([2, 2, 1]);
+  expect(calls("query", "Read")).toEqual([1, 0, 1]);
+  expect(watch.of("hawser.server.handlers.time", { message: "Run" })).toBeGreaterThanOrEqual(0.02);
+  expect(["counts", "users"].map((table) => watch.of("hawser.server.tables.rows", { table }))).toEqual([2, 0]);
+  expect(watch.of("hawser.server.tables.size", { table: "counts" })).toBeGreaterThan(2 * 64);
+
+  const work = { Mail: () => Promise.reject(new Error("down")) };
+  const worker = await connect({ members: { a: server.address }, codec, work });
+  cleanups.push(() => worker.close());
+  await watch.see("hawser.server.memory.size", { part: "failed_jobs" });
+  expect(watch.of("hawser.server.memory.limit", { part: "failed_jobs" })).toBe(limits.workPendingBytesMax);
+  const kept = ["failed_timers", "failed_jobs", "lines", "queued_jobs", "handled_jobs"];
+  expect(kept.map((table) => watch.of("hawser.server.system_tables.rows", { table }))).toEqual([3, 1, 1, 2, 0]);
+  expect(watch.telemetry.text()).not.toContain("of a user");
+});
+
+test("a migration that throws shows as a problem", async () => {
+  const built = await build(schemaOf(2));
+  const watch = new Watch();
+  let isBroken = false;
+  const users = () => {
+    if (isBroken) throw new Error("broken");
+  };
+  const stateMachine = clubOf(built, { migrations: { 2: { up: { users } } } }, { oldestVersion: 1 });
+  const onReport = (report: ServerReport) => {
+    isBroken = report.type === "versionChanged" ? report.version === 2 : isBroken;
+  };
+  const server = await watch.serve({ stateMachine, onReport, limits: { rowsRewrittenPerEntryMax: 1 } });
+  await server.upgrade({ version: 1 });
+  const client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
+  cleanups.push(() => client.close());
+  await runner((command) => client.submit(command))(({ tables }) =>
+    [1, 2, 3].map((id) => tables.users.put({ id, mail: "a" })),
+  );
+  const stalls = () => watch.of("hawser.server.problems", { problem: "migration_stalls" });
+  expect(stalls()).toBe(0);
+  server.upgrade({ acceptLoss: true }).catch(() => {});
+  await until(() => stalls() === 1);
+  isBroken = false;
+  await until(() => stalls() === 0);
+});
+
+test("a service is told at its start if it loses its failures, by no report and no warning", async () => {
+  const told = async (stateMachine: ServerOptions["stateMachine"]) => {
+    const lines: string[] = [];
+    const at = (level: string) => (_: object, message: string) => lines.push(`${level} ${message}`);
+    const logger = { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
+    await new Watch().serve({ stateMachine, logger, onReport: ({ type }) => lines.push(type) });
+    return lines.filter((line) => /systemTables/.test(line));
+  };
+  const work = { Mail: { done() {}, failed() {} } };
+  expect(await told(clubOf(await build(schemaOf(1, 0)), { work }))).toEqual([
+    expect.stringMatching(/^info this service loses timers and jobs .*services.md#switching-to-system-tables$/),
+  ]);
+  expect(await told(clubOf(await build(schemaOf(1))))).toEqual([]);
+  expect(await told(new Notebook())).toEqual([]);
 });
 
 test("every metric of the catalogue has moved", () => {

@@ -12,6 +12,8 @@ export interface Migrator {
   /** `undefined` unless the schema has `systemTables`. */
   readonly system?: SystemPort | undefined;
   inspect(scheduled: ScheduledState): Inspection;
+  /** Tells the watcher of each later command and query, and returns the flows of the schema. */
+  watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
   /** Says what this code would lose, because it cannot read it. */
   unreadable(kept: KeptMessages): readonly string[];
   /** Says which rows are not in this version, although no rewriting is under way. */
@@ -30,6 +32,15 @@ export interface Migrator {
   /** The state machine's snapshot for rows of a version, by the names of their tables. */
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
 }
+
+/** Learns of the calls of a service's handlers. Calls never overlap, and the watcher cannot affect them. */
+export interface CallWatcher {
+  began(): void;
+  /** `message`: the name of the command or query. */
+  ended(message: string, outcome: CallOutcome): void;
+}
+
+export type CallOutcome = "answered" | "refused" | "threw";
 
 export interface VersionChange {
   readonly to: number;
