@@ -53,6 +53,63 @@ export interface ServiceAnswer {
   readonly workFailed: number;
   /** Newest first. */
   readonly failedAttempts: readonly FailureRow[];
+  /** Only a state machine that `service()` has made has this. */
+  readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
+  readonly handlers?: readonly HandlerRow[] | undefined;
+  readonly systemTables?:
+    | Readonly<Record<"failedTimers" | "failedJobs" | "lines" | "queuedJobs" | "repeatingTimers", number>>
+    | undefined;
+  readonly isMigrationStalled?: boolean | undefined;
+}
+
+/** The calls of one command or query. */
+export interface HandlerRow {
+  readonly message: string;
+  readonly answered: number;
+  readonly refused: number;
+  readonly threw: number;
+  readonly totalMs: number;
+  readonly longestMs: number;
+}
+
+/** What the page reads of a table of `/api/tables`. */
+export interface TableRow {
+  readonly name: string;
+  readonly key: readonly string[];
+  readonly indexes: Readonly<Record<string, readonly string[]>>;
+}
+
+/** The answer of `/api/rows`. */
+export interface RowsAnswer {
+  readonly rows: readonly Readonly<Record<string, unknown>>[];
+  readonly keys: readonly unknown[];
+  readonly hasMore: boolean;
+}
+
+/** What the page reads of a job of `/api/jobs?failed`. */
+export interface FailedJob {
+  readonly workId: number;
+  readonly state: "failed" | "handled";
+  readonly piece: { readonly type: string } | null;
+  readonly line?: string;
+  readonly attempts: number;
+  readonly failedAtUnixMs: number;
+  readonly untilUnixMs?: number;
+  readonly problem?: string;
+  readonly result?: object;
+  readonly throws?: number;
+  readonly error?: string;
+}
+
+/** What the page reads of a timer of `/api/timers?failed`. */
+export interface FailedTimer {
+  readonly name: string;
+  readonly kind: string;
+  readonly key?: unknown;
+  readonly failedAtUnixMs: number;
+  readonly retryAtUnixMs?: number;
+  readonly throws: number;
+  readonly error?: string;
 }
 
 /** The unfinished work of one capability. */
@@ -70,7 +127,8 @@ export interface FailureRow {
   readonly workId: number;
   readonly attempt: number;
   readonly isLast: boolean;
-  readonly problem: string;
+  /** `null` for a service with system tables, whose errors only the operator may read. */
+  readonly problem: string | null;
 }
 
 /** The answer of `/readyz`. It contains no names, because it needs no token. */

@@ -1,47 +1,17 @@
-import axe from "axe-core";
 import { connect } from "hawser/client";
 import { limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import type { Browser, BrowserContext, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Page } from "playwright-core";
+import { expect, test } from "vitest";
+import { pageOpener, violations } from "../support/admin-page.ts";
 import { changed, cleanup, open, type Served, serve, token } from "../support/admin-stage.ts";
-import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
+import { describeWithBrowser } from "../support/browser.ts";
 import { freePort } from "../support/child-server.ts";
 import { Pinboard } from "../support/pinboard.ts";
 
 /** Tests of the page in a browser. */
 describeWithBrowser("the page", () => {
-  let browser: Browser | undefined;
-  beforeAll(async () => {
-    browser = await launchBrowser();
-  });
-  afterAll(() => browser?.close());
-
-  function newContext(options: BrowserContextOptions = {}): Promise<BrowserContext> {
-    if (browser === undefined) throw new Error("the browser was not started");
-    return browser.newContext(options);
-  }
-
-  /** Opens the page, and checks that its console has no errors and that it loads nothing from other servers. */
-  async function look({ admin }: Pick<Served, "admin">, options: BrowserContextOptions = {}): Promise<Page> {
-    const context = await newContext(options);
-    const page = await context.newPage();
-    const { origin } = new URL(admin.address);
-    const trouble: string[] = [];
-    page.on("console", (message) => trouble.push(message.text()));
-    page.on("pageerror", (error) => trouble.push(error.message));
-    page.on("request", (request) => {
-      const { origin: asked, protocol } = new URL(request.url());
-      if (asked !== origin && protocol !== "data:") trouble.push(`asked ${request.url()}`);
-    });
-    cleanup(async () => {
-      await context.close();
-      // The browser itself logs an error if the server is down or requires a token.
-      expect(trouble.filter((text) => !/ERR_CONNECTION_REFUSED|status of 401/.test(text))).toEqual([]);
-    });
-    await page.goto(admin.address);
-    return page;
-  }
+  const { look, newContext } = pageOpener();
 
   async function crowded(count: number): Promise<Served> {
     const served = await serve();
@@ -229,7 +199,7 @@ describeWithBrowser("the page", () => {
     await trouble.getByRole("listitem").first().waitFor();
     expect(await trouble.getByRole("button").count()).toBe(0);
     const order = await page.locator("h1, h2").allTextContents();
-    expect(order.slice(1, 4)).toEqual(["a", "Trouble", "Load"]);
+    expect(order.slice(1, 5)).toEqual(["a", "Trouble", "Service", "Load"]);
     const client = await open(served, { acknowledge: "explicit" });
     for (let count = 0; count < 4; count++) await client.submit(Buffer.from(`send ${client.sessionId} news`));
     await trouble.getByText("1 session has as many requests without an acknowledgement as may be").waitFor();
@@ -296,13 +266,6 @@ describeWithBrowser("the page", () => {
   });
 
   test.each(["light", "dark"] as const)("can be used by everybody, %s", async (colorScheme) => {
-    const violations = async (page: Page): Promise<unknown> => {
-      await page.evaluate(axe.source);
-      const tags = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-      const run = `axe.run(document, { runOnly: ${JSON.stringify(tags)} })`;
-      const found = (await page.evaluate(`${run}.then(({ violations }) => violations)`)) as readonly Violation[];
-      return found.map(({ id, nodes }) => ({ id, nodes: nodes.map(({ html }) => html) }));
-    };
     const served = await crowded(3);
     for (const width of [360, 1_440]) {
       const page = await look(served, { colorScheme, viewport: { width, height: 900 } });
@@ -429,8 +392,3 @@ describeWithBrowser("the page", () => {
 });
 
 const usual = { ...limits };
-
-interface Violation {
-  readonly id: string;
-  readonly nodes: readonly { readonly html: string }[];
-}

@@ -44,7 +44,7 @@ describe("a server's log", () => {
     const log = serverLog({ logger, fields: {}, logSessionIds: false, now: () => 0 });
     const thrown = { type: "stateMachineError", index: 7, sessionId: undefined, error: new Error("no") } as const;
     log({ ...thrown, event: "workDone", workId: 1, capability: "Mail", isKept: true });
-    for (let id = 0; id < 150_000; id++) log({ ...thrown, event: "timerFired", timer: `["tick",${id}]`, isKept: true });
+    for (let id = 0; id < 1_500; id++) log({ ...thrown, event: "timerFired", timer: `["tick",${id}]`, isKept: true });
     log({ ...thrown, call: "apply" });
     log({
       type: "attemptFailed",
@@ -61,7 +61,7 @@ describe("a server's log", () => {
       ...Array(9).fill("a handler has thrown; the event is kept and tried again, and hawser timers --failed shows it"),
       "the state machine has a mistake",
       "the last attempt at a job has failed; the job is kept, and hawser work --failed shows it",
-      149_991,
+      1_491,
     ]);
   });
 

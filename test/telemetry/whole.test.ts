@@ -15,7 +15,7 @@ import {
 } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { service } from "hawser/service";
+import { type Passes, service } from "hawser/service";
 import { zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { encodeStoreMessage } from "../../generated/log/codec.ts";
@@ -32,7 +32,7 @@ import { Pinboard } from "../support/pinboard.ts";
 import { ProtocolRelay } from "../support/protocol-relay.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { until } from "../support/until.ts";
-import { build, clubOf, count, mail, REFUSE, runner, schemaOf } from "../system-tables/club.ts";
+import { build, clubOf, count, mail, REFUSE, runner, schemaOf, type Types } from "../system-tables/club.ts";
 
 const usual: Limits = { ...limits };
 const cleanups: (() => unknown)[] = [];
@@ -504,8 +504,9 @@ test("a migration that throws shows as a problem", async () => {
   const built = await build(schemaOf(2));
   const watch = new Watch();
   let isBroken = false;
-  const users = () => {
+  const users: Passes<Types>["users"] = (row, { tables }) => {
     if (isBroken) throw new Error("broken");
+    tables.people.put(row);
   };
   const stateMachine = clubOf(built, { migrations: { 2: { up: { users } } } }, { oldestVersion: 1 });
   const onReport = (report: ServerReport) => {
@@ -516,11 +517,11 @@ test("a migration that throws shows as a problem", async () => {
   const client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
   cleanups.push(() => client.close());
   await runner((command) => client.submit(command))(({ tables }) =>
-    [1, 2, 3].map((id) => tables.users.put({ id, mail: "a" })),
+    [1, 2, 3].map((id) => tables.users.put({ id, mail: `m${id}` })),
   );
   const stalls = () => watch.of("hawser.server.problems", { problem: "migration_stalls" });
   expect(stalls()).toBe(0);
-  server.upgrade({ acceptLoss: true }).catch(() => {});
+  server.upgrade().catch(() => {});
   await until(() => stalls() === 1);
   isBroken = false;
   await until(() => stalls() === 0);

@@ -11,25 +11,49 @@ export class TokenNeeded extends Error {
 
 /** Sends requests to the server that delivered the page. */
 export class Connection {
-  #token: string | undefined = remembered();
+  readonly #storageKey: string;
+  #token: string | undefined;
+
+  constructor(storageKey: string) {
+    this.#storageKey = storageKey;
+    this.#token = remembered(storageKey);
+  }
+
+  get hasToken(): boolean {
+    return this.#token !== undefined;
+  }
 
   /** Sets the token for all later requests. It is stored only for this tab and never appears in an address. */
   setToken(token: string): void {
     this.#token = token;
     try {
-      sessionStorage.setItem(TOKEN_KEY, token);
+      sessionStorage.setItem(this.#storageKey, token);
     } catch {
       // If the browser stores nothing, the page asks for the token again after a reload.
     }
   }
 
   /** Sends a request. Rejects with `TokenNeeded`, and with other errors if there is no valid answer in time. */
-  async get<Answer>(path: string): Promise<Answer> {
+  get<Answer>(path: string): Promise<Answer> {
+    return this.#request(path, {});
+  }
+
+  /** Like `get`. */
+  post<Answer>(path: string, body: string): Promise<Answer> {
+    return this.#request(path, { method: "POST", body });
+  }
+
+  async #request<Answer>(path: string, request: RequestInit): Promise<Answer> {
     const headers: Record<string, string> = this.#token === undefined ? {} : { Authorization: `Bearer ${this.#token}` };
-    const response = await fetch(path, { headers, cache: "no-store", signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+    const response = await fetch(path, {
+      ...request,
+      headers,
+      cache: "no-store",
+      signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
+    });
     if (response.status === 401) {
       const wasWrong = this.#token !== undefined;
-      this.#forget();
+      this.forget();
       throw new TokenNeeded(wasWrong);
     }
     const answer = await response.json();
@@ -37,23 +61,22 @@ export class Connection {
     return answer;
   }
 
-  #forget(): void {
+  forget(): void {
     this.#token = undefined;
     try {
-      sessionStorage.removeItem(TOKEN_KEY);
+      sessionStorage.removeItem(this.#storageKey);
     } catch {
       // In that case the token was not stored either.
     }
   }
 }
 
-function remembered(): string | undefined {
+function remembered(storageKey: string): string | undefined {
   try {
-    return sessionStorage.getItem(TOKEN_KEY) ?? undefined;
+    return sessionStorage.getItem(storageKey) ?? undefined;
   } catch {
     return undefined;
   }
 }
 
-const TOKEN_KEY = "hawser-token";
 const ANSWER_TIMEOUT_MS = 8_000;

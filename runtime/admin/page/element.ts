@@ -35,6 +35,15 @@ export function setText(node: Node, text: string): void {
   if (node.textContent !== text) node.textContent = text;
 }
 
+/** Replaces the children of an element only if their data differs, so that the user's selection is kept. */
+export function showChanged(place: HTMLElement, data: unknown, children: () => readonly HTMLElement[]): void {
+  const shown = JSON.stringify(data);
+  if (shownIn.get(place) !== shown) place.replaceChildren(...children());
+  shownIn.set(place, shown);
+}
+
+const shownIn = new WeakMap<HTMLElement, string>();
+
 function fill(made: Element, properties: Properties, children: readonly (Node | string)[]): void {
   for (const [name, value] of Object.entries(properties)) {
     if (typeof value === "function") made.addEventListener(name.slice(2), value);

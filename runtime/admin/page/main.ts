@@ -7,11 +7,11 @@ import { MemberHead } from "./member-head.ts";
 import { ServiceSection } from "./service-section.ts";
 import { SessionsTable } from "./sessions-table.ts";
 import { offerThemes } from "./theme.ts";
-import { TroubleList } from "./trouble-list.ts";
+import { problemsOf, TroubleList } from "./trouble-list.ts";
 
 /** The page. It regularly requests the server's status and shows it, or shows that no answer arrives. */
 class Page {
-  readonly #connection = new Connection();
+  readonly #connection = new Connection("hawser-token");
   readonly #content = found("content", HTMLDivElement);
   readonly #loading = found("loading", HTMLParagraphElement);
   readonly #notice = found("notice", HTMLDivElement);
@@ -27,6 +27,7 @@ class Page {
   readonly #trouble = new TroubleList(found("trouble", HTMLElement), this.#charts, () => this.#sessions.showFull());
   #instanceId: string | undefined;
   #readiness: Readiness = { ready: true, reason: null };
+  #serviceProblems: readonly string[] = [];
   #timer: number | undefined;
   #isAsking = false;
   /** When the server last answered, by this machine's clock; `undefined` while it answers. */
@@ -72,6 +73,7 @@ class Page {
     if (this.#instanceId !== undefined && this.#instanceId !== status.instanceId) {
       this.#instanceId = undefined;
       this.#charts.reset();
+      this.#service.reset();
       // The first answer contained samples after a number that belonged to another process.
       status = await this.#connection.get<AdminStatus>("/api/status?after=0");
     }
@@ -80,14 +82,15 @@ class Page {
     this.#head.show(status);
     this.#service.show(status);
     this.#readiness = status.readiness;
+    this.#serviceProblems = problemsOf(status.service);
     if (status.samples === null) this.#withoutTelemetry();
     else this.#charts.add(status.samples);
     this.#loading.hidden = true;
     this.#tokenForm.hidden = true;
     this.#content.hidden = false;
     this.#parts.hidden = false;
-    await this.#sessions.refresh();
-    this.#trouble.show(this.#readiness, this.#sessions.full);
+    await Promise.all([this.#sessions.refresh(), this.#service.refreshFailures()]);
+    this.#trouble.show(this.#readiness, this.#sessions.full, this.#serviceProblems);
   }
 
   #withoutTelemetry(): void {
@@ -133,7 +136,7 @@ class Page {
     if (elapsed === null || this.#goneSince === undefined) return;
     elapsed.textContent = `, for ${formatDuration(Date.now() - this.#goneSince)}`;
     this.#charts.age();
-    this.#trouble.show(this.#readiness, this.#sessions.full);
+    this.#trouble.show(this.#readiness, this.#sessions.full, this.#serviceProblems);
   }
 }
 

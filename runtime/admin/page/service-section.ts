@@ -1,13 +1,24 @@
 import type { AdminStatus, FailureRow, ServiceAnswer, WorkRow } from "../answers.ts";
-import { element, setText } from "./element.ts";
-import { formatDuration, formatNumber, formatTime } from "./format.ts";
+import { element, setText, showChanged } from "./element.ts";
+import { formatDuration, formatNumber, formatTime, formatValue } from "./format.ts";
+import { OperatorPart } from "./operator-part.ts";
 
-/** The service's timers, idempotency keys and watches, its unfinished work, and the latest failed attempts. */
+/** The service's tables and handlers, its timers, idempotency keys and watches, its unfinished work, and the latest failed attempts. */
 export class ServiceSection {
   readonly #facts = new Map<string, HTMLElement>();
   readonly #work: HTMLElement = element("div");
   readonly #failures: HTMLElement = element("div");
-  readonly #shown = new Map<HTMLElement, string>();
+  readonly #tables: HTMLElement = element("div");
+  readonly #handlers = element("div", { class: "scroll", role: "group", "aria-label": "Calls", tabindex: 0 });
+  readonly #details = element(
+    "div",
+    { class: "service-details" },
+    this.#tables,
+    this.#handlers,
+    this.#work,
+    this.#failures,
+  );
+  #operator: OperatorPart | undefined;
 
   constructor(section: HTMLElement) {
     const facts = element("dl", { class: "facts" });
@@ -16,8 +27,7 @@ export class ServiceSection {
       this.#facts.set(name, value);
       facts.append(element("div", {}, element("dt", {}, name), value));
     }
-    const details = element("div", { class: "service-details" }, this.#work, this.#failures);
-    section.append(element("h2", { id: "service-heading" }, "Service"), facts, details);
+    section.append(element("h2", { id: "service-heading" }, "Service"), facts, this.#details);
   }
 
   show({ service, nowUnixMs, member }: AdminStatus): void {
@@ -28,20 +38,30 @@ export class ServiceSection {
     this.#set("Failed work", formatNumber(service.workFailed));
     this.#set("Kept keys", formatNumber(service.keys));
     this.#set("Watches", member.role === "leader" ? formatNumber(service.watches) : "–");
-    this.#replace(this.#work, [work, workKinds], () => workTable(work, workKinds));
-    this.#replace(this.#failures, failedAttempts, () => failureList(failedAttempts));
+    showChanged(this.#work, [work, workKinds], () => workTable(work, workKinds));
+    showChanged(this.#failures, failedAttempts, () => failureList(failedAttempts));
+    const { tableSizes, systemTables, handlers } = service;
+    showChanged(this.#tables, [tableSizes, systemTables], () => tableList(service));
+    showChanged(this.#handlers, [handlers], () => handlerTable(service));
+    if (tableSizes === undefined || this.#operator !== undefined) return;
+    this.#operator = new OperatorPart(service);
+    this.#details.after(this.#operator.element);
+  }
+
+  /** Never rejects. */
+  async refreshFailures(): Promise<void> {
+    await this.#operator?.refresh();
+  }
+
+  /** Another process answers now, and its schema may have other tables. */
+  reset(): void {
+    this.#operator?.element.remove();
+    this.#operator = undefined;
   }
 
   #set(name: string, text: string): void {
     const value = this.#facts.get(name);
     if (value !== undefined) setText(value, text);
-  }
-
-  /** Keeps the elements of unchanged data, and with them the user's selection. */
-  #replace(place: HTMLElement, data: unknown, elements: () => readonly HTMLElement[]): void {
-    const shown = JSON.stringify(data);
-    if (this.#shown.get(place) !== shown) place.replaceChildren(...elements());
-    this.#shown.set(place, shown);
   }
 }
 
@@ -52,18 +72,55 @@ function deadlineText({ nextDeadlineUnixMs }: ServiceAnswer, nowUnixMs: number):
   return leftMs > 0 ? `in ${formatDuration(leftMs)}` : `${formatDuration(-leftMs)} late`;
 }
 
-function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElement[] {
-  if (work.length === 0) return [];
-  const heads = ["Delayed", "Waiting", "Running"].map((title) => element("th", { class: "number" }, title));
-  const rows = work.map(({ capability, delayed, waiting, running }) => {
-    const cells = [delayed, waiting, running].map((count) => element("td", { class: "number" }, formatNumber(count)));
-    return element("tr", {}, element("th", { scope: "row" }, capability), ...cells);
+function tableList({ tableSizes = [], systemTables: system }: ServiceAnswer): readonly HTMLElement[] {
+  const rows = tableSizes.map(({ name, rows, bytes }) => [name, formatNumber(rows), formatValue(bytes, "bytes")]);
+  const table = figureTable("tables", "Tables", ["Table", "Rows", "Memory"], rows);
+  if (system === undefined) return table;
+  const counts = { Lines: system.lines, "Queued jobs": system.queuedJobs, "Repeating timers": system.repeatingTimers };
+  const texts = Object.entries(counts).map(([name, count]) => `${name}: ${formatNumber(count)}`);
+  return [...table, element("p", { class: "hint" }, texts.join(" · "))];
+}
+
+function handlerTable({ handlers = [] }: ServiceAnswer): readonly HTMLElement[] {
+  const rows = handlers.map(({ message, answered, refused, threw, totalMs, longestMs }) => {
+    const calls = answered + refused + threw;
+    const times = [totalMs / calls, longestMs].map((ms) => formatValue(calls === 0 ? null : ms / 1e3, "seconds"));
+    return [message, ...[calls, refused, threw].map(formatNumber), ...times];
   });
-  const head = element("thead", {}, element("tr", {}, element("th", {}, "Capability"), ...heads));
+  const heads = ["Name", "Calls", "Refused", "Threw", "Mean", "Longest"];
+  return figureTable("handlers", "Commands and queries since this member's start", heads, rows);
+}
+
+function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElement[] {
+  const rows = work.map(({ capability, delayed, waiting, running }) => [
+    capability,
+    ...[delayed, waiting, running].map(formatNumber),
+  ]);
   const part = kinds > work.length ? `: the largest ${work.length} of ${formatNumber(kinds)} capabilities` : "";
+  return figureTable("work", `Unfinished work${part}`, ["Capability", "Delayed", "Waiting", "Running"], rows);
+}
+
+/** A heading and a table whose first column has names, and whose others have numbers; nothing if there are no rows. */
+function figureTable(
+  id: string,
+  title: string,
+  heads: readonly string[],
+  rows: readonly (readonly string[])[],
+): readonly HTMLElement[] {
+  if (rows.length === 0) return [];
+  const head = element("tr", {}, ...heads.map((text, at) => element("th", { class: at > 0 && "number" }, text)));
+  const lines = rows.map(([name = "", ...figures]) => {
+    const cells = figures.map((text) => element("td", { class: "number" }, text));
+    return element("tr", {}, element("th", { scope: "row" }, name), ...cells);
+  });
   return [
-    element("h3", { id: "work-heading" }, `Unfinished work${part}`),
-    element("table", { "aria-labelledby": "work-heading" }, head, element("tbody", {}, ...rows)),
+    element("h3", { id: `${id}-heading` }, title),
+    element(
+      "table",
+      { "aria-labelledby": `${id}-heading` },
+      element("thead", {}, head),
+      element("tbody", {}, ...lines),
+    ),
   ];
 }
 
@@ -72,7 +129,7 @@ function failureList(failures: readonly FailureRow[]): readonly HTMLElement[] {
   const items = failures.map(({ atUnixMs, capability, workId, attempt, isLast, problem }) => {
     const what = `${formatTime(atUnixMs)} · ${capability} ${workId} · attempt ${attempt}`;
     const end = isLast ? element("strong", {}, "the last") : "will be repeated";
-    return element("li", {}, element("p", { class: "when" }, `${what}, `, end), element("p", {}, problem));
+    return element("li", {}, element("p", { class: "when" }, `${what}, `, end), element("p", {}, problem ?? ""));
   });
   return [
     element("h3", { id: "failures-heading" }, "Latest failed attempts"),

@@ -1,4 +1,4 @@
-import type { Readiness } from "../answers.ts";
+import type { Readiness, ServiceAnswer } from "../answers.ts";
 import type { SeriesId } from "../series.ts";
 import type { Charts } from "./charts.ts";
 import { element } from "./element.ts";
@@ -19,15 +19,16 @@ export class TroubleList {
   }
 
   /** `full`: number of full sessions. */
-  show({ reason, problem }: Readiness, full: number): void {
+  show({ reason, problem }: Readiness, full: number, ofService: readonly string[]): void {
     const signs = this.#signs();
-    const shown = JSON.stringify([reason, problem, full, signs]);
+    const shown = JSON.stringify([reason, problem, full, ofService, signs]);
     // If the list has not changed, its elements are kept, with the user's focus and selection.
     if (shown === this.#shown) return;
     this.#shown = shown;
     const items = signs.map(({ text, when }) =>
       element("li", {}, `${text} `, element("span", { class: "when" }, when)),
     );
+    items.unshift(...ofService.map((text) => element("li", {}, text)));
     if (full > 0) items.unshift(this.#fullSessions(full));
     if (problem !== undefined)
       items.unshift(element("li", {}, `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`));
@@ -58,6 +59,17 @@ export class TroubleList {
     // The time is rounded to whole minutes, so that the text does not change too often.
     return spanMs < 60_000 ? "None" : `None in the last ${formatDuration(Math.floor(spanMs / 60_000) * 60_000)}`;
   }
+}
+
+/** The problems that a service keeps until they are mended. */
+export function problemsOf({ systemTables, isMigrationStalled }: ServiceAnswer): readonly string[] {
+  const failed = (noun: string, count = 0) =>
+    count === 0 ? [] : [count === 1 ? `1 ${noun} has failed.` : `${formatNumber(count)} ${noun}s have failed.`];
+  return [
+    ...(isMigrationStalled ? ["A migration does not get on. Its error is among the failed timers."] : []),
+    ...failed("job", systemTables?.failedJobs),
+    ...failed("timer", systemTables?.failedTimers),
+  ];
 }
 
 interface Sign {
