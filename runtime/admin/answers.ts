@@ -127,8 +127,8 @@ export interface FailureRow {
   readonly workId: number;
   readonly attempt: number;
   readonly isLast: boolean;
-  /** `null` for a service with system tables, whose errors only the operator may read. */
-  readonly problem: string | null;
+  /** Empty for a service with system tables, whose errors only the operator may read. */
+  readonly problem: string;
 }
 
 /** The answer of `/readyz`. It contains no names, because it needs no token. */

@@ -2,6 +2,7 @@
 export type {
   AdminStatus,
   FailureRow,
+  HandlerRow,
   MemberStatus,
   Readiness,
   Sample,

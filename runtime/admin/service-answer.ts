@@ -11,7 +11,7 @@ export function serviceAnswer({ work, failedAttempts, nextDeadlineUnixMs, ...cou
     work: largest.sort((one, other) => (one.capability < other.capability ? -1 : 1)).map(shortened),
     workKinds: work.length,
     workUnfinished: work.reduce((sum, row) => sum + sizeOf(row), 0),
-    failedAttempts: failedAttempts.map((row) => shortened(counts.systemTables ? { ...row, problem: null } : row)),
+    failedAttempts: failedAttempts.map((row) => shortened(counts.systemTables ? { ...row, problem: "" } : row)),
   };
 }
 

@@ -1,5 +1,17 @@
 import type { CallOutcome, CallWatcher, Migrator } from "../protocol/replicated/migrator.ts";
-import type { HandlerFigures } from "./service-status.ts";
+
+/** The calls of one command or query in this process, with those that it has applied as a follower or at its start. */
+export interface HandlerFigures {
+  readonly kind: "command" | "query";
+  /** The name of the message in the schema. */
+  readonly message: string;
+  readonly answered: number;
+  readonly refused: number;
+  readonly threw: number;
+  /** The time of all calls. It includes the encoding of the answers, and no waiting. */
+  readonly totalMs: number;
+  readonly longestMs: number;
+}
 
 /** Counts and times the commands and queries of a service. The clock is read here, so the service has none. */
 export class CallMeter implements CallWatcher {

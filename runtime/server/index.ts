@@ -94,6 +94,7 @@ export type { AdmissionOptions, Authorize } from "./access.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
 export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export type { TimeRepair } from "./backup/restored-time.ts";
+export type { HandlerFigures } from "./call-meter.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export type { GatewayRoute } from "./gateway-door.ts";
 export type { GivenLimits } from "./limit-option.ts";

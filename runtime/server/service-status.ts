@@ -6,7 +6,7 @@ import type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 import type { HeapBudget } from "../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import type { WatchLoad } from "../protocol/server/server-load.ts";
-import { CallMeter } from "./call-meter.ts";
+import { CallMeter, type HandlerFigures } from "./call-meter.ts";
 import { limits } from "./limits.ts";
 
 /** The timers, work, idempotency keys and watches of a service, as one member sees them now. */
@@ -38,19 +38,6 @@ export interface ServiceStatus extends WatchLoad {
   readonly workFailed: number;
   /** The latest failed attempts that this process has seen as the leader, newest first. */
   readonly failedAttempts: readonly FailedAttempt[];
-}
-
-/** The calls of one command or query in this process, with those that it has applied as a follower or at its start. */
-export interface HandlerFigures {
-  readonly kind: "command" | "query";
-  /** The name of the message in the schema. */
-  readonly message: string;
-  readonly answered: number;
-  readonly refused: number;
-  readonly threw: number;
-  /** The time of all calls. It includes the encoding of the answers, and no waiting. */
-  readonly totalMs: number;
-  readonly longestMs: number;
 }
 
 /** The unfinished pieces of work of one capability. */

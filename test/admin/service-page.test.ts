@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { pageOpener, violations } from "../support/admin-page.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
 import { describeWithBrowser } from "../support/browser.ts";
-import { build, clubOf, count, mail, type Own, REFUSE, runner, schemaOf } from "../system-tables/club.ts";
+import { build, clubOf, count, mail, type Own, REFUSE, runner, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));
 const MARKUP = "<img src=x onerror=alert(1)>";

@@ -1,6 +1,6 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test } from "vitest";
-import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "./club.ts";
+import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
 
 const built = await build(schemaOf(2));
 const up: Passes<Types> = { users: (row, { tables }) => tables.people.put(row) };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { build, count, mail, schemaOf } from "./club.ts";
+import { build, count, mail, schemaOf } from "../support/club.ts";
 import { READER_TOKEN, serve, TOKEN } from "./served-club.ts";
 
 // Tests the routes of the admin endpoint for rows, jobs and timers.

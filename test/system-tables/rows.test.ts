@@ -1,7 +1,7 @@
 import { DuplicateError } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import type { RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
-import { begin, build, count, mail, type Own, REFUSE, schemaOf } from "./club.ts";
+import { begin, build, count, mail, type Own, REFUSE, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));
 const change = (changes: readonly RowOrder[], onlyNew = false) =>

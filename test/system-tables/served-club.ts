@@ -8,7 +8,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import type { ServiceOptions } from "hawser/service";
 import { onTestFinished } from "vitest";
 import type { BuiltService } from "../support/build-service.ts";
-import { type Club, clubOf, type Own, runner, type Types } from "./club.ts";
+import { type Club, clubOf, type Own, runner, type Types } from "../support/club.ts";
 
 export const TOKEN = "the-token-of-the-operator";
 export const READER_TOKEN = "the-token-of-a-dashboard";

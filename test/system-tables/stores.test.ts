@@ -8,7 +8,7 @@ import type { Passes, ServiceOptions } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MIGRATOR, type Migrator } from "../../runtime/protocol/replicated/migrator.ts";
 import type { BuiltService } from "../support/build-service.ts";
-import { build, clubOf, count, mail, type Own, runner, schemaOf, type Types } from "./club.ts";
+import { build, clubOf, count, mail, type Own, runner, schemaOf, type Types } from "../support/club.ts";
 
 // Tests system tables on a server with a disk: starts of other code, replays, and changes beside commands.
 

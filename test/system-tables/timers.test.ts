@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { nextOfCron } from "../../runtime/service/system/cron.ts";
 import { ownZones } from "../../runtime/shell/zone-rules.ts";
-import { begin, build, count, DAY_MS, mail, type Own, START, schemaOf } from "./club.ts";
+import { begin, build, count, DAY_MS, mail, type Own, START, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));
 const NAME = '["tick",1]';

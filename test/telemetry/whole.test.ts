@@ -23,6 +23,7 @@ import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
 import { changed } from "../support/admin-stage.ts";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
+import { build, clubOf, count, mail, REFUSE, runner, schemaOf, type Types } from "../support/club.ts";
 import { bytes, desk } from "../support/desk.ts";
 import { ClientEnd } from "../support/ends.ts";
 import { followerEngine } from "../support/follower-engine.ts";
@@ -32,7 +33,6 @@ import { Pinboard } from "../support/pinboard.ts";
 import { ProtocolRelay } from "../support/protocol-relay.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { until } from "../support/until.ts";
-import { build, clubOf, count, mail, REFUSE, runner, schemaOf, type Types } from "../system-tables/club.ts";
 
 const usual: Limits = { ...limits };
 const cleanups: (() => unknown)[] = [];

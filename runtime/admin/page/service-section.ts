@@ -129,7 +129,7 @@ function failureList(failures: readonly FailureRow[]): readonly HTMLElement[] {
   const items = failures.map(({ atUnixMs, capability, workId, attempt, isLast, problem }) => {
     const what = `${formatTime(atUnixMs)} · ${capability} ${workId} · attempt ${attempt}`;
     const end = isLast ? element("strong", {}, "the last") : "will be repeated";
-    return element("li", {}, element("p", { class: "when" }, `${what}, `, end), element("p", {}, problem ?? ""));
+    return element("li", {}, element("p", { class: "when" }, `${what}, `, end), element("p", {}, problem));
   });
   return [
     element("h3", { id: "failures-heading" }, "Latest failed attempts"),

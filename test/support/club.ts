@@ -5,13 +5,7 @@ import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import type { Inspection, JobSummary, Order, TimerSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { TestLog } from "../../runtime/testing/test-log.ts";
 import { firstMember, Machine, twinOf } from "../../runtime/testing/test-machine.ts";
-import {
-  type AnyCodec,
-  type AnyMessage,
-  type AnyTypes,
-  type BuiltService,
-  buildService,
-} from "../support/build-service.ts";
+import { type AnyCodec, type AnyMessage, type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 // A service with system tables whose command and query run the functions of a test.
 
