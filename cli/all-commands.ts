@@ -16,6 +16,8 @@ import { keygenCommand } from "./keygen.ts";
 import { lintCommand } from "./lint.ts";
 import { logCommand } from "./log.ts";
 import { restoreCommand } from "./restore.ts";
+import { rowsCommand } from "./state/rows.ts";
+import { timersCommand, workCommand } from "./state/work-and-timers.ts";
 import { tryCommand } from "./try.ts";
 import { upgradeCommand } from "./upgrade.ts";
 import { watchCommand } from "./watch.ts";
@@ -36,6 +38,9 @@ export const allCommands: readonly Command[] = [
   encodeCommand,
   keygenCommand,
   doctorCommand,
+  rowsCommand,
+  workCommand,
+  timersCommand,
   logCommand,
   upgradeCommand,
   clockCommand,

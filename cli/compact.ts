@@ -95,6 +95,24 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
       return `${counted(count, "idempotency key")}, kept until ${new Date(expiresAt).toJSON()}`;
     case "Work":
       return counted(count, "job");
+    case "Queued":
+      return `${counted(count, "queued job")}: let the line go on, or end a job with hawser work --cancel`;
+    case "Head":
+      return `the name of ${counted(count, "line")} of jobs: it ends with its last job`;
+    case "FailedJob":
+      return `${counted(count, "failed job")}: find them with hawser work --failed, and use --retry or --drop`;
+    case "HandledJob":
+      return `${counted(count, "handled job")}, listed for a week: find them with hawser work --failed, and use --drop`;
+    case "FailedTimer":
+      return `${counted(count, "failed timer")}: find them with hawser timers --failed, and use --retry or --cancel`;
+    case "Schedule":
+      return `the key of ${counted(count, "repeating timer")}: hawser timers --cancel ends one`;
+    case "Problem":
+      return `${counted(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser work --failed lists`;
+    case "Migration":
+      return "the row that a migration has last looked at: let the migration end";
+    case "Catalog":
+      return "the stored schema";
     case "Timer":
       return `the key of ${counted(count, "timer")}`;
     case "ServerRequest":

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../codegen/interpret/value.ts";
-import type { extensionIn, LogItem, LogRecord, SnapshotRecord } from "../runtime/engine/inspection/index.ts";
+import type * as inspection from "../runtime/engine/inspection/index.ts";
+import type { LogItem, LogRecord, SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { identityIn, identityValues } from "../runtime/protocol/replicated/store-identity.ts";
 
 /** One line of `hawser log`: where a record stands, and what it says. */
@@ -11,7 +12,7 @@ export interface LogLine {
 }
 
 /** The kinds of payloads, by the names of their families in a service's schema. */
-export type PayloadKind = "command" | "result" | "serverRequest" | "work" | "workResult" | "snapshot";
+export type PayloadKind = "command" | "result" | "serverRequest" | "work" | "workResult" | "snapshot" | "row";
 
 /** Decodes a payload by the user's schema. Returns `undefined` if the schema does not describe this kind. */
 export type PayloadReader = (
@@ -19,36 +20,78 @@ export type PayloadReader = (
   kind: PayloadKind,
 ) => { readonly message: ValueRecord } | { readonly problem: string } | undefined;
 
+/** The decoders that need generated code, which the command loads late. */
+export type Decoders = Pick<typeof inspection, "extensionIn" | "orderIn" | "StateChunks" | "systemRowIn">;
+
 /** A line for each command and each other record of an entry, and at least one for the entry. */
-export function linesOfItem(item: LogItem, read: PayloadReader, readExtension: typeof extensionIn): readonly LogLine[] {
+export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decoders): readonly LogLine[] {
   if (item.type === "gone") return [{ place: {}, type: "Gone", fields: { from: item.from, to: item.to } }];
   const { index, proposedAt, service = [], records, check } = item.entry;
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
   const lines = [...service, ...records].flatMap((record): readonly LogLine[] => {
     if (record.type === "FinishWork") {
-      const extension = readExtension(record);
+      const extension = decoders.extensionIn(record);
       if (extension === undefined) return [lineOfReport(place, record, read)];
       const [{ sessionId, requestId, caller }, { workId, attempt, timeout: timeoutMs }] = [record, extension];
       return [{ place, type: "ExtendWork", fields: { sessionId, requestId, caller, workId, attempt, timeoutMs } }];
     }
     if (record.type === "Limits") return [lineOf(place, { ...record, ...apart("values", record.values) })];
     if (record.type !== "Commands") return [lineOf(place, record)];
-    return record.payloads.map((payload, position) => ({
-      place,
-      type: "Command",
-      fields: {
-        sessionId: record.sessionId,
-        requestId: record.firstRequestId + position,
-        caller: record.caller,
-        idempotencyKey: record.key?.name,
-        ...payloadFields(payload, "command", read),
-      },
-    }));
+    return record.payloads.map((payload, position) => {
+      const order = decoders.orderIn(record.sessionId, payload);
+      if (order) return { place, type: "Order", fields: { operator: record.caller, message: opened(order, read) } };
+      return {
+        place,
+        type: "Command",
+        fields: {
+          sessionId: record.sessionId,
+          requestId: record.firstRequestId + position,
+          caller: record.caller,
+          idempotencyKey: record.key?.name,
+          ...payloadFields(payload, "command", read),
+        },
+      };
+    });
   });
   return lines.length > 0 ? lines : [{ place, type: "Empty", fields: { checkedIndex: check?.index } }];
 }
 
-export function lineOfSnapshot(record: SnapshotRecord, read: PayloadReader): LogLine {
+/** A line for each record of a snapshot, and for each row of a service. */
+export async function* linesOfSnapshot(
+  records: AsyncIterable<SnapshotRecord>,
+  read: PayloadReader,
+  { StateChunks, systemRowIn }: Decoders,
+): AsyncIterable<LogLine> {
+  const chunks = new StateChunks();
+  const line = (type: string, fields: ValueRecord): LogLine => ({ place: {}, type, fields });
+  for await (const record of records) {
+    const chunk = record.type === "State" ? chunks.read(record.chunk) : undefined;
+    if (chunk?.type === "Catalog") yield line("Catalog", { layouts: chunk.layouts.length, schema: chunk.schema });
+    else if (chunk?.type === "SystemRows") {
+      for (const payload of chunk.rows) {
+        const row = systemRowIn(payload);
+        yield line("SystemRow", row ? { message: opened(row, read) } : { payload });
+      }
+    } else if (chunk?.type === "Rows" && chunk.rows[0] && read(chunk.rows[0], "row")) {
+      for (const row of chunk.rows) yield line("Row", payloadFields(row, "row", read));
+    } else if (chunk?.type === "Rewriting" && read(chunk.after, "row")) {
+      yield line("Rewriting", payloadFields(chunk.after, "row", read));
+    } else if (chunk?.type !== "Part") yield lineOfSnapshot(record, read);
+  }
+}
+
+/** An order or a system row, with the frames of the service within it as messages. */
+function opened(value: unknown, read: PayloadReader, name = ""): Value {
+  if (value instanceof Uint8Array) {
+    const reading = read(value, name === "piece" ? "work" : name === "result" ? "workResult" : "row");
+    return reading !== undefined && "message" in reading ? reading.message : value;
+  }
+  if (Array.isArray(value)) return value.map((item) => opened(item, read));
+  if (typeof value !== "object" || value === null) return value as Value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, opened(item, read, key)]));
+}
+
+function lineOfSnapshot(record: SnapshotRecord, read: PayloadReader): LogLine {
   const withPayload = (fields: object, payload: Uint8Array | undefined, kind: PayloadKind) =>
     lineOf({}, { ...fields, ...(payload && payloadFields(payload, kind, read)), type: record.type });
   switch (record.type) {
@@ -132,7 +175,7 @@ function valueText(value: Value | undefined): string {
 }
 
 /** Writes characters that a terminal would obey, or that reverse a line, as escapes of JSON. They occur only in quotes. */
-function escaped(line: string): string {
+export function escaped(line: string): string {
   return line.replace(obeyed, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 

@@ -1,11 +1,15 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
+import type { OwnFunctions } from "../codegen/interpret/functions.ts";
+import type { Model } from "../codegen/model/model.ts";
 import { reasonOf } from "../codegen/output.ts";
+import type { SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { InvalidArgumentError } from "../runtime/protocol/shared/errors.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
-import { jsonText, type LogLine, lineOfSnapshot, linesOfItem, type PayloadReader, plainText } from "./log-lines.ts";
+import { jsonText, type LogLine, linesOfItem, linesOfSnapshot, type PayloadReader, plainText } from "./log-lines.ts";
 import { ownFunctions } from "./own-functions.ts";
 import { loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { storedModel } from "./state/stored-schema.ts";
 import { type SelectedStore, selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 
 export const logCommand: Command = {
@@ -17,13 +21,15 @@ servers may run meanwhile. The command changes nothing.
 A log begins after its last snapshot, and a clean stop takes one. --snapshot prints that instead: the sessions, their
 kept answers, the work, timers, idempotency keys and the state. A backup consists of a snapshot.
 
+The snapshot of a service with system tables has its schema, so its commands, rows and orders need no --schema.
+
 Usage:
   hawser log DIR|BACKUP [--schema FILE] [--from INDEX] [--to INDEX] [--snapshot] [--json]
   hawser log --etcd URL,URL …
 
 Options:
 ${storeUsage}
-  --schema FILE           decodes payloads by its families command, result, serverRequest, work, workResult and snapshot
+  --schema FILE           decodes payloads by its families command, result, serverRequest, work, workResult, row and snapshot
   --family NAME           the family of the commands, if it has another name
   --from INDEX            the first entry to print
   --to INDEX              the last entry to print
@@ -48,9 +54,13 @@ Example:
     const source = await sourceOf(selectedStore(values), positionals);
     const showsSnapshot = values.snapshot === true || source.kind === "backup";
     const range = rangeOf(values.from, values.to, showsSnapshot);
-    const read = await payloadReader(values.schema, values.family, output);
-    if (read === undefined) return 1;
-    const lines = source.kind === "backup" ? backupLines(source.path, read) : storeLines(source, range, read);
+    const { schema, family } = values;
+    if (schema === undefined && family !== undefined)
+      throw new CommandError("--family belongs to --schema, which is missing");
+    const read = schema === undefined ? undefined : await schemaReader(schema, family ?? "command", output);
+    if (schema !== undefined && read === undefined) return 1;
+    const lines =
+      source.kind === "backup" ? backupLines(source.path, read, output) : storeLines(source, range, read, output);
     await printAll(lines, values.json ? jsonText : plainText, output);
     return 0;
   },
@@ -88,26 +98,38 @@ function indexOf(option: string, text: string | undefined): number | undefined {
 }
 
 /** Returns `undefined` after it has printed the errors of the schema. */
-async function payloadReader(
-  schema: string | undefined,
-  family: string | undefined,
-  output: CommandOutput,
-): Promise<PayloadReader | undefined> {
-  if (schema === undefined) {
-    if (family !== undefined) throw new CommandError("--family belongs to --schema, which is missing");
-    return () => undefined;
-  }
+async function schemaReader(schema: string, commands: string, output: CommandOutput) {
   const document = await loadSchemaFile(schema, output);
   if (document === undefined) return undefined;
   const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
-  const { readFrame } = await import("../codegen/interpret/read-frame.ts");
   const model = lowerSchema(document);
   const families = model.all.families.map(({ name }) => name);
-  const commands = family ?? "command";
   if (!families.includes(commands)) {
     throw new CommandError(`${schema} has no family "${commands}": give --family with one of ${families.join(", ")}`);
   }
-  const functions = await ownFunctions(schema, model.functions);
+  return readerOf(model, commands, await ownFunctions(schema, model.functions));
+}
+
+/** Reads payloads by the schema in a snapshot. Without one, or if it cannot be used, they stay bytes. */
+async function catalogReader(records: AsyncIterable<SnapshotRecord>, output: CommandOutput): Promise<PayloadReader> {
+  const { catalogIn } = await import("../runtime/engine/inspection/index.ts");
+  // The log of a store with a damaged snapshot is still of use, and printing the snapshot names the damage.
+  const catalog = await catalogIn(records).catch(() => undefined);
+  if (catalog === undefined) return NO_READER;
+  try {
+    const model = await storedModel(catalog);
+    if (model.functions === undefined) return await readerOf(model, "command", {});
+    throw new CommandError("the stored schema has functions of its own, so give --schema");
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    output.printError(`payloads are not decoded: ${error.message}`);
+    return NO_READER;
+  }
+}
+
+async function readerOf(model: Model, commands: string, functions: OwnFunctions): Promise<PayloadReader> {
+  const { readFrame } = await import("../codegen/interpret/read-frame.ts");
+  const families = model.all.families.map(({ name }) => name);
   return (payload, kind) => {
     const name = kind === "command" ? commands : kind;
     if (!families.includes(name)) return undefined;
@@ -118,38 +140,59 @@ async function payloadReader(
 
 // The readers need generated code. They are imported late, because the other commands must run without that code.
 
-async function* storeLines(store: SelectedStore, range: Range, read: PayloadReader): AsyncIterable<LogLine> {
-  const { extensionIn, openDirectorySource, readLog, readSnapshot } = await import(
-    "../runtime/engine/inspection/index.ts"
-  );
+async function* storeLines(
+  store: SelectedStore,
+  range: Range,
+  given: PayloadReader | undefined,
+  output: CommandOutput,
+): AsyncIterable<LogLine> {
+  const inspection = await import("../runtime/engine/inspection/index.ts");
+  const { openDirectorySource, readLog, readSnapshot } = inspection;
   const source =
     store.kind === "directory"
       ? await openDirectorySource(store.directory)
       : await (await import("../runtime/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
   try {
+    const { snapshot } = source;
+    const chunks = snapshot?.chunks;
+    const records = chunks && (() => readSnapshot(chunks(), snapshot.index));
+    const read = given ?? (records ? await catalogReader(records(), output) : NO_READER);
     if (range !== "snapshot") {
-      for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read, extensionIn);
+      for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read, inspection);
       return;
     }
-    const { snapshot } = source;
     if (snapshot === undefined) throw new CommandError("the store has no snapshot yet: leave --snapshot out");
-    if (snapshot.chunks === undefined) {
+    if (records === undefined) {
       throw new CommandError("the snapshots are on the disks of the members: take a backup, and print that");
     }
-    for await (const record of readSnapshot(snapshot.chunks(), snapshot.index)) yield lineOfSnapshot(record, read);
+    yield* linesOfSnapshot(records(), read, inspection);
   } finally {
     await source.close();
   }
 }
 
-async function* backupLines(path: string, read: PayloadReader): AsyncIterable<LogLine> {
+async function* backupLines(
+  path: string,
+  given: PayloadReader | undefined,
+  output: CommandOutput,
+): AsyncIterable<LogLine> {
+  const inspection = await import("../runtime/engine/inspection/index.ts");
   const { readBackup } = await import("../runtime/server/backup/backup-file.ts");
+  let takenAt = "";
+  async function* records(): AsyncGenerator<SnapshotRecord> {
+    for await (const part of readBackup(createReadStream(path))) {
+      takenAt = new Date(part.info.takenAtUnixMs).toISOString();
+      yield* part.records;
+    }
+  }
   let isFirst = true;
   try {
-    for await (const { records, info } of readBackup(createReadStream(path))) {
-      if (isFirst) yield { place: {}, type: "Backup", fields: { takenAt: new Date(info.takenAtUnixMs).toISOString() } };
+    // The catalog comes after the work and the kept answers, and a pipe can be read only once.
+    const read = given ?? ((await stat(path)).isFile() ? await catalogReader(records(), output) : NO_READER);
+    for await (const line of linesOfSnapshot(records(), read, inspection)) {
+      if (isFirst) yield { place: {}, type: "Backup", fields: { takenAt } };
       isFirst = false;
-      for (const record of records) yield lineOfSnapshot(record, read);
+      yield line;
     }
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
@@ -177,3 +220,4 @@ async function printAll(lines: AsyncIterable<LogLine>, textOf: (line: LogLine) =
 }
 
 const waitingCharactersMax = 65_536;
+const NO_READER: PayloadReader = () => undefined;

@@ -15,6 +15,8 @@ export const operatorUsage = `  --token-file FILE   the file with the endpoint's
 /** The admin endpoint of the member that leads. Its methods throw a CommandError unless the answer has the status 200. */
 export interface Leader {
   readonly memberId: string;
+  /** False only with the option `orFollower`. */
+  readonly isLeader: boolean;
   readonly isRetired: boolean;
   /** The newest version of the state machine that the code of any member has; 0 if none has said it. */
   readonly newestVersion: number;
@@ -22,7 +24,23 @@ export interface Leader {
   readonly problems: readonly string[];
   read(path: string): Promise<AsyncIterable<Uint8Array>>;
   get(path: string): Promise<Readonly<Record<string, unknown>>>;
-  post(path: string): Promise<Readonly<Record<string, unknown>>>;
+  post(path: string, body?: string): Promise<Readonly<Record<string, unknown>>>;
+}
+
+/** An endpoint has answered with an error. */
+export class Refusal extends CommandError {
+  readonly status: number | undefined;
+  readonly reason: string;
+  /** The line of an order that was refused, from 0. */
+  readonly position: number | undefined;
+
+  constructor({ origin }: URL, status: number | undefined, { error, position }: Readonly<Record<string, unknown>>) {
+    const reason = String(error).replace(/\p{Cc}/gu, " ");
+    super(`${origin} answers: ${reason}`);
+    this.status = status;
+    this.reason = reason;
+    this.position = typeof position === "number" ? position : undefined;
+  }
 }
 
 /** What an endpoint of any release says at `/api/leader`. */
@@ -46,9 +64,14 @@ type OperatorValues = { readonly [Name in keyof typeof operatorOptions]?: string
 
 /**
  * Finds the leader among the endpoints, and waits for the end of an election. Throws a CommandError, also if the endpoints
- * belong to two stores.
+ * belong to two stores. With `orFollower` any member that serves will do if none of them leads.
  */
-export async function findLeader(command: string, urls: readonly string[], values: OperatorValues): Promise<Leader> {
+export async function findLeader(
+  command: string,
+  urls: readonly string[],
+  values: OperatorValues,
+  { orFollower = false }: { readonly orFollower?: boolean } = {},
+): Promise<Leader> {
   if (urls.length === 0) {
     throw new CommandError(`${command} needs the URL of an admin endpoint (see hawser ${command} --help)`);
   }
@@ -66,14 +89,16 @@ export async function findLeader(command: string, urls: readonly string[], value
     const rival = others.find(
       ({ logId, memberId }) => !logId || logId !== leader?.logId || memberId !== leader.memberId,
     );
-    if (leader !== undefined && rival === undefined) {
-      const { endpoint, memberId, isRetired } = leader;
+    const chosen = leader ?? members.find(({ phase }) => orFollower && phase === "serving");
+    if (chosen !== undefined && rival === undefined) {
+      const { endpoint, memberId, isLeader, isRetired } = chosen;
       const working = { endpoint, token, timeoutMs };
       const get = async (path: string) => jsonOf(await ask(working, "GET", path), endpoint);
-      const post = async (path: string) => jsonOf(await ask(working, "POST", path), endpoint);
+      const post = async (path: string, body?: string) => jsonOf(await ask(working, "POST", path, body), endpoint);
       const problems = outcomes.filter((outcome) => typeof outcome === "string");
       return {
         memberId,
+        isLeader,
         isRetired,
         newestVersion: Math.max(0, ...members.map(({ newestVersion }) => newestVersion ?? 0)),
         problems,
@@ -150,7 +175,7 @@ interface Asking {
 }
 
 /** Redirects are not followed, because they would take the token along. */
-async function ask(asking: Asking, method: string, path: string): Promise<AsyncIterable<Uint8Array>> {
+async function ask(asking: Asking, method: string, path: string, sent?: string): Promise<AsyncIterable<Uint8Array>> {
   const { endpoint, token, timeoutMs: timeout, signal } = asking;
   const send = endpoint.protocol === "https:" ? requestHttps : requestHttp;
   const headers = { Authorization: `Bearer ${token}` };
@@ -165,7 +190,7 @@ async function ask(asking: Asking, method: string, path: string): Promise<AsyncI
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     request.on("response", resolve);
     request.on("error", (error) => reject(failure("does not answer", error)));
-    request.end();
+    request.end(sent);
   });
   async function* body(): AsyncGenerator<Uint8Array> {
     try {
@@ -175,9 +200,9 @@ async function ask(asking: Asking, method: string, path: string): Promise<AsyncI
     }
   }
   if (response.statusCode === 200) return body();
-  const { error } = await jsonOf(body(), endpoint).catch(() => ({ error: `the status ${response.statusCode}` }));
+  const answer = await jsonOf(body(), endpoint).catch(() => ({ error: `the status ${response.statusCode}` }));
   if (response.statusCode === 404) throw noEndpoint(endpoint);
-  throw new CommandError(`${endpoint.origin} answers: ${String(error).replace(/\p{Cc}/gu, " ")}`);
+  throw new Refusal(endpoint, response.statusCode, answer);
 }
 
 async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<Readonly<Record<string, unknown>>> {

@@ -11,20 +11,21 @@ The change of a service is tried on a copy first, and nothing changes if it fail
 waits until all rows are written anew. Give the admin endpoints of all members.
 
 Usage:
-  hawser upgrade URL... [--to VERSION] [--accept-loss]
+  hawser upgrade URL... [--to VERSION] [--accept-loss] [--try]
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares
   --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
+  --try               only tries the change of a service on the leader's copy, and changes nothing
 ${operatorUsage}
 
-Exit codes: 0 the change is complete; 2 it is not, or the answer was lost. You may repeat the command.
+Exit codes: 0 the change is complete, or its trial has passed; 2 it has failed, or the answer was lost. You may repeat the command.
 
 Example:
   hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
 
   async run(args, output) {
-    const own = { to: { type: "string" }, "accept-loss": { type: "boolean" } } as const;
+    const own = { to: { type: "string" }, "accept-loss": { type: "boolean" }, try: { type: "boolean" } } as const;
     const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, ...own });
     const { to } = values;
     if (to !== undefined && !/^[1-9]\d{0,9}$/.test(to)) {
@@ -32,15 +33,21 @@ Example:
     }
     const leader = await findLeader("upgrade", positionals, values);
     for (const problem of leader.problems) output.printError(problem);
-    output.printError(`${leader.memberId} leads, and asks all members`);
+    output.printError(
+      `${leader.memberId} leads, and ${values.try ? "tries the change on a copy" : "asks all members"}`,
+    );
     const parameters = [to && `version=${to}`, values["accept-loss"] && "accept-loss"].filter(Boolean);
-    const { index, version } = await leader.post(`api/upgrade?${parameters.join("&")}`);
+    const { index, version } = await leader.post(
+      `api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`,
+    );
     // A leader with an earlier release of hawser does not notice that its own code is the old one.
     if (to === undefined && leader.newestVersion > Number(version)) {
       const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is in force`;
       throw new CommandError(`${problem}: run the new release on all members first`);
     }
-    output.print(`version ${version} is in force from entry ${index} on`);
+    if (values.try)
+      output.print(`version ${version} has passed its trial with the state of entry ${index}; nothing has changed`);
+    else output.print(`version ${version} is in force from entry ${index} on`);
     return 0;
   },
 });

@@ -4,6 +4,10 @@ import { compactCommand } from "../../cli/compact.ts";
 import { diffCommand } from "../../cli/diff.ts";
 import { freezeCommand } from "../../cli/freeze.ts";
 import { generateCommand } from "../../cli/generate.ts";
+import { logCommand } from "../../cli/log.ts";
+import { rowsCommand } from "../../cli/state/rows.ts";
+import { timersCommand, workCommand } from "../../cli/state/work-and-timers.ts";
+import { upgradeCommand } from "../../cli/upgrade.ts";
 import { plain } from "../../codegen/paint.ts";
 
 /** The output of a command. */
@@ -18,9 +22,18 @@ export interface Outcome {
 /** Runs a `hawser` command in this process. The first argument is its name. */
 export async function runHawser(args: readonly string[]): Promise<Outcome> {
   const [name, ...rest] = args;
-  const command = [checkCommand, compactCommand, freezeCommand, diffCommand, generateCommand].find(
-    (candidate) => candidate.name === name,
-  );
+  const command = [
+    checkCommand,
+    compactCommand,
+    freezeCommand,
+    diffCommand,
+    generateCommand,
+    logCommand,
+    rowsCommand,
+    timersCommand,
+    upgradeCommand,
+    workCommand,
+  ].find((candidate) => candidate.name === name);
   if (command === undefined) throw new Error(`no command ${name}`);
   const lines: { readonly text: string; readonly isError: boolean }[] = [];
   const output: CommandOutput = {

@@ -1,4 +1,8 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { SystemMessage } from "../../../generated/tables/messages.ts";
+
+/** A kind of record. Within a service's state: a system table or the catalog, and `State` for its own rows. */
+export type SnapshotPlace = SnapshotRecord["type"] | SystemMessage["type"] | "Catalog";
 
 /** What a compaction has to tell about a directory. Indexes are those that the state machine and the reports use. */
 export type Finding =
@@ -19,7 +23,7 @@ export type Finding =
   | {
       readonly type: "inSnapshot";
       readonly index: number;
-      readonly record: SnapshotRecord["type"];
+      readonly record: SnapshotPlace;
       readonly count: number;
       readonly expiresAt: number;
     };

@@ -1,6 +1,13 @@
-import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
-import { openDirectorySource, readLog, readSnapshot } from "../inspection/index.ts";
-import type { Finding } from "./findings.ts";
+import {
+  mayChangeState,
+  openDirectorySource,
+  readLog,
+  readSnapshot,
+  type SnapshotRecord,
+  StateChunks,
+  systemRowIn,
+} from "../inspection/index.ts";
+import type { Finding, SnapshotPlace } from "./findings.ts";
 import type { TextSearch } from "./text-search.ts";
 
 /** Says what the store of one machine still has, and which of its records have a text. */
@@ -12,7 +19,7 @@ export async function* surveyStore(directory: string, search: TextSearch): Async
     let [changeCount, count, firstIndex] = [0, 0, 0];
     for await (const item of readLog(source, 1, Number.MAX_SAFE_INTEGER)) {
       if (item.type === "gone") continue;
-      if (mayDeleteRows(item.entry)) changeCount += 1;
+      if (mayChangeState(item.entry)) changeCount += 1;
       if (search.isEmpty || !search.isIn(item.entry)) continue;
       count += 1;
       firstIndex ||= item.entry.index;
@@ -32,21 +39,27 @@ export async function* surveySnapshot(
 ): AsyncIterable<Finding> {
   const found = new Map<string, Finding & { readonly type: "inSnapshot" }>();
   let index = engineIndex;
-  for await (const { type, ...fields } of readSnapshot(chunks, engineIndex)) {
-    if ("appliedIndex" in fields) index = fields.appliedIndex;
+  const state = new StateChunks();
+  for await (const record of readSnapshot(chunks, engineIndex)) {
+    if (record.type === "Start") index = record.appliedIndex;
     if (search.isEmpty) break;
-    if (!search.isIn(fields)) continue;
-    const { count = 0, expiresAt: former = 0 } = found.get(type) ?? {};
-    const expiresAt = Math.max(former, "expiresAt" in fields ? fields.expiresAt : 0);
-    found.set(type, { type: "inSnapshot", index, record: type, count: count + 1, expiresAt });
+    for (const type of placesIn(record, state, search)) {
+      const { count = 0, expiresAt: former = 0 } = found.get(type) ?? {};
+      const expiresAt = Math.max(former, "expiresAt" in record ? record.expiresAt : 0);
+      found.set(type, { type: "inSnapshot", index, record: type, count: count + 1, expiresAt });
+    }
   }
   yield { type: "snapshot", index };
   yield* found.values();
 }
 
-/** Other entries carry only checks and limits. They can follow the snapshot of a good stop. */
-function mayDeleteRows({ records, service = [] }: AppliedEntry): boolean {
-  return (
-    records.length > 0 || service.some(({ type }) => type === "Wake" || type === "Version" || type === "EndSessions")
-  );
+/** Where a record has a text: once for each row of a system table, because each kind of them has its own remedy. */
+function placesIn(record: SnapshotRecord, state: StateChunks, search: TextSearch): readonly SnapshotPlace[] {
+  const chunk = record.type === "State" ? state.read(record.chunk) : undefined;
+  if (chunk?.type === "Part") return [];
+  if (chunk?.type === "SystemRows")
+    return chunk.rows.filter((row) => search.isIn(row)).map((row) => systemRowIn(row)?.type ?? "State");
+  const { type, ...fields } = record;
+  if (!search.isIn(chunk ? { ...chunk, type: undefined } : fields)) return [];
+  return [chunk?.type === "Catalog" ? "Catalog" : type];
 }

@@ -1,6 +1,14 @@
-/** Reads stores for `hawser log`, without changing them. */
+/** Reads stores for `hawser log` and `hawser rows`, without changing them. */
 
 export { extensionIn } from "../../protocol/replicated/work-extensions.ts";
 export { EngineError } from "../consensus.ts";
 export { openDirectorySource } from "./directory-source.ts";
-export { type LogItem, type LogRecord, readLog, readSnapshot, type SnapshotRecord } from "./read-log.ts";
+export {
+  type LogItem,
+  type LogRecord,
+  mayChangeState,
+  readLog,
+  readSnapshot,
+  type SnapshotRecord,
+} from "./read-log.ts";
+export { type Catalog, catalogIn, orderIn, StateChunks, systemRowIn } from "./state-chunks.ts";

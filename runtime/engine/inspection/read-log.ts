@@ -34,6 +34,13 @@ export async function* readSnapshot(chunks: AsyncIterable<Uint8Array>, index: nu
   for await (const chunk of chunks) yield* readSnapshotChunk(chunk, index).records;
 }
 
+/** Other entries carry only checks and limits. They can follow the snapshot of a good stop. */
+export function mayChangeState({ records, service = [] }: AppliedEntry): boolean {
+  return (
+    records.length > 0 || service.some(({ type }) => type === "Wake" || type === "Version" || type === "EndSessions")
+  );
+}
+
 /** A restored store continues the indexes of its backup, while its engine counts from 1. */
 async function indexBaseOf(source: LogSource): Promise<number> {
   const { snapshot } = source;

@@ -1,0 +1,50 @@
+import { CommandError } from "../command.ts";
+import { operatorOptions, operatorUsage } from "../operator.ts";
+
+/** The options that `hawser rows`, `work` and `timers` share, for `parseOptions`. */
+export const stateOptions: typeof operatorOptions & Readonly<Record<"limit" | "as" | "functions", { type: "string" }>> =
+  {
+    ...operatorOptions,
+    limit: { type: "string" },
+    as: { type: "string" },
+    functions: { type: "string" },
+  };
+
+export type StateValues = { readonly [Name in keyof typeof stateOptions]?: string | undefined };
+
+/** The lines of a command's help for `stateOptions`. */
+export const stateUsage: string = `  --limit COUNT       prints at most so many lines
+  --as NAME           the name that the log keeps with a change. Nobody checks it. Default: your user's name
+  --functions FILE    for a directory or a backup: the module with the schema's own functions, if it has one
+${operatorUsage}
+
+SOURCE is the admin endpoints of a running service, a data directory, or a backup. A change needs the endpoint of the
+leader, so give those of all members. A directory shows its last snapshot. docs/state.md is the guide.`;
+
+/** Where the state of a service is: at admin endpoints, or in a directory or a backup. */
+export type Source = { readonly urls: readonly string[] } | { readonly path: string };
+
+/** Separates the source from the operands after it. */
+export function sourceIn(command: string, operands: readonly string[]): [Source, readonly string[]] {
+  const [path] = operands;
+  if (!path) throw usageError(command, `${command} needs the URL of an admin endpoint, a data directory or a backup`);
+  const end = operands.findIndex((operand) => !/^[a-z]+:\/\//i.test(operand));
+  if (end === 0) return [{ path }, operands.slice(1)];
+  return end < 0 ? [{ urls: operands }, []] : [{ urls: operands.slice(0, end) }, operands.slice(end)];
+}
+
+/** Refuses the options that would have no effect. */
+export function refuseOptions(command: string, values: object, names: readonly string[], where: string): void {
+  const stray = names.find((name) => Reflect.get(values, name) !== undefined);
+  if (stray !== undefined) throw usageError(command, `--${stray} has no meaning ${where}`);
+}
+
+export function usageError(command: string, problem: string): CommandError {
+  return new CommandError(`${problem} (see hawser ${command} --help)`);
+}
+
+/** `true` is a parameter without a value. */
+export function parametersOf(values: Readonly<Record<string, string | boolean | undefined>>): URLSearchParams {
+  const given = Object.entries(values).filter(([, value]) => value !== undefined && value !== false);
+  return new URLSearchParams(given.map(([name, value]): [string, string] => [name, value === true ? "" : `${value}`]));
+}

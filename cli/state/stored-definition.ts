@@ -1,0 +1,50 @@
+import { basename } from "node:path";
+import type { Model } from "../../codegen/model/model.ts";
+import { familyNamed, keyFieldsOf, timerKeyOf } from "../../codegen/model/service-model.ts";
+import { isVersioned } from "../../codegen/plan/frame-parts.ts";
+import type { Catalog } from "../../runtime/engine/inspection/index.ts";
+import type { FamilyCodec, Message, ServiceDefinition, TableDefinition } from "../../runtime/service/definition.ts";
+import type { Layout } from "../../runtime/service/layouts.ts";
+import * as wire from "../../runtime/wire/index.ts";
+import { CommandError } from "../command.ts";
+import { ownFunctions } from "../own-functions.ts";
+import { requirePeers } from "../schema-file.ts";
+import { storedModel } from "./stored-schema.ts";
+
+/** As much of a service's definition as reading its state needs. A store never chooses a module, so `functions` is the user's path. */
+export async function storedDefinition(catalog: Catalog, functions: string | undefined): Promise<ServiceDefinition> {
+  const model = await storedModel(catalog);
+  if (model.functions !== undefined && functions === undefined)
+    throw new CommandError("the stored schema has functions of its own: name their module with --functions FILE");
+  const { loadCodec } = await requirePeers(() => import("../../codegen/trial/load-codec.ts"));
+  const own = functions === undefined ? {} : await ownFunctions(functions, `./${basename(functions)}`);
+  const generated = loadCodec(model, wire, own);
+  const codecs = ["row", "work", "workResult"].flatMap((family) => {
+    const type = familyNamed(model, family)?.typeName;
+    if (type === undefined) return [];
+    const read = generated[`decode${type}`] as (frame: Uint8Array) => unknown;
+    const decode = isVersioned(model) ? read : (frame: Uint8Array) => ({ version: 1, message: read(frame) as Message });
+    return [[family, { encode: generated[`encode${type}`], decode } as FamilyCodec]];
+  });
+  const layouts = catalog.layouts.map(({ kind, values, ...layout }): Layout => {
+    return { ...layout, kind: kind as Layout["kind"], values: values.map(({ path, form }) => [path, form]) };
+  });
+  return {
+    name: model.protocol,
+    versions: model.versions.map(({ number }) => number),
+    codecs: Object.fromEntries(codecs),
+    flows: [],
+    tables: tablesOf(model),
+    timers: Object.entries(model.timers ?? {}).map(([name, { key }]) => ({ name, key: timerKeyOf(key, model.all) })),
+    systemTablesSince: model.systemTablesSince ?? 1,
+    catalog: { schema: catalog.schema, json: catalog.json, layouts },
+  };
+}
+
+function tablesOf(model: Model): readonly TableDefinition[] {
+  return Object.entries(model.tables ?? {}).map(([name, { tag, row, message, since, key, indexes }]) => {
+    const fields = (names: readonly string[]) => keyFieldsOf(row, model.all, names);
+    const indexFields = Object.entries(indexes).map(([index, names]) => [index, fields(names)]);
+    return { name, tag, message, since, key: fields(key), indexes: Object.fromEntries(indexFields) };
+  });
+}

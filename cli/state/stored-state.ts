@@ -1,0 +1,100 @@
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { reasonOf } from "../../codegen/output.ts";
+import {
+  mayChangeState,
+  openDirectorySource,
+  readLog,
+  readSnapshot,
+  type SnapshotRecord,
+  StateChunks,
+} from "../../runtime/engine/inspection/index.ts";
+import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
+import { readBackup } from "../../runtime/server/backup/backup-file.ts";
+import { ServiceInspection } from "../../runtime/service/service-inspection.ts";
+import { ServiceMessages } from "../../runtime/service/service-messages.ts";
+import { restored } from "../../runtime/service/table-snapshots.ts";
+import { CommandError, type CommandOutput } from "../command.ts";
+import { storedDefinition } from "./stored-definition.ts";
+
+/** Loads the snapshot of a data directory, or a backup, by the schema in its catalog. */
+export async function storedState(
+  path: string,
+  functions: string | undefined,
+  output: CommandOutput,
+): Promise<Inspection> {
+  try {
+    const isDirectory = (await stat(path)).isDirectory();
+    return await inspectionOf(isDirectory ? directoryRecords(path, output) : backupRecords(path), path, functions);
+  } catch (cause) {
+    if (!(cause instanceof Error && "syscall" in cause)) throw cause;
+    throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+async function inspectionOf(records: AsyncIterable<SnapshotRecord>, path: string, functions: string | undefined) {
+  const work: SnapshotRecord[] = [];
+  const timers = new Map<string, SnapshotRecord & { readonly type: "Timer" }>();
+  // All is read before the tables are built, because a running server replaces its snapshot, and a backup's checksum comes last.
+  const chunks: Uint8Array[] = [];
+  for await (const record of records) {
+    if (record.type === "State") chunks.push(new Uint8Array(record.chunk));
+    else if (record.type === "Work") work.push({ ...record, payload: new Uint8Array(record.payload) });
+    else if (record.type === "Timer") timers.set(record.name, record);
+  }
+  const reader = new StateChunks();
+  let first: ReturnType<StateChunks["read"]>;
+  for (const chunk of chunks) {
+    first = reader.read(chunk);
+    if (first?.type !== "Part") break;
+  }
+  if (first?.type !== "Catalog") {
+    const why = "a snapshot has one only if the schema's systemTables were in force";
+    const cure = "give the URL of the service's admin endpoint, or use hawser log --snapshot --schema FILE";
+    throw new CommandError(`${path} has no catalog that describes its rows; ${why}: ${cure}`);
+  }
+  const definition = await storedDefinition(first, functions);
+  const database = await restored(definition, taken(chunks), undefined);
+  const scheduled = {
+    timerAt: (name: string) => timers.get(name)?.at,
+    timers: () => timers.values(),
+    work: () => work,
+  };
+  return new ServiceInspection(database, new ServiceMessages(definition), scheduled);
+}
+
+/** Frees each chunk that was read. */
+async function* taken(chunks: Uint8Array[]): AsyncGenerator<Uint8Array> {
+  chunks.reverse();
+  for (let chunk = chunks.pop(); chunk !== undefined; chunk = chunks.pop()) yield chunk;
+}
+
+async function* backupRecords(path: string): AsyncGenerator<SnapshotRecord> {
+  for await (const { records } of readBackup(createReadStream(path))) yield* records;
+}
+
+async function* directoryRecords(directory: string, output: CommandOutput): AsyncGenerator<SnapshotRecord> {
+  const source = await openDirectorySource(directory);
+  try {
+    const { snapshot } = source;
+    if (snapshot?.chunks === undefined) throw new CommandError(`${directory} has no snapshot yet. ${PRESENT_STATE}`);
+    let [index, count] = [0, 0];
+    for await (const record of readSnapshot(snapshot.chunks(), snapshot.index)) {
+      if (record.type === "Start") index = record.appliedIndex;
+      yield record;
+    }
+    for await (const item of readLog(source, index + 1, Number.MAX_SAFE_INTEGER))
+      if (item.type === "gone") count += item.to - item.from + 1;
+      else if (mayChangeState(item.entry)) count += 1;
+    if (count === 0) return;
+    const later = `${count} later ${count === 1 ? "entry is" : "entries are"} left out`;
+    output.printError(
+      `This is the state after entry ${index}: ${later}, which only the service can apply. ${PRESENT_STATE}`,
+    );
+  } finally {
+    await source.close();
+  }
+}
+
+const PRESENT_STATE =
+  "For the present state, give the URL of the running service's admin endpoint, or stop the service cleanly, which takes a snapshot.";

@@ -1,0 +1,78 @@
+import { isUtf8 } from "node:buffer";
+
+/** A line that is not blank. Lines count from 1, with the blank ones. */
+export interface TextLine {
+  readonly number: number;
+  readonly text: string;
+}
+
+export class LineError extends Error {
+  override readonly name = "LineError";
+  readonly number: number;
+
+  constructor(number: number, problem: string) {
+    super(problem);
+    this.number = number;
+  }
+}
+
+/** Splits a file in UTF-8 or UTF-16 into lines, which end with LF, CRLF or CR. Throws `LineError`. */
+export class LineSplitter {
+  readonly #lengthMax: number;
+  #encoding: "utf-8" | "utf-16le" | "utf-16be" | undefined;
+  /** The first byte of the file, or half of a unit of UTF-16. */
+  #rest: Buffer = Buffer.alloc(0);
+  /** The start of the present line, with one character for each unit of the encoding. */
+  #units = "";
+  #isAfterReturn = false;
+  #number = 1;
+
+  constructor(lengthMax: number) {
+    this.#lengthMax = lengthMax;
+  }
+
+  *push(chunk: Uint8Array): Generator<TextLine> {
+    const bytes = Buffer.concat([this.#rest, chunk]);
+    if (bytes.length >= 2) this.#encoding ??= encodingOf(bytes);
+    const isNarrow = this.#encoding === "utf-8";
+    const whole = bytes.subarray(0, isNarrow ? bytes.length : bytes.length & ~1);
+    this.#rest = bytes.subarray(whole.length);
+    if (whole.length === 0) return;
+    const units = (this.#encoding === "utf-16be" ? whole.swap16() : whole).toString(isNarrow ? "latin1" : "utf16le");
+    const parts = units.slice(this.#isAfterReturn && units.startsWith("\n") ? 1 : 0).split(/\r\n?|\n/);
+    this.#isAfterReturn = units.endsWith("\r");
+    for (const [position, part] of parts.entries()) {
+      if (position > 0) yield* this.#endLine();
+      this.#units += part;
+      if (this.#units.length > this.#lengthMax)
+        throw new LineError(this.#number, `the line is longer than ${this.#lengthMax} characters`);
+    }
+  }
+
+  *end(): Generator<TextLine> {
+    if (this.#encoding === undefined) this.#units = this.#rest.toString("latin1").replace(/[\r\n]/, "");
+    else if (this.#rest.length > 0)
+      throw new LineError(this.#number, "the text is UTF-16, and ends within a character");
+    yield* this.#endLine();
+  }
+
+  *#endLine(): Generator<TextLine> {
+    const number = this.#number++;
+    const bytes = this.#encoding?.startsWith("utf-16") ? undefined : Buffer.from(this.#units, "latin1");
+    if (bytes ? !isUtf8(bytes) : !this.#units.isWellFormed())
+      throw new LineError(number, "the text is neither UTF-8 nor UTF-16: save the file as UTF-8");
+    // `trim` also removes byte order marks, of which joined files have several.
+    const text = (bytes?.toString() ?? this.#units).trim();
+    this.#units = "";
+    if (text !== "" && text !== END_OF_FILE) yield { number, text };
+  }
+}
+
+/** JSON begins with a character of ASCII, so a zero tells UTF-16 without a byte order mark. */
+function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
+  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
+}
+
+/** `copy` on Windows appends this character. */
+const END_OF_FILE = "\x1a";

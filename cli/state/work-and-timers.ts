@@ -1,0 +1,149 @@
+import type { JobSummary, TimerSummary } from "../../runtime/protocol/replicated/system-port.ts";
+import { type Command, type CommandOutput, type ExitCode, parseOptions } from "../command.ts";
+import { discreet } from "../discreet-command.ts";
+import { escaped } from "../log-lines.ts";
+import { countText } from "../schema-file.ts";
+import { linesAt, printList } from "./lists.ts";
+import { type OrderLine, Orders, RefusedLine } from "./orders.ts";
+import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage, usageError } from "./source.ts";
+
+const EXIT_CODES =
+  "Exit codes: 0 done; 1 the change was refused, or does not apply to all that you named; 2 the command could not run.";
+
+export const workCommand: Command = discreet({
+  name: "work",
+  summary: "print, retry, cancel or drop the jobs of a service",
+  usage: `Prints the jobs of a service as JSON lines, with their state and their last error. Failed jobs come first.
+
+Usage:
+  hawser work SOURCE [--failed] [--limit COUNT]
+  hawser work URL... --retry|--cancel|--drop ID...
+  hawser work URL... --retry|--cancel|--drop --failed
+
+Options:
+  --failed            only the jobs that have failed, or all of these for a change
+  --retry             begins a failed job anew, or ends the pause of a delayed one
+  --cancel            ends a job in any state. No handler is called
+  --drop              gives up a failed job, or forgets a handled one, and leaves all others alone
+${stateUsage}
+
+${EXIT_CODES}
+
+Example:
+  hawser work http://127.0.0.1:7001 --retry 17 18`,
+  run: (args, output) => run(JOBS, args, output),
+});
+
+export const timersCommand: Command = discreet({
+  name: "timers",
+  summary: "print, retry, cancel or drop the timers of a service",
+  usage: `Prints the timers of a service as JSON lines, with their time and their last error. Failed timers come first.
+
+Usage:
+  hawser timers SOURCE [--failed] [--limit COUNT]
+  hawser timers URL... --retry|--cancel|--drop NAME...
+  hawser timers URL... --retry|--cancel|--drop --failed
+
+Options:
+  --failed            only the timers whose handlers have thrown, or all of these for a change
+  --retry             calls the handler of a failed timer now
+  --cancel            ends a timer in any state, also one that repeats
+  --drop              gives up the call that has failed. A timer that repeats goes on
+${stateUsage}
+
+${EXIT_CODES}
+
+Example:
+  hawser timers http://127.0.0.1:7001 --retry '["holdEnds",17]'`,
+  run: (args, output) => run(TIMERS, args, output),
+});
+
+type Action = keyof typeof DONE;
+
+/** What differs between jobs and timers. */
+interface Subject {
+  readonly command: string;
+  readonly list: "jobs" | "timers";
+  readonly noun: string;
+  /** The line of an order for an operand. */
+  named(operand: string): string;
+  /** The same for a line of the list of failures; `undefined` if the action does not apply. */
+  listed(line: string, action: Action): string | undefined;
+}
+
+async function run(subject: Subject, args: readonly string[], output: CommandOutput): Promise<ExitCode> {
+  const { command, list, noun } = subject;
+  const { values, positionals } = parseOptions(command, args, { ...stateOptions, ...OPTIONS });
+  const [source, operands] = sourceIn(command, positionals);
+  const [action, ...others] = (["retry", "cancel", "drop"] as const).filter((name) => values[name]);
+  const parameters = parametersOf({ failed: values.failed });
+  if (action === undefined) {
+    if (operands.length > 0) throw usageError(command, `a ${noun} is named only for --retry, --cancel or --drop`);
+    await printList({ command, source, values, name: list, parameters }, output);
+    return 0;
+  }
+  refuseOptions(command, values, [...others, "limit"], `with --${action}`);
+  if (operands.length > 0 === (values.failed === true))
+    throw usageError(command, `--${action} needs either some ${list}, or --failed`);
+  const texts = new Set(operands.map(subject.named));
+  const orders = await Orders.open(command, source, values);
+  for await (const lines of values.failed ? linesAt(orders.leader, list, parameters) : [])
+    for (const text of lines.flatMap((line) => subject.listed(line, action) ?? [])) texts.add(text);
+  const lines = Array.from(texts, (text): OrderLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
+  try {
+    await orders.sendAll(`api/${list}/${action}?`, lines, output);
+  } catch (error) {
+    if (!(error instanceof RefusedLine)) throw error;
+    output.printError(escaped(error.message));
+    return 1;
+  } finally {
+    output.print(`${countText(orders.changedCount, noun)} ${DONE[action]}`);
+  }
+  const missed = values.failed ? 0 : texts.size - orders.changedCount;
+  if (missed === 0) return 0;
+  output.printError(`${countText(missed, noun)} not found, or in a state that --${action} does not apply to`);
+  return 1;
+}
+
+const JOBS: Subject = {
+  command: "work",
+  list: "jobs",
+  noun: "job",
+  named(operand) {
+    if (/^\d{1,15}$/.test(operand)) return String(Number(operand));
+    throw usageError("work", `"${operand}" is no workId, which is a whole number`);
+  },
+  listed(line, action) {
+    const { workId, state }: JobSummary = JSON.parse(line);
+    return state === "handled" && action !== "drop" ? undefined : String(workId);
+  },
+};
+
+const TIMERS: Subject = {
+  command: "timers",
+  list: "timers",
+  noun: "timer",
+  /** A name may be copied from a list with its quotes, or be typed with spaces. */
+  named(operand) {
+    try {
+      const value: unknown = JSON.parse(operand);
+      return JSON.stringify(typeof value === "string" ? value : JSON.stringify(value));
+    } catch {
+      return JSON.stringify(operand);
+    }
+  },
+  listed(line, action) {
+    const { name, kind }: TimerSummary = JSON.parse(line);
+    // A migration cannot be given up.
+    return kind === "migration" && !name.startsWith("[") && action !== "retry" ? undefined : JSON.stringify(name);
+  },
+};
+
+const DONE = { retry: "retried", cancel: "cancelled", drop: "dropped" } as const;
+
+const OPTIONS = {
+  failed: { type: "boolean" },
+  retry: { type: "boolean" },
+  cancel: { type: "boolean" },
+  drop: { type: "boolean" },
+} as const;
