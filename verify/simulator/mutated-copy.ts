@@ -4,12 +4,13 @@ import type { runWorld } from "./run-world.ts";
 
 /** Loads the simulator with a planted bug. */
 export async function withMutation(mutation: Mutation): Promise<typeof runWorld> {
-  const world: Record<"runWorld" | "runServiceWorld", typeof runWorld> = await importWithEdits({
+  const world: Record<"runWorld" | "runServiceWorld" | "runSystemWorld", typeof runWorld> = await importWithEdits({
     folder: FOLDER,
     edits: [mutation],
     copied,
     module: "verify/simulator/run-world.ts",
   });
+  if (mutation.isOfSystem) return world.runSystemWorld;
   return mutation.isOfService ? world.runServiceWorld : world.runWorld;
 }
 

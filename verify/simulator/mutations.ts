@@ -5,6 +5,7 @@ import { releaseMutations } from "./mutations/releases.ts";
 import { replicatedMutations } from "./mutations/replicated.ts";
 import { serverMutations } from "./mutations/server.ts";
 import { serviceMutations } from "./mutations/service.ts";
+import { systemMutations } from "./mutations/system.ts";
 
 /** A bug that is planted in a copy of the sources, to test whether the simulator finds it. `file` starts at `runtime/protocol`. */
 export interface Mutation extends Edit {
@@ -15,6 +16,8 @@ export interface Mutation extends Edit {
   readonly seed?: number;
   /** Whether only the world of a service can show the bug, so that the others are skipped. */
   readonly isOfService?: boolean;
+  /** The same for the world of system tables. */
+  readonly isOfSystem?: boolean;
 }
 
 /** Bugs of kinds that are common in such systems, one for each mechanism behind a guarantee. */
@@ -25,4 +28,5 @@ export const mutations: readonly Mutation[] = [
   ...memberMutations,
   ...releaseMutations,
   ...serviceMutations,
+  ...systemMutations,
 ];

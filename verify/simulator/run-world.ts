@@ -4,6 +4,8 @@ import { RegisterWorld } from "./register-world.ts";
 import { CopiedStoreWorld } from "./releases/copied-store.ts";
 import { ReleaseWorld } from "./releases/world.ts";
 import { ServiceWorld } from "./service/world.ts";
+import { SystemWorld } from "./system/world.ts";
+import { START } from "./system/zones.ts";
 import { Violation } from "./violation.ts";
 import type { World } from "./world.ts";
 
@@ -26,7 +28,7 @@ type Trace = (line: string) => void;
 
 /**
  * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service.
- * `trace` gets every event as a line, and does not change the worlds.
+ * Every tenth seed also has one of system tables. `trace` gets every event as a line, and does not change the worlds.
  */
 export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new RegisterWorld(seed, trace);
@@ -36,10 +38,16 @@ export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult
     new CopiedStoreWorld(new Chance(seed ^ RELEASES), observer).run();
   });
   if (first.violation !== undefined) return first;
-  const second = await runServiceWorld(seed, trace);
-  for (const [what, times] of second.counts) world.count(what, times);
+  const both = joined(first, await runServiceWorld(seed, trace));
+  return both.violation !== undefined || seed % 10 !== 0 ? both : joined(both, await runSystemWorld(seed, trace));
+}
+
+function joined(first: WorldResult, second: WorldResult): WorldResult {
+  const counts = new Map(first.counts);
+  for (const [what, times] of second.counts) counts.set(what, (counts.get(what) ?? 0) + times);
   return {
-    ...first,
+    seed: first.seed,
+    counts,
     operations: first.operations + second.operations,
     steps: first.steps + second.steps,
     serverRequests: first.serverRequests + second.serverRequests,
@@ -53,6 +61,18 @@ export function runServiceWorld(seed: number, trace?: Trace): Promise<WorldResul
   return run(seed, new ServiceWorld(seed, trace), trace);
 }
 
+/** Runs only the world of system tables. */
+export async function runSystemWorld(seed: number, trace?: Trace): Promise<WorldResult> {
+  const counts = new Map<string, number>();
+  const world = new SystemWorld(seed, {
+    count: (what) => void counts.set(what, (counts.get(what) ?? 0) + 1),
+    note: (text) => trace?.(text()),
+  });
+  const violation = await violationOf(() => world.run(), trace);
+  const [steps, simulatedMs] = [world.log.length, world.nowMs - START];
+  return { seed, operations: steps, steps, serverRequests: 0, counts, violation, simulatedMs };
+}
+
 /** `afterwards` runs with the usual limits. */
 async function run(
   seed: number,
@@ -61,23 +81,29 @@ async function run(
   afterwards?: () => void,
 ): Promise<WorldResult> {
   const restoreLimits = lowerLimits(world.profile.limits);
-  const { stackTraceLimit } = Error;
-  // Rejections are errors, whose stack traces would take most of the time. They are only needed for a trace.
-  if (trace === undefined) Error.stackTraceLimit = 0;
-  let violation: Error | undefined;
-  try {
+  const violation = await violationOf(async () => {
     await world.run();
     restoreLimits();
     afterwards?.();
-  } catch (error) {
-    // An error from a core is a violation too, because a core must never throw for an outside event.
-    violation = error instanceof Error ? error : new Violation("no fault of ours", String(error));
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-    restoreLimits();
-  }
+  }, trace);
+  restoreLimits();
   const { operations, steps, serverRequests, counts } = world;
   return { seed, operations, steps, serverRequests, counts, violation, simulatedMs: world.nowMs };
+}
+
+async function violationOf(runAll: () => Promise<void>, trace: Trace | undefined): Promise<Error | undefined> {
+  const { stackTraceLimit } = Error;
+  // Rejections are errors, whose stack traces would take most of the time. They are only needed for a trace.
+  if (trace === undefined) Error.stackTraceLimit = 0;
+  try {
+    await runAll();
+    return undefined;
+  } catch (error) {
+    // An error from a core is a violation too, because a core must never throw for an outside event.
+    return error instanceof Error ? error : new Violation("no fault of ours", String(error));
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }
 
 /** Lowers limits for a short world, and returns a function that restores them. */

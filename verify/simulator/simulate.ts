@@ -4,7 +4,7 @@ import { anySeed } from "../../test/support/seed.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { withMutation } from "./mutated-copy.ts";
 import { mutations } from "./mutations.ts";
-import { runServiceWorld, runWorld, type WorldResult } from "./run-world.ts";
+import { runServiceWorld, runSystemWorld, runWorld, type WorldResult } from "./run-world.ts";
 import { Totals } from "./totals.ts";
 
 /**
@@ -19,6 +19,7 @@ const usage = `npm run verify -- simulate [options]
   --seconds S      ends after so many seconds
   --trace          prints everything that happens in the first world, and runs no other
   --service        runs only the worlds of a service
+  --system         runs only the worlds of system tables, and one for every seed
   --mutation NAME  puts a bug into a copy of the sources first: ${mutations.map(({ name }) => name).join(", ")}
 `;
 
@@ -48,6 +49,7 @@ async function parseOptions(): Promise<Options | undefined> {
       seconds: { type: "string" },
       trace: { type: "boolean" },
       service: { type: "boolean" },
+      system: { type: "boolean" },
       mutation: { type: "string" },
       help: { type: "boolean", short: "h" },
     },
@@ -57,7 +59,7 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const unchanged = values.service ? runServiceWorld : runWorld;
+  const unchanged = values.system ? runSystemWorld : values.service ? runServiceWorld : runWorld;
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),
     operationsMax: wholeNumber("--steps", values.steps, isBounded ? Number.POSITIVE_INFINITY : 100_000),
@@ -113,7 +115,8 @@ async function simulate({ firstSeed, run, mutation, ...bounds }: Options): Promi
 
 function failure({ seed, violation }: WorldResult, mutation: string | undefined): string {
   const what = violation?.name === "Violation" ? violation.message : (violation?.stack ?? String(violation));
-  const again = `npm run verify -- simulate --seed ${seed} --trace${mutation === undefined ? "" : ` --mutation ${mutation}`}`;
+  const only = process.argv.includes("--system") ? " --system" : "";
+  const again = `npm run verify -- simulate --seed ${seed} --trace${mutation === undefined ? only : ` --mutation ${mutation}`}`;
   return `VIOLATED ${what}\nseed ${seed} commit ${commit()}\nto repeat it with all events: ${again}`;
 }
 

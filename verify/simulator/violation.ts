@@ -59,6 +59,14 @@ export type PromiseName =
   | "watch answers"
   | "watch credit"
   | "rows rewritten"
+  | "events kept"
+  | "lines"
+  | "repetitions"
+  | "orders"
+  | "changes followed"
+  | "unique rows"
+  | "switch"
+  | "migrations"
   | "no fault of ours";
 
 /** Throws unless a condition holds. `problem` is only called then, because most checks pass. */

@@ -1,0 +1,113 @@
+import type { Action } from "../../../generated/tables/messages.ts";
+import type { JobSummary } from "../../../runtime/protocol/replicated/system-port.ts";
+import { check } from "../violation.ts";
+import type { Mail } from "./generated/messages.ts";
+import { COMBINE_MAX, type Moment, type Noted, staysAlone } from "./notes.ts";
+
+interface Job {
+  readonly workId: number;
+  readonly line: string | undefined;
+  readonly letters: string[];
+  /** Whether `done` or `failed` has thrown, so that the job waits for another call and for no worker. */
+  awaitsCall: boolean;
+  /** Whether it was listed as failed after the last entry, or has ended an attempt since. */
+  mayHaveFailed: boolean;
+}
+
+/** The jobs that have not ended, as docs/services.md describes them. */
+export class JobChecks {
+  /** In the order in which they were added. */
+  readonly #jobs = new Map<number, Job>();
+  #lastWorkId = 0;
+  /** The jobs that were retried since the last call of `done` or `failed` began. */
+  readonly #retried = new Set<number>();
+
+  get isSettled(): boolean {
+    return this.#jobs.size === 0;
+  }
+
+  attemptEnded(workId: number): void {
+    const job = this.#jobs.get(workId);
+    if (job !== undefined) job.mayHaveFailed = true;
+  }
+
+  follow(note: Noted, { hasSwitched }: Moment): void {
+    if (note.type === "done" || note.type === "failed") this.#called(note, hasSwitched);
+    else if (note.type === "rejected") this.#head(note.workId).awaitsCall = false;
+    else if (!note.isKept) return;
+    else if (note.type === "add") this.#add(note);
+    else if (note.type === "returned" && !this.#retried.has(note.workId)) this.#end(note.workId);
+    else if (note.type === "cancel")
+      check(this.#end(note.workId) === note.result, "events kept", () => `cancel is wrong about job ${note.workId}`);
+    else if (note.type === "retry" && note.result) this.#retried.add(this.#head(note.workId).workId);
+  }
+
+  /** `hasApplied`: what the operator was told. */
+  obey(action: Action, workId: number, hasApplied: boolean): void {
+    const job = this.#jobs.get(workId);
+    const told = () => `${action} of job ${workId} says ${hasApplied}`;
+    if (action === "Cancel") check(this.#end(workId) === hasApplied, "orders", told);
+    else if (job !== undefined && action === "Drop" && hasApplied)
+      check(job.mayHaveFailed && this.#end(workId), "orders", told);
+    else if (job?.awaitsCall) check(hasApplied, "orders", told);
+    else if (job === undefined && action === "Retry") check(!hasApplied, "orders", told);
+  }
+
+  compare(all: readonly JobSummary[]): void {
+    const listed = all.filter(({ state }) => state !== "handled").sort((a, b) => a.workId - b.workId);
+    const [ids, owed] = [listed.map(({ workId }) => workId), [...this.#jobs.keys()]];
+    check(ids.join() === owed.join(), "events kept", () => `the jobs [${ids}] are listed, and [${owed}] are owed`);
+    for (const { workId, state, line, piece } of listed) {
+      const job = this.#jobs.get(workId) as Job;
+      const told = () =>
+        `job ${workId} is ${state} in ${line} with ${JSON.stringify(piece)}, not ${JSON.stringify(job)}`;
+      const isInPlace = line === job.line && (state === "queued") !== this.#isHead(job);
+      check(isInPlace && (piece as Mail).letters.join() === job.letters.join(), "lines", told);
+      check(!job.awaitsCall || state === "failed", "events kept", told);
+      job.mayHaveFailed = state === "failed";
+    }
+  }
+
+  #add({ workId, letter, line }: Noted & { type: "add" }): void {
+    check(workId > this.#lastWorkId, "unique ids", () => `job ${workId} follows ${this.#lastWorkId}`);
+    this.#lastWorkId = workId;
+    this.#jobs.set(workId, { workId, line, letters: [letter], awaitsCall: false, mayHaveFailed: false });
+  }
+
+  #called({ type, workId, letters, isKept }: Noted & { type: "done" | "failed" }, hasSwitched: boolean): void {
+    const job = this.#head(workId);
+    check(letters.join() === job.letters.join(), "lines", () => `${type} gets [${letters}] for [${job.letters}]`);
+    this.#retried.clear();
+    job.awaitsCall = !isKept && hasSwitched;
+    if (!isKept && !hasSwitched && type === "failed") this.#end(workId);
+  }
+
+  #head(workId: number): Job {
+    const job = this.#jobs.get(workId);
+    check(job !== undefined, "events kept", () => `job ${workId} has ended, and is handled again`);
+    check(this.#isHead(job), "lines", () => `job ${workId} passes an earlier one of the line ${job.line}`);
+    return job;
+  }
+
+  #isHead(job: Job): boolean {
+    return job.line === undefined || this.#lineOf(job)[0] === job;
+  }
+
+  #lineOf({ line }: Job): Job[] {
+    return line === undefined ? [] : [...this.#jobs.values()].filter((job) => job.line === line);
+  }
+
+  /** Returns false if there is no such job. The next head of its line takes in the jobs behind it. */
+  #end(workId: number): boolean {
+    const job = this.#jobs.get(workId);
+    if (job === undefined) return false;
+    const [head, next, ...behind] = this.#lineOf(job);
+    this.#jobs.delete(workId);
+    if (head !== job || next === undefined || staysAlone(next.letters[0] ?? "")) return true;
+    for (const taken of behind.slice(0, COMBINE_MAX - 1)) {
+      next.letters.push(...taken.letters);
+      this.#jobs.delete(taken.workId);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,213 @@
+import {
+  DuplicateError,
+  type Handlers,
+  type Service,
+  type ServiceContext,
+  service,
+} from "../../../runtime/service/index.ts";
+import { Chance, seedFor } from "../../shared/chance.ts";
+import type { Item, User } from "./generated/messages.ts";
+import { definition, type Types } from "./generated/service.ts";
+import { COMBINE_MAX, type Note, type Rule, staysAlone } from "./notes.ts";
+import { NIGHTLY } from "./zones.ts";
+
+type Context = ServiceContext<Types>;
+
+/** What the members of a world have in common. */
+export interface Plan {
+  readonly seed: number;
+  /** Version 1 needs the handler `failed`, so a service without it begins with version 2. */
+  readonly hasFailedHandler: boolean;
+  /** How often a handler throws. */
+  readonly throws: number;
+  /** From this time on, handlers begin nothing and throw no error of their own. */
+  calmAtUnixMs: number;
+}
+
+/**
+ * The real `service()` with handlers that act by chance, which depends only on the call. They take notes outside of the tables,
+ * and write the place of each note into a row. So that row shows which transactions were kept.
+ */
+export class Office {
+  readonly machine: Service<Types>;
+  /** Of the present entry. The shell empties it before each one. */
+  readonly notes: Note[] = [];
+  readonly #plan: Plan;
+
+  constructor(plan: Plan) {
+    this.#plan = plan;
+    this.machine = service(definition, this.#handlers(), {
+      version: 3,
+      oldestVersion: plan.hasFailedHandler ? 1 : 2,
+      schemaVersionOf: (version) => (version < 3 ? 1 : 2),
+    });
+  }
+
+  #handlers(): Handlers<Types> {
+    const items = (item: Item, { tables }: Context) => tables.items.put({ ...item, passes: item.passes + 1 });
+    const session = (sessionId: string, event: "created" | "ended", context: Context) => {
+      this.#note(context, { type: "session", sessionId, event });
+      this.#act(context, event, 1);
+    };
+    return {
+      commands: { Act: (_, context) => ({ type: this.#act(context, "", 5).happens(0.1) ? "Refused" : "Done" }) },
+      timers: {
+        tick: (key, context) => {
+          this.#note(context, { type: "fired", key, dueAt: context.dueAtUnixMs });
+          this.#act(context, "", 1);
+        },
+      },
+      work: { Mail: this.#mail() },
+      changed: {
+        items: ({ before, after, row }, context) => {
+          this.#note(context, { type: "changed", callId: context.id, before, after });
+          const chance = this.#chance(context, `changed ${row.id}`);
+          if (context.version > 1 && chance?.happens(0.1)) this.#add(context, `${context.id}/${row.id}`, "a");
+          if (chance?.happens(this.#plan.throws / 4)) throw new Error("changed throws");
+        },
+      },
+      sessionCreated: ({ sessionId }, context) => session(sessionId, "created", context),
+      sessionEnded: ({ sessionId }, _, context) => session(sessionId, "ended", context),
+      migrations: {
+        3: {
+          up: { users: (user, { tables }) => tables.people.put(user), items },
+          down: { people: (user, { tables }) => tables.users.put(user), items },
+        },
+      },
+    };
+  }
+
+  #mail(): NonNullable<Handlers<Types>["work"]>["Mail"] {
+    const failed: NonNullable<NonNullable<Handlers<Types>["work"]>["Mail"]["failed"]> = ({ letters }, _, context) => {
+      const { workId, work } = context;
+      this.#note(context, { type: "failed", workId, letters });
+      const retries = this.#act(context, "failed", 1).happens(0.3) && context.version > 1;
+      if (retries) this.#note(context, { type: "retry", workId, result: work.retry(workId, { delayMs: 300 }) });
+      this.#note(context, { type: "returned", workId });
+    };
+    return {
+      attemptsMax: 2,
+      timeoutMs: 3_000,
+      retryAfterMs: 200,
+      combineMax: COMBINE_MAX,
+      combine(pieces) {
+        const letters = pieces.flatMap((piece) => piece.letters);
+        if (staysAlone(letters[0] ?? "")) throw new Error("combine throws");
+        return { type: "Mail", letters };
+      },
+      done: ({ letters }, sent, context) => {
+        const { workId, attempt } = context;
+        // The checks then find a result that belongs to another attempt, too.
+        const isOwn = sent.workId === workId && sent.attempt === attempt;
+        this.#note(context, { type: "done", workId, letters: isOwn ? letters : ["the result of another attempt"] });
+        const rejects = this.#act(context, "done", 1, workId).happens(0.15) && !this.#isCalm(context);
+        this.#note(context, { type: rejects ? "rejected" : "returned", workId });
+        if (rejects) context.reject("done rejects");
+      },
+      ...(this.#plan.hasFailedHandler && { failed }),
+    };
+  }
+
+  /** Takes some steps, and may throw afterwards. It leaves the job `spared` alone. */
+  #act(context: Context, name: string, stepsMax: number, spared?: number): Chance {
+    const chance = this.#chance(context, name);
+    if (chance === undefined) return CALM;
+    for (let step = chance.wholeBetween(0, stepsMax); step > 0; step--) {
+      const kind = chance.below(10);
+      if (kind < 3) this.#changeTimer(context, chance);
+      else if (kind < 7) this.#changeJob(context, chance, `${context.id}${name}.${step}`, spared);
+      else this.#changeRow(context, chance);
+    }
+    if (chance.happens(this.#plan.throws)) throw new Error("the handler throws");
+    return chance;
+  }
+
+  #changeTimer(context: Context, chance: Chance): void {
+    const { tick } = context.timers;
+    const key = chance.below(TIMER_KEYS);
+    if (chance.happens(0.2)) {
+      this.#note(context, { type: "cancelTimer", key, result: tick.cancel(key) });
+    } else if (context.version > 1 && chance.happens(0.4)) {
+      const rule = chance.oneOf<Rule>(1_700, 2_900, "nightly");
+      tick.repeat(key, rule === "nightly" ? NIGHTLY : { everyMs: rule });
+      this.#note(context, { type: "repeat", key, rule });
+    } else {
+      const at = context.atUnixMs + 1 + chance.below(2_000);
+      tick.set(key, at);
+      this.#note(context, { type: "set", key, at });
+    }
+  }
+
+  #changeJob(context: Context, chance: Chance, letter: string, spared: number | undefined): void {
+    const hasSwitched = context.version > 1;
+    if (chance.happens(0.7)) {
+      this.#add(context, letter, hasSwitched ? chance.oneOf("a", "a", "b", undefined) : undefined);
+      return;
+    }
+    const workId = (context.tables.receipts.get(0)?.lastWorkId ?? 0) - chance.below(8);
+    const type = hasSwitched && chance.happens(0.4) ? "retry" : "cancel";
+    if (workId !== spared) this.#note(context, { type, workId, result: context.work[type](workId) });
+  }
+
+  #add(context: Context, letter: string, line: string | undefined): void {
+    const piece = { type: "Mail", letters: [letter] } as const;
+    const workId = line === undefined ? context.work.add(piece) : context.work.inOrder(line, piece);
+    this.#note(context, { type: "add", workId, letter, line });
+  }
+
+  #changeRow(context: Context, chance: Chance): void {
+    const { items, users, people } = context.tables;
+    const item = drawItem(chance);
+    const { id, value } = item;
+    const deletes = chance.happens(0.25);
+    if (chance.happens(0.4)) {
+      // The names sort the other way round.
+      const user: User = { id, name: `n${9 - id}`, value };
+      if (!deletes) (context.version < 3 ? users : people).put(user);
+      else if (context.version < 3) users.delete(id);
+      else people.delete(user.name);
+      this.#note(context, { type: "user", id, user: deletes ? undefined : user });
+    } else if (deletes) {
+      items.delete(id);
+      this.#note(context, { type: "delete", id });
+    } else {
+      // A second put makes the net change differ from each single one.
+      for (const one of chance.happens(0.3) ? [{ ...drawItem(chance), id }, item] : [item])
+        this.#note(context, { type: "put", item: one, isDuplicate: throwsDuplicate(() => items.put(one)) });
+    }
+  }
+
+  #note({ tables, index }: Context, note: Note): void {
+    const receipt = tables.receipts.get(0);
+    const notes = [...(receipt?.index === index ? receipt.notes : []), this.notes.push(note) - 1];
+    const lastWorkId = note.type === "add" ? note.workId : (receipt?.lastWorkId ?? 0);
+    tables.receipts.put({ id: 0, index, notes, lastWorkId });
+  }
+
+  #chance(context: Context, name: string): Chance | undefined {
+    return this.#isCalm(context) ? undefined : new Chance(seedFor(this.#plan.seed, `${context.id} ${name}`));
+  }
+
+  #isCalm({ atUnixMs }: Context): boolean {
+    return atUnixMs >= this.#plan.calmAtUnixMs;
+  }
+}
+
+export function drawItem(chance: Chance): Item {
+  return { id: chance.below(6), mail: chance.oneOf("a", "ab", "b", undefined), value: chance.below(3), passes: 0 };
+}
+
+function throwsDuplicate(put: () => void): boolean {
+  try {
+    put();
+    return false;
+  } catch (error) {
+    if (error instanceof DuplicateError) return true;
+    throw error;
+  }
+}
+
+export const TIMER_KEYS = 5;
+
+/** Nothing happens by this chance. */
+const CALM: Chance = Object.assign(new Chance(0), { next: () => 0.99 });

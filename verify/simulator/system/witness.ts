@@ -1,0 +1,108 @@
+import { decodeOrderMessage } from "../../../generated/tables/codec.ts";
+import type { OrderMessage } from "../../../generated/tables/messages.ts";
+import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
+import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
+import type { AppliedEntry } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import {
+  type Inspection,
+  type JobSummary,
+  OPERATOR_SESSION,
+} from "../../../runtime/protocol/replicated/system-port.ts";
+import { TestMember } from "../../../runtime/testing/test-member.ts";
+import type { Observer } from "../releases/world.ts";
+import { check } from "../violation.ts";
+import type { Receipt } from "./generated/messages.ts";
+import { JobChecks } from "./job-checks.ts";
+import type { Noted } from "./notes.ts";
+import { Office, type Plan } from "./office.ts";
+import { RowChecks } from "./row-checks.ts";
+import { TimerChecks } from "./timer-checks.ts";
+
+/** A state that never stops. It applies each entry at once, and gives the checks what its handlers have noted. */
+export class Witness {
+  readonly state: TestMember;
+  /** As an operator sees them after the last entry. */
+  jobs: readonly JobSummary[] = [];
+  readonly #office: Office;
+  readonly #observer: Observer;
+  readonly #timers = new TimerChecks();
+  readonly #jobs = new JobChecks();
+  readonly #rows = new RowChecks();
+  readonly #sessions = new Set<string>();
+
+  constructor(plan: Plan, limits: ReplicatedLimits, observer: Observer) {
+    this.#office = new Office(plan);
+    this.#observer = observer;
+    this.state = new TestMember(this.#office.machine, limits);
+  }
+
+  /** Whether the service owes nothing but the next times of repetitions. */
+  isSettled(now: number): boolean {
+    return this.#timers.isSettled(now) && this.#jobs.isSettled && !this.state.replicated.isRewriting;
+  }
+
+  apply(entry: AppliedEntry): void {
+    const { replicated, stateMachine } = this.state;
+    const { service } = replicated;
+    const from = service.version;
+    this.#office.notes.length = 0;
+    const effects = replicated.applyEntry(entry);
+    const inspection = migratorOf(stateMachine)?.inspect(replicated.scheduled) as Inspection;
+    const moment = { now: entry.proposedAt, hasSwitched: service.version > 1 };
+    if (from !== service.version) this.#observer.count(`system: version ${from} to ${service.version}`);
+    if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
+    for (const effect of effects) if (effect.type === "attemptEnded") this.#jobs.attemptEnded(effect.workId);
+    const orders = this.#read(entry);
+    for (const note of this.#noted(inspection, entry.index)) {
+      this.#observer.note(() => `  ${JSON.stringify(note)}`);
+      if (note.type in EVENTS) this.#observer.count(`system: ${note.type} ${note.isKept ? "returns" : "is undone"}`);
+      this.#timers.follow(note, moment);
+      this.#jobs.follow(note, moment);
+      this.#rows.follow(note);
+    }
+    // Deadlines pass before the records of their entry, and an order causes no note that depends on it.
+    for (const order of orders) this.#obey(order, moment.now);
+    const timers = [...inspection.timers()];
+    this.jobs = [...inspection.jobs()];
+    const isUnused = [...timers, ...this.jobs].every(({ state }) => state !== "failed" && state !== "handled");
+    check(moment.hasSwitched || isUnused, "switch", () => "version 1 keeps a failure");
+    this.#timers.compare(timers);
+    this.#jobs.compare(this.jobs);
+    this.#rows.compare(inspection, service.version, replicated.isRewriting);
+  }
+
+  /** Notes the events of sessions, and returns the orders. */
+  #read({ records }: AppliedEntry): readonly OrderMessage[] {
+    return records.flatMap((record) => {
+      if (record.type === "CreateSession") {
+        this.#sessions.add(record.sessionId);
+        this.#timers.owe(record.sessionId, "created");
+      } else if (record.type === "CloseSession" && this.#sessions.delete(record.sessionId)) {
+        this.#timers.owe(record.sessionId, "ended");
+      }
+      const isOrder = record.type === "Commands" && record.sessionId === OPERATOR_SESSION;
+      return isOrder ? record.payloads.map((payload) => decodeOrderMessage(payload).message) : [];
+    });
+  }
+
+  #noted(inspection: Inspection, index: number): readonly Noted[] {
+    const [receipt] = inspection.rows("receipts") as Iterable<unknown> as Iterable<Receipt>;
+    const kept = new Set(receipt?.index === index ? receipt.notes : []);
+    return this.#office.notes.map((note, place) => ({ ...note, isKept: kept.has(place) }));
+  }
+
+  #obey(order: OrderMessage, now: number): void {
+    const outcome = this.state.replicated.lastOrder;
+    const changed = outcome !== undefined && "changed" in outcome ? outcome.changed : undefined;
+    this.#observer.note(() => `  ${JSON.stringify({ ...order, rules: undefined })} changes ${changed}`);
+    this.#observer.count(`system: ${order.type}${changed === undefined ? " refused" : ""}`);
+    // The world names one job or timer in each order. If a refused one has changed something, the comparisons show it.
+    if (order.type === "ChangeRows") this.#rows.obey(order.changes, order.onlyNew, changed);
+    else if (changed === undefined) return;
+    else if (order.type === "ChangeJobs") this.#jobs.obey(order.action, order.workIds[0] ?? 0, changed > 0);
+    else if (order.type === "ChangeTimers") this.#timers.obey(order.action, order.names[0] ?? "", changed > 0, now);
+    else this.#timers.periods = order.rules?.periods ?? this.#timers.periods;
+  }
+}
+
+const EVENTS = { fired: true, session: true, done: true, failed: true, changed: true };

@@ -1,0 +1,212 @@
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
+import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/messages.ts";
+import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
+import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
+import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
+import type { Order } from "../../../runtime/protocol/replicated/system-port.ts";
+import { viewOf } from "../../../runtime/server/snapshot.ts";
+import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
+import { Chance } from "../../shared/chance.ts";
+import type { Observer } from "../releases/world.ts";
+import { check } from "../violation.ts";
+import { encodeCommandMessage, encodeWorkResultMessage } from "./generated/codec.ts";
+import { type Cluster, Member } from "./member.ts";
+import { drawItem, type Plan, TIMER_KEYS } from "./office.ts";
+import { Witness } from "./witness.ts";
+import { HOUR_MS, START, zoneData } from "./zones.ts";
+
+/**
+ * A service with system tables on two members, without clients. Each step is one action of a caller, a worker, the operator or
+ * a fault. Then the handlers stop to throw, and all that the service owes must happen.
+ */
+export class SystemWorld implements Cluster {
+  readonly plan: Plan;
+  readonly limits: ReplicatedLimits;
+  readonly log: Uint8Array[] = [];
+  nowMs: number = START;
+  readonly #chance: Chance;
+  readonly #observer: Observer;
+  readonly #witness: Witness;
+  #leader: Member;
+  #follower: Member;
+  #snapshot: TestSnapshot | undefined;
+  #lastNumber = 0;
+
+  constructor(seed: number, observer: Observer) {
+    const chance = new Chance(seed);
+    this.#chance = chance;
+    this.#observer = observer;
+    this.plan = {
+      seed,
+      hasFailedHandler: chance.happens(0.7),
+      throws: chance.oneOf(0.1, 0.3),
+      calmAtUnixMs: Number.POSITIVE_INFINITY,
+    };
+    this.limits = {
+      ...limits,
+      workPendingMax: chance.oneOf(1, 3, 100),
+      timersBytesMax: chance.oneOf(450, limits.timersBytesMax),
+      deadlinesPerEntryMax: chance.oneOf(2, 1_000),
+      rowsRewrittenPerEntryMax: chance.oneOf(1, 2, 5),
+    };
+    this.#witness = new Witness(this.plan, this.limits, observer);
+    this.#leader = this.#newMember();
+    this.#follower = this.#newMember();
+  }
+
+  async run(): Promise<void> {
+    for (const member of [this.#leader, this.#follower]) await member.start(undefined);
+    this.#leader.lead(true);
+    this.#changeVersion(this.plan.hasFailedHandler ? 1 : 2);
+    await this.#leader.work();
+    this.#propose({ type: "CreateSession", sessionId: CALLER, nonce: 0n, capabilities: {} });
+    await this.#leader.work();
+    const actions = this.#actions().flatMap(([weight, act]) => Array<() => unknown>(weight).fill(act));
+    for (let step = 0; step < STEPS; step++) {
+      await this.#chance.pick(actions)();
+      // A request that waits may be lost with its leader, and the next action may come between a trial and its entry.
+      await this.#pass(this.#chance.around(150), this.#chance.oneOf(0, 1, 4, 4, 4));
+    }
+    await this.#settle();
+  }
+
+  append(entry: LogEntry, format: LogFormat): void {
+    const payload = encodeLogMessage(entry, format);
+    const index = this.log.push(new Uint8Array(payload));
+    const types = [...(entry.service ?? []), ...entry.records].map(({ type }) => type);
+    this.#observer.note(() => `entry ${index} at ${entry.proposedAt}: ${types.join(", ")}`);
+    this.#witness.apply(readLogEntry({ index, term: 1, payload }));
+  }
+
+  /** Each action with its frequency. */
+  #actions(): readonly (readonly [number, () => unknown])[] {
+    const chance = this.#chance;
+    return [
+      [28, () => this.#command()],
+      [28, () => this.#work(0.35)],
+      [6, () => this.#beginOrEndSession()],
+      [12, () => this.#order(this.#drawOrder())],
+      [7, () => this.#changeVersion(this.#witness.state.replicated.service.version === 2 ? 3 : 2)],
+      [3, () => this.#pass(chance.between(0, 30 * HOUR_MS))],
+      [3, () => this.#elect()],
+      [4, () => this.#restart()],
+    ];
+  }
+
+  async #pass(ms: number, requestsMax?: number): Promise<void> {
+    this.nowMs += Math.ceil(ms);
+    const deadline = this.#leader.state.replicated.nextDeadlineUnixMs;
+    if (deadline !== undefined && deadline <= this.nowMs) this.#propose();
+    await this.#leader.work(requestsMax);
+    await this.#follower.work();
+  }
+
+  #propose(...records: readonly LogRecord[]): void {
+    this.#leader.step({ type: "records", records });
+  }
+
+  #command(): void {
+    const { requestId, ...numbers } = this.#numbers();
+    const payloads = [encodeCommandMessage({ type: "Act" }, 1)];
+    this.#propose({ type: "Commands", ...numbers, firstRequestId: requestId, payloads });
+  }
+
+  /** Reports on some of the running attempts, and takes further jobs. */
+  #work(failures: number): void {
+    const chance = this.#chance;
+    const reports = this.#witness.jobs.flatMap(({ workId, state, attempts: attempt }): LogRecord[] => {
+      if (state !== "running" || chance.happens(failures / 2)) return [];
+      const outcome: WorkOutcome = chance.happens(failures)
+        ? { type: "Failed", problem: "the worker fails" }
+        : { type: "Done", result: encodeWorkResultMessage({ type: "Sent", workId, attempt }, 1) };
+      return [{ type: "FinishWork", ...this.#numbers(), workId, attempt, outcome, isGateway: true }];
+    });
+    this.#propose(...reports, { type: "TakeWork", ...this.#numbers(), capability: "Mail", count: 3 });
+  }
+
+  #numbers(): { readonly sessionId: string; readonly requestId: number; readonly lowestPendingRequestId: number } {
+    const requestId = ++this.#lastNumber;
+    return { sessionId: CALLER, requestId, lowestPendingRequestId: requestId };
+  }
+
+  #beginOrEndSession(): void {
+    const open = [...this.#witness.state.replicated.sessions.keys()].find((sessionId) => sessionId !== CALLER);
+    const number = ++this.#lastNumber;
+    if (open !== undefined) this.#propose({ type: "CloseSession", sessionId: open, reason: "Expired" });
+    else this.#propose({ type: "CreateSession", sessionId: `s${number}`, nonce: BigInt(number), capabilities: {} });
+  }
+
+  #drawOrder(): Order {
+    const chance = this.#chance;
+    const action = chance.oneOf("Retry", "Cancel", "Drop");
+    const { jobs } = this.#witness;
+    const failed = jobs.filter(({ state }) => state === "failed");
+    const workId = chance.pickIfAny(failed.length > 0 && chance.happens(0.7) ? failed : jobs)?.workId ?? 1;
+    const changes = Array.from({ length: chance.wholeBetween(1, 3) }, () =>
+      chance.happens(0.25) ? { delete: [drawItem(chance).id] } : { put: drawItem(chance) },
+    );
+    return chance.oneOf<Order>(
+      { type: "ChangeJobs", action, workIds: [workId] },
+      { type: "ChangeTimers", action, names: [JSON.stringify(["tick", chance.below(TIMER_KEYS)])] },
+      { type: "ChangeRows", table: "items", changes, onlyNew: chance.happens(0.3) },
+    );
+  }
+
+  #order(order: Order): void {
+    this.#leader.call({ type: "order", order, operator: "ann" });
+  }
+
+  #changeVersion(to: number): void {
+    this.#leader.call({ type: "changeVersion", change: { to, acceptsLoss: false } });
+  }
+
+  #elect(): void {
+    this.#leader.lead(false);
+    [this.#leader, this.#follower] = [this.#follower, this.#leader];
+    this.#leader.lead(true);
+  }
+
+  /** Kills a member, and starts it with any release of the zones, mostly from a snapshot of this moment. */
+  async #restart(): Promise<void> {
+    if (this.#chance.happens(0.8)) this.#snapshot = await snapshotOf(viewOf(this.#leader.state));
+    if (this.#chance.happens(0.5)) this.#elect();
+    this.#observer.note(() => `a member starts from entry ${this.#snapshot?.index ?? 0}`);
+    this.#observer.count("system: restart");
+    this.#follower = this.#newMember();
+    await this.#follower.start(this.#snapshot);
+    if (this.#chance.happens(0.5)) this.#elect();
+  }
+
+  #newMember(): Member {
+    return new Member(this, zoneData(this.#chance.below(3)));
+  }
+
+  async #settle(): Promise<void> {
+    this.plan.calmAtUnixMs = this.nowMs + 1;
+    for (let round = 0; round === 0 || !this.#witness.isSettled(this.nowMs); round++) {
+      check(round < ROUNDS_MAX, "quiescence", () => "a timer, a job, a session's event or a migration is still owed");
+      // Only the operator ends the wait of a job without a handler.
+      for (const { workId, state, throws } of this.#witness.jobs)
+        if (state === "failed" && throws === undefined)
+          this.#order({ type: "ChangeJobs", action: "Retry", workIds: [workId] });
+      this.#work(0);
+      await this.#pass(round % 8 === 0 ? PAUSE_MAX_MS : 1);
+    }
+    this.#follower.catchUp();
+    const [expected, ...states] = await Promise.all(
+      [this.#witness, this.#leader, this.#follower].map(async ({ state }) =>
+        (await snapshotOf(viewOf(state))).state.join(),
+      ),
+    );
+    check(
+      states.every((state) => state === expected),
+      "members agree",
+      () => "the members end with different rows",
+    );
+  }
+}
+
+const CALLER = "caller";
+const STEPS = 120;
+const ROUNDS_MAX = 400;
+const PAUSE_MAX_MS = 300_000;
