@@ -10,10 +10,10 @@ import type { Passes } from "hawser/service";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
+import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../support/club.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { SharedLog } from "../support/shared-log.ts";
-import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "./club.ts";
 import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
 
 // Tests hawser rows, work and timers, and what hawser log, upgrade and compact say about system tables.
