@@ -15,8 +15,8 @@ const ofTables: readonly Mutation[] = [
     name: "refusal-keeps-rows",
     doc: "a command that is refused by a value keeps its changes",
     file: "../service/service.ts",
-    original: "isKept = !isRefusal;",
-    mutated: "isKept = true;",
+    original: 'calls.end(outcome === "answered");',
+    mutated: 'calls.end(outcome !== "threw");',
   },
   {
     name: "refusal-keeps-actions",
