@@ -4,9 +4,10 @@ import { orWireError, type Reading } from "../runtime/wire/stream/frame-format.t
 import { bytesText, type Place } from "./capture/findings.ts";
 import type { CommandOutput, ExitCode } from "./command.ts";
 import type { FamilyCodecs } from "./family-codecs.ts";
+import { frameHex } from "./frame-hex.ts";
 import type { InputFile } from "./input-file.ts";
 import { countText } from "./schema-file.ts";
-import { frameHex, ignoredLines, openTraffic, placeText, readTraffic, type TrafficListener } from "./traffic.ts";
+import { ignoredLines, openTraffic, placeText, readTraffic, type TrafficListener } from "./traffic.ts";
 import type { TrafficOptions } from "./traffic-options.ts";
 
 /** Prints the messages of an input as JSON lines, and then what was left out. */

@@ -3,7 +3,7 @@ import { orWireError } from "../runtime/wire/stream/frame-format.ts";
 import { delimiterOf, frameOnLine, type Line } from "../runtime/wire/stream/line.ts";
 import { LineCutter, type LinePiece } from "../runtime/wire/stream/line-cutter.ts";
 import { WireError } from "../runtime/wire/wire-error.ts";
-import { frameHex } from "./traffic.ts";
+import { frameHex } from "./frame-hex.ts";
 
 /**
  * The frames that the bytes of a line carry, or `undefined` if the bytes are rather a frame itself. The last delimiter may be

@@ -112,11 +112,6 @@ export function ignoredLines(ignored: ReadonlyMap<string, number>): string[] {
     .map(([reason, count]) => `left out ${countText(count, "packet")}: ${reason}`);
 }
 
-/** The bytes of a frame as `hawser explain` takes them. A long frame is cut. */
-export function frameHex(bytes: Uint8Array): string {
-  return Buffer.from(bytes.subarray(0, shownBytesMax)).toString("hex") + (bytes.length > shownBytesMax ? "…" : "");
-}
-
 function familiesBySide(codecs: FamilyCodecs, options: TrafficOptions): Record<Side, readonly FamilyCodec[]> {
   const named = (names: readonly string[] = []) => names.map((name) => codecs.named(name));
   if (options.family === undefined && options.client === undefined && options.server === undefined) {
@@ -170,4 +165,3 @@ function prefixFraming({ checkedBits }: FamilyCodec, prefixBytes: PrefixBytes, o
 
 /** Families with these names are what servers send, unless the options say otherwise. */
 const serverFamilies: readonly string[] = ["server", "response", "reply", "backend"];
-const shownBytesMax = 512;

@@ -6,8 +6,9 @@ import type { Place } from "./capture/findings.ts";
 import type { OpenedInput } from "./capture/read-input.ts";
 import type { CommandOutput, ExitCode } from "./command.ts";
 import { type FamilyCodecs, typeOf } from "./family-codecs.ts";
+import { frameHex } from "./frame-hex.ts";
 import { countText } from "./schema-file.ts";
-import { frameHex, ignoredLines, placeText, readTraffic, type TrafficListener } from "./traffic.ts";
+import { ignoredLines, placeText, readTraffic, type TrafficListener } from "./traffic.ts";
 import type { TrafficOptions } from "./traffic-options.ts";
 
 /** Decodes and encodes every frame of a capture or raw stream, and says how many come back whole. */
