@@ -75,11 +75,11 @@ export function withoutChance<Result>(run: () => Result, skewMs: number): Result
   return result;
 }
 
-function replace(owner: object, name: string, value: unknown): () => void {
+/** Returns a function that puts the property back. */
+export function replace(owner: object, name: string, value: unknown): () => void {
   return redefine(owner, name, { value, writable: true });
 }
 
-/** Returns a function that puts the property back. */
 function redefine(owner: object, name: string, descriptor: PropertyDescriptor): () => void {
   const before = Reflect.getOwnPropertyDescriptor(owner, name);
   Reflect.defineProperty(owner, name, { ...descriptor, configurable: true });

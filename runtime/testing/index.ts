@@ -16,9 +16,19 @@ export type {
   ResultOf,
   ServerRequestOf,
 } from "../client/codec.ts";
+export type { JobSummary, TimerSummary } from "../protocol/replicated/system-port.ts";
 export { StateMachineFault } from "./fault.ts";
 export { type Replay, type Replayed, type ReplayOptions, replay } from "./replay.ts";
 export { type TestMachine, type TestMachineOptions, type TestSessionOptions, testMachine } from "./test-machine.ts";
+export {
+  type JobOrTimer,
+  replayService,
+  type TestJob,
+  type TestOperator,
+  type TestService,
+  type TestServiceOptions,
+  testService,
+} from "./test-service.ts";
 export type { TestSession } from "./test-session.ts";
 export type { TestWatch } from "./test-watch.ts";
 export type { PieceOf, TestAttempt } from "./test-work.ts";

@@ -10,12 +10,19 @@ import { type BackupBytes, readBackup } from "../server/backup/backup-file.ts";
 import { restoreSnapshot } from "../server/snapshot.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { TestLog } from "./test-log.ts";
-import { firstMember, Machine, type TestMachine, type TestMachineOptions, twinOf } from "./test-machine.ts";
+import {
+  firstMember,
+  Machine,
+  SHARED_OPTIONS,
+  type TestMachine,
+  type TestMachineOptions,
+  twinOf,
+} from "./test-machine.ts";
 import type { TestMember } from "./test-member.ts";
 
 /** Options of `replay`. Give either `directory` or `backup`. */
 export interface ReplayOptions<Codec extends ClientCodec = BytesCodec>
-  extends Pick<TestMachineOptions<Codec>, "codec" | "idempotencyKeptMs" | "limits" | "twin"> {
+  extends Omit<TestMachineOptions<Codec>, "nowUnixMs" | "version" | "rows"> {
   /** The data directory of `lmdbEngine`. It is only read, and its server may be running. */
   readonly directory?: string | undefined;
   /** The path of a backup, or its bytes. */
@@ -46,14 +53,21 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
   make: () => StateMachine,
   options: ReplayOptions<Codec>,
 ): Promise<Replay<Codec>> {
-  checkKeys(options, ["directory", "backup", "codec", "idempotencyKeptMs", "limits", "twin"], "the options of replay");
+  return (await replayed(make, options)).machine;
+}
+
+export async function replayed<Codec extends ClientCodec>(
+  make: () => StateMachine,
+  options: ReplayOptions<Codec>,
+): Promise<{ readonly machine: Replay<Codec>; readonly log: TestLog }> {
+  checkKeys(options, ["directory", "backup", ...SHARED_OPTIONS], "the options of replay");
   const { directory, backup } = options;
   if ((directory === undefined) === (backup === undefined))
     throw new InvalidArgumentError("give either directory or backup");
   const member = firstMember(make, options);
   const twin = twinOf(member, make, options);
-  const log = new TestLog(member, 0);
-  const replayed =
+  const log = new TestLog(member, 0, options.expectedErrors);
+  const loaded =
     backup === undefined ? await loadDirectory(log, text("directory", directory)) : await loadBackup(member, backup);
   const { replicated, versions } = member;
   // A final backup is made to be served again.
@@ -62,8 +76,7 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
   // The entry leaves a version that the code can no longer run, and begins format 2, which timers and work need.
   await log.start(replicated.service.version < versions.oldestVersion ? versions.version : replicated.service.version);
   await log.compareWith(twin);
-  const machine = new Machine<Codec>(log, options);
-  return Object.assign(machine, { replayed });
+  return { machine: Object.assign(new Machine<Codec>(log, options), { replayed: loaded }), log };
 }
 
 async function loadBackup(member: TestMember, backup: string | BackupBytes): Promise<Replayed> {

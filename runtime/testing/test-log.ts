@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
@@ -6,11 +7,14 @@ import { limits } from "../protocol/member/limits.ts";
 import { MemberCore } from "../protocol/member/member-core.ts";
 import type { MemberCall, MemberEvent, MemberRequest } from "../protocol/member/member-events.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
-import { migratorOf, type VersionChange } from "../protocol/replicated/migrator.ts";
+import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
 import type { Order, OrderDone } from "../protocol/replicated/system-port.ts";
+import { isClosedTable } from "../protocol/shared/closed-tables.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshot.ts";
+import { describe } from "../shell/check-options.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
@@ -41,8 +45,14 @@ export class TestLog {
   #open: { readonly records: LogRecord[]; readonly effects: Promise<readonly StateEffect[]> } | undefined;
   /** After a fault the members may differ, so every later step would only show its consequences. */
   #fault: unknown;
+  readonly #expectedErrors: RegExp | undefined;
+  /** Whether a call waits for a migration, and so tells the test if that stalls. */
+  #awaitsMigration = false;
 
-  constructor(member: TestMember, nowUnixMs: number) {
+  constructor(member: TestMember, nowUnixMs: number, expectedErrors: RegExp | undefined) {
+    if (expectedErrors !== undefined && !types.isRegExp(expectedErrors))
+      throw new InvalidArgumentError(`expectedErrors is ${describe(expectedErrors)}, it must be a regular expression`);
+    this.#expectedErrors = expectedErrors;
     this.member = member;
     this.nowUnixMs = nowUnixMs;
     const never = Number.POSITIVE_INFINITY;
@@ -97,8 +107,10 @@ export class TestLog {
    */
   async start(to?: number): Promise<void> {
     throwError(await this.#call({ type: "start" }));
+    const from = this.member.replicated.service.version;
     if (to !== undefined) throwError(await this.#call({ type: "changeVersion", change: { to, acceptsLoss: false } }));
     throwError(await this.#lead());
+    if (to !== undefined && to !== from) throwFault(await this.#migrate());
   }
 
   /** Puts the first version in force. With `chunks`, the state machine begins from that snapshot, as after a deployment. */
@@ -111,6 +123,7 @@ export class TestLog {
       if (chunks === undefined) return;
       await this.member.stateMachine.restore(asynchronous(chunks), { version });
       throwFault(await this.#lead());
+      throwFault(await this.#migrate());
       await this.compareWith(twin);
     });
   }
@@ -121,9 +134,17 @@ export class TestLog {
     this.#twin = twin;
   }
 
-  /** Puts a version in force. Rejects with `StateMachineFault` if its trial fails; the test can go on then. */
-  async change(change: VersionChange): Promise<void> {
-    throwFault(await this.#step(() => this.#call({ type: "changeVersion", change })));
+  /** Puts a version in force. Rejects with `StateMachineFault` if its trial fails or its migration stalls; the test can go on then. */
+  async change(change: VersionChange, waits: boolean): Promise<void> {
+    const outcome = await this.#step(async () => {
+      const earlier = await this.#migrate();
+      if ("error" in earlier) return earlier;
+      this.#awaitsMigration = waits;
+      const begun = await this.#call({ type: "changeVersion", change });
+      this.#awaitsMigration = false;
+      return waits && !("error" in begun) ? this.#migrate() : begun;
+    });
+    throwFault(outcome);
   }
 
   /** Gives the order of an operator. Rejects with `OrderError` if it is refused; the test can go on then. */
@@ -172,6 +193,24 @@ export class TestLog {
     return this.#effects;
   }
 
+  /** Runs the batches of a migration until it ends or stalls. Without system tables the clock stays, and `advance` runs them. */
+  async #migrate(): Promise<Outcome> {
+    const { replicated, stateMachine } = this.member;
+    const system = migratorOf(stateMachine)?.system;
+    if (system === undefined) return { value: undefined };
+    this.#awaitsMigration = true;
+    // A stalled migration goes on if an operator has asked for a retry.
+    const isDue = () => (replicated.scheduled.timerAt(REWRITE_TIMER) ?? 0) <= this.nowUnixMs + 1;
+    while (replicated.isRewriting && isDue()) {
+      this.nowUnixMs += 1;
+      await this.#commit([]);
+      if (system.stall !== undefined) break;
+    }
+    this.#awaitsMigration = false;
+    if (system.stall === undefined) return { value: undefined };
+    return { error: new Error(`the change to version ${replicated.service.version} is not complete: ${system.stall}`) };
+  }
+
   async #lead(): Promise<Outcome> {
     this.#outcome = { value: undefined };
     await this.#run({ type: "role", role: { role: "leader", term: 1 } });
@@ -216,10 +255,30 @@ export class TestLog {
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
     const apply = (entry: AppliedEntry) => this.#tell({ type: "entry", entry, byteLength: bytes.length });
     const effects = this.#twin === undefined ? apply(read()) : await this.#twin.apply(read, apply);
-    throwMistake(effects);
+    this.#throwMistake(effects);
     this.#effects = this.#effects.concat(effects);
     for (const listener of this.#listeners.values()) this.#inform(listener);
     return { index };
+  }
+
+  /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
+  #throwMistake(effects: readonly StateEffect[]): void {
+    for (const effect of effects) {
+      if (effect.type !== "stateMachineError" || effect.call === "apply") continue;
+      const { call, event, timer, capability, error, isKept } = effect;
+      const problem = `${call ?? event} has thrown an error: ${textOf(error)}`;
+      if (!isKept) throw new StateMachineFault(problem, { cause: error });
+      if (this.#awaitsMigration && (timer === REWRITE_TIMER || event === "versionChanged")) continue;
+      // A handler that meets a migration has made no mistake, and is called again after it.
+      if (isClosedTable(textOf(error)) || (this.#expectedErrors && textOf(error).search(this.#expectedErrors) >= 0))
+        continue;
+      const subject = timer === undefined ? capability && `the job ${capability}` : `the timer ${timer}`;
+      throw new StateMachineFault(
+        `${problem}. A server would keep this failure${subject ? ` of ${subject}` : ""}. ` +
+          "If the test is about it, give the option expectedErrors a regular expression that matches its message",
+        { cause: error },
+      );
+    }
   }
 
   #inform(listener: Listener): void {
@@ -239,13 +298,4 @@ function throwError(outcome: Outcome): void {
 
 function throwFault(outcome: Outcome): void {
   if ("error" in outcome) throw new StateMachineFault(textOf(outcome.error), { cause: (outcome.error as Error).cause });
-}
-
-/** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
-function throwMistake(effects: readonly StateEffect[]): void {
-  for (const effect of effects) {
-    if (effect.type !== "stateMachineError" || effect.call === "apply" || effect.isKept) continue;
-    const { call, event, error } = effect;
-    throw new StateMachineFault(`${call ?? event} has thrown an error: ${textOf(error)}`, { cause: error });
-  }
 }

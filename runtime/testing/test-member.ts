@@ -6,6 +6,7 @@ import { type AppliedEntry, ReplicatedState, type StateEffect } from "../protoco
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { checkStateMachine } from "../server/check-state-machine.ts";
 import { restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshot.ts";
+import { abroad } from "./abroad.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
 
@@ -31,31 +32,33 @@ export class TestMember implements MemberState {
   readonly versions: MemberState["versions"];
   readonly limits: ReplicatedLimits;
   readonly #skewMs: number;
+  readonly #isAbroad: boolean;
 
-  /** `skewMs`: how far this member's clock is ahead. */
-  constructor(stateMachine: StateMachine, limits: ReplicatedLimits, skewMs = 0) {
+  /** `skewMs`: how far this member's clock is ahead. `isAbroad`: whether it has another time zone and locale. */
+  constructor(stateMachine: StateMachine, limits: ReplicatedLimits, skewMs = 0, isAbroad = false) {
     checkStateMachine("the state machine", stateMachine);
     this.stateMachine = stateMachine;
     this.replicated = new ReplicatedState(stateMachine, limits);
     this.limits = limits;
     this.versions = versionsOf(stateMachine);
     this.#skewMs = skewMs;
+    this.#isAbroad = isAbroad;
   }
 
   apply(entry: AppliedEntry): readonly StateEffect[] {
-    return withoutChance(() => this.replicated.applyEntry(entry), this.#skewMs);
+    return this.#run(() => this.replicated.applyEntry(entry));
   }
 
   query(payload: Uint8Array, session: SessionInfo): QueryRun {
     const dependencies: QueryRun["dependencies"][number][] = [];
     const dependOn = (topic: string, range?: KeyRange) => void dependencies.push({ ...range, topic });
-    return withoutChance(() => {
+    return this.#run(() => {
       try {
         return { answer: this.replicated.query(new Uint8Array(payload), { session, dependOn }), dependencies };
       } catch (error) {
         return { error, dependencies };
       }
-    }, this.#skewMs);
+    });
   }
 
   async restore({ index, chunks }: TestSnapshot): Promise<void> {
@@ -67,6 +70,11 @@ export class TestMember implements MemberState {
     } catch (cause) {
       throw new StateMachineFault(`restore() fails for the state machine's own snapshot: ${textOf(cause)}`, { cause });
     }
+  }
+
+  #run<Result>(run: () => Result): Result {
+    const watched = () => withoutChance(run, this.#skewMs);
+    return this.#isAbroad ? abroad(watched) : watched();
   }
 }
 

@@ -16,15 +16,17 @@ export class Twin {
   readonly #first: TestMember;
   readonly #make: () => StateMachine;
   readonly #codec: ClientCodec;
+  readonly #isAbroad: boolean;
   /** A member that falls behind, and so gets snapshots while it has an older state. */
   readonly #straggler: TestMember;
   #twin: TestMember;
   #snapshot: TestSnapshot | undefined;
 
-  constructor(first: TestMember, make: () => StateMachine, codec: ClientCodec) {
+  constructor(first: TestMember, make: () => StateMachine, codec: ClientCodec, isAbroad: boolean) {
     this.#first = first;
     this.#make = make;
     this.#codec = codec;
+    this.#isAbroad = isAbroad;
     this.#twin = this.#newMember();
     this.#straggler = this.#newMember();
   }
@@ -101,7 +103,8 @@ export class Twin {
 
   #newMember(): TestMember {
     const machine = this.#make();
-    if (machine !== this.#first.stateMachine) return new TestMember(machine, this.#first.limits, SKEW_MS);
+    if (machine !== this.#first.stateMachine)
+      return new TestMember(machine, this.#first.limits, SKEW_MS, this.#isAbroad);
     throw new InvalidArgumentError(
       "the function must make a new state machine at each call, and returned the same one",
     );
@@ -157,7 +160,7 @@ function textOfBytes(bytes: Uint8Array): string {
 /** More than a year, and no whole number of days, hours or seconds. So every way to round the time shows it. */
 const SKEW_MS = 400 * 86_400_000 + 3_661_001;
 const DIFFERS =
-  "either the snapshot lacks a part of the state, or the code uses chance, a clock or a variable outside the state machine";
+  "either the snapshot lacks a part of the state, or the code uses chance, a clock or a variable outside the state machine, or the time zone or locale of its machine";
 const VIEW_CHANGED = "snapshotView() reads the state after it has returned, or a command changes a value in place";
 const REFUSAL_CHANGED =
   "a command has changed the state and then thrown an error, although its client is told that it was not applied";

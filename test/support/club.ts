@@ -1,10 +1,14 @@
 import type { GivenLimits } from "hawser/server";
 import { type Handlers, type Service, type ServiceCommandContext, type ServiceOptions, service } from "hawser/service";
-import type { TestAttempt, TestMachine, TestSession } from "hawser/testing";
-import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
-import type { Inspection, JobSummary, Order, TimerSummary } from "../../runtime/protocol/replicated/system-port.ts";
-import { TestLog } from "../../runtime/testing/test-log.ts";
-import { firstMember, Machine, twinOf } from "../../runtime/testing/test-machine.ts";
+import {
+  type JobSummary,
+  type TestAttempt,
+  type TestOperator,
+  type TestService,
+  type TestSession,
+  type TimerSummary,
+  testService,
+} from "hawser/testing";
 import { type AnyCodec, type AnyMessage, type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 // A service with system tables whose command and query run the functions of a test.
@@ -104,13 +108,11 @@ interface Options extends ServiceOptions {
 }
 
 export interface Club {
-  readonly machine: TestMachine<AnyCodec>;
+  readonly machine: TestService<Types, AnyCodec>;
   readonly session: TestSession<AnyCodec>;
-  inspect(): Inspection;
+  readonly operator: TestOperator<Types>;
   take(): Promise<TestAttempt<AnyMessage, AnyMessage> | undefined>;
   run<Result>(script: (context: Context) => Result): Promise<Result>;
-  /** Gives the number of changes. */
-  order(order: Order): Promise<number>;
   rows(table: string): readonly Row[];
   jobs(): readonly JobSummary[];
   timers(): readonly TimerSummary[];
@@ -122,24 +124,27 @@ export interface Club {
 export async function begin(built: BuiltService<Types>, own: Own = {}, options: Options = {}): Promise<Club> {
   const { inForce = 1, limits, twin, nowUnixMs = START, ...versions } = options;
   const make = () => clubOf(built, own, { oldestVersion: 1, ...versions });
-  const shared = { codec: built.clientCodec(1), limits, twin };
-  const member = firstMember(make, shared);
-  const log = new TestLog(member, nowUnixMs);
-  const machine = new Machine<AnyCodec>(log, shared);
-  await machine.begin(inForce, twinOf(member, make, shared), undefined);
+  // These tests look at each kept failure themselves.
+  const expectedErrors = /./;
+  const machine = await testService(make, {
+    codec: built.clientCodec(1),
+    version: inForce,
+    limits,
+    twin,
+    nowUnixMs,
+    expectedErrors,
+  });
   const session = await machine.session({ user: "ann" });
-  const inspect = () => migratorOf(member.stateMachine)?.inspect(member.replicated.scheduled) as Inspection;
   const take = () => session.takeWork("Mail");
   return {
     machine,
     session,
-    inspect,
+    operator: machine.operator,
     take,
     run: runner((command) => session.submit(command)),
-    order: async (order: Order) => (await log.order(order)).changed,
-    rows: (table: string) => [...inspect().rows(table)],
-    jobs: () => [...inspect().jobs()],
-    timers: () => [...inspect().timers()],
+    rows: (table: string) => machine.tables[table as "users"].range(),
+    jobs: machine.jobs,
+    timers: machine.timers,
     async drain(): Promise<unknown[]> {
       const receivers: unknown[] = [];
       for (let attempt = await take(); attempt !== undefined; attempt = await take()) {

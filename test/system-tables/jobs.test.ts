@@ -13,12 +13,12 @@ const states = (jobs: readonly { workId: number; state: string }[]) =>
 
 describe("a job whose last attempt fails", () => {
   test("stays until an operator retries it, and keeps its id", async () => {
-    const { machine, run, take, jobs, order } = await begin(built);
+    const { machine, run, take, jobs, operator } = await begin(built);
     await run(({ work }) => work.add(mail("ann")));
     await (await take())?.fail("503");
     await machine.advance(100 * DAY_MS);
     expect(jobs()).toMatchObject([{ workId: 1, state: "failed", piece: mail("ann"), attempts: 1, problem: "503" }]);
-    expect(await order({ type: "ChangeJobs", action: "Retry", workIds: [1, 2] })).toBe(1);
+    expect([await operator.retry({ workId: 1 }), await operator.retry({ workId: 2 })]).toEqual([true, false]);
     const attempt = await take();
     expect(attempt).toMatchObject({ workId: 1, attempt: 2 });
     await attempt?.done(SENT);
@@ -26,10 +26,10 @@ describe("a job whose last attempt fails", () => {
   });
 
   test("is listed for a week after its handler has returned, and cannot be retried", async () => {
-    const { machine, run, take, jobs, order } = await begin(built, withMail({ failed() {} }));
+    const { machine, run, take, jobs, operator } = await begin(built, withMail({ failed() {} }));
     await run(({ work }) => work.add(mail("ann")));
     await (await take())?.fail("503");
-    expect(await order({ type: "ChangeJobs", action: "Retry", workIds: [1] })).toBe(0);
+    expect(await operator.retry({ workId: 1 })).toBe(false);
     await machine.advance(7 * DAY_MS - 1);
     expect(states(jobs())).toEqual(["1 handled"]);
     await machine.advance(1);
@@ -47,11 +47,11 @@ describe("a job whose last attempt fails", () => {
   });
 
   test("keeps new jobs out when the failed ones take too much memory", async () => {
-    const { run, take, order } = await begin(built, {}, { limits: { workPendingBytesMax: 100 } });
+    const { run, take, operator } = await begin(built, {}, { limits: { workPendingBytesMax: 100 } });
     await run(({ work }) => work.add(mail("ann")));
     await (await take())?.fail("503");
     await expect(run(({ work }) => work.add(mail("bob")))).rejects.toThrow("too many jobs have failed");
-    await order({ type: "ChangeJobs", action: "Drop", workIds: [1] });
+    await operator.drop({ workId: 1 });
     expect(await run(({ work }) => work.add(mail("bob")))).toBe(2);
   });
 });
@@ -120,11 +120,11 @@ describe("a handler that throws", () => {
 
 describe("lines", () => {
   test("a failed job holds up only its own line, until it is dropped", async () => {
-    const { run, take, drain, order } = await begin(built);
+    const { run, take, drain, operator } = await begin(built);
     await run(({ work }) => ["a1", "a2", "b1", "b2", "a3"].map((to) => work.inOrder(to.charAt(0), mail(to))));
     await (await take())?.fail("503");
     expect(await drain()).toEqual(["b1", "b2"]);
-    await order({ type: "ChangeJobs", action: "Drop", workIds: [1] });
+    await operator.drop({ workId: 1 });
     expect(await drain()).toEqual(["a2", "a3"]);
   });
 
@@ -160,10 +160,10 @@ describe("lines", () => {
 });
 
 test("an operator ends the pause of a job, and drop leaves a live job alone", async () => {
-  const { run, drain, order } = await begin(built);
+  const { run, drain, operator } = await begin(built);
   await run(({ work }) => [1, 2].map((n) => work.add(mail(n), { delayMs: DAY_MS })));
-  expect(await order({ type: "ChangeJobs", action: "Drop", workIds: [1] })).toBe(0);
-  expect(await order({ type: "ChangeJobs", action: "Cancel", workIds: [2] })).toBe(1);
-  expect(await order({ type: "ChangeJobs", action: "Retry", workIds: [1, 2] })).toBe(1);
+  expect(await operator.drop({ workId: 1 })).toBe(false);
+  expect(await operator.cancel({ workId: 2 })).toBe(true);
+  expect([await operator.retry({ workId: 1 }), await operator.retry({ workId: 2 })]).toEqual([true, false]);
   expect(await drain()).toEqual(["1"]);
 });

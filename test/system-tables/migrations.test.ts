@@ -17,14 +17,14 @@ async function club(own: Own, addresses = MAILS) {
 
 test("rows get a new key in batches, forwards and back, while other tables are used", async () => {
   const { machine, session, run, rows, timers } = await club({ migrations: { 2: { up, down } } });
-  await machine.upgrade(2);
+  await machine.upgrade(2, { wait: false });
   expect(mails(rows("people"))).toBe("de");
   await run(({ tables }) => tables.counts.put(count(1)));
   await expect(run(({ tables }) => tables.people.has("a"))).rejects.toThrow("the table people is being migrated");
   await expect(run(({ tables }) => tables.users.delete(4))).rejects.toThrow("the table users is being migrated");
   await machine.advance(10);
   expect([mails(rows("people")), rows("users"), timers()]).toEqual(["abcde", [], []]);
-  await machine.upgrade(1);
+  await machine.upgrade(1, { wait: false });
   expect(mails(rows("users"))).toBe("ba");
   await machine.advance(10);
   expect([mails(rows("users")), rows("people"), machine.figures.timers]).toEqual(["edcba", [], 0]);
@@ -59,7 +59,6 @@ test("a pass gets each row once, with an id of its own, and changed sees only wh
   const { machine, run, rows, drain } = await club(own);
   await run(({ tables }) => [1, 2, 3, 4].map((id) => tables.counts.put(count(id))));
   await machine.upgrade(2);
-  await machine.advance(20);
   expect(rows("counts").map(({ paid }) => paid)).toEqual([1, 1, 0, 1]);
   expect(new Set(rows("counts").map(({ owed }) => owed)).size).toBe(4);
   expect((await drain()).join("")).toBe("1234124");
@@ -73,7 +72,7 @@ test("a timer that meets a closed table fires after the migration", async () => 
   };
   const { machine, run, rows } = await club({ migrations: { 2: { up } }, timers });
   await run(({ timers }) => timers.tick.set(1, START + 1));
-  await machine.upgrade(2);
+  await machine.upgrade(2, { wait: false });
   await machine.advance(1_001);
   expect(mails(rows("people"))).toBe("bcde");
 });
@@ -140,18 +139,16 @@ test("a migration that stops after its trial loses no row, and goes on when an o
     if (row["mail"] === "b" && tables.counts.size > 0) throw new Error("not b");
     tables.people.put(row);
   };
-  const { machine, run, order, rows, timers } = await club({ migrations: { 2: { up: { users } } } });
-  const put = (row: object) => order({ type: "ChangeRows", table: "users", changes: [{ put: row }], onlyNew: false });
-  await machine.upgrade(2);
+  const { machine, run, operator, rows, timers } = await club({ migrations: { 2: { up: { users } } } });
+  const put = (row: Record<string, unknown>) => operator.put("users", row);
+  await machine.upgrade(2, { wait: false });
   await expect(put({ id: 3, mail: "x" })).rejects.toThrow("is being migrated");
   await run(({ tables }) => tables.counts.put(count(1)));
   await machine.advance(5_000);
   expect(timers()).toMatchObject([
     { kind: "migration", key: 2, error: expect.stringContaining("the row [ 3 ] of users") },
   ]);
-  await expect(order({ type: "ChangeTimers", action: "Drop", names: [timers()[0]?.name ?? ""] })).rejects.toThrow(
-    "cannot be given up",
-  );
+  await expect(operator.drop({ name: timers()[0]?.name ?? "" })).rejects.toThrow("cannot be given up");
   await expect(put({ id: 0, mail: "late" })).rejects.toThrow("would be lost");
   await put({ id: 3, mail: "x" });
   await machine.advance(5_000);
@@ -163,9 +160,9 @@ describe("a service that switches in its version 2", async () => {
   const versions = { version: 2, oldestVersion: 1 };
 
   test("takes no order and has no lines before", async () => {
-    const { run, order } = await begin(switching, {}, versions);
+    const { run, operator } = await begin(switching, {}, versions);
     await expect(run(({ work }) => work.inOrder("a", mail(1)))).rejects.toThrow("needs version 2");
-    await expect(order({ type: "ChangeJobs", action: "Drop", workIds: [] })).rejects.toThrow("orders need version 2");
+    await expect(operator.drop({ workId: 1 })).rejects.toThrow("orders need version 2");
   });
 
   test("goes back only when nothing is left for which version 1 has no place", async () => {

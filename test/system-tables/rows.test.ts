@@ -1,7 +1,9 @@
 import { DuplicateError } from "hawser/service";
 import { describe, expect, test } from "vitest";
-import type { RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
-import { begin, build, count, mail, type Own, REFUSE, schemaOf } from "../support/club.ts";
+import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
+import type { Inspection, Order, RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
+import { beginTest } from "../../runtime/testing/test-machine.ts";
+import { begin, build, clubOf, count, mail, type Own, REFUSE, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));
 const change = (changes: readonly RowOrder[], onlyNew = false) =>
@@ -18,7 +20,7 @@ const feed: Own = {
 
 describe("changed", () => {
   test("gets the net change of each row, from handlers and from operators", async () => {
-    const { run, order, drain } = await begin(built, feed);
+    const { run, operator, drain } = await begin(built, feed);
     await run(({ tables: { counts } }) => {
       for (const [id, paid] of [
         [1, 1],
@@ -30,7 +32,8 @@ describe("changed", () => {
       counts.delete(3);
     });
     await run(({ tables }) => tables.counts.put(count(2, { paid: 5 })));
-    await order(change([{ put: count(1, { paid: 3 }) }, { delete: [2] }]));
+    await operator.put("counts", count(1, { paid: 3 }));
+    await operator.delete("counts", 2);
     expect(await drain()).toEqual(["1: undefined to 2", "2: undefined to 5", "1: 2 to 3", "2: 5 to undefined"]);
   });
 
@@ -94,9 +97,19 @@ test("count gives the length of each range", async () => {
   expect(pairs.filter(([counted, expected]) => counted !== expected)).toEqual([]);
 });
 
+/** What the admin endpoint has beyond `testService`: orders for many rows, and lists that are read slowly. */
+async function inside() {
+  const { log, begun } = beginTest(() => clubOf(built), {});
+  await begun;
+  const { stateMachine, replicated } = log.member;
+  const inspect = () => migratorOf(stateMachine)?.inspect(replicated.scheduled) as Inspection;
+  const order = async (order: Order) => (await log.order(order)).changed;
+  return { inspect, order, rows: (table: string) => [...inspect().rows(table)] };
+}
+
 describe("an order for rows", () => {
   test("counts what it changes, and leaves present rows alone if asked to", async () => {
-    const { order, rows } = await begin(built);
+    const { order, rows } = await inside();
     expect(await order(change([{ put: count(1) }, { put: count(2) }, { delete: [3] }]))).toBe(2);
     expect(await order(change([{ put: count(1) }, { put: count(2, { paid: 1 }), was: count(2) }]))).toBe(1);
     expect(await order(change([{ put: count(2) }, { put: count(3) }], true))).toBe(1);
@@ -109,7 +122,7 @@ describe("an order for rows", () => {
     [{ put: count(2), was: count(2, { paid: 1 }) }, "the row [ 2 ] of counts has changed meanwhile"],
     [{ delete: ["2"] }, "id of counts is"],
   ])("changes nothing, and names the place of %j", async (wrong, text) => {
-    const { order, rows } = await begin(built);
+    const { order, rows } = await inside();
     await expect(order(change([{ put: count(1, { mail: "a" }) }, wrong]))).rejects.toMatchObject({
       name: "OrderError",
       position: 1,
@@ -120,10 +133,10 @@ describe("an order for rows", () => {
 });
 
 test("a list of rows shows the moment of its call", async () => {
-  const { run, inspect } = await begin(built);
-  await run(({ tables }) => ["c", "a", "b"].map((mail, id) => tables.counts.put(count(id, { mail }))));
+  const { order, inspect } = await inside();
+  await order(change(["c", "a", "b"].map((mail, id) => ({ put: count(id, { mail }) }))));
   const list = inspect().rows("counts", { index: "byMail", before: ["c"], reverse: true });
-  await run(({ tables }) => tables.counts.delete(1));
+  await order(change([{ delete: [1] }]));
   expect([...list].map(({ id }) => id)).toEqual([2, 1]);
   expect(inspect().tables()[1]).toMatchObject({
     name: "counts",

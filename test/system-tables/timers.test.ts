@@ -57,11 +57,11 @@ describe("a timer that throws", () => {
   });
 
   test("fires at once when an operator retries it, and never when it is dropped", async () => {
-    const { machine, order, timers } = await failing();
-    expect(await order({ type: "ChangeTimers", action: "Retry", names: [NAME, '["tick",2]'] })).toBe(1);
+    const { machine, operator, timers } = await failing();
+    expect([await operator.retry({ name: NAME }), await operator.retry({ name: '["tick",2]' })]).toEqual([true, false]);
     await machine.advance(1);
     expect(timers()).toMatchObject([{ throws: 2 }]);
-    expect(await order({ type: "ChangeTimers", action: "Drop", names: [NAME] })).toBe(1);
+    expect(await operator.drop({ name: NAME })).toBe(true);
     expect([timers(), machine.figures.timers]).toEqual([[], 0]);
   });
 
@@ -125,10 +125,10 @@ describe("a timer that repeats", () => {
         },
       },
     };
-    const { machine, run, order, timers } = await begin(built, own);
+    const { machine, run, operator, timers } = await begin(built, own);
     await run(({ timers }) => timers.tick.repeat(1, { everyMs: 100, firstAtUnixMs: START + 5 }));
     await machine.advance(5);
-    await order({ type: "ChangeTimers", action: "Drop", names: [NAME] });
+    await operator.drop({ name: NAME });
     expect(timers()).toMatchObject([{ state: "waiting", dueAtUnixMs: START + 105, repeats: { everyMs: 100 } }]);
     await machine.advance(100);
     expect(timers()).toEqual([]);

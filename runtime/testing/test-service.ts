@@ -1,0 +1,121 @@
+import type { Action } from "../../generated/tables/messages.ts";
+import type { BytesCodec, ClientCodec } from "../client/codec.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
+import type { JobSummary, Order, TimerSummary } from "../protocol/replicated/system-port.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { ServiceTypes } from "../service/definition.ts";
+import type { Service } from "../service/service.ts";
+import type { ReadTables } from "../service/table-types.ts";
+import { checkKeys, describe } from "../shell/check-options.ts";
+import { type Replay, type ReplayOptions, replayed } from "./replay.ts";
+import type { TestLog } from "./test-log.ts";
+import { beginTest, type TestMachine, type TestMachineOptions } from "./test-machine.ts";
+import { testTables } from "./test-tables.ts";
+
+/** Options of `testService`. */
+export interface TestServiceOptions<Types extends ServiceTypes, Codec extends ClientCodec = BytesCodec>
+  extends Omit<TestMachineOptions<Codec>, "rows"> {
+  /** Like the option of `testMachine`. A row of an older version lacks the newer fields. */
+  readonly rows?:
+    | { readonly [Name in keyof Types["tables"]]?: readonly Partial<Types["tables"][Name]["row"]>[] }
+    | undefined;
+}
+
+/** A service under test: a state machine whose rows, jobs and timers the test can see and change. */
+export interface TestService<Types extends ServiceTypes, Codec extends ClientCodec = BytesCodec>
+  extends TestMachine<Codec> {
+  /** The tables as a query has them. They can be read during a migration too. */
+  readonly tables: ReadTables<Types>;
+  /** Needs `systemTables` in the schema. */
+  readonly operator: TestOperator<Types>;
+  /** The jobs of this moment, failed ones first. */
+  jobs(selection?: { readonly onlyFailed?: boolean }): TestJob<Types>[];
+  /** The timers of this moment, failed ones first. */
+  timers(selection?: { readonly onlyFailed?: boolean }): TimerSummary[];
+}
+
+/** A job with the types of its service. */
+export interface TestJob<Types extends ServiceTypes> extends JobSummary {
+  readonly piece: Types["work"][keyof Types["work"]]["ask"] | undefined;
+  readonly result?: Types["work"][keyof Types["work"]]["answer"] | undefined;
+}
+
+/** One of `jobs()` or `timers()`, or an attempt of `takeWork`. */
+export type JobOrTimer = { readonly workId: number } | { readonly name: string };
+
+/**
+ * Gives the orders of an operator. Each resolves with whether it has changed anything. An order that is refused rejects and
+ * changes nothing, and the test can go on.
+ */
+export interface TestOperator<Types extends ServiceTypes> {
+  /** Adds or replaces a row. The handler `changed` sees it. */
+  put<Name extends keyof Types["tables"] & string>(table: Name, row: Types["tables"][Name]["row"]): Promise<boolean>;
+  delete<Name extends keyof Types["tables"] & string>(
+    table: Name,
+    ...key: Types["tables"][Name]["key"]
+  ): Promise<boolean>;
+  /** Gives a failed job another attempt, or ends a pause. A handler that has thrown is called again in the next millisecond. */
+  retry(what: JobOrTimer): Promise<boolean>;
+  /** Ends a job or a timer in any state, with its repetition. */
+  cancel(what: JobOrTimer): Promise<boolean>;
+  /** Gives up a failure. The job's line or the timer's repetition goes on. */
+  drop(what: JobOrTimer): Promise<boolean>;
+}
+
+/**
+ * Like `testMachine`, for a function that returns `service(definition, handlers)`. Resolves when the service has begun: with its
+ * `rows`, and after their migration if the code no longer has their version.
+ */
+export async function testService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
+  make: () => Service<Types>,
+  options: TestServiceOptions<NoInfer<Types>, Codec> = {},
+): Promise<TestService<Types, Codec>> {
+  const { machine, log, begun } = beginTest(make, options as TestMachineOptions<Codec>);
+  await begun;
+  return Object.assign(machine, servicePartsOf<Types>(log));
+}
+
+/** Like `replay`, with the tables, jobs, timers and operator of `testService`. */
+export async function replayService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
+  make: () => Service<Types>,
+  options: ReplayOptions<Codec>,
+): Promise<TestService<Types, Codec> & Replay<Codec>> {
+  const { machine, log } = await replayed(make, options);
+  return Object.assign(machine, servicePartsOf<Types>(log));
+}
+
+function servicePartsOf<Types extends ServiceTypes>(log: TestLog): Omit<TestService<Types>, keyof TestMachine> {
+  const { stateMachine, replicated } = log.member;
+  const migrator = migratorOf(stateMachine);
+  if (migrator === undefined)
+    throw new InvalidArgumentError("the function must return a service: use testMachine for other state machines");
+  const inspect = () => migrator.inspect(replicated.scheduled);
+  const checked = (selection: object) => {
+    checkKeys(selection, ["onlyFailed"], "the selection");
+    return selection;
+  };
+  // The generated types describe the definition and the messages that its codecs decode.
+  return {
+    tables: testTables((stateMachine as Service).definition.tables, inspect) as ReadTables<Types>,
+    operator: operatorOf(log),
+    jobs: (selection = {}) => [...inspect().jobs(checked(selection))] as TestJob<Types>[],
+    timers: (selection = {}) => [...inspect().timers(checked(selection))],
+  };
+}
+
+function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Types> {
+  const give = async (order: Order) => (await log.order(order)).changed > 0;
+  const acting = (action: Action) => async (what: JobOrTimer) => {
+    const { workId, name } = Object(what);
+    if (typeof workId === "number") return give({ type: "ChangeJobs", action, workIds: [workId] });
+    if (typeof name === "string") return give({ type: "ChangeTimers", action, names: [name] });
+    throw new InvalidArgumentError(`the operator needs one of jobs() or timers(), not ${describe(what)}`);
+  };
+  return {
+    put: (table, row) => give({ type: "ChangeRows", table, changes: [{ put: row }], onlyNew: false }),
+    delete: (table, ...key) => give({ type: "ChangeRows", table, changes: [{ delete: key }], onlyNew: false }),
+    retry: acting("Retry"),
+    cancel: acting("Cancel"),
+    drop: acting("Drop"),
+  };
+}
