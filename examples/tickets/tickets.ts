@@ -9,7 +9,7 @@ export function tickets(): Service<Types> {
       Hold({ seat }, { tables: { claims }, timers, session, atUnixMs }) {
         const user = customerOf(session);
         if (claims.has(seat)) return { type: "SeatTaken" };
-        if (claims.byUser.range({ prefix: [user, "Held"] }).length >= HELD_MAX) return { type: "TooManyHeld" };
+        if (claims.byUser.count({ prefix: [user, "Held"] }) >= HELD_MAX) return { type: "TooManyHeld" };
         const until = atUnixMs + HOLD_MS;
         claims.put({ seat, user, state: "Held", heldUntil: until });
         timers.holdEnds.set(seat, until);
@@ -73,7 +73,7 @@ function customerOf({ user }: SessionInfo): string {
   return user;
 }
 
-/** A throw undoes all that the handler has changed. */
+/** A throw undoes all that the handler has changed. The job then stays with its error, and the handler is called again. */
 function found<Row>(row: Row | undefined): Row {
   if (row === undefined) throw new Error("an order has lost its row or its seat");
   return row;

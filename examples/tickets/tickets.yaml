@@ -7,6 +7,8 @@ versions:
 
 frame: { version: u8, tag: u8, maxSize: 64KiB }
 
+systemTables: { since: 1 }
+
 types:
   User: { type: string<u8>, length: 1..64, example: ada, doc: "A customer's name." }
 

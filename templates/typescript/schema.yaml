@@ -11,6 +11,9 @@ versions:
 
 frame: { version: u8, tag: u8 }
 
+# The service keeps failed timers and jobs, and an operator can see and mend its rows.
+systemTables: { since: 1 }
+
 types:
   Item: { type: string<u8>, length: 1.., example: apples, doc: "Names a kind of item." }
   Count: { type: u53, example: 5, doc: "A number of items." }

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { type Handlers, type ServiceQueryContext, service } from "hawser/service";
-import { testMachine } from "hawser/testing";
+import { testMachine, testService } from "hawser/testing";
 import { expect, expectTypeOf, test } from "vitest";
 import { clientCodec } from "../../examples/tickets/generated/codec.ts";
 import type { Held, SeatMap, SeatTaken, TooManyHeld } from "../../examples/tickets/generated/messages.ts";
@@ -27,6 +27,21 @@ test("of two customers in one entry the first gets the seat, until the hold ends
   expect(seats.latest.taken).toEqual([{ seat: "C7", state: "Held" }]);
   await machine.advance(1);
   expect(seats.latest.taken).toEqual([]);
+});
+
+test("a payment whose order is missing is booked when an operator has put the order back", async () => {
+  const machine = await testService(tickets, { codec: clientCodec(1), expectedErrors: /has lost its row/ });
+  const ann = await machine.session({ user: "ann" });
+  await ann.submit({ type: "Hold", seat: "A1" });
+  await ann.submit({ type: "Buy", seat: "A1" });
+  const orders = machine.tables.orders.range();
+  for (const { id } of orders) await machine.operator.delete("orders", id);
+  await (await ann.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
+  expect(machine.jobs()).toMatchObject([{ state: "failed", result: { receipt: "r1" } }]);
+  for (const order of orders) await machine.operator.put("orders", order);
+  for (const job of machine.jobs()) await machine.operator.retry(job);
+  await machine.advance(1);
+  expect(machine.tables.orders.range()).toMatchObject([{ state: "Paid", note: "r1" }]);
 });
 
 test("a seat is sold at the second attempt, and free again after the last failure", async () => {

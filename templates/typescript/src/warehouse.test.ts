@@ -1,12 +1,13 @@
 /** `npm test` runs the service without sockets and disks, and with a clock that the test moves. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { testMachine } from "hawser/testing";
+import { testService } from "hawser/testing";
 import { clientCodec } from "./generated/codec.ts";
 import { warehouse } from "./warehouse.ts";
 
 test("what is added is in stock", async () => {
-  const client = await testMachine(warehouse, { codec: clientCodec(1) }).session();
+  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const client = await machine.session();
 
   assert.deepEqual(await client.submit({ type: "Add", item: "apples", count: 5 }), { type: "Done", count: 5 });
   assert.deepEqual(await client.submit({ type: "Add", item: "apples", count: 2 }), { type: "Done", count: 7 });
@@ -15,7 +16,7 @@ test("what is added is in stock", async () => {
 });
 
 test("reserved items come back after a minute", async () => {
-  const machine = testMachine(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec(1) });
   const client = await machine.session();
   await client.submit({ type: "Add", item: "apples", count: 5 });
   const apples = await client.watch({ type: "Read", item: "apples" });
@@ -29,7 +30,7 @@ test("reserved items come back after a minute", async () => {
 });
 
 test("ordered items arrive, also if the first worker hangs", async () => {
-  const machine = testMachine(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec(1) });
   const client = await machine.session();
   await client.submit({ type: "Order", item: "apples", count: 5 });
 
@@ -37,4 +38,20 @@ test("ordered items arrive, also if the first worker hangs", async () => {
   await machine.advance(60_000);
   await (await client.takeWork("Fetch"))?.done({ type: "Fetched", count: 5 });
   assert.deepEqual(await client.query({ type: "Read", item: "apples" }), { type: "Stock", count: 5 });
+});
+
+test("an order that has failed ten times waits for an operator", async () => {
+  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const client = await machine.session();
+  await client.submit({ type: "Order", item: "apples", count: 5 });
+  for (let attempt = 1; attempt <= 10; attempt++) {
+    await (await client.takeWork("Fetch"))?.fail("the supplier is closed");
+    await machine.advance(3_600_000);
+  }
+
+  const [job] = machine.jobs({ onlyFailed: true });
+  assert.equal(job?.problem, "the supplier is closed");
+  await machine.operator.retry(job);
+  await (await client.takeWork("Fetch"))?.done({ type: "Fetched", count: 5 });
+  assert.deepEqual(machine.tables.shelves.get("apples"), { item: "apples", count: 5 });
 });

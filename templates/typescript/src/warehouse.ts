@@ -37,13 +37,12 @@ export function warehouse(): Service<Types> {
     },
     work: {
       Fetch: {
+        // After the last attempt the job stays with its error, until an operator retries or drops it.
         attemptsMax: 10,
         timeoutMs: 10_000,
         done({ item }, { count }, { tables: { shelves } }) {
           shelves.put({ item, count: (shelves.get(item)?.count ?? 0) + count });
         },
-        // After the last attempt the order is dropped. The admin page counts such pieces.
-        failed() {},
       },
     },
     queries: {
