@@ -1,11 +1,12 @@
 import { connect } from "hawser/client";
-import { memoryEngine, startServer } from "hawser/server";
+import { startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
 import { replayService, testService } from "hawser/testing";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { clientCodec } from "../../examples/export/generated/codec.ts";
 import type { Export, Order } from "../../examples/export/generated/messages.ts";
 import { KEPT_MS, orders } from "../../examples/export/orders.ts";
-import { build, clubOf, count, mail, type Own, runner, START, schemaOf } from "../system-tables/club.ts";
+import { build, clubOf, count, mail, type Own, runner, START, schemaOf } from "../support/club.ts";
 
 const codec = clientCodec(2);
 const order = (id: number, isShipped = false, changedAt = START): Order => ({
