@@ -137,8 +137,8 @@ export class TestLog {
   /** Puts a version in force. Rejects with `StateMachineFault` if its trial fails or its migration stalls; the test can go on then. */
   async change(change: VersionChange, waits: boolean): Promise<void> {
     const outcome = await this.#step(async () => {
-      const earlier = await this.#migrate();
-      if ("error" in earlier) return earlier;
+      const earlier = waits ? await this.#migrate() : undefined;
+      if (earlier && "error" in earlier) return earlier;
       this.#awaitsMigration = waits;
       const begun = await this.#call({ type: "changeVersion", change });
       this.#awaitsMigration = false;

@@ -33,12 +33,13 @@ test("rows get a new key in batches, forwards and back, while other tables are u
 
 test("the way back waits until the removed table is empty, so that no deleted row returns", async () => {
   const { machine, run, rows } = await club({ migrations: { 2: { up, down } } });
-  await machine.upgrade(2);
+  await machine.upgrade(2, { wait: false });
   await machine.advance(2);
   await run(({ tables }) => MAILS.map((mail) => tables.people.delete(mail)));
   expect(mails(rows("users"))).toBe("dcba");
-  await expect(machine.upgrade(1)).rejects.toThrow("the change to version 2 has not yet deleted the old rows of users");
-  await machine.advance(10);
+  await expect(machine.upgrade(1, { wait: false })).rejects.toThrow(
+    "the change to version 2 has not yet deleted the old rows of users",
+  );
   await machine.upgrade(1);
   expect(rows("users")).toEqual([]);
 });
