@@ -1,10 +1,19 @@
 import type { WorkId } from "../protocol/replicated/state-machine.ts";
 import type { ServiceTypes } from "./definition.ts";
 
-/** What only a service has whose schema has `systemTables`. Other services may build contexts of their own, which lack it. */
-export type WithSystemTables<Types extends ServiceTypes, Extra> = Types extends { readonly systemTables: true }
-  ? Extra
-  : unknown;
+/**
+ * What only a service has whose schema has `systemTables`. Other services may build contexts of their own, which lack it.
+ * The condition chooses a key, because the compiler lets a function that is generic in `Types` assign nothing to a conditional type.
+ */
+export type WithSystemTables<Types extends ServiceTypes, Extra, Otherwise = unknown> = {
+  readonly with: Extra;
+  readonly without: Otherwise;
+}[SystemTablesOf<Types>];
+
+/** Whether a service is with or without system tables. */
+export type SystemTablesOf<Types extends ServiceTypes> = Types extends { readonly systemTables: true }
+  ? "with"
+  : "without";
 
 /** When a timer repeats. Times that were missed, as during a stop, count as one. */
 export type Repetition =

@@ -80,8 +80,15 @@ export type Counters<Types extends TableTypes> = Counter<Types["key"]> & {
   readonly [Name in keyof Types["indexes"]]: Counter<Types["indexes"][Name]>;
 };
 
-export type UniqueIndexes<Types extends TableTypes> = Types extends {
-  readonly unique: infer Unique extends Readonly<Record<string, readonly unknown[]>>;
-}
-  ? { readonly [Name in keyof Unique]: { get(...fields: Unique[Name]): Types["row"] | undefined } }
-  : unknown;
+/** The condition chooses a key, for the same reason as in `WithSystemTables`. */
+export type UniqueIndexes<Types extends TableTypes> = {
+  readonly with: {
+    readonly [Name in keyof NonNullable<Types["unique"]>]: {
+      get(...fields: NonNullable<Types["unique"]>[Name]): Types["row"] | undefined;
+    };
+  };
+  readonly without: unknown;
+}[UniqueIndexesOf<Types>];
+
+/** Whether a table is with or without unique indexes. */
+export type UniqueIndexesOf<Types extends TableTypes> = Types extends { readonly unique: object } ? "with" : "without";

@@ -27,13 +27,22 @@ export async function compileOldPrograms({ command }: Release, { sources, today 
   }
   for (const name of ["examples", "test"]) await generateAnew(sources, join(today, "anew"), name);
 
-  const compilerOptions = { customConditions: [], isolatedDeclarations: false, declaration: false, incremental: false };
   // Pages have rules of their own, for browsers.
   const exclude = ["**/examples/*/page"];
   const config = join(today, "tsconfig.programs.json");
   writeFileSync(config, JSON.stringify({ extends: join(sources, "tsconfig.json"), compilerOptions, include, exclude }));
   return compile(config);
 }
+
+/** Compiles one file of `programs/` with one of the packages, under the rules of the release. Returns the compiler's output. */
+export function compileProgram(packages: Packages, name: "released" | "today", file: string): string {
+  const config = join(packages[name], "tsconfig.program.json");
+  const rules = join(packages.sources, "tsconfig.json");
+  writeFileSync(config, JSON.stringify({ extends: rules, compilerOptions, include: [file], exclude: [] }));
+  return compile(config);
+}
+
+const compilerOptions = { customConditions: [], isolatedDeclarations: false, declaration: false, incremental: false };
 
 /** Runs the compiler on a project, and returns its output. */
 export function compile(project: string): string {
