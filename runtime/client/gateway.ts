@@ -1,5 +1,5 @@
 import type { WorkId, WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
-import { extensionReport, timeLeftIn } from "../protocol/client/extension-calls.ts";
+import { extensionOf } from "../protocol/client/extension-calls.ts";
 import { Deadlines } from "../protocol/collections/deadlines.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
@@ -81,7 +81,7 @@ export class Gateway {
     timeoutMs: number,
     options: CallOptions = {},
   ): Promise<number> {
-    const request = extensionReport(attempt, timeoutMs);
+    const { report: request, timeLeftIn } = extensionOf(attempt, timeoutMs);
     const left = timeLeftIn(
       await this.client.request(new Uint8Array(0), options, { request }).catch((error: Error) => error),
     );

@@ -1,6 +1,6 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import type { ClientEvent } from "../protocol/client/client-events.ts";
-import { checkedExtensionMs, EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
+import { checkedExtensionMs, EXTEND, type Extensible, extensionOf } from "../protocol/client/extension-calls.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
@@ -83,7 +83,7 @@ export async function extendAttempt(
   if (extend === undefined) {
     throw new InvalidArgumentError("extendAttempt needs the attempt that a handler of work has got");
   }
-  const left = await extend(checkedExtensionMs(timeoutMs));
+  const left = await extend(extensionOf(attempt, checkedExtensionMs(timeoutMs)));
   if (typeof left !== "number") throw left;
   return left;
 }
@@ -202,8 +202,8 @@ export class Worker {
         get signal() {
           return abort.signal;
         },
-        [EXTEND]: (timeoutMs) =>
-          new Promise((settle) => this.#step({ type: "extendWork", request, timeoutMs, settle })),
+        [EXTEND]: (extension) =>
+          new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle })),
       };
       const result = await handler(work === undefined ? bytes : work.decode(bytes), given);
       const isEmpty = workResult === undefined && result === undefined;

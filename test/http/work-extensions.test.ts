@@ -8,6 +8,8 @@ import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { service } from "hawser/service";
 import { testMachine } from "hawser/testing";
+import { webSocket } from "hawser/transport/websocket";
+import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
@@ -18,7 +20,7 @@ import { type AnyMessage, release } from "./work-releases.ts";
 const { api, clientCodec } = await release(2, "systemTables: { since: 2 }");
 const HOUR_MS = 3_600_000;
 
-function shop(version: number, ends: string[] = []) {
+function shop(ends: string[] = []) {
   const ending = {
     attemptsMax: 1,
     done: () => void ends.push("done"),
@@ -29,7 +31,7 @@ function shop(version: number, ends: string[] = []) {
     return { type: "Added" };
   };
   const handlers = { commands: { Add }, work: { Charge: ending, Letter: ending } };
-  return service(api.definition, handlers as never, { version, oldestVersion: 1 });
+  return service(api.definition, handlers as never, { oldestVersion: 1 });
 }
 
 function newDirectory(): string {
@@ -45,12 +47,14 @@ async function startShop(version: number, { directory = newDirectory(), address 
     memberId: "a",
     address,
     engine,
-    stateMachine: shop(version, ends),
+    stateMachine: shop(ends),
+    ...(address.startsWith("ws") && { transport: webSocketServer() }),
     onReport() {},
   });
   const http = httpApi({ server, api });
   const stop = () => http.stop().then(() => server.stop());
   onTestFinished(stop);
+  await server.upgrade({ version });
   const url = await http.listen({ address: "http://127.0.0.1:0" });
   const add = async (timeoutMs: number) =>
     expect((await post(`${url}/commands/Add`, { kind: "Charge", name: "a", timeoutMs })).status).toBe(200);
@@ -62,7 +66,8 @@ async function startWorker(address: string) {
   const started: { readonly attempt: WorkAttempt; finish(): void }[] = [];
   const Charge = (_: unknown, attempt: WorkAttempt) =>
     new Promise((resolve) => started.push({ attempt, finish: () => resolve({ type: "Charged" }) }));
-  const worker = await connect({ members: { a: address }, codec: clientCodec(1), work: { Charge } as never });
+  const own = address.startsWith("ws") ? { transport: webSocket() } : {};
+  const worker = await connect({ ...own, members: { a: address }, codec: clientCodec(1), work: { Charge } as never });
   onTestFinished(() => worker.disconnect());
   return () => until(() => started.length > 0).then(() => started.shift() as (typeof started)[number]);
 }
@@ -139,7 +144,7 @@ describe("a worker over HTTP", () => {
 });
 
 test("an attempt of hawser/testing lasts until its extended limit, and no longer", async () => {
-  const machine = await testMachine(() => shop(2), { codec: clientCodec(2) });
+  const machine = await testMachine(() => shop(), { codec: clientCodec(2) });
   const ann = await machine.session();
   await ann.submit({ type: "Add", kind: "Charge", name: "a", timeoutMs: 1_000 });
   const attempt = (await ann.takeWork("Charge")) as { workId: number; attempt: number };

@@ -10,6 +10,7 @@ import type {
 } from "../../runtime/protocol/client/client-events.ts";
 import { type ClientObservation, observations } from "../../runtime/protocol/client/client-observation.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
+import { extensionOf } from "../../runtime/protocol/client/extension-calls.ts";
 import type { RequestError } from "../../runtime/protocol/shared/errors.ts";
 import { answerHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { formatInstant, parseDuration } from "./conversation.ts";
@@ -173,7 +174,12 @@ export function clientConversation(): (command: string) => readonly string[] {
           told.push(
             `work ${argument} ${typeof left === "number" ? `has ${left} ms` : `is not extended: ${(left as RequestError).code}`}`,
           );
-        return step({ type: "extendWork", request, timeoutMs: parseDuration(option ?? ""), settle });
+        return step({
+          type: "extendWork",
+          request,
+          extension: extensionOf(request, parseDuration(option ?? "")),
+          settle,
+        });
       }
       case "abort": {
         const call = calls[Number(argument) - 1];

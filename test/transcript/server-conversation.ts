@@ -2,7 +2,7 @@ import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import { encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
-import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
+import { MIGRATOR, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import { identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
 import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
@@ -19,8 +19,12 @@ import type { SessionStatus } from "../../runtime/protocol/server/session-status
 import { requestHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { Notebook } from "../support/notebook.ts";
 import { Pinboard } from "../support/pinboard.ts";
+import { build, clubOf, schemaOf } from "../system-tables/club.ts";
 import { formatInstant, parseDuration } from "./conversation.ts";
 import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf, words } from "./notation.ts";
+
+/** A service with system tables, which lends them to the pinboard after the line `extensions`. */
+const club = await build(schemaOf(1));
 
 /**
  * The commands of a server's conversation. Connections are numbers, session ids are s1, s2, …, and what is proposed
@@ -208,7 +212,7 @@ export function serverConversation(): (command: string) => readonly string[] {
         endpoint = new ServerEndpoint(options);
         return [];
       case "extensions":
-        Object.assign(machine, { [MIGRATOR]: { hasSystemTables: () => true } });
+        Object.assign(machine, { [MIGRATOR]: migratorOf(clubOf(club)) });
         options = { ...options, stateMachine: machine };
         endpoint = new ServerEndpoint(options);
         return [];

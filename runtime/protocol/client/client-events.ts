@@ -118,7 +118,7 @@ export type ClientEvent =
   | {
       readonly type: "extendWork";
       readonly request: WorkRequest;
-      readonly timeoutMs: number;
+      readonly extension: Extension;
       readonly settle: (answer: number | Error) => void;
     }
   /** The application wants no more work: close the client when the running pieces are reported. */
@@ -261,4 +261,15 @@ export type ClientStatus =
  */
 export function isLastStatus({ type }: ClientStatus): boolean {
   return type === "sessionExpired" || type === "sessionRejected" || type === "closed";
+}
+
+/** A request for more time. It brings its own encoding, so that a page which never asks does not load that code. */
+export interface Extension {
+  readonly timeoutMs: number;
+  readonly report: { readonly type: "FinishWork"; readonly outcome: WorkOutcome } & Pick<
+    WorkRequest,
+    "workId" | "attempt"
+  >;
+  /** Reads the report's result or error; `undefined` if the attempt was over before. Returns milliseconds, or the worker's error. */
+  timeLeftIn(answer: Uint8Array | Error | undefined): number | Error;
 }

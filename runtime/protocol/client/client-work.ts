@@ -6,7 +6,6 @@ import { tooLargeError } from "./call-errors.ts";
 import type { ClientCalls } from "./client-calls.ts";
 import type { ClientEvent } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
-import { attemptOver, extensionReport, timeLeftIn } from "./extension-calls.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 
 /** An attempt at a piece of work that the session holds. */
@@ -99,21 +98,21 @@ export class ClientWork {
   }
 
   /** The calls that a handler's request for more time needs: one, or none if its attempt is over. */
-  extension({ request, timeoutMs, settle }: ClientEvent & { type: "extendWork" }, now: number): readonly Call[] {
+  extension({ request, extension, settle }: ClientEvent & { type: "extendWork" }, now: number): readonly Call[] {
     const piece = this.#pieces.get(request.workId);
     if (piece?.request !== request || !this.#running.has(piece)) {
-      settle(attemptOver());
+      settle(extension.timeLeftIn(undefined));
       return [];
     }
     const call: Call = new Call("submit", ownCallId, new Uint8Array(0), this.#limits.workReportTimeoutMs, (answer) => {
-      const left = timeLeftIn(answer as Uint8Array | Error);
+      const left = extension.timeLeftIn(answer as Uint8Array | Error);
       piece.awaited?.delete(call);
       this.#answers.push([piece, left]);
       settle(left);
     });
-    call.extras = { request: extensionReport(request, timeoutMs) };
+    call.extras = { request: extension.report };
     // Otherwise a handler that keeps asking would never be stopped while it reaches no server.
-    if (now < piece.endsAt) piece.awaited = (piece.awaited ?? new Map()).set(call, now + timeoutMs);
+    if (now < piece.endsAt) piece.awaited = (piece.awaited ?? new Map()).set(call, now + extension.timeoutMs);
     return [call];
   }
 

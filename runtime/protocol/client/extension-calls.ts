@@ -3,14 +3,14 @@ import { decodeExtensionMessage, encodeExtensionMessage } from "../../../generat
 import { InvalidArgumentError, RequestError } from "../shared/errors.ts";
 import { limits } from "../shared/limits.ts";
 import { extensionWorkId } from "../shared/work-notices.ts";
-import type { CallExtras } from "./call.ts";
+import type { Extension } from "./client-events.ts";
 
 /** A symbol, so that a handler may come from another copy of hawser. */
 export const EXTEND: unique symbol = Symbol.for("hawser.extend");
 
 /** What an attempt has for `extendAttempt`. */
 export interface Extensible {
-  readonly [EXTEND]: (timeoutMs: number) => Promise<number | Error>;
+  readonly [EXTEND]: (extension: Extension) => Promise<number | Error>;
 }
 
 /** Checks the time that a worker asks for. It is rounded up, because it is often computed. */
@@ -21,17 +21,17 @@ export function checkedExtensionMs(timeoutMs: unknown): number {
   throw new InvalidArgumentError(`timeoutMs must be a number from 1 to ${workExtensionMaxMs}, not ${given}`);
 }
 
-/** The report that asks for more time. */
-export function extensionReport(
+export function extensionOf(
   { workId, attempt }: Pick<WorkRequest, "workId" | "attempt">,
-  timeout: number,
-): Extract<CallExtras["request"], { readonly type: "FinishWork" }> {
-  const result = encodeExtensionMessage({ type: "Extend", workId, attempt, timeout });
-  return { type: "FinishWork", workId: extensionWorkId, attempt, outcome: { type: "Done", result } };
+  timeoutMs: number,
+): Extension {
+  const result = encodeExtensionMessage({ type: "Extend", workId, attempt, timeout: timeoutMs });
+  const report = { type: "FinishWork", workId: extensionWorkId, attempt, outcome: { type: "Done", result } } as const;
+  return { timeoutMs, report, timeLeftIn };
 }
 
-/** Reads the result or error of that report. Returns the milliseconds that the attempt has left, or the error for its worker. */
-export function timeLeftIn(answer: Uint8Array | Error): number | Error {
+function timeLeftIn(answer: Uint8Array | Error | undefined): number | Error {
+  if (answer === undefined) return attemptOver();
   if (answer instanceof Error) {
     // A member that cannot extend takes the request for a report on a piece that does not exist.
     return answer.cause === "AttemptOver" ? new RequestError("ERR_UNSUPPORTED", "not-applied", UNSUPPORTED) : answer;
