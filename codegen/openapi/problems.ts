@@ -42,7 +42,11 @@ export const problemStatuses: Readonly<Record<number, ProblemStatus>> = {
   429: { name: "Overloaded", description: "A limit is reached. Try again later.", hasRetryAfter: true },
   500: { name: "Failed", description: "The server has failed." },
   501: { name: "Unsupported", description: "The service or its store must be upgraded first." },
-  503: { name: "Unavailable", description: "There is no leader. Try again, at any member.", hasRetryAfter: true },
+  503: {
+    name: "Unavailable",
+    description: "There is no leader, or a table is being migrated. Try again, at any member.",
+    hasRetryAfter: true,
+  },
   504: {
     name: "OutcomeUnknown",
     description: "The answer did not come in time. Repeat the request, a command with the same Idempotency-Key.",

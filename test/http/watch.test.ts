@@ -88,6 +88,7 @@ test("a watch whose next answer is always ready ends with its token, too", async
     firstTimeoutMs: 3_600_000,
     until: new Date(0),
     stop() {},
+    unanswered: noLeader,
     jsonOf: () => "{}",
     admitAgain: () => Promise.reject(new Error("the token has ended")),
     problemOf: () => noLeader(),

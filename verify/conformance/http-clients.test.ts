@@ -11,6 +11,7 @@ import { useRegistry } from "../../test/support/registry.ts";
 import { root } from "../../test/support/run-program.ts";
 import { ServiceProcess } from "../../test/support/running-service.ts";
 import { eventually } from "../../test/support/until.ts";
+import { startMigratingClub } from "../../test/system-tables/migrating-club.ts";
 import { pythonTools } from "./codecs/python/tools.ts";
 import { run, runStep } from "./run-command.ts";
 
@@ -130,6 +131,36 @@ func main() {
 }
 `;
 
+/** Each sends the frame in FRAME as the command Run, and prints the result's frame. */
+const PYTHON_SEND = `
+import os
+from types import SimpleNamespace
+from members import Members
+
+request = SimpleNamespace(kind="command", name="Run", frame=bytes.fromhex(os.environ["FRAME"]), idempotency_key=None)
+print(Members.from_environment().send(request).hex())
+`;
+const GO_SEND = `package main
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"os"
+
+	"example.com/hawser-client/members"
+)
+
+func main() {
+	frame, _ := hex.DecodeString(os.Getenv("FRAME"))
+	result, err := members.FromEnvironment().Send(context.Background(), members.Request{Kind: "command", Name: "Run", Frame: frame})
+	if err != nil {
+		panic(err)
+	}
+	fmt.Printf("%x\\n", result)
+}
+`;
+
 beforeAll(async () => {
   for (const language of ["python", "go"]) {
     cpSync(join(root, "templates", language), join(folder, language), { recursive: true });
@@ -141,7 +172,10 @@ beforeAll(async () => {
   writeFileSync(join(python, "long.py"), PYTHON_LONG_JOB);
   mkdirSync(join(go, "long"));
   writeFileSync(join(go, "long/main.go"), GO_LONG_JOB);
-  await runStep(go, ["go", "build", "-trimpath", "-o", "bin/", "./client", "./worker", "./long", "."]);
+  writeFileSync(join(python, "send.py"), PYTHON_SEND);
+  mkdirSync(join(go, "send"));
+  writeFileSync(join(go, "send/main.go"), GO_SEND);
+  await runStep(go, ["go", "build", "-trimpath", "-o", "bin/", "./client", "./worker", "./long", "./send", "."]);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -195,6 +229,22 @@ function start([program = "", ...args]: readonly string[], URLS: string) {
     ended: new Promise((resolve) => child.on("close", resolve)),
   };
 }
+
+test.each(["python", "go"] as const)(
+  "a client in %s repeats a command until its table is migrated",
+  async (language) => {
+    const { built, url, runs, stall, finish, people } = await startMigratingClub();
+    const { command, result } = built.clientCodec(1);
+    await stall();
+    const FRAME = Buffer.from(command.encode({ type: "Run", n: 7 })).toString("hex");
+    const ended = run(folder, programs[language]("send"), { URLS: url, FRAME });
+    await expect.poll(() => runs).toContain(7);
+    await finish();
+    const { status, output } = await ended;
+    expect([status, result.decode(Buffer.from(output.trim(), "hex"))], output).toEqual([0, { type: "Done" }]);
+    expect(people()).toEqual(["m0", "m1", "m2", "m7"]);
+  },
+);
 
 describeWithEtcd("a long job", () => {
   test("extends its time limit in Python and in Go", async () => {
