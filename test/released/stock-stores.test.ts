@@ -11,6 +11,9 @@ import { clientOf, post, rowsOf, workerOf } from "./programs/stock/busy-day.ts";
 import { api } from "./programs/stock/generated/http.ts";
 import { stock } from "./programs/stock/stock.ts";
 import type { StockContent } from "./programs/stock/stock-content.ts";
+import { switchedStock } from "./switched-stock.ts";
+
+const switched = (await switchedStock(4)).definition;
 
 /**
  * Opens the stores of a service that 8c7fee1 has written. The service declares a version, so a start fails with
@@ -20,10 +23,20 @@ test.each(["8c7fee1/stock-stopped", "8c7fee1/stock-killed"])("%s has everything"
   await expectWholeStock(lmdbEngine({ directory: unpack(store) }), contentOf(store));
 });
 
+test.each(["8c7fee1/stock-stopped", "8c7fee1/stock-killed"])(
+  "%s has everything if the next version has system tables",
+  async (store) => {
+    await expectWholeStock(lmdbEngine({ directory: unpack(store) }), contentOf(store), switched);
+  },
+);
+
 describeWithEtcd("in etcd", () => {
-  test("8c7fee1/stock-etcd has everything", async () => {
+  test.each([
+    ["the same code", undefined],
+    ["system tables in the next version", switched],
+  ])("8c7fee1/stock-etcd has everything with %s", async (_, next) => {
     const store = "8c7fee1/stock-etcd";
-    await expectWholeStock(etcdEngine({ endpoints: [await etcdWith(store)], memberId: "a" }), contentOf(store));
+    await expectWholeStock(etcdEngine({ endpoints: [await etcdWith(store)], memberId: "a" }), contentOf(store), next);
   });
 });
 
@@ -54,13 +67,14 @@ test.each(["8c7fee1/stock-killed", "8c7fee1/stock-etcd"])("the log of %s has eac
   ).toHaveLength(2);
 });
 
-async function expectWholeStock(engine: ConsensusEngine, content: StockContent): Promise<void> {
+/** `next`: the schema of a version 4, to which the service changes at the end. */
+async function expectWholeStock(engine: ConsensusEngine, content: StockContent, next?: typeof switched): Promise<void> {
   const [calls, reports]: [string[], ServerReport[]] = [[], []];
   await using server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
     engine,
-    stateMachine: stock(3, (call) => calls.push(call)),
+    stateMachine: stock(next ? 4 : 3, (call) => calls.push(call), next),
     onReport: (report) => reports.push(report),
   });
   expect(calls.slice(0, content.calls.length), "the replay").toEqual(content.calls);
@@ -90,4 +104,15 @@ async function expectWholeStock(engine: ConsensusEngine, content: StockContent):
   for (const workId of content.farJobs) expect(await client.submit({ type: "Cancel", workId })).toEqual(found);
   expect(server.serviceStatus()).toMatchObject({ timers: 0, work: [] });
   expect(reports.filter(({ type }) => type === "diverged")).toEqual([]);
+  if (next === undefined) return;
+
+  expect(server.serviceStatus().systemTables, "the replay keeps no failure").toMatchObject({
+    failedTimers: 0,
+    failedJobs: 0,
+  });
+  server.setMembers(members);
+  await server.upgrade();
+  expect(await rowsOf(client)).toEqual({ ...rows, events: [...rows.events, "version 3 to 4"] });
+  await client.submit({ type: "Remind", name: "throwing", afterMs: 1 });
+  await expect.poll(() => server.serviceStatus().systemTables?.failedTimers).toBe(1);
 }

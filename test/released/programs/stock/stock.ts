@@ -1,4 +1,4 @@
-import { type Service, type ServiceContext, service } from "hawser/service";
+import { type Service, type ServiceContext, type ServiceDefinition, service } from "hawser/service";
 import { definition, type Types } from "./generated/service.ts";
 
 /**
@@ -7,7 +7,11 @@ import { definition, type Types } from "./generated/service.ts";
  *
  * The name of a job says what `done` does with it: it rejects `rejected`, and adds another job after `chained`.
  */
-export function stock(version: number, onCall: (call: string) => void = () => {}): Service<Types> {
+export function stock(
+  version: number,
+  onCall: (call: string) => void = () => {},
+  schema: ServiceDefinition<Types> = definition,
+): Service<Types> {
   const called = ({ index, id, version, atUnixMs }: ServiceContext<Types>, what: string) =>
     onCall(`${index} ${id} v${version} ${atUnixMs} ${what}`);
   const note = (context: ServiceContext<Types>, text: string) => {
@@ -15,7 +19,7 @@ export function stock(version: number, onCall: (call: string) => void = () => {}
     context.tables.events.put({ id: context.id, text });
   };
   return service(
-    definition,
+    schema,
     {
       commands: {
         Add({ name, amount }, context) {
