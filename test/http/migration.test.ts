@@ -1,6 +1,6 @@
 import { connect } from "hawser/client";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { startMigratingClub } from "../system-tables/migrating-club.ts";
+import { startMigratingClub } from "../support/migrating-club.ts";
 import { post, watch, withLimits } from "./stage.ts";
 
 // Tests each way into a service while a migration has closed its table `people`.

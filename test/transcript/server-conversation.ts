@@ -17,14 +17,11 @@ import type {
 } from "../../runtime/protocol/server/server-events.ts";
 import type { SessionStatus } from "../../runtime/protocol/server/session-status.ts";
 import { requestHeadOf } from "../../runtime/protocol/shared/message-head.ts";
+import { club } from "../support/migrating-club.ts";
 import { Notebook } from "../support/notebook.ts";
 import { Pinboard } from "../support/pinboard.ts";
-import { build, clubOf, schemaOf } from "../system-tables/club.ts";
 import { formatInstant, parseDuration } from "./conversation.ts";
 import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf, words } from "./notation.ts";
-
-/** A service with system tables, which lends them to the pinboard after the line `extensions`. */
-const club = await build(schemaOf(1));
 
 /**
  * The commands of a server's conversation. Connections are numbers, session ids are s1, s2, …, and what is proposed
@@ -212,7 +209,8 @@ export function serverConversation(): (command: string) => readonly string[] {
         endpoint = new ServerEndpoint(options);
         return [];
       case "extensions":
-        Object.assign(machine, { [MIGRATOR]: migratorOf(clubOf(club)) });
+        // The pinboard borrows the system tables of a service.
+        Object.assign(machine, { [MIGRATOR]: migratorOf(club()) });
         options = { ...options, stateMachine: machine };
         endpoint = new ServerEndpoint(options);
         return [];

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
+import { startMigratingClub } from "../../test/support/migrating-club.ts";
 import { sourceFlags } from "../../test/support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../../test/support/real-etcd.ts";
 import { useRegistry } from "../../test/support/registry.ts";
 import { root } from "../../test/support/run-program.ts";
 import { ServiceProcess } from "../../test/support/running-service.ts";
 import { eventually } from "../../test/support/until.ts";
-import { startMigratingClub } from "../../test/system-tables/migrating-club.ts";
 import { pythonTools } from "./codecs/python/tools.ts";
 import { run, runStep } from "./run-command.ts";
 
