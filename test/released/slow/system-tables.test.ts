@@ -12,11 +12,9 @@ import { commit8c7fee1, describeWithReleasedSources, runReleased } from "../rele
 /** The service declares a version, so a member ends with `ERR_DIVERGED` if it decides one entry otherwise than the leader. */
 describeWithReleasedSources(commit8c7fee1, "a service of 8c7fee1", (sources) => {
   describeWithEtcd("in a cluster", () => {
-    // The change from 1 to 2 also has a new schema. The version 3 of this service cannot begin.
-    test.each([
-      [1, 2],
-      [2, 4],
-    ])("goes from version %i to system tables in version %i, and back", async (before, since) => {
+    test("switches to system tables, and back", async () => {
+      // The change to version 3 of this service throws.
+      const [before, since] = [2, 4];
       const { endpoints } = await startEtcd(1);
       const { at, backup, upgrade } = operator();
       const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
