@@ -7,7 +7,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
 import type { AnyMessage } from "../support/build-service.ts";
-import { build, clubOf, DAY_MS, mail, runner, schemaOf } from "./club.ts";
+import { build, clubOf, DAY_MS, mail, runner, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));
 
