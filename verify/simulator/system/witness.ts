@@ -67,6 +67,8 @@ export class Witness {
     const isUnused = [...timers, ...this.jobs].every(({ state }) => state !== "failed" && state !== "handled");
     check(moment.hasSwitched || isUnused, "switch", () => "version 1 keeps a failure");
     this.#timers.compare(timers);
+    // A timer that has waited for its zone until this entry has got its time from the former rules.
+    for (const order of orders) if (order.type === "PutZone" && order.rules) this.#timers.periods = order.rules.periods;
     this.#jobs.compare(this.jobs);
     this.#rows.compare(inspection, service.version, replicated.isRewriting);
   }
@@ -101,7 +103,6 @@ export class Witness {
     else if (changed === undefined) return;
     else if (order.type === "ChangeJobs") this.#jobs.obey(order.action, order.workIds[0] ?? 0, changed > 0);
     else if (order.type === "ChangeTimers") this.#timers.obey(order.action, order.names[0] ?? "", changed > 0, now);
-    else this.#timers.periods = order.rules?.periods ?? this.#timers.periods;
   }
 }
 
