@@ -83,8 +83,8 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   }
   const { settle } = await import("../codegen/evolution/permissions.ts");
   const settled = settle([...locked, ...others], permissions, lock);
-  const { exampleWarnings } = await import("../codegen/example-warnings.ts");
-  const exitCode = await printFindings(settled, loaded, output, exampleWarnings(loaded));
+  const { schemaWarnings } = await import("../codegen/schema-warnings.ts");
+  const exitCode = await printFindings(settled, loaded, output, schemaWarnings(loaded));
   if (exitCode !== 0) return exitCode;
   if (!settled.some(({ isAllowedNow }) => isAllowedNow)) {
     const version = locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;

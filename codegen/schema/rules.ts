@@ -212,7 +212,8 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   P010: {
     topic: "computed number",
-    summary: "An encoder can work out every length and checksum, and no `when` or `by` depends on them.",
+    summary:
+      "An encoder can work out every length and checksum, no `when` or `by` depends on them, and a checksum covers something.",
   },
   P011: {
     topic: "outer field",

@@ -16,6 +16,8 @@ export interface FrameEnd {
   readonly maxSize?: number;
   /** The line that the frames lie on. Its delimiters end them, so there are no instructions. */
   readonly line?: Line;
+  /** The family is among `frame.openings`, so its frame can be missing. */
+  readonly isOpening?: true;
   readonly search: FrameSigns;
 }
 
@@ -42,8 +44,10 @@ export function frameEnd(
 ): FrameEnd | { readonly reason: string } {
   const { line, maxSize, all } = model;
   const limit = maxSize === undefined ? {} : { maxSize: byteCount(maxSize) };
+  const isOpening = Object.values(model.openings ?? {}).some((names) => names.includes(family.name));
+  const traits = { ...limit, ...(isOpening && { isOpening }) };
   const bits = { checkedBits: checkedBits(family, all) };
-  if (line !== undefined) return { instructions: [], ...limit, line, search: bits };
+  if (line !== undefined) return { instructions: [], ...traits, line, search: bits };
   try {
     const instructions = instructionsOf(model, family, options);
     const lenient = instructionsOf(model, family, { skipsTags: true });
@@ -54,7 +58,7 @@ export function frameEnd(
       ...(unlisted && { unlisted: unlisted.name }),
       ...(JSON.stringify(lenient) !== JSON.stringify(instructions) && { instructions: lenient }),
     };
-    return { instructions, ...limit, search };
+    return { instructions, ...traits, search };
   } catch (error) {
     if (error instanceof NoEnd) return { reason: error.message };
     throw error;

@@ -63,7 +63,7 @@ test("a lock knows a CRC by its parameters, and notices what it covers", () => {
 });
 
 function schemaWith(type: string, more = "") {
-  const fields = `{ first: { type: u8, example: 1, doc: A number. }, sum: "${type}" }`;
+  const fields = `{ first: { type: u8, example: 1, doc: A number. }, sum: "${type}", last: { type: u8, example: 2, doc: A number. } }`;
   const text = `protocol: sums\ndoc: Sums.\nframe: { tag: u8 }\n${more}\nmessages: { any: { One: { tag: 1, doc: One., fields: ${fields} } } }`;
   const loaded = loadSchema(text, "sums.yaml");
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));

@@ -82,7 +82,7 @@ func (d *${decoder}) Decode() (${results}) {
 \treturn ${next}(d)
 }
 
-// ${next} is like [${decoder}.Decode], with the decoder of any family. So each frame can be of another one.
+// ${next} is like [${decoder}.Decode], with the decoder of any family. So each frame can be of another one.${end.isOpening ? `\n// If the decoder is of another family and the next bytes are no such opening, they give an error even with OnSkip, and stay.` : ""}
 func ${next}(d ${free("StreamDecoder")}) (${results}) {
 \tframe, err := d.frame(wireStreamOf${type})
 \tif err != nil {
@@ -102,6 +102,9 @@ func (d *${decoder}) Buffered() []byte {
 }
 
 func (d *${decoder}) frame(family *wireStreamFamily) ([]byte, error) {
+\tif family.isOpening && family != wireStreamOf${type} {
+\t\treturn d.stream.opening(family, d.MaxSize, d.OnSkip)
+\t}
 \treturn d.stream.next(family, d.MaxSize, d.OnSkip)
 }
 ${familyText(model, family, end, names)}`;
@@ -110,7 +113,7 @@ ${familyText(model, family, end, names)}`;
 function familyText(
   model: Model,
   family: Family,
-  { instructions, line, search }: FrameEnd,
+  { instructions, line, search, isOpening }: FrameEnd,
   names: PackageNames,
 ): string {
   const type = names.type(family.typeName);
@@ -123,7 +126,7 @@ function familyText(
   const ends = `steps: ${steps}, searchSteps: ${searchSteps}, marker: []byte${valueText(bytes)}, markerOffset: ${offset}, checkedBits: ${search.checkedBits}`;
   const isUnlisted = unlisted === undefined ? "" : `\t_, isUnlisted = message.(*${names.type(unlisted.typeName)})\n`;
   return `
-var wireStreamOf${type} = &wireStreamFamily{${line === undefined ? ends : "line: wireStreamTheLine"}, check: wireStreamCheck${type}}
+var wireStreamOf${type} = &wireStreamFamily{${line === undefined ? ends : "line: wireStreamTheLine"}${isOpening ? ", isOpening: true" : ""}, check: wireStreamCheck${type}}
 
 func wireStreamCheck${type}(frame []byte) (isUnlisted bool, _ error) {
 \t${unlisted === undefined ? "_" : "message"}, ${isVersioned(model) ? "_, " : ""}err := Decode${goName(family.typeName)}(frame)

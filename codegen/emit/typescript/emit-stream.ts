@@ -51,15 +51,18 @@ export function toLine(frame: Uint8Array): Uint8Array {
   ];
 }
 
-function endLines({ maxSize, line, instructions, search }: FrameEnd): readonly string[] {
-  const limit = maxSize === undefined ? [] : [`maxSize: ${maxSize},`];
-  if (line !== undefined) return [...limit, "line,", "instructions: [],"];
+function endLines({ maxSize, line, isOpening, instructions, search }: FrameEnd): readonly string[] {
+  const traits = [
+    ...(maxSize === undefined ? [] : [`maxSize: ${maxSize},`]),
+    ...(isOpening ? ["isOpening: true,"] : []),
+  ];
+  if (line !== undefined) return [...traits, "line,", "instructions: [],"];
   const { instructions: lenient, ...signs } = search;
   const searchLines = [
     ...Object.entries(signs).map(([name, value]) => `${name}: ${JSON.stringify(value)},`),
     ...(lenient === undefined ? [] : instructionLines(lenient)),
   ];
-  return [...limit, ...instructionLines(instructions), "search: {", ...searchLines.map((text) => `  ${text}`), "},"];
+  return [...traits, ...instructionLines(instructions), "search: {", ...searchLines.map((text) => `  ${text}`), "},"];
 }
 
 function instructionLines(instructions: readonly Instruction[]): readonly string[] {

@@ -1,5 +1,6 @@
 import { type Diagnostic, DiagnosticSink } from "../diagnostics.ts";
 import { loadSchema } from "../load.ts";
+import { idleChecksums } from "../rules/idle-checksums.ts";
 import { RuleContext } from "../rules/rule-context.ts";
 import { withoutAllowed } from "./allowances.ts";
 import { lintDocs } from "./doc-lints.ts";
@@ -28,6 +29,7 @@ export function lintSchema(text: string, file: string, allowed: readonly LintId[
   lintSizes(context);
   lintTags(context);
   lintValues(context);
+  for (const { field, problem } of idleChecksums(context.schema)) context.reportKey("L023", field.pointer, ...problem);
   // An imported file has its own findings, and its own comments that allow them.
   const own = context.findings.filter(({ span }) => span.origin === undefined);
   for (const { lint, span, message, hint } of withoutAllowed(own, text, source)) {

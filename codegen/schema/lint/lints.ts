@@ -15,7 +15,9 @@ export type LintId =
   | "L019"
   | "L020"
   | "L021"
-  | "L022";
+  | "L022"
+  | "L023"
+  | "L024";
 
 export interface Lint {
   /** The subject of the lint in one or two words. Every diagnostic shows it. */
@@ -92,5 +94,15 @@ export const lints: Readonly<Record<LintId, Lint>> = {
     topic: "lint comment",
     summary: "A comment that allows a lint has an effect.",
     reason: "Otherwise it would hide the next problem in this place.",
+  },
+  L023: {
+    topic: "checksum",
+    summary: "A checksum covers bytes that can differ.",
+    reason: "Otherwise it is the same in every frame, and finds no damage. `check` and `generate` also warn of this.",
+  },
+  L024: {
+    topic: "range",
+    summary: "An end of a range of physical values is not just short of a step.",
+    reason: "Otherwise that step is outside, and encoders refuse the end itself.",
   },
 };

@@ -1,11 +1,12 @@
-import { parsePhysicalRange, rawRange } from "../../model/scaling.ts";
+import type { Scaling } from "../../model/model.ts";
+import { parsePhysicalRange, physicalOf, rawOf, rawRange } from "../../model/scaling.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import type { AliasDefinition } from "../document.ts";
-import { cutRange, integerRangeOf, parseRange } from "../rules/integer-range.ts";
+import { cutRange, type IntegerRange, integerRangeOf, parseRange } from "../rules/integer-range.ts";
 import { isScaled, scalingIn } from "../rules/scale-rules.ts";
 import { type LintContext, type TypedThing, typedThings } from "./lint-context.ts";
 
-/** L012, L014 for ranges, and L015: numbers have a unit and a type of suitable size. */
+/** L012, L014 for ranges, L015 and L024: numbers have a unit and a type of suitable size. */
 export function lintNumbers(context: LintContext): void {
   for (const thing of typedThings(context)) {
     const base = context.schema.baseOf(thing.site.type);
@@ -20,9 +21,33 @@ export function lintNumbers(context: LintContext): void {
     const { min = carried.min, max = carried.max } = scaling
       ? rawRange(parsePhysicalRange(range), scaling)
       : parseRange(range);
+    if (scaling !== undefined) lintEnds(context, thing, scaling, carried);
     if (min > carried.min || max < carried.max) continue;
     const message = `every ${thing.definition.type.replace("?", "")} is in the range ${range}`;
     context.reportValue("L014", `${thing.pointer}/range`, message, "leave the range out");
+  }
+}
+
+/** A rounded scale, as DBC files have them, can put the last step just beyond the range. */
+function lintEnds(
+  context: LintContext,
+  { pointer, definition }: TypedThing,
+  scaling: Scaling,
+  all: IntegerRange,
+): void {
+  const range = parsePhysicalRange(definition.range ?? "..");
+  for (const [end, inwards] of [
+    [range.min, 1],
+    [range.max, -1],
+  ] as const) {
+    if (end === undefined) continue;
+    const raw = rawOf(end, scaling);
+    const nearest = physicalOf(raw, scaling);
+    if ((end - nearest) * inwards <= 0 || raw < all.min || raw > all.max) continue;
+    const last = physicalOf(raw + inwards * Math.sign(scaling.times), scaling);
+    const message = `${end} is refused, because it rounds to ${nearest} (raw ${raw}); the range ends at ${last}`;
+    const hint = `write ${nearest} or ${last} as this end, or give the scale as an exact fraction`;
+    context.reportValue("L024", `${pointer}/range`, message, hint);
   }
 }
 

@@ -2,11 +2,14 @@ import { conditionOf } from "../../model/conditions.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { fieldSequences, type SequenceEntry, visitFieldLengths } from "./field-sequences.ts";
 import { hasFixedSize } from "./frame-rules.ts";
+import { idleChecksums } from "./idle-checksums.ts";
 import { integerOf, integerOfLength, type Problem } from "./number-rules.ts";
 import { type Field, type RuleContext, visitType } from "./rule-context.ts";
 
 /** P010: an encoder can work out each number that is not part of the message, and nothing that it writes before depends on it. */
 export function checkComputed(context: RuleContext): void {
+  for (const { field, problem, isTolerated } of idleChecksums(context))
+    if (!isTolerated) context.reportKey("P010", field.pointer, ...problem);
   for (const { entries } of fieldSequences(context)) {
     const lengths = new Set(entries.flatMap(({ sites }) => sites.flatMap(({ type }) => lengthsIn(type))));
     const earlier = new Map<string, Field>();

@@ -115,6 +115,13 @@ export class FrameWalk {
     this.#endLoss(false);
   }
 
+  /** The next bytes are a frame that the host has read, which ends a search. */
+  pass(count: number): void {
+    this.#endLoss(false);
+    this.#confirmedUpTo = 0;
+    this.drop(count);
+  }
+
   /** Passes over bytes without a report. The count can go beyond the bytes so far, if the stream lacks the others. */
   drop(count: number): void {
     if (count === 0) return;

@@ -10,6 +10,8 @@ export interface FrameEnd {
   readonly prefixSize?: number | undefined;
   /** The line that the frames lie on. Its delimiters end them, so there are no instructions. */
   readonly line?: Line | undefined;
+  /** The family is among the schema's openings, so its frame can be missing. */
+  readonly isOpening?: boolean | undefined;
   readonly search?: FrameSigns | undefined;
 }
 

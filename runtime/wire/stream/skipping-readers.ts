@@ -66,6 +66,11 @@ export class SearchingReader implements SkippingReader {
     return this.#walk.bytes.slice();
   }
 
+  /** The next bytes are a frame that the caller has read. */
+  pass(count: number): void {
+    this.#walk.pass(count);
+  }
+
   #formatOf({ frameEnd, decode }: StreamFamily<unknown>): StreamFormat {
     const unlisted = frameEnd.search?.unlisted;
     const decoded = (frame: Uint8Array): Decoded => {

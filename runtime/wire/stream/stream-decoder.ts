@@ -27,14 +27,18 @@ export interface FamilyStream<Message> {
 /** Turns the chunks of a stream into messages, without waiting for anything: `for (const message of decoder.push(chunk))`. */
 export class StreamDecoder<Message> implements Iterable<Message> {
   readonly #family: StreamFamily<Message>;
+  readonly #options: StreamOptions;
   readonly #frames: FrameCutter | SkippingReader;
   #end: "arrival" | "pause" | "stream" = "arrival";
+  /** Reads a copy of the bytes while an opening is awaited, so that a frame of another family stays. */
+  #trial: { readonly family: StreamFamily<unknown>; readonly cutter: FrameCutter } | undefined;
 
   constructor(frameEnd: FrameEnd, decode: DecodeAt<Message>, options: DecoderOptions = {}) {
     const { onSkip } = options;
     if (onSkip !== undefined && typeof onSkip !== "function") throw invalidValue("onSkip", 0, onSkip, "a function");
     maxSizeOf(frameEnd, options);
     this.#family = { frameEnd, decode };
+    this.#options = options;
     if (onSkip === undefined) this.#frames = new FrameCutter(frameEnd, options);
     else if (frameEnd.line === undefined) this.#frames = new SearchingReader(onSkip, options);
     else this.#frames = new SkippingLineReader(frameEnd.line, onSkip, options);
@@ -45,6 +49,7 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     if (!isBytes(chunk)) throw invalidValue("chunk", 0, chunk, "a Uint8Array");
     if (chunk.length > 0) this.#end = "arrival";
     this.#frames.push(chunk);
+    this.#trial?.cutter.push(chunk);
     return this;
   }
 
@@ -56,13 +61,17 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     return this.#read(this.#family);
   }
 
-  /** Like `read`, for a frame of another family of the schema. */
+  /**
+   * Like `read`, for a frame of another family of the schema. If that family is an opening and the next bytes are none, it throws
+   * WireError even with `onSkip`, and the bytes stay for the next call.
+   */
   readAs<Other>(stream: FamilyStream<Other>): Other | undefined {
     const family = (families.get(stream) ?? stream.decoder().#family) as StreamFamily<Other>;
     families.set(stream, family);
     if (family.frameEnd.line !== this.#family.frameEnd.line)
       throw new WireError("ERR_WIRE_INVALID_VALUE", "stream", 0, "has another line than the decoder");
-    return this.#read(family);
+    const isOpening = family.frameEnd.isOpening === true && family.frameEnd !== this.#family.frameEnd;
+    return isOpening ? this.#readOpening(family) : this.#read(family);
   }
 
   /** Reads the messages that are complete. */
@@ -101,8 +110,26 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     return this.#frames.rest();
   }
 
+  #readOpening<Result>(family: StreamFamily<Result>): Result | undefined {
+    const known = this.#trial?.family === family ? this.#trial.cutter : undefined;
+    const cutter = known ?? new FrameCutter(family.frameEnd, this.#options);
+    if (known === undefined) cutter.push(this.rest());
+    this.#trial = undefined;
+    const message = cutter.take(family.decode);
+    if (message === undefined) {
+      if (this.#end === "stream") cutter.end();
+      this.#trial = { family, cutter };
+      return undefined;
+    }
+    if (!(this.#frames instanceof SearchingReader)) return this.#read(family);
+    // The search would doubt a short opening, because no second one follows it.
+    this.#frames.pass(this.rest().length - cutter.rest().length);
+    return message;
+  }
+
   #read<Result>(family: StreamFamily<Result>): Result | undefined {
     const frames = this.#frames;
+    this.#trial = undefined;
     if (!(frames instanceof FrameCutter)) return frames.read(family, this.#end);
     frames.follow(family.frameEnd);
     const message = frames.take(family.decode);

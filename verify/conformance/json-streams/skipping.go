@@ -65,7 +65,11 @@ func main() {
 				pause()
 			} else if err != nil {
 				found = append(found, codeOf(err))
-				faults++
+				if messages%2 == 1 && (task.Protocol == "openline" || task.Protocol == "opensized") {
+					messages++
+				} else {
+					faults++
+				}
 			} else {
 				found = append(found, hex.EncodeToString(frame))
 				messages++

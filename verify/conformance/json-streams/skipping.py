@@ -24,7 +24,8 @@ def answer(task: Any) -> list[str]:
                 message = decoder.read_as(getattr(package, f"{family}_message_decoder"))
             except package.WireError as error:
                 found.append(error.code)
-                errors += 1
+                is_missing = family == "reply" and task["protocol"] in ("openline", "opensized")
+                messages, errors = messages + is_missing, errors + (not is_missing)
                 continue
             if message is None:
                 break
@@ -51,6 +52,33 @@ async def check_turns(turns: Any) -> None:
     assert found == [turns.Data(b"\7"), turns.Text("a"), turns.Data(b""), None], found
 
 
+async def check_error(package: Any, data: str, skips: bool, is_ended: bool) -> None:
+    """The frames that a reader of another family has refused stay for the next reader."""
+    reader = asyncio.StreamReader()
+    reader.feed_data(bytes.fromhex(data * 2))
+    if is_ended:
+        reader.feed_eof()
+    on_skip = print if skips else None
+    first = await asyncio.gather(anext(package.read_reply_messages(reader, on_skip=on_skip)), return_exceptions=True)
+    assert isinstance(first[0], package.WireError), first
+    reader.feed_eof()
+    found = [packet async for packet in package.read_packet_messages(reader, on_skip=on_skip)]
+    assert found == [package.Data(b"\7")] * 2, found
+
+
+async def check_pause(mqtt: Any) -> None:
+    """A pause releases a read that a wrong length holds up."""
+    reader = asyncio.StreamReader()
+    reader.feed_data(bytes.fromhex("307f 3206000161000178"))
+    packets = mqtt.read_packet_messages(reader, on_skip=lambda *_: None)
+    waiting = asyncio.ensure_future(anext(packets))
+    for _ in range(20):
+        await asyncio.sleep(0)
+    assert not waiting.done()
+    packets.pause()
+    assert (await asyncio.wait_for(waiting, 30)).packet_identifier == 1
+
+
 async def check_timeouts(mqtt: Any, is_generator: bool) -> None:
     reader = asyncio.StreamReader()
 
@@ -74,5 +102,11 @@ sys.path.insert(0, sys.argv[1])
 for is_generator in (False, True):
     asyncio.run(check_timeouts(importlib.import_module("mqtt"), is_generator))
 asyncio.run(check_turns(importlib.import_module("turns")))
+asyncio.run(check_pause(importlib.import_module("mqtt")))
+for is_ended in (False, True):
+    asyncio.run(check_error(importlib.import_module("turns"), "020107", False, is_ended))
+    for skips in (False, True):
+        asyncio.run(check_error(importlib.import_module("openline"), "c00107c0", skips, is_ended))
+        asyncio.run(check_error(importlib.import_module("opensized"), "020107", skips, is_ended))
 for task in map(json.loads, sys.stdin):
     print(json.dumps(calls(task) if "count" in sys.argv[2:] else answer(task)))

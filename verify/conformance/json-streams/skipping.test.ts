@@ -29,6 +29,11 @@ function schemaOf(...parts: Parameters<typeof dataSchema>): CheckedSchema {
 
 /** If a schema has this family, its frames take turns with those of `packet`. */
 const reply = "reply: { Text: { tag: 2, doc: Any., fields: { text: { type: string<u8>, example: a, doc: Any. } } } }";
+/** Here `reply` is an opening. A reader asks for it after each packet, and goes on if it is missing. */
+const openingFrames = {
+  openline: "tag: u8, line: { escaping: slip }",
+  opensized: "head: { size: length<u8>, kind: tag<u8> }",
+};
 const schemas = [
   checkedSchema("schema/protocols/mqtt.yaml", 0),
   schemaOf("marked", 'head: { sync: { type: "bytes[2]", value: { hex: b5 62 } }, kind: tag<u8>, size: length<u8> }'),
@@ -39,6 +44,9 @@ const schemas = [
   ...Object.entries(costlyFrames).map(([protocol, frame]) => schemaOf(protocol, frame)),
   schemaOf("turns", "heads: { packet: { size: length<u8>, kind: tag<u8> }, reply: { kind: tag<u16> } }", "", reply),
   schemaOf("slipturns", "tag: u8, line: { escaping: slip }", "", reply),
+  ...Object.entries(openingFrames).map(([name, frame]) =>
+    schemaOf(name, `${frame}, openings: { packet: [reply] }`, "", reply),
+  ),
 ];
 
 interface Task {
@@ -53,7 +61,7 @@ const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 const sent = ({ schema: { model } }: Subject, frame: Uint8Array) =>
   model.line === undefined ? frame : frameOnLine(model.line, frame);
 
-function answerOf({ chunks, skips }: Task, subjects: readonly Subject[]): readonly string[] {
+function answerOf({ protocol, chunks, skips }: Task, subjects: readonly Subject[]): readonly string[] {
   const found: string[] = [];
   const onSkip = (count: number, offset: number) => found.push(`${offset}+${count}`);
   const decoder = subjects[0]?.stream?.decoder(skips ? { onSkip } : {});
@@ -67,7 +75,8 @@ function answerOf({ chunks, skips }: Task, subjects: readonly Subject[]): readon
       const message = outcome(() => subject.stream && decoder?.readAs(subject.stream));
       if (message === undefined) break;
       found.push(message instanceof WireError ? message.code : hex(sent(subject, subject.codec.encode(message, 1))));
-      if (message instanceof WireError) errors++;
+      const isMissing = protocol in openingFrames && subject !== subjects[0];
+      if (message instanceof WireError && !isMissing) errors++;
       else messages++;
     }
   }
@@ -86,6 +95,19 @@ for (const schema of schemas) {
   const subjects = await subjectsOf(schema, folder);
   const add = (task: Task) => tasks.push({ ...task, expected: answerOf(task, subjects) });
   const { protocol } = schema.model;
+  if (protocol in openingFrames) {
+    const [data, text] = protocol === "openline" ? ["c00107c0", "c0020161c0"] : ["020107", "03020161"];
+    const expected = [data, "ERR_WIRE_UNKNOWN_DISCRIMINATOR", data, text, data];
+    const bytes = Buffer.from(data + data + text + data, "hex");
+    for (const skips of [true, false])
+      for (const size of [1, 100]) {
+        const task = { protocol, chunks: piecesOf(bytes, [size]).map(hex), skips };
+        tasks.push({ ...task, expected });
+        test(`TypeScript keeps the frame in place of an opening: ${protocol}, ${size}, ${skips}`, () => {
+          expect(answerOf(task, subjects)).toEqual(expected);
+        });
+      }
+  }
   for (let run = 0; run < tries(100); run++) {
     const turns = Array.from({ length: 8 }, (_, index) => subjects[index % subjects.length] as Subject);
     const frames = turns.flatMap((subject) => randomFrames(subject, random, 1).map((frame) => sent(subject, frame)));

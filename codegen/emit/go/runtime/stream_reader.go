@@ -85,6 +85,8 @@ type wireStreamFamily struct {
 
 	checkedBits int
 
+	isOpening bool
+
 	check func(frame []byte) (isUnlisted bool, err error)
 }
 
@@ -103,6 +105,50 @@ func (s *wireStream) next(family *wireStreamFamily, maxSize int, onSkip wireStre
 		s.walk, s.isRefused, s.isEnded = &wireStreamWalk{wireStream: s}, false, false
 	}
 	return s.walk.nextFrame(family, min(int64(maxSize), maxSafe), onSkip)
+}
+
+// opening returns the next frame if it is one of this family. Other bytes give an error, and stay.
+func (s *wireStream) opening(family *wireStreamFamily, maxSize int, onSkip wireStreamSkip) ([]byte, error) {
+	trial := wireStream{reader: &wireStreamCopy{stream: s}}
+	frame, err := trial.next(family, maxSize, nil)
+	if err == nil {
+		_, err = family.check(frame)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if s.walk != nil && onSkip != nil {
+		s.walk.endLoss(false, onSkip)
+		s.walk.confirmed = 0
+		s.walk.drop(trial.offset())
+	} else {
+		s.data, s.walk = s.data[trial.offset():], nil
+	}
+	s.searched, s.dropped, s.isRefused = 0, 0, false
+	return frame, nil
+}
+
+// wireStreamCopy reads the bytes of a stream, and leaves them there.
+type wireStreamCopy struct {
+	stream *wireStream
+
+	at int
+}
+
+func (c *wireStreamCopy) Read(target []byte) (int, error) {
+	s := c.stream
+	if c.at == len(s.data) {
+		refusedSize := s.size
+		err := s.more()
+		if s.size = refusedSize; err != nil {
+			return 0, err
+		} else if c.at == len(s.data) {
+			return 0, io.EOF
+		}
+	}
+	count := copy(target, s.data[c.at:])
+	c.at += count
+	return count, nil
 }
 
 // offset is where data begins in the stream.

@@ -41,7 +41,11 @@ class _Stream:
         self.error: WireError | None = None
         # The first frame was reported already, and is dropped when it is complete.
         self.is_refused = False
+        # Reads a copy of the bytes while an opening is awaited, so that a frame of another family stays.
+        self.trial: StreamDecoder[Any] | None = None
         self.pending: asyncio.Future[None] | None = None
+        # A pause completes these, and so releases the reads that wait for the source.
+        self.waiting: set[asyncio.Future[None]] = set()
 
 
 class StreamDecoder(Generic[Message]):
@@ -74,6 +78,8 @@ class StreamDecoder(Generic[Message]):
             raise invalid_value("data", 0, data, "bytes") from None
         self._stream.data += view
         self._stream.count += len(view)
+        if self._stream.trial is not None:
+            self._stream.trial.feed(view)
         if view:
             self._stream.end = "arrival"
         return iter(self.read, None)
@@ -87,13 +93,21 @@ class StreamDecoder(Generic[Message]):
         return self._read(self)
 
     def read_as(self, family: Callable[[], StreamDecoder[Other]]) -> Other | None:
-        """Like ``read``, for a frame of another family: ``decoder.read_as(server_message_decoder)``."""
-        return self._read(family())
+        """Like ``read``, for a frame of another family: ``decoder.read_as(server_message_decoder)``.
+
+        If that family is an opening and the next bytes are none, it raises WireError even with ``on_skip``, and the
+        bytes stay for the next call.
+        """
+        other = family()
+        is_opening = "isOpening" in other._frame_end and other._frame_end is not self._frame_end
+        return self._read_opening(other) if is_opening else self._read(other)
 
     def pause(self) -> Iterator[Message]:
         """Says that the sender has fallen silent. With ``on_skip`` this gives the messages that damage held up."""
         if self._stream.end == "arrival":
             self._stream.end = "pause"
+        while self._stream.waiting:
+            self._stream.waiting.pop().set_result(None)
         return iter(self.read, None)
 
     def finish(self) -> Iterator[Message]:
@@ -116,8 +130,29 @@ class StreamDecoder(Generic[Message]):
         """The bytes that no message has taken."""
         return bytes(self._stream.data)
 
+    def _read_opening(self, family: StreamDecoder[Other]) -> Other | None:
+        stream = self._stream
+        trial, stream.trial = stream.trial, None
+        if trial is None or trial._frame_end is not family._frame_end:
+            trial = StreamDecoder(family._frame_end, family._decode, self._max_size)
+            trial.feed(stream.data)
+        trial._stream.end = stream.end
+        message: Other | None = trial.read()
+        if message is None:
+            stream.trial = trial
+            return None
+        size = len(stream.data) - len(trial._stream.data)
+        if stream.walk is not None and self._on_skip is not None:
+            stream.walk.pass_frame(size, self._on_skip)
+        else:
+            del stream.data[:size]
+            stream.walk = None
+        stream.finder, stream.line, stream.error, stream.is_refused = None, None, None, False
+        return message
+
     def _read(self, family: StreamDecoder[Other]) -> Other | None:
         stream = self._stream
+        stream.trial = None
         if "line" in family._frame_end:
             return self._read_line(family)
         if self._on_skip is not None:
@@ -217,13 +252,16 @@ class MessageReader(Generic[Message]):
         return self
 
     async def __anext__(self) -> Message:
-        stream = self._decoder._stream
+        decoder, stream = self._decoder, self._decoder._stream
+        is_opening = "isOpening" in decoder._frame_end
         while not self._is_over:
+            held = len(stream.data)
             try:
-                message = self._decoder.read()
-            except WireError:
-                if stream.error is not None or (stream.end == "stream" and stream.data):
-                    await self.aclose()
+                message = decoder._read_opening(decoder) if is_opening else decoder.read()
+            except WireError as error:
+                # An error that would repeat ends this reader. The bytes stay for the next reader of the source.
+                is_cut = stream.end == "stream" and error.code == "ERR_WIRE_TRUNCATED" and len(stream.data) == held
+                self._is_over = is_opening or is_cut or stream.error is not None
                 raise
             if message is not None:
                 return message
@@ -250,15 +288,22 @@ class MessageReader(Generic[Message]):
             _streams.pop(self._source, None)
 
     async def _fill(self, stream: _Stream) -> None:
-        if stream.pending is None and not hasattr(self._source, "read"):
-            # A cancellation would finish an asynchronous generator, so under asyncio a task waits for its chunk.
+        if stream.pending is None and (self._decoder._on_skip is not None or not hasattr(self._source, "read")):
+            # Under asyncio a task waits for the chunk, because a cancellation would finish an asynchronous generator,
+            # and because a pause must release this call.
             with contextlib.suppress(RuntimeError):
                 stream.pending = asyncio.get_running_loop().create_task(self._pull())
         if stream.pending is None:
             return await self._pull()
-        await asyncio.wait([stream.pending])
-        done, stream.pending = stream.pending, None
-        return done.result()
+        pending, paused = stream.pending, stream.pending.get_loop().create_future()
+        stream.waiting.add(paused)
+        try:
+            await asyncio.wait([pending, paused], return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            stream.waiting.discard(paused)
+        if pending.done() and stream.pending is pending:
+            stream.pending = None
+            pending.result()
 
     async def _pull(self) -> None:
         source = self._source

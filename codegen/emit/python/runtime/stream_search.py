@@ -104,6 +104,12 @@ class Walk:
         if self._search is not None:
             self._search = _Search(self, self.offset, self._loss[2] and self._loss[0] == self.offset)
 
+    def pass_frame(self, size: int, on_skip: SkipListener) -> None:
+        """The next bytes are a frame that the caller has read, which ends a search."""
+        self._end_loss(False, on_skip)
+        self._confirmed = 0
+        self._drop(size)
+
     def read(self, end: str, on_skip: SkipListener) -> Any:
         """``end`` is arrival, pause or stream."""
         while self._data:
