@@ -29,6 +29,19 @@ export function piecesOfLine(
   return isLikely || frames.some(isMessage) ? pieces : undefined;
 }
 
+/** For bytes that are no valid frame: says how they were read, and what is wrong if they come from the line. */
+export function lineDamageText(line: Line, bytes: Uint8Array): string {
+  const cutter = new LineCutter(line, bytes.length);
+  cutter.push(Buffer.concat([bytes, Buffer.from(delimiterOf(line))]));
+  const taken = "The bytes were read as a frame without its line.";
+  for (let piece = cutter.next(); piece !== undefined; piece = cutter.next()) {
+    const { offset, frame } = piece;
+    if (frame instanceof WireError)
+      return `${taken} As bytes of the line: ${frame.path} ${frame.problem} (byte ${offset + frame.offset}, ${frame.code})`;
+  }
+  return `${taken} As bytes of the line they carry no message either.`;
+}
+
 /** Says how a frame is sent. */
 export function onLineText(line: Line, frame: Uint8Array): string {
   const sent = orWireError(() => frameOnLine(line, frame));

@@ -4,7 +4,7 @@ import type { FrameReading } from "../codegen/interpret/read-frame.ts";
 import type { Model } from "../codegen/model/model.ts";
 import { WireError } from "../runtime/wire/wire-error.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
-import { onLineText, openingText, piecesOfLine } from "./explain-line.ts";
+import { lineDamageText, onLineText, openingText, piecesOfLine } from "./explain-line.ts";
 import { type GivenFrame, givenFrame } from "./given-frame.ts";
 import { ownFunctions } from "./own-functions.ts";
 import { loadSchemaFile, requirePeers } from "./schema-file.ts";
@@ -64,7 +64,7 @@ async function explainGiven(
   const pieces = model.line && piecesOfLine(model.line, bytes, isMessage);
   if (pieces === undefined) {
     const code = await explain(given, model, families, functions, output);
-    if (model.line !== undefined && code === 0) output.print(`\n${onLineText(model.line, bytes)}`);
+    if (model.line !== undefined) output.print(`\n${(code === 0 ? onLineText : lineDamageText)(model.line, bytes)}`);
     return code;
   }
   if (doubt !== undefined && !pieces.some(({ frame }) => !(frame instanceof WireError) && isMessage(frame)))

@@ -44,7 +44,9 @@ export function renderParts(explained: Explained, frame: Uint8Array, paint: Pain
   if (rows.some(({ offset }) => offset.includes(".")))
     lines.push(
       "",
-      "Behind a point: the bit of the byte, from the left. Bytes that begin there are shown put together.",
+      explained.parts.some(({ isLowFirst }) => isLowFirst)
+        ? "Behind a point: the bit of the byte, from the right where the lowest bits come first, else from the left."
+        : "Behind a point: the bit of the byte, from the left. Bytes that begin there are shown put together.",
     );
   if (problem !== undefined) lines.push("", problemText(problem, paint));
   return lines;
@@ -117,10 +119,10 @@ function markedPart(
 }
 
 function partRows(part: FramePart, frame: Uint8Array, doc: string, markedAt: number | undefined): Row[] {
-  const { bit, bitCount, bytes, path, text } = part;
+  const { bit, bytes, path, text } = part;
   const first = { path: visibleText(path), text, doc, isRead: true };
   if (bytes.length === 0) {
-    return [{ ...first, offset: offsetText(part), bytes: bitsText(part, frame), isMarked: markedAt !== undefined }];
+    return [{ ...first, offset: offsetText(bit), bytes: bitsText(part, frame), isMarked: markedAt !== undefined }];
   }
   const shown = bytes.length > shownBytesMax ? bytes.subarray(0, shownBytesMax) : bytes;
   const rows: Row[] = [];
@@ -129,7 +131,7 @@ function partRows(part: FramePart, frame: Uint8Array, doc: string, markedAt: num
     const chunk = shown.subarray(start, start + rowBytes);
     const isMarked = markedAt !== undefined && from <= markedAt && markedAt < from + chunk.length;
     const rest = start === 0 ? first : { path: "", text: "", doc: "", isRead: true };
-    rows.push({ ...rest, offset: offsetText({ bit: bit + start * 8, bitCount }), bytes: hexText(chunk), isMarked });
+    rows.push({ ...rest, offset: offsetText(bit + start * 8), bytes: hexText(chunk), isMarked });
   }
   if (shown.length < bytes.length) {
     const more = `… ${bytes.length - shown.length} bytes more`;
@@ -164,11 +166,9 @@ function widthsOf(rows: readonly Row[]): Widths {
   return widths;
 }
 
-/** `12`, or `12.3` for the fourth bit of that byte from the left. */
-function offsetText({ bit, bitCount, isLowFirst }: Pick<FramePart, "bit" | "bitCount" | "isLowFirst">): string {
-  const used = bit & 7;
-  const start = isLowFirst === true ? Math.max(0, 8 - used - bitCount) : used;
-  return start === 0 ? String(bit >> 3) : `${bit >> 3}.${start}`;
+/** `12`, or `12.3` if earlier fields have three bits of that byte. The manual's pictures count in the same way. */
+function offsetText(bit: number): string {
+  return bit % 8 === 0 ? String(bit >> 3) : `${bit >> 3}.${bit & 7}`;
 }
 
 /** `..1.....`: the bits of a part in their bytes. It is empty for more than a few bytes. */

@@ -65,6 +65,9 @@ export function checksumIdentity(name: string): string {
   return crcText(algorithm) === crcText(crc32) ? "crc32" : crcText(algorithm);
 }
 
+/** How a checksum can begin at the tag of `frame: { tag: u8 }`. */
+export const tagAsField = "to begin at the tag, make it a field: header: { kind: tag<u8> } in place of frame.tag";
+
 function crc(width: number, poly: bigint, init: bigint, isReflected: boolean, xorout: bigint): Crc {
   return { kind: "crc", width, poly, init, refin: isReflected, refout: isReflected, xorout };
 }

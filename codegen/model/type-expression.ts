@@ -1,5 +1,5 @@
 import { didYouMean } from "../nearest-name.ts";
-import { crcText } from "./checksums.ts";
+import { crcText, tagAsField } from "./checksums.ts";
 import { parseCrc } from "./crc-parameters.ts";
 
 /** Integer types for a length or a count on the wire. */
@@ -336,6 +336,8 @@ class TypeParser {
         this.#comma(name);
         const function_ = this.#checksum();
         const from = this.#take(",") ? this.#word(functionName, "the first field that it covers", name) : undefined;
+        if (from === "frame" && /^\.[a-z]/.test(this.#text.slice(this.#at)))
+          throw this.#error("a checksum begins at a field, and the keys of frame are none", tagAsField);
         const isAround = from !== undefined && this.#peek() === "." && this.#word(/^\.\./, "two dots", name) !== "";
         return { kind: "check", content, function: function_, from, ...(isAround && { isAround }) };
       }

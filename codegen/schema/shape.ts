@@ -30,7 +30,12 @@ export function checkShape(source: SchemaSource, sink: DiagnosticSink): ShapeRes
   // The meta-schema and SchemaDocument describe the same shape. The compiler cannot check this.
   const document = repaired as unknown as SchemaDocument;
   const { protocol = "", versions = onlyVersion, frame = {}, types = {}, messages = {} } = document;
-  return { document: { ...document, protocol, versions, frame, types, messages }, damaged: errors.map(definitionOf) };
+  // A plain number of bytes can be written without quotes.
+  const limit = frame.maxSize === undefined ? {} : { maxSize: String(frame.maxSize) };
+  return {
+    document: { ...document, protocol, versions, frame: { ...frame, ...limit }, types, messages },
+    damaged: errors.map(definitionOf),
+  };
 }
 
 /** The version of a schema that names none: its bytes carry no number. */

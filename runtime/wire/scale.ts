@@ -17,7 +17,7 @@ export class Scale {
     this.#max = max;
   }
 
-  /** The physical value that a decoder gives for a raw number. */
+  /** The physical value that a decoder gives for a raw number. It does not check that the type has this number. */
   fromRaw(raw: number): number {
     return (raw * this.#times + this.#plus) / this.#over;
   }

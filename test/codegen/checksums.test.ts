@@ -8,6 +8,7 @@ import { projectVersion } from "../../codegen/evolution/projection.ts";
 import { digestsOf } from "../../codegen/evolution/views.ts";
 import { checksum } from "../../codegen/interpret/functions.ts";
 import { crcText, namedChecksums } from "../../codegen/model/checksums.ts";
+import { parseCrc } from "../../codegen/model/crc-parameters.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { planChecksum } from "../../codegen/plan/checksums.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
@@ -41,6 +42,15 @@ test("the runtime computes any CRC as its definition says", () => {
       expect(computed(name, bytes)).toBe(interpreted(name, bytes));
     }),
   );
+});
+
+test("a line of a catalogue can be pasted, and its test values are verified", () => {
+  const x25 = "width=16 poly=0x1021 init=0xffff refin=true refout=true xorout=0xffff";
+  const genibus = x25.replaceAll("true", "false");
+  expect(parseCrc(`${x25} check=0x906e residue=0xf0b8 name="CRC-16/IBM-SDLC"`)).toEqual(parseCrc(x25));
+  expect(parseCrc(`${genibus} check=0xd64e residue=0x1d0f`)).toEqual(parseCrc(genibus));
+  expect(parseCrc(`${x25} check=0x6f91`)).toMatchObject({ problem: "these parameters give check=0x906e, not 0x6f91" });
+  expect(parseCrc(`${x25} residue=0`)).toMatchObject({ problem: "these parameters give residue=0xf0b8, not 0" });
 });
 
 test("Adler-32 is that of zlib", () => {

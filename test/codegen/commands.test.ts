@@ -264,6 +264,13 @@ messages:
     expect((await hawser("explain", "c0 02dbdc", "--schema", "serial.yaml")).stdout).toMatch(/Hello\.number +192/);
   });
 
+  test("says that it took a damaged line of COBS for a frame", async () => {
+    write("serial.yaml", lineSchema("escaping: cobs"));
+    const { status, stdout } = await hawser("explain", "0901c000", "--schema", "serial.yaml");
+    expect(status).toBe(1);
+    expect(stdout).toContain("without its line. As bytes of the line: frame ends within a block of COBS (byte 0,");
+  });
+
   test("reads by another schema", async () => {
     write("fine.yaml", fine);
     const { status, stdout } = await hawser("explain", "01 01", "--schema", "fine.yaml");

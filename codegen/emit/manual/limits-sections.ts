@@ -6,6 +6,7 @@ import { headerOf } from "./frame-header.ts";
 import { headerGroups } from "./frame-section.ts";
 import { describedIn, isVersioned, type ManualSource, messagesOf, messageTitle } from "./manual-source.ts";
 import { allFields } from "./notation-section.ts";
+import { maxSizeText } from "./sizes.ts";
 import { limitLines, withoutOptional } from "./type-facts.ts";
 
 /** Lists every constraint besides the type, and the error of a decoder if it is broken. */
@@ -18,7 +19,7 @@ export function limitsSection(source: ManualSource): Section {
   const size =
     maxSize === undefined
       ? "The schema sets no limit for the size of a frame."
-      : `A frame has up to ${maxSize} unless a program sets another limit. That is not part of the format, and no codec enforces it.`;
+      : `A frame has up to ${maxSizeText(maxSize)} unless a program sets another limit. That is not part of the format, and no codec enforces it.`;
   const columns = ["Of", "Limit", "A decoder says"];
   const none = paragraph("No value has a limit beyond its type.");
   return section("limits", "Limits", [

@@ -14,6 +14,7 @@ import {
 import { headerOf } from "./frame-header.ts";
 import { type ManualSource, messagesOf } from "./manual-source.ts";
 import { proseLines } from "./prose.ts";
+import { maxSizeText } from "./sizes.ts";
 import { changesSection } from "./version-changes.ts";
 
 /** An overview of the families and versions, with links. */
@@ -30,7 +31,9 @@ export function overviewBlocks({ model }: ManualSource): Block[] {
     ? ["Messages of one family are told apart by their tags; two families can use the same ones."]
     : [];
   const size =
-    model.maxSize === undefined ? [] : [`A frame has up to ${model.maxSize} unless a program sets another limit.`];
+    model.maxSize === undefined
+      ? []
+      : [`A frame has up to ${maxSizeText(model.maxSize)} unless a program sets another limit.`];
   const notes = [...tags, ...size].join(" ");
   return [
     ...proseLines(model.doc).map((phrase) => paragraph(...phrase)),

@@ -9,6 +9,11 @@ export function startText(start: number | undefined): string {
   return start % 8 === 0 ? String(start / 8) : `${start >> 3}.${start & 7}`;
 }
 
+/** `300 bytes` for the `maxSize` 300. Others have their unit already. */
+export function maxSizeText(maxSize: string): string {
+  return /^\d+$/.test(maxSize) ? byteCount(Number(maxSize)) : maxSize;
+}
+
 export function byteCount(count: number): string {
   return count === 1 ? "1 byte" : `${count} bytes`;
 }

@@ -1,4 +1,4 @@
-import { checksumAlgorithm } from "../../model/checksums.ts";
+import { checksumAlgorithm, tagAsField } from "../../model/checksums.ts";
 import { fieldSequences, headerOf, type SequenceEntry } from "./field-sequences.ts";
 import type { Problem } from "./number-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
@@ -33,9 +33,6 @@ export function idleChecksums(context: RuleContext): readonly IdleChecksum[] {
   }
   return [...idle.values()].filter(({ field }) => !useful.has(field));
 }
-
-/** How a checksum can begin at the tag of `frame: { tag: u8 }`. */
-export const tagAsField = "to begin at the tag, make it a field: header: { kind: tag<u8> } in place of frame.tag";
 
 function isConstant({ field: { definition, site } }: SequenceEntry): boolean {
   return definition.value !== undefined || site.type.kind === "align";

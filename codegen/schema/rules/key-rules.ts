@@ -6,7 +6,7 @@ import type { AliasDefinition, TypeDefinition, VarintForm } from "../document.ts
 import { child } from "../schema-source.ts";
 import { headerOf, inlinedStruct, tagFieldOf } from "./field-sequences.ts";
 import { type IntegerRange, integerRangeOf, withinBytesMax } from "./integer-range.ts";
-import { integerOfLength, parseLength } from "./number-rules.ts";
+import { integerOf, integerOfLength, parseLength } from "./number-rules.ts";
 import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule-context.ts";
 import { isFlag, roles } from "./value-fields.ts";
 import { valueProblems } from "./value-rules.ts";
@@ -255,7 +255,11 @@ function nullProblem(context: RuleContext, { number, content }: NullType): reado
     return [`${number} lies between the lengths of ${typeText(content)}`, hint];
   }
   const carrier = "length" in base ? `the length of ${typeText(content)}` : typeText(content);
-  return [`${carrier} is never ${number}`, `it is ${range.min}..${range.max}`];
+  const sameBits = BigInt(number) + (range.max - range.min + 1n) * (number < 0 ? 1n : -1n);
+  const isOtherSign = number < 0 === (range.min === 0n) && sameBits >= range.min && sameBits <= range.max;
+  const isFixed = integerOf(context, content)?.varies === false && !/53/.test(typeText(base));
+  const cure = isOtherSign && isFixed ? `; for the same bits write ${sameBits}` : "";
+  return [`${carrier} is never ${number}`, `it is ${range.min}..${range.max}${cure}`];
 }
 
 /** The numbers that a length before a value can have on the wire. */

@@ -126,6 +126,11 @@ function checksumProblem(context: RuleContext, type: TypeExpression, name: strin
   const hint = bits === undefined ? "write an integer such as u16, or bytes[n]" : `write u${bits}`;
   const step = integer?.step;
   const fits = bits === undefined || (step?.bits === bits && !step.isSigned && (bits < 64 || step.value === "bigint"));
+  if (step !== undefined && step.bits === width && width !== bits)
+    return [
+      `a checksum takes whole bytes, and ${typeText(type)} has ${width} bits`,
+      `${hint}, whose high bits are then zeros`,
+    ];
   return isFixed && fits ? partOfByte(integer, hint) : [`${typeText(type)} cannot hold the checksum ${name}`, hint];
 }
 

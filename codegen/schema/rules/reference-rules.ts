@@ -1,3 +1,4 @@
+import { tagAsField } from "../../model/checksums.ts";
 import {
   caseFor,
   conditionOf,
@@ -16,6 +17,7 @@ import { Decisions, showPlain } from "./decisions.ts";
 import {
   type FieldSequence,
   fieldSequences,
+  headerOf,
   type SequenceEntry,
   taggedMessage,
   visitFieldLengths,
@@ -277,9 +279,11 @@ class ReferenceRule {
       const names = before.map(({ field }) => field.name);
       const known = names.length === 0 ? "there is none before it" : `those before it are ${names.join(", ")}`;
       const where = own?.place === "own" ? owner.name : `${owner.name}, whose frame this begins or ends,`;
+      const isTag = own?.field.site.type.kind === "check" && /^(?:tag|kind|type|magic|version)$/.test(name);
+      const isApart = isTag && owner.kind === "message" && headerOf(this.#context.groups, owner.family) === undefined;
       report(
         `${where} has no field "${name}" before this one`,
-        didYouMean(name, [...names, ...this.#namesAround(name)]) ?? known,
+        isApart ? tagAsField : (didYouMean(name, [...names, ...this.#namesAround(name)]) ?? known),
       );
     }
     return undefined;

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { encodeText } from "../../model/encodings.ts";
 import { isBit } from "../../model/integers.ts";
-import { physicalOf, physicalText, rawOf } from "../../model/scaling.ts";
+import { parsePhysicalRange, physicalOf, physicalText, rawOf } from "../../model/scaling.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
@@ -136,7 +136,15 @@ function physicalProblems(at: ValueSite, carried: IntegerRange, value: SchemaVal
   const raw = rawOf(Number(value), scaling);
   if (raw < left.min || raw > left.max) {
     const message = `${value} is not within ${physicalText(left, scaling)}`;
-    return [{ rule: "E003", pointer, message, hint: "write the physical value, not the raw number" }];
+    const ranges = base.constraints.map(({ range = ".." }) => parsePhysicalRange(range));
+    const isWritten = ranges.every(
+      ({ min = Number(value), max = Number(value) }) => min <= Number(value) && Number(value) <= max,
+    );
+    const hint =
+      isWritten && raw >= carried.min && raw <= carried.max
+        ? `it rounds to ${physicalOf(raw, scaling)}, which is outside the range; widen that, or give the scale as an exact fraction`
+        : "write the physical value, not the raw number";
+    return [{ rule: "E003", pointer, message, hint }];
   }
   const nearest = physicalOf(raw, scaling);
   if (Object.is(nearest, value)) return [];

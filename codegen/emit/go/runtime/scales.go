@@ -11,7 +11,7 @@ type wireScale struct {
 	times, plus, over, least, most float64
 }
 
-// FromRaw returns the physical value that a decoder gives for a raw number.
+// FromRaw returns the physical value that a decoder gives for a raw number. It does not check that the type has this number.
 func (s *wireScale) FromRaw(raw int64) float64 {
 	return s.physical(float64(raw))
 }
