@@ -23,7 +23,7 @@ class Scale:
         self._least, self._most = least, most
 
     def from_raw(self, raw: float) -> float:
-        """The physical value that a decoder gives for a raw number. It does not check that the type has this number."""
+        """The physical value that a decoder gives for a raw number. It does not check the number."""
         return (raw * self._times + self._plus) / self._over
 
     def to_raw(self, value: float, path: str = "value", offset: int = 0) -> int:
