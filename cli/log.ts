@@ -29,7 +29,8 @@ Usage:
 
 Options:
 ${storeUsage}
-  --schema FILE           decodes payloads by its families command, result, serverRequest, work, workResult, row and snapshot
+  --schema FILE           decodes payloads by its families command, result, serverRequest, work, workResult,
+                          row and snapshot
   --family NAME           the family of the commands, if it has another name
   --from INDEX            the first entry to print
   --to INDEX              the last entry to print

@@ -19,7 +19,8 @@ Options:
   --try               only tries the change of a service on the leader's copy, and changes nothing
 ${operatorUsage}
 
-Exit codes: 0 the change is complete, or its trial has passed; 2 it has failed, or the answer was lost. You may repeat the command.
+Exit codes: 0 the change is complete, or its trial has passed; 2 it has failed, or the answer was lost.
+You may repeat the command.
 
 Example:
   hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,

@@ -25,7 +25,7 @@ types:
   Text: { type: string<v32>, since: 2, example: acme, doc: "A name or a sentence." }
   Count: { type: u53, since: 2, example: 3, doc: "How many there are." }
   WorkId: { type: u53, since: 2, example: 12, doc: "Numbers the jobs of a service." }
-  TableTag: { type: u53, since: 2, example: 1, doc: "The tag of a table." }
+  TableTag: { type: u53, since: 2, example: 1, doc: "Identifies a table, whatever it is called." }
   Version: { type: u32, since: 2, example: 2, doc: "A version of the service or of its schema." }
   Millis: { type: u53, since: 2, as: duration, unit: ms, example: 90000, doc: "How long something lasts." }
 
@@ -53,7 +53,12 @@ types:
       version: Version
       values: { type: "list<u32, LayoutValue>", doc: "In the order of their bytes." }
 
-  LayoutValue: { since: 2, doc: "One value of a layout.", struct: { path: Text, form: Text } }
+  LayoutValue:
+    since: 2
+
+    doc: Where a value lies in a message, and in which form it is written.
+
+    struct: { path: Text, form: Text }
 
   Session:
     since: 2
@@ -84,7 +89,7 @@ types:
     union: u8
     cases:
       Done: { tag: 1, doc: "A worker has done it.", fields: { result: Frame, worker: Session } }
-      Failed: { tag: 2, doc: "It has failed.", fields: { problem: Text } }
+      Failed: { tag: 2, doc: "No attempt is left.", fields: { problem: Text } }
 
   Rule:
     since: 2
@@ -107,7 +112,7 @@ types:
     doc: A time in which a zone has one offset. It ends where the next one begins.
     struct:
       from: Timestamp
-      offsetSeconds: { type: i32, example: 3600, doc: "How far the zone is ahead of UTC." }
+      offsetSeconds: { type: i32, unit: s, example: 3600, doc: "How far the zone is ahead of UTC." }
 
   Step:
     since: 2
@@ -116,7 +121,10 @@ types:
     cases:
       Begin: { tag: 1, doc: "The handler `versionChanged`." }
       Pass: { tag: 2, doc: "A function of `migrations` gets each row.", fields: { version: Version, table: TableTag } }
-      Rewrite: { tag: 3, doc: "Rows are written in the new version, or deleted with their table.", fields: { table: TableTag } }
+      Rewrite:
+        tag: 3
+        doc: Rows are written in the new version, or deleted with their table.
+        fields: { table: TableTag }
       Reword: { tag: 4, doc: "The jobs of a system table are written in the new version.", fields: { table: TableTag } }
 
   RowChange:
@@ -164,7 +172,8 @@ messages:
     Catalog:
       tag: 3
       since: 2
-      doc: Describes the schema of the code that has written the snapshot. It comes first if the service has system tables.
+      doc: >-
+        Describes the schema of the code that has written the snapshot. It comes first if the service has system tables.
       fields:
         schema: { type: Text, doc: "The schema with its imports, without docs." }
         json: { type: Text, doc: "The shapes of rows, jobs and results in JSON." }
@@ -260,7 +269,8 @@ messages:
     Problem:
       tag: 10
       since: 2
-      doc: What a handler has thrown. Versions of Node word errors differently, so no digest has it and it decides nothing.
+      doc: >-
+        What a handler has thrown. Versions of Node word errors differently, so no digest has it and it decides nothing.
       fields: { name: TimerName, text: Text }
 
   # The payloads of a record `Commands` whose session is the nil UUID. Its caller names the operator.

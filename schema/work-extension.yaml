@@ -27,8 +27,8 @@ messages:
         attempt: { type: u32, range: 1.., example: 2, doc: "The number of the attempt." }
         timeout:
           type: u32
-          range: 1..86400000
           unit: ms
+          range: 1..86400000
           example: 60000
           doc: How long the attempt may last from now, at most a day.
 
