@@ -25,7 +25,10 @@ export class ServiceActions implements Actions {
     this.work = {
       add: (piece, options) => this.#addWork(piece, options),
       cancel: (workId) => this.#rules?.jobs.cancel(workId) ?? calls.context.work.cancel(workId),
-      inOrder: (line, piece) => this.#system("work.inOrder").jobs.inOrder(line, piece),
+      inOrder: (line, piece, ...options: readonly unknown[]) => {
+        if (options.length > 0) throw new TypeError("work.inOrder takes no options: write them beside the handler");
+        return this.#system("work.inOrder").jobs.inOrder(line, piece);
+      },
       retry: (workId, options) => this.#system("work.retry").jobs.retry(workId, options),
     };
     this.send = (sessionId, request) =>

@@ -33,7 +33,8 @@ export class ServiceInspection implements Inspection {
   }
 
   tables(): readonly TableSummary[] {
-    return this.#database.stored.map(({ definition, rows, indexes, bytes, isClosed }) => ({
+    const closed = this.#database.system?.migration.first()?.closed ?? [];
+    return this.#database.stored.map(({ definition, rows, indexes, bytes }) => ({
       name: definition.name,
       rows: rows.tree.size,
       bytes,
@@ -41,7 +42,7 @@ export class ServiceInspection implements Inspection {
       indexes: Object.fromEntries(
         [...indexes].map(([index, { keys }]) => [index, keys.fields.map(({ name }) => name)]),
       ),
-      isClosed,
+      isClosed: closed.includes(definition.tag),
     }));
   }
 

@@ -11,7 +11,6 @@ import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/repli
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
 import type { Order, OrderDone } from "../protocol/replicated/system-port.ts";
-import { isClosedTable } from "../protocol/shared/closed-tables.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshot.ts";
 import { describe } from "../shell/check-options.ts";
@@ -269,9 +268,7 @@ export class TestLog {
       const problem = `${call ?? event} has thrown an error: ${textOf(error)}`;
       if (!isKept) throw new StateMachineFault(problem, { cause: error });
       if (this.#awaitsMigration && (timer === REWRITE_TIMER || event === "versionChanged")) continue;
-      // A handler that meets a migration has made no mistake, and is called again after it.
-      if (isClosedTable(textOf(error)) || (this.#expectedErrors && textOf(error).search(this.#expectedErrors) >= 0))
-        continue;
+      if (this.#expectedErrors && textOf(error).search(this.#expectedErrors) >= 0) continue;
       const subject = timer === undefined ? capability && `the job ${capability}` : `the timer ${timer}`;
       throw new StateMachineFault(
         `${problem}. A server would keep this failure${subject ? ` of ${subject}` : ""}. ` +

@@ -157,6 +157,19 @@ describe("lines", () => {
     await run(({ work }) => [1, 2, 3, 4, 5, 6, 7].map((n) => work.inOrder("a", mail(n))));
     expect(await drain()).toEqual(["1", "2+3+4", "5", "6+7"]);
   });
+
+  test("no id of a part cancels a combined job", async () => {
+    const { run, drain } = await begin(built, withMail({ combine: (all) => mail(all.map(({ to }) => to).join("+")) }));
+    await run(({ work }) => [1, 2, 3].map((n) => work.inOrder("a", mail(n))));
+    expect(await run(({ work }) => [1, 2, 3].map((workId) => work.cancel(workId)))).toEqual([true, false, false]);
+    expect(await drain()).toEqual(["2+3"]);
+  });
+
+  test("take no options", async () => {
+    const { run } = await begin(built);
+    const adding = run(({ work }) => Reflect.apply(work.inOrder, work, ["a", mail(1), { delayMs: 5 }]));
+    await expect(adding).rejects.toThrow("takes no options");
+  });
 });
 
 test("an operator ends the pause of a job, and drop leaves a live job alone", async () => {

@@ -37,6 +37,7 @@ test("the way back waits until the removed table is empty, so that no deleted ro
   await machine.advance(2);
   await run(({ tables }) => MAILS.map((mail) => tables.people.delete(mail)));
   expect(mails(rows("users"))).toBe("dcba");
+  await expect(run(({ tables }) => tables.users.size)).rejects.toThrow("the table users is being migrated");
   await expect(machine.upgrade(1, { wait: false })).rejects.toThrow(
     "the change to version 2 has not yet deleted the old rows of users",
   );
@@ -76,6 +77,20 @@ test("a timer that meets a closed table fires after the migration", async () => 
   await machine.upgrade(2, { wait: false });
   await machine.advance(1_001);
   expect(mails(rows("people"))).toBe("bcde");
+});
+
+test("a timer waits no longer than 8 s after a long migration", async () => {
+  const users: Passes<Types>["users"] = (row, { tables, atUnixMs }) => {
+    if (atUnixMs > START && atUnixMs < START + 100_000) throw new Error("not now");
+    tables.people.put(row);
+  };
+  const own: Own = { migrations: { 2: { up: { users } } }, timers: { tick: (_, { tables }) => tables.people.size } };
+  const { machine, run, timers } = await club(own);
+  await run(({ timers }) => timers.tick.set(1, START + 1));
+  await machine.upgrade(2, { wait: false });
+  await machine.advance(100_000);
+  const waiting = timers().find(({ kind }) => kind === "tick");
+  expect((waiting?.retryAtUnixMs ?? Number.NaN) - machine.nowUnixMs).toBeLessThanOrEqual(8_000);
 });
 
 describe("the trial refuses", () => {
@@ -150,7 +165,8 @@ test("a migration that stops after its trial loses no row, and goes on when an o
     { kind: "migration", key: 2, error: expect.stringContaining("the row [ 3 ] of users") },
   ]);
   await expect(operator.drop({ name: timers()[0]?.name ?? "" })).rejects.toThrow("cannot be given up");
-  await expect(put({ id: 0, mail: "late" })).rejects.toThrow("would be lost");
+  await expect(put({ id: 0, mail: "late" })).rejects.toThrow("has passed this key already");
+  await expect(operator.delete("users", 0)).rejects.toThrow("has passed this key already");
   await put({ id: 3, mail: "x" });
   await machine.advance(5_000);
   expect([mails(rows("people")), timers()]).toEqual(["acdex", []]);

@@ -3,6 +3,7 @@ import { userOf } from "../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { isClosedTable } from "../../protocol/shared/closed-tables.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { Context } from "../service-code.ts";
 import type { Transactor } from "../transactor.ts";
@@ -36,7 +37,7 @@ export class Failures {
     } catch (error) {
       if (error instanceof Rejection && where.event === "workDone") throw error;
       this.#calls.run(context, () => keep(error));
-      systemCallsOf(context).report({ ...where, isKept: true }, error);
+      if (!awaitsMigration(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
     }
   }
 
@@ -44,7 +45,10 @@ export class Failures {
   tryLater(name: string, throws: number, error: unknown): void {
     const { context } = this.#calls;
     const { problems } = this.#tables;
-    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), PAUSE_MAX_MS);
+    const pauseMs = Math.min(
+      FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32),
+      awaitsMigration(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS,
+    );
     // An entry is refused because its handler ends the process, which the next try would do too.
     systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);
     problems.delete(name);
@@ -81,6 +85,11 @@ export function sessionInfoOf({ createdAt, owner, ...session }: Session): Sessio
   return Object.freeze({ ...session, owner, user: userOf(owner), createdAtUnixMs: createdAt });
 }
 
+/** A closed table is no fault of the handler, and opens soon. */
+function awaitsMigration(error: unknown): boolean {
+  return isClosedTable(textOfThrown(error));
+}
+
 function shortened(text: string): string {
   return (text.length > PROBLEM_LENGTH_MAX ? `${text.slice(0, PROBLEM_LENGTH_MAX)}…` : text).toWellFormed();
 }
@@ -90,6 +99,7 @@ export const NEVER: number = 8.64e15;
 
 const FIRST_PAUSE_MS = 1_000;
 const PAUSE_MAX_MS = 5 * 60_000;
+const CLOSED_PAUSE_MAX_MS = 8_000;
 const PROBLEM_LENGTH_MAX = 1_000;
 /** Beyond this, a failure is kept without its text. The report has it all the same. */
 const PROBLEM_BYTES_MAX = 32 * 2 ** 20;

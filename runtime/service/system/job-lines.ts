@@ -60,7 +60,9 @@ export class JobLines {
     const { capability, payload, workIds } = this.#nextHead(first);
     if (!freesRoom) this.#checkRoom(payload.length);
     for (const taken of workIds) queued.delete(line, taken);
-    this.#begin(line, first.workId, capability, payload);
+    // Under the id of a part, a cancel of that part would end the others too.
+    const id = workIds.length > 1 ? systemCallsOf(this.#calls.context).reserveWorkId() : first.workId;
+    this.#begin(line, id, capability, payload);
   }
 
   #begin(line: string, workId: WorkId, capability: string, payload: Uint8Array): void {

@@ -125,15 +125,18 @@ export class Migrations {
         count -= 1;
         if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
       }
+      if (step.type === "Rewrite") closed.delete(step.table);
     }
     return undefined;
   }
 
-  /** Rows that are only written anew have not changed for the handlers `changed`. */
+  /** Rows that are only written anew have not changed for the handlers `changed`. A removed table stays closed until it is empty. */
   #endPasses(own: Context, closed: Set<number>): void {
+    const { database, schemaVersion } = this.#calls;
     this.#calls.followChanges(own);
-    this.#calls.database.followsChanges = false;
-    closed.clear();
+    database.followsChanges = false;
+    for (const { definition } of database.stored)
+      if (hasTable(schemaVersion, definition)) closed.delete(definition.tag);
   }
 
   #rewrite(table: StoredTable, text: RowText): void {

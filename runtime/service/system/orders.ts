@@ -76,7 +76,10 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
   };
   if (change.type === "Delete") {
     const table = open(database.tableTagged(change.table));
-    return database.delete(table, keyOfJson(table.definition.key, change.key));
+    const parts = keyOfJson(table.definition.key, change.key);
+    const isCopied = system.migrations.isPassing && !system.migrations.isAhead(table, table.rows.keys.ofParts(parts));
+    if (isCopied && !hasTable(schemaVersion, table.definition)) throw migratedError();
+    return database.delete(table, parts);
   }
   const { message } = (code.definition.codecs.row as FamilyCodec).decode(change.row);
   const table = open(database.stored.find(({ definition }) => definition.message === message.type));
@@ -88,11 +91,15 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
   if (change.was !== undefined && !isDeepStrictEqual(stored, table.decodeBytes(change.was)))
     throw new Error(`${rowName(table, row)} has changed meanwhile`);
   if (!hasTable(schemaVersion, table.definition) && !system.migrations.isAhead(table, key))
-    throw new Error(
-      `${rowName(table, row)} would be lost, because version ${schemaVersion} of the schema lacks the table`,
-    );
+    throw system.migrations.isPassing
+      ? migratedError()
+      : new Error(`version ${schemaVersion} of the schema lacks ${table.definition.name}`);
   database.put(table, row, versionOfRows(calls, table, context.version));
   return true;
+}
+
+function migratedError(): Error {
+  return new Error("the migration has passed this key already: change the row in the table that has its copy");
 }
 
 function refusing<Result>(position: number | undefined, run: () => Result): Result {

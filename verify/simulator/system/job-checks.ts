@@ -6,6 +6,8 @@ import { COMBINE_MAX, type Moment, type Noted, staysAlone } from "./notes.ts";
 
 interface Job {
   readonly workId: number;
+  /** Orders the jobs of a line. */
+  readonly place: number;
   readonly line: string | undefined;
   readonly letters: string[];
   /** Whether `done` or `failed` has thrown, so that the job waits for another call and for no worker. */
@@ -71,7 +73,7 @@ export class JobChecks {
   #add({ workId, letter, line }: Noted & { type: "add" }): void {
     check(workId > this.#lastWorkId, "unique ids", () => `job ${workId} follows ${this.#lastWorkId}`);
     this.#lastWorkId = workId;
-    this.#jobs.set(workId, { workId, line, letters: [letter], awaitsCall: false, mayHaveFailed: false });
+    this.#jobs.set(workId, { workId, place: workId, line, letters: [letter], awaitsCall: false, mayHaveFailed: false });
   }
 
   #called({ type, workId, letters, isKept }: Noted & { type: "done" | "failed" }, hasSwitched: boolean): void {
@@ -94,20 +96,25 @@ export class JobChecks {
   }
 
   #lineOf({ line }: Job): Job[] {
-    return line === undefined ? [] : [...this.#jobs.values()].filter((job) => job.line === line);
+    return line === undefined
+      ? []
+      : [...this.#jobs.values()].filter((job) => job.line === line).sort((a, b) => a.place - b.place);
   }
 
-  /** Returns false if there is no such job. The next head of its line takes in the jobs behind it. */
+  /** Returns false if there is no such job. The next head of its line takes in the jobs behind it, under a new id. */
   #end(workId: number): boolean {
     const job = this.#jobs.get(workId);
     if (job === undefined) return false;
     const [head, next, ...behind] = this.#lineOf(job);
     this.#jobs.delete(workId);
-    if (head !== job || next === undefined || staysAlone(next.letters[0] ?? "")) return true;
+    if (head !== job || next === undefined || behind.length === 0 || staysAlone(next.letters[0] ?? "")) return true;
     for (const taken of behind.slice(0, COMBINE_MAX - 1)) {
       next.letters.push(...taken.letters);
       this.#jobs.delete(taken.workId);
     }
+    this.#jobs.delete(next.workId);
+    this.#lastWorkId += 1;
+    this.#jobs.set(this.#lastWorkId, { ...next, workId: this.#lastWorkId });
     return true;
   }
 }
