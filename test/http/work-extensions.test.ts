@@ -12,6 +12,7 @@ import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
+import { SharedLog } from "../support/shared-log.ts";
 import { until } from "../support/until.ts";
 import { post } from "./stage.ts";
 import { type AnyMessage, release } from "./work-releases.ts";
@@ -62,12 +63,17 @@ async function startShop(version: number, { directory = newDirectory(), address 
 }
 
 /** Starts a worker whose handler runs until the test calls `finish`. */
-async function startWorker(address: string) {
+async function startWorker(address: string, others: Readonly<Record<string, string>> = {}) {
   const started: { readonly attempt: WorkAttempt; finish(): void }[] = [];
   const Charge = (_: unknown, attempt: WorkAttempt) =>
     new Promise((resolve) => started.push({ attempt, finish: () => resolve({ type: "Charged" }) }));
   const own = address.startsWith("ws") ? { transport: webSocket() } : {};
-  const worker = await connect({ ...own, members: { a: address }, codec: clientCodec(1), work: { Charge } as never });
+  const worker = await connect({
+    ...own,
+    members: { a: address, ...others },
+    codec: clientCodec(1),
+    work: { Charge } as never,
+  });
   onTestFinished(() => worker.disconnect());
   return () => until(() => started.length > 0).then(() => started.shift() as (typeof started)[number]);
 }
@@ -88,6 +94,49 @@ describe("hawser's client", () => {
     finish();
     await expect.poll(() => second.ends).toEqual(["done"]);
     await expect(extendAttempt(attempt, 1)).rejects.toMatchObject({ name: "RequestError", code: "ERR_ATTEMPT_OVER" });
+  });
+
+  /** Asks for time during an outage, which outlasts both the attempt's limit and that time. */
+  async function outlast<Result>(attempt: WorkAttempt, endOutage: () => Promise<Result>) {
+    const extension = extendAttempt(attempt, 1_500);
+    await delay(1_700);
+    const result = await endOutage();
+    expect(await extension).toBe(1_500);
+    expect(attempt.signal.aborted).toBe(false);
+    return result;
+  }
+
+  test("keeps an attempt whose extension waits for a restart", async () => {
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const first = await startShop(2, { address });
+    const next = await startWorker(address);
+    await first.add(1_500);
+    const { attempt, finish } = await next();
+    await first.stop();
+    const { ends } = await outlast(attempt, () => startShop(2, { address, directory: first.directory }));
+    finish();
+    await expect.poll(() => ends).toEqual(["done"]);
+  });
+
+  test("keeps an attempt whose extension waits for a new leader", async () => {
+    const log = new SharedLog("a");
+    const ends: string[] = [];
+    const start = async (memberId: string, stateMachine = shop()) => {
+      const place = { memberId, address: "tcp://127.0.0.1:0", engine: log.member(memberId) };
+      const server = await startServer({ ...place, stateMachine, onReport() {} });
+      onTestFinished(() => server.stop());
+      return server.address;
+    };
+    const [a, b] = [await start("a"), await start("b", shop(ends))];
+    const next = await startWorker(a, { b });
+    const client = await connect({ members: { a }, codec: clientCodec(2) });
+    await client.submit({ type: "Add", kind: "Charge", name: "a", timeoutMs: 1_500 });
+    await client.close();
+    const { attempt, finish } = await next();
+    await log.lead("a member that has died");
+    await outlast(attempt, () => log.lead("b"));
+    finish();
+    await expect.poll(() => ends).toEqual(["done"]);
   });
 
   test("is refused without system tables and for a wrong argument, and its attempt goes on", async () => {

@@ -265,7 +265,6 @@ export function isLastStatus({ type }: ClientStatus): boolean {
 
 /** A request for more time. It brings its own encoding, so that a page which never asks does not load that code. */
 export interface Extension {
-  readonly timeoutMs: number;
   readonly report: { readonly type: "FinishWork"; readonly outcome: WorkOutcome } & Pick<
     WorkRequest,
     "workId" | "attempt"

@@ -13,8 +13,11 @@ interface Piece {
   readonly request: WorkRequest;
   /** The end of its time limit. The cluster's own limit ends a little earlier. */
   endsAt: number;
-  /** The ends that extensions without an answer have asked for. After an outage the cluster still grants them. */
-  awaited?: Map<Call, number>;
+  /**
+   * The extensions that were asked for in time and have no answer. The handler is not stopped while there is one, because after an
+   * outage the cluster still grants it, and counts its time from then. Each ends by `limits.workReportTimeoutMs`.
+   */
+  awaited?: Set<Call>;
   readonly storeId: string | undefined;
   /** The newest repetition. If the report hands the attempt back, this may be the next attempt, which has the same number. */
   again?: Piece;
@@ -112,7 +115,7 @@ export class ClientWork {
     });
     call.extras = { request: extension.report };
     // Otherwise a handler that keeps asking would never be stopped while it reaches no server.
-    if (now < piece.endsAt) piece.awaited = (piece.awaited ?? new Map()).set(call, now + extension.timeoutMs);
+    if (now < piece.endsAt) piece.awaited = (piece.awaited ?? new Set()).add(call);
     return [call];
   }
 
@@ -143,10 +146,9 @@ export class ClientWork {
     if (now < this.#dueFrom) return;
     let dueFrom = Number.POSITIVE_INFINITY;
     for (const piece of this.#pieces.values()) {
-      let { endsAt } = piece;
-      for (const awaited of piece.awaited?.values() ?? []) endsAt = Math.max(endsAt, awaited);
-      if (endsAt <= now) this.#timedOut(piece);
-      else dueFrom = Math.min(dueFrom, endsAt);
+      if (piece.awaited?.size) continue;
+      if (piece.endsAt <= now) this.#timedOut(piece);
+      else dueFrom = Math.min(dueFrom, piece.endsAt);
     }
     this.#dueFrom = Math.max(dueFrom, now + this.#limits.callScanMs);
   }

@@ -27,7 +27,7 @@ export function extensionOf(
 ): Extension {
   const result = encodeExtensionMessage({ type: "Extend", workId, attempt, timeout: timeoutMs });
   const report = { type: "FinishWork", workId: extensionWorkId, attempt, outcome: { type: "Done", result } } as const;
-  return { timeoutMs, report, timeLeftIn };
+  return { report, timeLeftIn };
 }
 
 function timeLeftIn(answer: Uint8Array | Error | undefined): number | Error {
