@@ -20,6 +20,8 @@ export interface Leader {
   readonly isRetired: boolean;
   /** The newest version of the state machine that the code of any member has; 0 if none has said it. */
   readonly newestVersion: number;
+  /** The version of the state machine that was in force when the member was found. Earlier releases do not say it. */
+  readonly version: number | undefined;
   /** Why some endpoints have not said to which store they belong. */
   readonly problems: readonly string[];
   read(path: string): Promise<AsyncIterable<Uint8Array>>;
@@ -55,6 +57,7 @@ interface LeaderAnswer {
   readonly storeId?: string | null;
   readonly logId?: string | null;
   readonly newestVersion?: number | null;
+  readonly version?: number | null;
 }
 
 /** An endpoint, and what it has said. */
@@ -101,6 +104,7 @@ export async function findLeader(
         isLeader,
         isRetired,
         newestVersion: Math.max(0, ...members.map(({ newestVersion }) => newestVersion ?? 0)),
+        version: chosen.version ?? undefined,
         problems,
         read: (path) => ask(working, "GET", path),
         get,

@@ -48,6 +48,9 @@ Example:
     }
     if (values.try)
       output.print(`version ${version} has passed its trial with the state of entry ${index}; nothing has changed`);
+    // Each upgrade writes an entry, also one that finds its version in force.
+    else if (leader.version === undefined) output.print(`version ${version} is in force at entry ${index}`);
+    else if (leader.version === version) output.print(`version ${version} is in force already`);
     else output.print(`version ${version} is in force from entry ${index} on`);
     return 0;
   },

@@ -236,6 +236,8 @@ export interface LeaderAnswer extends Pick<MemberStatus, "memberId" | "phase" | 
   readonly logId?: string | null;
   /** The newest version of the state machine that the member's code has. */
   readonly newestVersion?: number | null;
+  /** The version of the state machine that is in force. */
+  readonly version?: number | null;
 }
 
 /** The answer to every request that failed. */

@@ -64,10 +64,20 @@ function leaderOf(server: Server): LeaderAnswer {
     identity,
     logId = null,
     newestVersion = null,
+    version = null,
   } = server.status();
   const leader = leadership.role === "leader" ? memberId : (leadership.leader ?? null);
   const store = { service: identity?.service ?? null, storeId: identity?.storeId ?? null, logId };
-  return { memberId, phase, isLeader: leadership.role === "leader", leader, isRetired, ...store, newestVersion };
+  return {
+    memberId,
+    phase,
+    isLeader: leadership.role === "leader",
+    leader,
+    isRetired,
+    ...store,
+    newestVersion,
+    version,
+  };
 }
 
 /** A misspelt parameter must not put another version in force than the operator meant. */

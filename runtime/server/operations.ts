@@ -13,7 +13,7 @@ export interface UpgradeOptions {
   readonly onlyTry?: boolean | undefined;
 }
 
-/** The version that is in force, and the entry at which `Server.upgrade` has put it in force. */
+/** The version that is in force, and the entry at which `Server.upgrade` has put it in force or, if it was already, confirmed it. */
 export interface Upgrade {
   readonly index: number;
   readonly version: number;

@@ -320,7 +320,7 @@ const serverLines: Lines<ServerReport> = {
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },
   versionChanged: {
     level: "info",
-    message: "a version of the state machine begins",
+    message: "a version of the state machine is in force",
     fields: ({ index, version }) => ({ index, version }),
   },
   clockDiffers: {

@@ -56,7 +56,8 @@ describe("the operator's routes", () => {
     expect(await upgrade(admin.address, "--to", "3")).toEqual(saying(2, "cannot run version 3"));
     expect((await ask(admin, "/api/upgrade?to=1", { method: "POST", headers: asOperator })).status).toBe(400);
     expect(server.status().version).toBe(1);
-    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is in force"));
+    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is in force from entry"));
+    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is in force already"));
   });
 });
 
