@@ -160,8 +160,13 @@ function lineOf(place: ValueRecord, { type, ...fields }: { readonly type: string
 function payloadFields(payload: Uint8Array, kind: PayloadKind, read: PayloadReader): ValueRecord {
   const reading = read(payload, kind);
   if (reading !== undefined && "message" in reading) return reading;
+  return { ...reading, payload, text: textIn(payload) };
+}
+
+/** The text that a payload is; `undefined` if it can be shown only in hexadecimal. */
+export function textIn(payload: Uint8Array): string | undefined {
   const text = isUtf8(payload) ? Buffer.from(payload).toString() : undefined;
-  return { ...reading, payload, text: text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? undefined : text };
+  return text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? undefined : text;
 }
 
 /** A value much as a program writes it. Every text is in quotes, so that none can pass for another field or line. */

@@ -6,7 +6,15 @@ import { reasonOf } from "../codegen/output.ts";
 import type { SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { InvalidArgumentError } from "../runtime/protocol/shared/errors.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
-import { jsonText, type LogLine, linesOfItem, linesOfSnapshot, type PayloadReader, plainText } from "./log-lines.ts";
+import {
+  jsonText,
+  type LogLine,
+  linesOfItem,
+  linesOfSnapshot,
+  type PayloadReader,
+  plainText,
+  textIn,
+} from "./log-lines.ts";
 import { ownFunctions } from "./own-functions.ts";
 import { loadSchemaFile, requirePeers } from "./schema-file.ts";
 import { storedModel } from "./state/stored-schema.ts";
@@ -60,8 +68,10 @@ Example:
       throw new CommandError("--family belongs to --schema, which is missing");
     const read = schema === undefined ? undefined : await schemaReader(schema, family ?? "command", output);
     if (schema !== undefined && read === undefined) return 1;
-    const lines =
-      source.kind === "backup" ? backupLines(source.path, read, output) : storeLines(source, range, read, output);
+    const noReader = values.json ? NO_READER : hintingReader(output);
+    const readerFor: ReaderChoice = async (records) =>
+      read ?? (records && (await catalogReader(records, output))) ?? noReader;
+    const lines = source.kind === "backup" ? backupLines(source.path, readerFor) : storeLines(source, range, readerFor);
     await printAll(lines, values.json ? jsonText : plainText, output);
     return 0;
   },
@@ -69,6 +79,8 @@ Example:
 
 type Source = SelectedStore | { readonly kind: "backup"; readonly path: string };
 type Range = { readonly from: number; readonly to: number } | "snapshot";
+/** Chooses the reader of payloads. `records` is the store's snapshot, if that can be read in advance. */
+type ReaderChoice = (records: AsyncIterable<SnapshotRecord> | undefined) => Promise<PayloadReader>;
 
 async function sourceOf(store: SelectedStore | undefined, operands: readonly string[]): Promise<Source> {
   const [path] = operands;
@@ -111,12 +123,23 @@ async function schemaReader(schema: string, commands: string, output: CommandOut
   return readerOf(model, commands, await ownFunctions(schema, model.functions));
 }
 
-/** Reads payloads by the schema in a snapshot. Without one, or if it cannot be used, they stay bytes. */
-async function catalogReader(records: AsyncIterable<SnapshotRecord>, output: CommandOutput): Promise<PayloadReader> {
+/** Decodes nothing, and names --schema at the first payload that appears in hexadecimal. */
+function hintingReader(output: CommandOutput): PayloadReader {
+  let hasHinted = false;
+  return (payload) => {
+    if (hasHinted || textIn(payload) !== undefined) return undefined;
+    hasHinted = true;
+    output.printError("payloads are not decoded, because no snapshot with a schema was found: give --schema FILE");
+    return undefined;
+  };
+}
+
+/** Reads payloads by the schema in a snapshot; `undefined` if it has none. If that cannot be used, they stay bytes. */
+async function catalogReader(records: AsyncIterable<SnapshotRecord>, output: CommandOutput) {
   const { catalogIn } = await import("../runtime/engine/inspection/index.ts");
   // The log of a store with a damaged snapshot is still of use, and printing the snapshot names the damage.
   const catalog = await catalogIn(records).catch(() => undefined);
-  if (catalog === undefined) return NO_READER;
+  if (catalog === undefined) return undefined;
   try {
     const model = await storedModel(catalog);
     if (model.functions === undefined) return await readerOf(model, "command", {});
@@ -141,12 +164,7 @@ async function readerOf(model: Model, commands: string, functions: OwnFunctions)
 
 // The readers need generated code. They are imported late, because the other commands must run without that code.
 
-async function* storeLines(
-  store: SelectedStore,
-  range: Range,
-  given: PayloadReader | undefined,
-  output: CommandOutput,
-): AsyncIterable<LogLine> {
+async function* storeLines(store: SelectedStore, range: Range, readerFor: ReaderChoice): AsyncIterable<LogLine> {
   const inspection = await import("../runtime/engine/inspection/index.ts");
   const { openDirectorySource, readLog, readSnapshot } = inspection;
   const source =
@@ -157,7 +175,7 @@ async function* storeLines(
     const { snapshot } = source;
     const chunks = snapshot?.chunks;
     const records = chunks && (() => readSnapshot(chunks(), snapshot.index));
-    const read = given ?? (records ? await catalogReader(records(), output) : NO_READER);
+    const read = await readerFor(records?.());
     if (range !== "snapshot") {
       for await (const item of readLog(source, range.from, range.to)) yield* linesOfItem(item, read, inspection);
       return;
@@ -172,11 +190,7 @@ async function* storeLines(
   }
 }
 
-async function* backupLines(
-  path: string,
-  given: PayloadReader | undefined,
-  output: CommandOutput,
-): AsyncIterable<LogLine> {
+async function* backupLines(path: string, readerFor: ReaderChoice): AsyncIterable<LogLine> {
   const inspection = await import("../runtime/engine/inspection/index.ts");
   const { readBackup } = await import("../runtime/server/backup/backup-file.ts");
   let takenAt = "";
@@ -189,7 +203,7 @@ async function* backupLines(
   let isFirst = true;
   try {
     // The catalog comes after the work and the kept answers, and a pipe can be read only once.
-    const read = given ?? ((await stat(path)).isFile() ? await catalogReader(records(), output) : NO_READER);
+    const read = await readerFor((await stat(path)).isFile() ? records() : undefined);
     for await (const line of linesOfSnapshot(records(), read, inspection)) {
       if (isFirst) yield { place: {}, type: "Backup", fields: { takenAt } };
       isFirst = false;

@@ -30,7 +30,10 @@ export class Orders {
 
   static async open(command: string, source: Source, values: StateValues): Promise<Orders> {
     if (!("urls" in source))
-      throw usageError(command, "only a running service can be changed: give the URL of its admin endpoint");
+      throw usageError(
+        command,
+        "only a running service can be changed: give the URL of its admin endpoint, such as http://127.0.0.1:7001",
+      );
     const find = () => findLeader(command, source.urls, values);
     return new Orders(await find(), find, values.as ?? userName());
   }

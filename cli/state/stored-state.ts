@@ -25,14 +25,21 @@ export async function storedState(
 ): Promise<Inspection> {
   try {
     const isDirectory = (await stat(path)).isDirectory();
-    return await inspectionOf(isDirectory ? directoryRecords(path, output) : backupRecords(path), path, functions);
+    const records = isDirectory ? directoryRecords(path, output) : backupRecords(path);
+    return await inspectionOf(records, path, functions, output);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
-    throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}`, { cause });
+    const hint = HOST_AND_PORT.test(path) ? `. An admin endpoint needs its whole URL, such as http://${path}` : "";
+    throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}${hint}`, { cause });
   }
 }
 
-async function inspectionOf(records: AsyncIterable<SnapshotRecord>, path: string, functions: string | undefined) {
+async function inspectionOf(
+  records: AsyncIterable<SnapshotRecord>,
+  path: string,
+  functions: string | undefined,
+  output: CommandOutput,
+) {
   const work: SnapshotRecord[] = [];
   const timers = new Map<string, SnapshotRecord & { readonly type: "Timer" }>();
   // All is read before the tables are built, because a running server replaces its snapshot, and a backup's checksum comes last.
@@ -55,6 +62,11 @@ async function inspectionOf(records: AsyncIterable<SnapshotRecord>, path: string
   }
   const definition = await storedDefinition(first, functions);
   const database = await restored(definition, taken(chunks), undefined);
+  const migration = database.system?.migration.first();
+  if (migration !== undefined)
+    output.printError(
+      `This snapshot lies in the middle of the migration from version ${migration.from} to ${migration.to}, so some rows may not be migrated yet.`,
+    );
   const scheduled = {
     timerAt: (name: string) => timers.get(name)?.at,
     timers: () => timers.values(),
@@ -95,6 +107,8 @@ async function* directoryRecords(directory: string, output: CommandOutput): Asyn
     await source.close();
   }
 }
+
+const HOST_AND_PORT = /^[^/\\]+:\d+(\/|$)/;
 
 const PRESENT_STATE =
   "For the present state, give the URL of the running service's admin endpoint, or stop the service cleanly, which takes a snapshot.";

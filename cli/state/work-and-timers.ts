@@ -22,7 +22,8 @@ Usage:
 
 Options:
   --failed            only the jobs that have failed, or all of these for a change
-  --retry             begins a failed job anew, or ends the pause of a delayed one
+  --retry             gives a failed job one more attempt, calls its throwing handler now, or ends the pause of a
+                      delayed job
   --cancel            ends a job in any state. No handler is called
   --drop              gives up a failed job, or forgets a handled one, and leaves all others alone
 ${stateUsage}
@@ -69,6 +70,8 @@ interface Subject {
   named(operand: string): string;
   /** The same for a line of the list of failures; `undefined` if the action does not apply. */
   listed(line: string, action: Action): string | undefined;
+  /** What the command says about the failures that the action does not apply to, and how it then ends. */
+  readonly skipped: { readonly why: string; readonly exitCode: ExitCode };
 }
 
 async function run(subject: Subject, args: readonly string[], output: CommandOutput): Promise<ExitCode> {
@@ -87,8 +90,13 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
     throw usageError(command, `--${action} needs either some ${list}, or --failed`);
   const texts = new Set(operands.map(subject.named));
   const orders = await Orders.open(command, source, values);
+  let skippedCount = 0;
   for await (const lines of values.failed ? linesAt(orders.leader, list, parameters) : [])
-    for (const text of lines.flatMap((line) => subject.listed(line, action) ?? [])) texts.add(text);
+    for (const line of lines) {
+      const text = subject.listed(line, action);
+      if (text === undefined) skippedCount += 1;
+      else texts.add(text);
+    }
   const lines = Array.from(texts, (text): OrderLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
   try {
     await orders.sendAll(`api/${list}/${action}?`, lines, output);
@@ -99,9 +107,14 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
   } finally {
     output.print(`${countText(orders.changedCount, noun)} ${DONE[action]}`);
   }
+  if (skippedCount > 0) {
+    output.printError(`${countText(skippedCount, noun)} not ${DONE[action]}: ${subject.skipped.why}`);
+    return subject.skipped.exitCode;
+  }
   const missed = values.failed ? 0 : texts.size - orders.changedCount;
   if (missed === 0) return 0;
-  output.printError(`${countText(missed, noun)} not found, or in a state that --${action} does not apply to`);
+  const problem = `${countText(missed, noun)} not found, or in a state that --${action} does not apply to`;
+  output.printError(`${problem}: hawser ${command} URL, without --${action}, shows the ${list} and their states`);
   return 1;
 }
 
@@ -117,6 +130,8 @@ const JOBS: Subject = {
     const { workId, state }: JobSummary = JSON.parse(line);
     return state === "handled" && action !== "drop" ? undefined : String(workId);
   },
+  // These jobs need nothing more, so the command has done all that was asked.
+  skipped: { why: "a job in the state handled is over, and only --drop applies to it", exitCode: 0 },
 };
 
 const TIMERS: Subject = {
@@ -134,8 +149,11 @@ const TIMERS: Subject = {
   },
   listed(line, action) {
     const { name, kind }: TimerSummary = JSON.parse(line);
-    // A migration cannot be given up.
     return kind === "migration" && !name.startsWith("[") && action !== "retry" ? undefined : JSON.stringify(name);
+  },
+  skipped: {
+    why: "a migration that has stopped cannot be given up. Mend its cause, and use --retry (see docs/state.md)",
+    exitCode: 1,
   },
 };
 

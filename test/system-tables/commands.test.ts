@@ -8,6 +8,7 @@ import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import type { Passes } from "hawser/service";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { workCommand } from "../../cli/state/work-and-timers.ts";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../support/club.ts";
@@ -88,6 +89,9 @@ describe("hawser rows", () => {
     const later = expect.stringContaining("2 later entries are left out");
     expect(await hawser("rows", club.directory, "users")).toMatchObject({ exitCode: 0, stdout: "", stderr: later });
     expect((await hawser("rows", club.directory, "users", "1", "--delete")).stderr).toContain("only a running service");
+    const bare = club.url.replace("http://", "");
+    expect((await hawser("rows", bare)).stderr).toContain(`needs its whole URL, such as http://${bare}`);
+    expect((await hawser("rows", join(club.directory, "absent"))).stderr).not.toContain("URL");
     const cut = fileWith(readFileSync(await backupOf(club)).subarray(0, -1));
     expect(await hawser("rows", cut, "users")).toMatchObject({ exitCode: 2, stdout: "" });
   });
@@ -271,7 +275,12 @@ describe("a service with failures", () => {
     ]);
     expect(await listed("work", await backupOf(club))).toEqual(jobs);
     const [ann = "", bob = "", cleo = ""] = jobs.map(({ workId }) => String(workId));
-    expect(await hawser("work", url, "--drop", bob, cleo)).toMatchObject({ exitCode: 1, stdout: "1 job dropped\n" });
+    expect(await hawser("work", url, "--drop", bob, cleo)).toMatchObject({
+      exitCode: 1,
+      stdout: "1 job dropped\n",
+      stderr: expect.stringContaining("hawser work URL, without --drop, shows the jobs"),
+    });
+    expect(workCommand.usage).toContain("gives a failed job one more attempt");
     for (const wrong of [
       ["--retry"],
       ["--retry", "--failed", ann],
@@ -316,6 +325,66 @@ describe("a service with failures", () => {
       expect(stdout).toContain(place);
     expect(stdout).not.toContain("a row still has it");
   });
+});
+
+test("hawser work --retry --failed says that it leaves handled jobs alone", async () => {
+  const club = await serve(built, { work: { Mail: { attemptsMax: 1, failed() {} } } });
+  await club.run(({ work }) => work.add(mail("ann")));
+  const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
+  await using _ = await connect({ members: { a: club.server.address }, codec: built.clientCodec(1), work });
+  await expect.poll(() => listed("work", club.url), patiently).toMatchObject([{ state: "handled" }]);
+  const stderr = expect.stringContaining("1 job not retried: a job in the state handled is over");
+  expect(await hawser("work", club.url, "--retry", "--failed")).toMatchObject({ exitCode: 0, stderr });
+});
+
+test("hawser log names --schema once, until a snapshot has the schema", async () => {
+  const club = await serve(built);
+  for (const row of users(2)) await club.run(({ tables }) => tables.users.put(row));
+  expect((await hawser("log", club.directory)).stderr).toMatch(/^payloads are not decoded.*give --schema FILE\n$/);
+  await club.server.snapshot();
+  await club.run(() => {});
+  expect(await hawser("log", club.directory)).toMatchObject({ stdout: expect.stringContaining('"Run"'), stderr: "" });
+});
+
+test("the commands say that a migration has stopped in the middle, and cannot be given up", async () => {
+  const old = await serve(built);
+  await old.run(({ tables }) => users(20).map((row) => tables.users.put(row)));
+  await old.stop();
+  let isInForce = false;
+  const up: Passes<Types> = {
+    users(row, { tables }) {
+      if (isInForce && row["id"] === 19) throw new Error("not after the trial");
+      tables.people.put(row);
+    },
+  };
+  const logged: string[] = [];
+  const note = (_: object, message: string) => void logged.push(message);
+  const club = await serve(
+    await build(schemaOf(2)),
+    { migrations: { 2: { up } } },
+    { oldestVersion: 1 },
+    old.directory,
+    {
+      limits: { rowsRewrittenPerEntryMax: 2 },
+      logger: { debug: note, info: note, warn: note, error: note },
+      onReport({ type }) {
+        isInForce ||= type === "versionChanged";
+      },
+    },
+  );
+  expect((await hawser("upgrade", club.url)).stderr).toContain("not after the trial");
+  // A repeated upgrade logs this line too, so it must not say that the version begins.
+  expect(logged).toContain("a version of the state machine is in force");
+  for (const action of ["--cancel", "--drop"]) {
+    const stderr = expect.stringMatching(/^1 timer not \w+: a migration that has stopped cannot be given up/);
+    expect(await hawser("timers", club.url, action, "--failed")).toMatchObject({ exitCode: 1, stderr });
+  }
+  const backup = await backupOf(club);
+  await club.stop();
+  const stderr = expect.stringContaining("in the middle of the migration from version 1 to 2");
+  for (const source of [backup, club.directory])
+    for (const command of ["rows", "work", "timers"])
+      expect(await hawser(command, source)).toMatchObject({ exitCode: 0, stderr });
 });
 
 test("hawser upgrade --try reports the trial, and changes nothing", async () => {
