@@ -58,6 +58,7 @@ function collectTables(observe: Observe, { tableSizes = [], systemTables: system
     ["queued_jobs", system.queuedJobs],
     ["repeating_timers", system.repeatingTimers],
     ["zones", system.zones],
+    ["errors", system.errors],
   ] as const) {
     observe("hawser.server.system_tables.rows", rows, { table });
   }

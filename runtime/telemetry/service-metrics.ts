@@ -34,9 +34,18 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "{row}",
     description:
-      "What a service with systemTables keeps. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the heads of their lines.",
+      "What a service with systemTables keeps. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the heads of their lines; errors: the stored texts of what handlers have thrown.",
     attributes: {
-      table: ["failed_timers", "failed_jobs", "handled_jobs", "lines", "queued_jobs", "repeating_timers", "zones"],
+      table: [
+        "failed_timers",
+        "failed_jobs",
+        "handled_jobs",
+        "lines",
+        "queued_jobs",
+        "repeating_timers",
+        "zones",
+        "errors",
+      ],
     },
   },
   "hawser.server.work": {

@@ -495,8 +495,8 @@ test("the tables, failures and handlers of a service", async () => {
   cleanups.push(() => worker.close());
   await watch.see("hawser.server.memory.size", { part: "failed_jobs" });
   expect(watch.of("hawser.server.memory.limit", { part: "failed_jobs" })).toBe(limits.workPendingBytesMax);
-  const kept = ["failed_timers", "failed_jobs", "lines", "queued_jobs", "handled_jobs"];
-  expect(kept.map((table) => watch.of("hawser.server.system_tables.rows", { table }))).toEqual([3, 1, 1, 2, 0]);
+  const kept = ["failed_timers", "failed_jobs", "lines", "queued_jobs", "handled_jobs", "errors"];
+  expect(kept.map((table) => watch.of("hawser.server.system_tables.rows", { table }))).toEqual([3, 1, 1, 2, 0, 3]);
   expect(watch.telemetry.text()).not.toContain("of a user");
 });
 

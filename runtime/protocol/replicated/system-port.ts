@@ -73,6 +73,8 @@ export interface SystemFigures {
   readonly queuedJobs: number;
   readonly repeatingTimers: number;
   readonly zones: number;
+  /** The stored texts of what handlers have thrown. */
+  readonly errors: number;
 }
 
 /** The timers and jobs that the replicated state keeps for a service. */

@@ -82,6 +82,7 @@ export class SystemTables {
       queuedJobs: this.queued.size,
       repeatingTimers: this.schedules.size,
       zones: this.zones.size,
+      errors: this.problems.size,
     };
   }
 }
