@@ -6,7 +6,7 @@ import type { Step } from "./steps.ts";
  */
 export const foundSeeds: readonly Step[] = [
   // Go did not build: a list with a count of 64 bits in an earlier field declared a start that no error used.
-  "HAWSER_SEED=2 npm run verify -- conformance --only codecs --random 50",
+  "npm run verify -- conformance --only codecs --schema verify/conformance/codecs/wide-counts.yaml",
   // An expiry that was proposed again counted an attempt that the worker had been given meanwhile, and never got.
   "npm run verify -- simulate --seed 403 --seeds 1",
   // The check of sessions blamed the server when the client in Scala ended at a forgotten answer.
