@@ -6,6 +6,7 @@ process.exitCode = await runPlan({
   together: [
     "npm run verify -- conformance --only readers",
     "HAWSER_SEED=3 npm run verify -- conformance --only codecs --random 10000",
+    "npm run verify -- conformance --only codecs",
     "HAWSER_SEED=2 npm run verify -- conformance --only codecs --random 50",
     "npm run verify -- newer-etcd",
     "npm run verify -- simulate-etcd --mutations --seeds 1500",

@@ -6,12 +6,19 @@
 import { foundSeeds } from "./found-seeds.ts";
 import { runPlan } from "./steps.ts";
 
+/** These have most constructs. The full run takes all schemas, and combinations of constructs. */
+const schemas = [
+  "schema/messages.yaml",
+  "test/codegen/emit/every-type.yaml",
+  ...["checksums", "choices", "composed", "scales"].map((name) => `test/codegen/emit/steps/${name}.yaml`),
+];
+
 process.exitCode = await runPlan({
   alone: ["npm run check", "npx vitest run --project gate"],
   together: [
-    "npm run verify -- conformance --only codecs",
-    "npm run verify -- simulate-etcd --seed 1 --seeds 300",
     "npm run verify -- simulate --seed 1 --seeds 150",
+    `npm run verify -- conformance --only codecs ${schemas.map((file) => `--schema ${file}`).join(" ")}`,
+    "npm run verify -- simulate-etcd --seed 1 --seeds 300",
     ...foundSeeds,
   ],
 });
