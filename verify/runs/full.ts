@@ -15,7 +15,7 @@ process.exitCode = await runPlan({
     "npm run verify -- nemesis --seed 1 --seconds 30",
     "npm run verify -- nemesis --seed 2 --seconds 30",
     "npm run verify -- simulate-etcd --seed 301 --seeds 300",
-    "npm run verify -- simulate --seed 151 --seeds 350",
+    "npm run verify -- simulate --seed 81 --seeds 420",
     "npm run verify -- fuzz --seed 1 --inputs 5000",
     "npx --yes knip@6.44.2",
     "npx tsc -p bench",
