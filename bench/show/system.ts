@@ -21,7 +21,7 @@ export interface MigrationFigures {
   readonly way: "forwards" | "back";
   readonly rows: number;
   readonly seconds: number;
-  /** Of a command on another table. */
+  /** How long a command on another table waits for its answer. */
   readonly waitP99Ms: number;
   readonly waitMaxMs: number;
   readonly turnMaxMs: number;

@@ -37,7 +37,7 @@ export function planSizes(model: Model): SizeProgram {
   return { functions, header: headerOf(model).size, entries };
 }
 
-/** What is known around a value. */
+/** The planner needs these facts about the surroundings of a value to compute its size. */
 interface Place {
   /** The name of a function that only this value needs. */
   readonly name: FunctionName;

@@ -36,8 +36,9 @@ export const orderReaders: Readonly<Record<string, OrderReader>> = {
 /** What the log says about the giver of an order. All operators share one token, so the name is only a claim. */
 export function operatorOf(parameters: URLSearchParams): string {
   const name = parameters.get("operator") ?? "operator";
-  if (/^\P{C}{1,100}$/u.test(name)) return name;
-  throw new InvalidArgumentError("the operator's name must have 1 to 100 printable characters");
+  // The log has 255 bytes for it, and a character takes up to four.
+  if (/^\P{C}{1,60}$/u.test(name)) return name;
+  throw new InvalidArgumentError("the operator's name must have 1 to 60 printable characters");
 }
 
 function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {

@@ -16,7 +16,7 @@ import type {
 } from "../protocol/member/member-events.ts";
 import { readNotes, wantedIndex } from "../protocol/member/note-board.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
-import { hasSystemTables, migratorOf } from "../protocol/replicated/migrator.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import { requestHeadOf } from "../protocol/shared/message-head.ts";
 import { Alarm } from "../shell/alarm.ts";
@@ -393,10 +393,7 @@ export class MemberShell {
   #report({ report }: MemberEffect & { readonly type: "report" }, now: number): void {
     if (report.type === "commitFailed" && !this.commitProblems.failed(report.error, now)) return;
     if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
-    const { stateMachine, replicated } = this.#state;
-    const isKept =
-      report.type === "attemptFailed" && report.isLast && hasSystemTables(stateMachine, replicated.service.version);
-    this.#options.onReport(isKept ? { ...report, isKept } : report);
+    this.#options.onReport(report);
     if (report.type === "failed") this.ended.reject(report.error);
   }
 

@@ -73,7 +73,10 @@ export class ServiceMonitor {
   }
 
   /** Final failures have places of their own, so that many retries do not push them out. */
-  attemptFailed({ type, ...failure }: ServerReport & { readonly type: "attemptFailed" }, atUnixMs: number): void {
+  attemptFailed(
+    { type, isKept, ...failure }: ServerReport & { readonly type: "attemptFailed" },
+    atUnixMs: number,
+  ): void {
     let alike = 0;
     this.#failures = [{ ...failure, atUnixMs }, ...this.#failures].filter(({ isLast }) => {
       if (isLast === failure.isLast) alike += 1;

@@ -8,6 +8,7 @@ import type { KeyField, Message, ServiceDefinition, ServiceFamily } from "./defi
 import { shown } from "./findings.ts";
 import { checkPart } from "./keys.ts";
 import type { ServiceCatalog } from "./layouts.ts";
+import { indexKey } from "./stored-table.ts";
 
 /** Throws `InvalidArgumentError` if the definition has no catalog. */
 export function stateJsonOf(definition: ServiceDefinition): StateJson {
@@ -109,7 +110,7 @@ class CatalogJson implements StateJson {
     if (index === undefined) return key;
     const own = Object.hasOwn(indexes, index) ? indexes[index] : undefined;
     if (own === undefined) throw unknownName(`${table} has no index`, index, Object.keys(indexes));
-    return [...own, ...key.filter(({ name }) => !own.some((field) => field.name === name))];
+    return indexKey(own, key);
   }
 }
 

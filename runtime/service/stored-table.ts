@@ -1,4 +1,4 @@
-import type { FamilyCodec, TableDefinition } from "./definition.ts";
+import type { FamilyCodec, KeyField, TableDefinition } from "./definition.ts";
 import { IndexLoader } from "./index-loader.ts";
 import { keyText, type TreeKey } from "./keys.ts";
 import { heapRatio, placeBytes, rowBytes } from "./row-heap.ts";
@@ -42,10 +42,7 @@ export class StoredTable {
     this.definition = definition;
     this.rows = new RowOrder(name, key);
     this.indexes = new Map(
-      Object.entries(indexes).map(([index, fields]) => {
-        const rest = key.filter((part) => !fields.some((field) => field.name === part.name));
-        return [index, new RowOrder(`${name}.${index}`, [...fields, ...rest])];
-      }),
+      Object.entries(indexes).map(([index, own]) => [index, new RowOrder(`${name}.${index}`, indexKey(own, key))]),
     );
     this.uniques = Object.entries(unique).map(
       ([index, versions]) =>
@@ -142,6 +139,11 @@ export class StoredTable {
       }
     }
   }
+}
+
+/** The key of an index has its own fields, then the others of the table's key. */
+export function indexKey(own: readonly KeyField[], key: readonly KeyField[]): readonly KeyField[] {
+  return [...own, ...key.filter(({ name }) => !own.some((field) => field.name === name))];
 }
 
 /** The row in a message of the family `row`. */

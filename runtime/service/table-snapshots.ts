@@ -1,6 +1,7 @@
 import { decodeTablesMessage, encodeTablesMessage } from "../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../generated/tables/messages.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
+import { partsOf, WholeChunks } from "../protocol/shared/chunk-parts.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
 import { nextTurn } from "../shell/next-turn.ts";
@@ -9,7 +10,6 @@ import type { FamilyCodec, ServiceDefinition } from "./definition.ts";
 import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, type RowText, textOf } from "./row-text.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
-import { partsOf, wholeChunks } from "./system/chunk-parts.ts";
 import { catalogChunk, StoredCatalog } from "./system/stored-catalog.ts";
 import { systemCodec } from "./system/system-tables.ts";
 
@@ -46,7 +46,10 @@ export async function restored(
   // V8 may end the process long before the heap is full. So the last chunks wait outside it until all rows are counted.
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  for await (const chunk of database.system === undefined ? chunks : wholeChunks(chunks)) {
+  const whole = database.system && new WholeChunks();
+  for await (const part of chunks) {
+    const chunk = whole === undefined ? part : whole.add(part);
+    if (chunk === undefined) continue;
     const takenBytes = LEAST_PROCESS_BYTES + database.heapBytes;
     if (takenBytes < limitBytes * SAFE_SHARE) {
       load(chunk);

@@ -46,6 +46,12 @@ test("an order changes all its rows or none, and names the wrong line", async ()
   expect((await ask(url, "rows?table=users")).rows).toEqual([{ id: 1, mail: "x" }]);
 });
 
+test("an operator's name that the log cannot hold is refused", async () => {
+  const { url } = await serve(built);
+  const drop = (length: number) => ask(url, `jobs/drop?operator=${encodeURIComponent("𠮷".repeat(length))}`, "1");
+  expect([(await drop(60)).status, (await drop(64)).status]).toEqual([200, 400]);
+});
+
 test("jobs and timers are listed and cancelled, and only with the operator's token", async () => {
   const { url, run } = await serve(built);
   await run(({ work, timers }) => [work.inOrder("a", mail("ann")), timers.tick.repeat(1, { everyMs: 2 ** 40 })]);

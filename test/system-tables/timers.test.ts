@@ -88,6 +88,14 @@ test("timers that find the queue of work full are slowed, not lost", async () =>
   expect([...first, "pause", ...(await drain())]).toEqual(["1", "2", "3", "pause", "4", "5"]);
 });
 
+test("many failed timers get longer pauses, so that they are tried at 4,000 a second", async () => {
+  const { machine, run, timers } = await begin(built, { timers: { tick: () => JSON.parse("{") } }, { twin: false });
+  await run(({ timers }) => Array.from({ length: 6_000 }, (_, key) => timers.tick.set(key, 0)));
+  await machine.advance(1);
+  const pauses = timers().map(({ retryAtUnixMs = 0 }) => retryAtUnixMs - machine.nowUnixMs);
+  expect([pauses.length, Math.min(...pauses), Math.max(...pauses)]).toEqual([6_000, 1_000, 1_500]);
+});
+
 test("the events of a session are kept, and keep their order", async () => {
   const note =
     (id: number): NonNullable<Own["sessionCreated"]> =>

@@ -1,6 +1,7 @@
 import { decodeOrderMessage, decodeSystemMessage, decodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { OrderMessage, SystemMessage, TablesMessage } from "../../../generated/tables/messages.ts";
 import { OPERATOR_SESSION } from "../../protocol/replicated/system-port.ts";
+import { WholeChunks } from "../../protocol/shared/chunk-parts.ts";
 import { WireError } from "../../wire/index.ts";
 import type { SnapshotRecord } from "./read-log.ts";
 
@@ -8,14 +9,12 @@ export type Catalog = TablesMessage & { readonly type: "Catalog" };
 
 /** Decodes the chunks in which `service()` stores its tables. Give it all chunks of one snapshot, in their order. */
 export class StateChunks {
-  readonly #parts: Uint8Array[] = [];
+  readonly #whole = new WholeChunks();
 
   /** Returns a `Part` until its chunk is whole, and `undefined` for the chunk of another state machine. */
   read(chunk: Uint8Array): TablesMessage | undefined {
-    const message = tried(() => decodeTablesMessage(chunk).message);
-    if (message?.type !== "Part") return message;
-    this.#parts.push(new Uint8Array(message.bytes));
-    return message.isLast ? tried(() => decodeTablesMessage(Buffer.concat(this.#parts.splice(0))).message) : message;
+    const whole = this.#whole.add(chunk) ?? chunk;
+    return tried(() => decodeTablesMessage(whole).message);
   }
 }
 

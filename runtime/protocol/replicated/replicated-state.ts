@@ -203,6 +203,11 @@ export class ReplicatedState {
     return this.#timers.has(REWRITE_TIMER) && migratorOf(this.#stateMachine) !== undefined;
   }
 
+  /** @internal Whether the version in force keeps failures, and obeys orders. */
+  get hasSystemTables(): boolean {
+    return hasSystemTables(this.#stateMachine, this.service.version);
+  }
+
   /** @internal */
   get scheduled(): ScheduledState {
     return {
@@ -484,7 +489,7 @@ export class ReplicatedState {
   #obey(orders: readonly Uint8Array[]): void {
     const { index } = this.#entry;
     const system = migratorOf(this.#stateMachine)?.system;
-    if (system === undefined || !hasSystemTables(this.#stateMachine, this.service.version)) return;
+    if (system === undefined || !this.hasSystemTables) return;
     for (const order of orders) {
       try {
         this.lastOrder = { index, changed: system.obey(order, this.#calls.beginEvent()) };

@@ -41,14 +41,16 @@ export class Failures {
     }
   }
 
-  /** Stores an error, and sets the timer with this name for the next try. */
-  tryLater(name: string, throws: number, error: unknown): void {
+  /**
+   * Stores an error, and sets the timer with this name for the next try. `failedCount`: how many of its kind have failed. Many get
+   * longer pauses, or their tries would take all of the server's time and keep healthy timers waiting.
+   */
+  tryLater(name: string, throws: number, failedCount: number, error: unknown): void {
     const { context } = this.#calls;
     const { problems } = this.#tables;
-    const pauseMs = Math.min(
-      FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32),
-      awaitsMigration(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS,
-    );
+    const longestMs = awaitsMigration(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
+    const grownMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), longestMs);
+    const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
     // An entry is refused because its handler ends the process, which the next try would do too.
     systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);
     problems.delete(name);
@@ -62,7 +64,7 @@ export class Failures {
     const throws = (earlier?.throws ?? 0) + 1;
     const failedAt = this.#calls.context.atUnixMs;
     failedTimers.put({ name, dueAt: earlier?.dueAt ?? dueAt, failedAt, throws, events: events ?? earlier?.events });
-    this.tryLater(name, throws, error);
+    this.tryLater(name, throws, failedTimers.size, error);
   }
 
   /** Returns false if the timer has not failed. */
@@ -100,6 +102,8 @@ export const NEVER: number = 8.64e15;
 const FIRST_PAUSE_MS = 1_000;
 const PAUSE_MAX_MS = 5 * 60_000;
 const CLOSED_PAUSE_MAX_MS = 8_000;
+/** So many tries take about a quarter of a processor. */
+const TRIES_PER_MS = 4;
 const PROBLEM_LENGTH_MAX = 1_000;
 /** Beyond this, a failure is kept without its text. The report has it all the same. */
 const PROBLEM_BYTES_MAX = 32 * 2 ** 20;

@@ -129,7 +129,7 @@ export class KeptJobs {
     const where = { event: end.type === "Done" ? "workDone" : "workFailed", workId, capability } as const;
     this.#failures.attempt(context, where, instead ?? handle, (error) => {
       this.#tables.failedJobs.put(this.reword({ ...job, throws: job.throws + 1 }));
-      this.#failures.tryLater(jobTimer(workId), job.throws + 1, error);
+      this.#failures.tryLater(jobTimer(workId), job.throws + 1, this.#tables.failedJobs.size, error);
     });
   }
 

@@ -32,9 +32,9 @@ export class SystemTables {
   readonly migration: SystemTable<"Migration">;
   readonly problems: SystemTable<"Problem">;
   readonly stored: StoredTable[] = [];
-  /** Of the rows that no limit refuses. If they counted, failures at full tables would keep the tables full. */
+  /** These sums cover the rows that no limit refuses. If such rows counted, failures at full tables would keep the tables full. */
   readonly unlimitedSums: RowSums = new RowSums();
-  /** No digest has them. */
+  /** These sums cover the texts of errors. No digest has them, because versions of Node word errors differently. */
   readonly problemSums: RowSums = new RowSums();
 
   constructor(database: RowWriter) {

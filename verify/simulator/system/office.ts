@@ -30,7 +30,7 @@ export interface Plan {
  */
 export class Office {
   readonly machine: Service<Types>;
-  /** Of the present entry. The shell empties it before each one. */
+  /** The handlers write their notes on the present entry here. The shell empties the list before each entry. */
   readonly notes: Note[] = [];
   readonly #plan: Plan;
 

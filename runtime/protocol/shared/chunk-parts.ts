@@ -1,0 +1,34 @@
+import { decodeTablesMessage, encodeTablesMessage } from "../../../generated/tables/codec.ts";
+import { WireError } from "../../wire/index.ts";
+import { limits } from "./limits.ts";
+
+/** Divides a chunk of tables if a snapshot would not take it whole. A failed job alone may have a piece and a result of that size. */
+export function* partsOf(chunk: Uint8Array): Generator<Uint8Array> {
+  if (chunk.length <= limits.payloadBytesMax) {
+    yield chunk;
+    return;
+  }
+  const partBytes = Math.ceil(limits.payloadBytesMax / 2);
+  for (let at = 0; at < chunk.length; at += partBytes) {
+    const end = at + partBytes;
+    yield encodeTablesMessage({ type: "Part", bytes: chunk.subarray(at, end), isLast: end >= chunk.length }, 2);
+  }
+}
+
+/** Puts parts together again. Give it all chunks of one snapshot, in their order. */
+export class WholeChunks {
+  readonly #parts: Uint8Array[] = [];
+
+  /** Returns `undefined` until a chunk is whole. A chunk that cannot be read passes, so that its reader names the cause. */
+  add(chunk: Uint8Array): Uint8Array | undefined {
+    try {
+      const { message } = decodeTablesMessage(chunk);
+      if (message.type !== "Part") return chunk;
+      this.#parts.push(new Uint8Array(message.bytes));
+      return message.isLast ? Buffer.concat(this.#parts.splice(0)) : undefined;
+    } catch (error) {
+      if (error instanceof WireError) return chunk;
+      throw error;
+    }
+  }
+}
