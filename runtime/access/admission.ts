@@ -1,6 +1,7 @@
 import { inspect, types } from "node:util";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { describe } from "../shell/check-options.ts";
+import type { Proof } from "./visitor.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 
 /** The rules that decide which pages and users may connect. */
@@ -52,7 +53,7 @@ export async function identify(
   if (user === undefined) return undefined;
   try {
     const found = await user(visitor);
-    if (found === undefined) return { cause: "refused", reason: "the token is not valid" };
+    if (found === undefined || found === null) return { cause: "refused", reason: "the token is not valid" };
     const checked = checkedUser(found);
     const hasEnded = checked.until !== undefined && checked.until.getTime() <= Date.now();
     return hasEnded ? { cause: "ended", reason: "the token has ended" } : checked;
@@ -62,11 +63,21 @@ export async function identify(
   }
 }
 
+/** The function `again` of a visitor's proof. */
+export function identifyAgain(visitor: Visitor, rules: AdmissionRules): Proof["again"] {
+  return async () => {
+    const found = await identify(visitor, rules);
+    if (found === undefined) return { name: undefined };
+    if ("name" in found) return found;
+    return found.cause === "undecided" ? undefined : "refused";
+  };
+}
+
 function checkedUser(found: string | WebSocketUser): WebSocketUser {
-  const { name, until } = typeof found === "string" ? { name: found, until: undefined } : found;
+  const { name, until, claims }: WebSocketUser = typeof found === "string" ? { name: found } : found;
   if (typeof name !== "string" || name === "" || !name.isWellFormed() || Buffer.byteLength(name) > userNameBytesMax) {
     throw new TypeError(`the option user must return a name of 1 to ${userNameBytesMax} bytes of UTF-8`);
   }
-  if (until === undefined || (types.isDate(until) && !Number.isNaN(until.getTime()))) return { name, until };
+  if (until === undefined || (types.isDate(until) && !Number.isNaN(until.getTime()))) return { name, until, claims };
   throw new TypeError("the option user must return a Date as until");
 }

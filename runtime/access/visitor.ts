@@ -19,6 +19,8 @@ export interface WebSocketUser {
   readonly name: string;
   /** When the user's token ends. The server then ends the connection, and the client connects again with a new token. */
   readonly until?: Date | undefined;
+  /** For a service whose schema has `caller`: a value of that struct. Properties that the struct lacks are dropped. */
+  readonly claims?: unknown;
 }
 
 /** Longest name of a user, in bytes. The log has room for no more. */
@@ -64,4 +66,11 @@ export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly
   if (origin === undefined || origins.includes(origin)) return true;
   if (origins.length > 0 || proxies > 0) return false;
   return URL.canParse(origin) && namesThisMachine(new URL(origin).host) && namesThisMachine(headers.host);
+}
+
+/** What a user's token says. It is kept apart from `ClientIdentity`, which reports and logs show. */
+export interface Proof {
+  readonly claims: unknown;
+  /** Checks the token again. Resolves with `undefined` if that is not possible at present. */
+  again(): Promise<{ readonly name: string | undefined; readonly claims?: unknown } | "refused" | undefined>;
 }

@@ -67,7 +67,8 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
         ...own,
         ...membership,
         alsoAt: [...(own.alsoAt ?? []), ...(web?.places ?? [])],
-        authorize: web?.authorize ?? own.authorize,
+        workers: own.workers ?? web?.workers,
+        claims: credentials.claims(own.claims),
         curve: credentials.curve(own.authorize !== undefined),
         insecure: settings.isOn("insecure"),
         // `createServer` refuses any other number.
@@ -91,7 +92,11 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
     };
     server.stopped.then(stop, stop).catch(() => {});
     const log = harmlessLogger(logger);
-    const controls = { logger, stop, reload: () => credentials.reload(log) };
+    const reload = (): void => {
+      credentials.reload(log);
+      void server.reviewCallers();
+    };
+    const controls = { logger, stop, reload };
     const start = async (): Promise<StartedService> => {
       const [member, adminAddress] = [membership.memberId, admin?.address];
       log.info({ member, event: "starting", adminAddress }, "the server starts");

@@ -25,11 +25,19 @@ import { type Deferred, deferred } from "../shell/deferred.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
 import { ownZones } from "../shell/zone-rules.ts";
-import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
+import type {
+  ClientIdentity,
+  Listener,
+  ListenerHandlers,
+  LongFrame,
+  Proof,
+  RoutingId,
+} from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
-import { askHook } from "./access.ts";
+import { type Authorize, askHook } from "./access.ts";
 import { CommitProblems } from "./commit-problems.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
+import { Gate, type Stay } from "./gate.ts";
 import { GatewayDoor } from "./gateway-door.ts";
 import { HeapWatch } from "./heap-watch.ts";
 import { listenAt } from "./listening.ts";
@@ -48,6 +56,7 @@ export class MemberShell {
   readonly core: MemberCore;
   readonly endpoint: ServerEndpoint;
   readonly door: GatewayDoor;
+  readonly gate: Gate;
   readonly monitor: ServiceMonitor;
   readonly loading: LoadWatch;
   readonly commitProblems: CommitProblems = new CommitProblems();
@@ -72,6 +81,7 @@ export class MemberShell {
   readonly #refused: Deferred = deferred();
   readonly #calls = new Map<number, (outcome: Outcome) => void>();
   readonly #copies = new Map<number, Store>();
+  readonly #stays = new Map<RoutingId, { readonly stay: Stay; readonly leave: () => void }>();
   #lastId = 0;
   #isStepping = false;
   #performing: MemberEffect[] | undefined;
@@ -93,6 +103,14 @@ export class MemberShell {
       () => this.members,
       () => replicated.service.isRetired,
     );
+    this.gate = new Gate({
+      ...options,
+      version: () =>
+        replicated.appliedIndex > 0
+          ? Math.max(replicated.service.version, state.versions.oldestVersion)
+          : state.versions.version,
+      reviewWatches: () => this.step({ type: "review" }),
+    });
     this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
     this.loading = new LoadWatch(options.onReport);
@@ -129,7 +147,7 @@ export class MemberShell {
       endpoint: {
         ...options,
         limits: this.#heap.endpointLimits,
-        authorizes: options.authorize !== undefined,
+        authorizes: options.authorize !== undefined || this.gate.decides,
         isGateway: (client) => this.door.admits(client),
         unixMs: Date.now,
         newSessionId: randomUUID,
@@ -214,11 +232,11 @@ export class MemberShell {
   async #listen(): Promise<readonly string[]> {
     const { transport, address, alsoAt, onReport } = this.#options;
     const handlers: ListenerHandlers = {
-      connected: (connectionId, client) => this.step({ type: "connected", connectionId, client }),
+      connected: (connectionId, client, proof) => this.#connected(connectionId, client, proof),
       received: (connectionId, frame) => this.#received(connectionId, frame),
       progressed: (connectionId) => this.step({ type: "progressed", connectionId }),
       tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
-      lost: (connectionId) => this.step({ type: "connectionLost", connectionId }),
+      lost: (connectionId) => this.#lost(connectionId),
       refused: (client, reason) => onReport({ type: "connectionRefused", client, reason }),
       failed: (error) => this.step({ type: "failed", error }),
     };
@@ -236,6 +254,45 @@ export class MemberShell {
       () => this.step({ type: "look" }),
       this.#options.limits.endpoint.deadlineLookMs,
     ).unref();
+  }
+
+  /** A client whose connection is ended connects again, and is refused or continues its session with its new claims. */
+  #connected(connectionId: RoutingId, client: ClientIdentity, proof: Proof | undefined): void {
+    const { hasRules } = this.gate;
+    const entrant = this.gate.enter(client, proof?.claims);
+    if (hasRules || proof !== undefined) {
+      const end = (): void => {
+        this.listener?.drop(connectionId);
+        this.#lost(connectionId);
+      };
+      // Without rules `user` is called once for a connection, because a token may be good for one use.
+      const stay = { entrant, again: proof?.again, capabilities: undefined, isQuiet: !hasRules, end };
+      this.#stays.set(connectionId, { stay, leave: this.gate.keep(stay) });
+    }
+    this.step({ type: "connected", connectionId, client, pass: hasRules ? entrant : undefined });
+  }
+
+  #lost(connectionId: RoutingId): void {
+    this.#leave(connectionId);
+    this.step({ type: "connectionLost", connectionId });
+  }
+
+  #leave(connectionId: RoutingId): void {
+    this.#stays.get(connectionId)?.leave();
+    this.#stays.delete(connectionId);
+  }
+
+  /** Asks the gate, and then the application. A gateway is asked about its callers instead. */
+  #authorizing(connectionId: RoutingId): Authorize {
+    const stay = this.#stays.get(connectionId)?.stay;
+    return (request) => {
+      if (this.door.admits(request)) return this.door.authorize(request);
+      const capabilities = Object.keys(request.capabilities);
+      const reason = this.gate.refusal(stay?.entrant ?? this.gate.enter(request, undefined), capabilities);
+      if (reason !== undefined) return { allow: false, reason };
+      if (stay !== undefined) this.gate.states(stay, capabilities);
+      return this.door.authorize(request);
+    };
   }
 
   #received(connectionId: RoutingId, frame: Uint8Array): void {
@@ -341,10 +398,13 @@ export class MemberShell {
         tracing?.begin(effect);
         return;
       case "drop":
+        this.#leave(effect.connectionId);
         this.listener?.drop(effect.connectionId);
         return;
       case "authorize":
-        askHook(this.door.authorize, effect.authorizationId, effect.request, (event) => this.step(event));
+        askHook(this.#authorizing(effect.connectionId), effect.authorizationId, effect.request, (event) =>
+          this.step(event),
+        );
         return;
       case "report":
         this.#report(effect, now);
@@ -447,6 +507,7 @@ export class MemberShell {
   async #release(): Promise<void> {
     clearInterval(this.#looking);
     this.#alarm.clear();
+    this.gate.stop();
     this.#watchTurns.stop();
     this.#backlog.stop();
     this.#reader.stop();

@@ -84,13 +84,11 @@ test("a watch whose token ends before the first answer gets no second", async ()
 test("a watch whose next answer is always ready ends with its token, too", async () => {
   const { body } = await replyWithEvents({
     answers: { next: async () => ({ done: false, value: new Uint8Array() }) },
-    signal: new AbortController().signal,
+    signal: AbortSignal.abort(new Error("the token has ended")),
     firstTimeoutMs: 3_600_000,
-    until: new Date(0),
     stop() {},
     unanswered: noLeader,
     jsonOf: () => "{}",
-    admitAgain: () => Promise.reject(new Error("the token has ended")),
     problemOf: () => noLeader(),
   });
   const events: string[] = [];

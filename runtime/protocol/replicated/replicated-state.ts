@@ -23,7 +23,7 @@ import { PresentEntry } from "./present-entry.ts";
 import { type LogFormat, ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
 import type { RunningAttempt, StateEffect } from "./state-effect.ts";
-import type { ApplyContext, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
+import type { ApplyContext, Guard, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
 import { StateView } from "./state-view.ts";
 import { identityRoute, storeIdIn } from "./store-identity.ts";
 import { OPERATOR_SESSION, type OrderDone, type ScheduledState } from "./system-port.ts";
@@ -266,6 +266,15 @@ export class ReplicatedState {
   query(query: Uint8Array, context?: QueryContext): Uint8Array {
     const machine = this.#stateMachine;
     return keptBytes(checkedResult(context === undefined ? machine.query(query) : machine.query(query, context)));
+  }
+
+  get guard(): Guard | undefined {
+    return this.#stateMachine.guard;
+  }
+
+  /** The kind of a piece of work that is not done. */
+  capabilityOf(workId: WorkId): string | undefined {
+    return this.#work.get(workId)?.capability;
   }
 
   /** Number of pieces of work that a session holds. */
