@@ -41,6 +41,15 @@ test("over WebSocket too, the program's authorize is asked", async () => {
   await (await open("a")).close();
 });
 
+test("a token in Base64 from the file of users opens HTTP and WebSocket", async () => {
+  const token = "q+/9Zr0/Jk3vT8u+Wm2xYg==";
+  writeFileSync(join(directory, "users"), `ann ${token}\n`);
+  const { httpAddress } = await run(["--http-users", join(directory, "users")]).serving();
+  const members = { a: `${httpAddress.replace("http", "ws")}/hawser` };
+  await (await connect({ members, transport: webSocket({ token }) })).close();
+  expect(await deposit(httpAddress, { authorization: `Bearer ${token}` })).toMatchObject({ balance: 5 });
+});
+
 test("a server with a key and without a list of clients admits no key", async () => {
   const [keys, stranger] = [generateKeyPair(), generateKeyPair()];
   const { secretPath } = writeKeyFiles(keys, { directory, name: "server", force: false });

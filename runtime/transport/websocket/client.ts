@@ -18,7 +18,7 @@ export type { Socket, SocketClass } from "./connection.ts";
 export interface WebSocketOptions {
   /**
    * Proves who the client is. The function is called before each connection, so a token may be short-lived. Tokens
-   * consist of the characters that HTTP permits in a header's token, as a JWT and Base64 for URLs do. Default: none.
+   * consist of the characters that HTTP permits in a header's token, and of those of Base64. Default: none.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
   /** The class of the sockets. Default: the platform's own, and that of the package `ws` in Node 20, which has none. */

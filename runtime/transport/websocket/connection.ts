@@ -1,7 +1,7 @@
 import { inMicrotask } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
-import { closeCodes, framesProtocol, pieceBytes, piecesProtocol, tokenPrefix } from "./subprotocol.ts";
+import { closeCodes, framesProtocol, pieceBytes, piecesProtocol, tokenProtocol } from "./subprotocol.ts";
 import { type Tokens, tokenProblem } from "./tokens.ts";
 
 /** What a connection uses of the standard's `WebSocket`. */
@@ -89,7 +89,7 @@ export class WebSocketConnection implements ClientConnection {
 
   #dial(url: URL, SocketOf: SocketClass, token: string | undefined): void {
     if (this.#phase === "over") return;
-    const protocols = [framesProtocol, ...(token === undefined ? [] : [tokenPrefix + token]), piecesProtocol];
+    const protocols = [framesProtocol, ...(token === undefined ? [] : [tokenProtocol(token)]), piecesProtocol];
     let socket: Socket;
     try {
       // The socket's own error would show the token.

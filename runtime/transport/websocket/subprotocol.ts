@@ -14,7 +14,20 @@ export const piecesProtocol = "hawser.1.pieces";
 /** A piece takes less than three seconds at 50 kbit/s. */
 export const pieceBytes: number = 16 * 1024;
 /** Stands before the token. The server never chooses this subprotocol. */
-export const tokenPrefix = "hawser.token.";
+const tokenPrefix = "hawser.token.";
+/** Takes its place for a token with `/` or `=`, as Base64 has them. No subprotocol may have these, so they are percent-encoded. */
+const escapedTokenPrefix = "hawser.escaped-token.";
+
+/** The subprotocol that carries a token. */
+export function tokenProtocol(token: string): string {
+  return /[/=]/.test(token) ? escapedTokenPrefix + token.replace(/[%/=]/g, encodeURIComponent) : tokenPrefix + token;
+}
+
+/** The token among a client's subprotocols; empty if there is none. */
+export function tokenAmong(protocols: readonly string[]): string {
+  const after = (prefix: string) => protocols.find((name) => name.startsWith(prefix))?.slice(prefix.length);
+  return after(tokenPrefix) ?? after(escapedTokenPrefix)?.replace(/%(?:25|2F|3D)/gi, decodeURIComponent) ?? "";
+}
 
 /** Close codes of RFC 6455, section 7.4, and one for applications. A page sees them, but no status of HTTP. */
 export const closeCodes = {

@@ -40,9 +40,9 @@ export class Tokens {
   }
 }
 
-/** Why a token cannot be sent; `undefined` if it can. The characters are those of RFC 9110, section 5.6.2. */
+/** Why a token cannot be sent; `undefined` if it can. The characters are those of RFC 9110, section 5.6.2, and Base64. */
 export function tokenProblem(token = ""): string | undefined {
-  return /[^\w!#$%&'*+.^`|~-]/.test(token)
-    ? "the token has characters that a header cannot carry, such as =, / or a space"
+  return /[^\w!#$%&'*+.^`|~/=-]/.test(token)
+    ? "the token has characters that a header cannot carry, such as a space or a comma"
     : undefined;
 }
