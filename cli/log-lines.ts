@@ -3,6 +3,7 @@ import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } fr
 import type * as inspection from "../runtime/engine/inspection/index.ts";
 import type { LogItem, LogRecord, SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { identityIn, identityValues } from "../runtime/protocol/replicated/store-identity.ts";
+import { callerParts } from "../runtime/protocol/shared/caller-text.ts";
 
 /** One line of `hawser log`: where a record stands, and what it says. */
 export interface LogLine {
@@ -12,7 +13,15 @@ export interface LogLine {
 }
 
 /** The kinds of payloads, by the names of their families in a service's schema. */
-export type PayloadKind = "command" | "result" | "serverRequest" | "work" | "workResult" | "snapshot" | "row";
+export type PayloadKind =
+  | "command"
+  | "result"
+  | "serverRequest"
+  | "work"
+  | "workResult"
+  | "snapshot"
+  | "row"
+  | "callerClaims";
 
 /** Decodes a payload by the user's schema. Returns `undefined` if the schema does not describe this kind. */
 export type PayloadReader = (
@@ -33,10 +42,17 @@ export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decode
       const extension = decoders.extensionIn(record);
       if (extension === undefined) return [lineOfReport(place, record, read)];
       const [{ sessionId, requestId, caller }, { workId, attempt, timeout: timeoutMs }] = [record, extension];
-      return [{ place, type: "ExtendWork", fields: { sessionId, requestId, caller, workId, attempt, timeoutMs } }];
+      return [
+        {
+          place,
+          type: "ExtendWork",
+          fields: { sessionId, requestId, ...callerFields(caller, read), workId, attempt, timeoutMs },
+        },
+      ];
     }
     if (record.type === "Limits") return [lineOf(place, { ...record, ...apart("values", record.values) })];
     if (record.type !== "Commands") return [lineOf(place, record)];
+    const caller = callerFields(record.caller, read);
     return record.payloads.map((payload, position) => {
       const order = decoders.orderIn(record.sessionId, payload);
       if (order) return { place, type: "Order", fields: { operator: record.caller, message: opened(order, read) } };
@@ -46,7 +62,7 @@ export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decode
         fields: {
           sessionId: record.sessionId,
           requestId: record.firstRequestId + position,
-          caller: record.caller,
+          ...caller,
           idempotencyKey: record.key?.name,
           ...payloadFields(payload, "command", read),
         },
@@ -133,8 +149,26 @@ function lineOfReport(place: ValueRecord, record: LogRecord & { type: "FinishWor
   return {
     place,
     type,
-    fields: { sessionId, requestId, caller, workId, attempt, outcome: outcome.type, problem, ...details },
+    fields: {
+      sessionId,
+      requestId,
+      ...callerFields(caller, read),
+      workId,
+      attempt,
+      outcome: outcome.type,
+      problem,
+      ...details,
+    },
   };
+}
+
+/** The owner, and its claims if it has some. Claims that the schema cannot read stay bytes. */
+function callerFields(caller: string | undefined, read: PayloadReader): ValueRecord {
+  const { owner, claims } = callerParts(caller ?? "");
+  if (claims === undefined) return { caller };
+  const frame = Buffer.from(claims, "base64url");
+  const reading = read(frame, "callerClaims");
+  return { caller: owner, claims: reading !== undefined && "message" in reading ? reading.message["claims"] : frame };
 }
 
 /** Shows the store's identity beside the limits, among which it is stored. */

@@ -38,7 +38,7 @@ Usage:
 Options:
 ${storeUsage}
   --schema FILE           decodes payloads by its families command, result, serverRequest, work, workResult,
-                          row and snapshot
+                          row and snapshot, and claims by its caller
   --family NAME           the family of the commands, if it has another name
   --from INDEX            the first entry to print
   --to INDEX              the last entry to print

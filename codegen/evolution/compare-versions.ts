@@ -1,5 +1,7 @@
 import type { Family, SequenceStep } from "../model/model.ts";
+import { claimsFamily } from "../schema/caller-claims.ts";
 import { child } from "../schema/schema-source.ts";
+import { changesCaller, compareCallers } from "./caller-changes.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareMembers } from "./compare-members.ts";
@@ -21,6 +23,7 @@ export function compareVersions(comparison: Comparison): void {
   compareFamilies(comparison);
   compareFlows(comparison);
   compareServices(comparison);
+  compareCallers(comparison);
   reportUnexplained(comparison, before, after);
 }
 
@@ -89,8 +92,12 @@ function fieldText({ name: _, type, ...more }: FieldProjection): string {
 }
 
 function compareFamilies(comparison: Comparison): void {
-  const before = comparison.before.version.families;
-  const after = comparison.after.version.families;
+  // C075 explains why the family of the claims comes or goes. A family of the author's with its name is compared as usual.
+  const familiesOf = ({ version, projection }: ProjectedVersion) =>
+    version.families.filter(
+      ({ name }) => !(name === claimsFamily && projection.hasCaller && changesCaller(comparison)),
+    );
+  const [before, after] = [familiesOf(comparison.before), familiesOf(comparison.after)];
   const added = new Set(after.filter(({ name }) => before.every((family) => family.name !== name)));
   for (const family of before) {
     let same = after.find(({ name }) => name === family.name);
@@ -214,6 +221,7 @@ const wireRules: readonly EvolutionRuleId[] = [
   "C040",
   "C041",
   "C044",
+  "C075",
 ];
 const acceptRules: readonly EvolutionRuleId[] = [...wireRules, "C002", "C003"];
 

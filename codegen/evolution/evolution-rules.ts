@@ -28,7 +28,9 @@ export type EvolutionRuleId =
   | "C071"
   | "C072"
   | "C073"
-  | "C074";
+  | "C074"
+  | "C075"
+  | "C076";
 
 export interface EvolutionRule {
   /** The subject of the rule in one or two words. Every diagnostic shows it. */
@@ -167,4 +169,11 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
+  C075: {
+    topic: "caller",
+    summary: "`caller` begins in a version that is not frozen yet, and then stays.",
+    verdict: "refuses, unless allowed",
+    allowedBy: "--allow",
+  },
+  C076: { topic: "status", summary: "A refusal keeps its HTTP status.", verdict: "warns", allowedBy: "--allow" },
 };

@@ -65,6 +65,8 @@ export const lockShape: object = {
         ),
         timers: mapOf({ type: "string" }),
         systemTablesSince: { type: "integer", minimum: 1 },
+        hasCaller: { const: true },
+        statuses: mapOf({ type: "integer" }),
       },
     ),
     message: memberShape({ typeName: { type: "string" }, unknown: { const: "keep" } }),

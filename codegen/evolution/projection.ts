@@ -159,7 +159,7 @@ export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" |
 export function projectVersion(document: SchemaDocument, number: number): VersionProjection {
   const version = new Projector(document, number).version();
   const all = () => lowerVersion(document, { number: 0, packing: "byte", doc: "" });
-  return { ...version, ...projectService(document, number, version.messages, all) };
+  return { ...version, ...projectService(document, number, version, all) };
 }
 
 type Named<Value> = readonly (readonly [string, Value])[];

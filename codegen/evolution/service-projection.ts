@@ -1,16 +1,21 @@
 import { lifetimeOf } from "../model/lower-parts.ts";
 import type { VersionModel } from "../model/model.ts";
-import { type KeyType, timerKeyOf } from "../model/service-model.ts";
-import { indexesOf, type SchemaDocument } from "../schema/document.ts";
+import { type KeyType, timerKeyOf, usualRefusalStatus } from "../model/service-model.ts";
+import { claimsFamily } from "../schema/caller-claims.ts";
+import { type FlowDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { rowFamily, rowMessageOf } from "../schema/table-rows.ts";
 
-/** The tables and timers of a version. A schema without them has neither key, so its digests stay as they were. */
+/** What a version has as a service. A schema without one of these lacks its key, so its digests stay as they were. */
 export interface ServiceProjection {
   readonly tables?: Readonly<Record<string, TableProjection>>;
   /** The kind of each timer's key: `string`, or `{ event: number, seat: string }`. */
   readonly timers?: Readonly<Record<string, string>>;
   /** Only this version and later ones have it, so that a new version can begin to keep system tables. */
   readonly systemTablesSince?: number;
+  /** The bytes of the claims are among the messages. */
+  readonly hasCaller?: true;
+  /** The refusals of this version that do not have the usual status. */
+  readonly statuses?: Readonly<Record<string, number>>;
 }
 
 /** The bytes of the rows are among the messages. */
@@ -23,11 +28,16 @@ export interface TableProjection {
   readonly unique?: readonly string[];
 }
 
-/** `all` has the types of all versions. `messages` are those of the projected version. */
+interface VersionParts {
+  readonly messages: Readonly<Record<string, object>>;
+  readonly flows: Readonly<Record<string, Pick<FlowDefinition, "refusal">>>;
+}
+
+/** `all` has the types of all versions. `messages` and `flows` are those of the projected version. */
 export function projectService(
-  { tables, timers, systemTables }: SchemaDocument,
+  { tables, timers, systemTables, caller, statuses }: SchemaDocument,
   number: number,
-  messages: Readonly<Record<string, object>>,
+  { messages, flows }: VersionParts,
   all: () => VersionModel,
 ): ServiceProjection {
   const present = sorted(tables).filter(([name]) => Object.hasOwn(messages[rowFamily] ?? {}, rowMessageOf(name)));
@@ -46,10 +56,14 @@ export function projectService(
     const fields = [key].flat().map((field) => ("name" in field ? `${field.name}: ${field.kind}` : ""));
     return [name, isSingle(key) ? key.kind : `{ ${fields.join(", ")} }`] as const;
   });
+  const refusals = Object.values(flows).flatMap(({ refusal = [] }) => refusal);
+  const unusual = sorted(statuses).filter(([name, status]) => refusals.includes(name) && status !== usualRefusalStatus);
   return {
     ...(projected.length === 0 ? {} : { tables: Object.fromEntries(projected) }),
     ...(keys.length === 0 ? {} : { timers: Object.fromEntries(keys) }),
     ...(systemTables === undefined || systemTables.since > number ? {} : { systemTablesSince: systemTables.since }),
+    ...(caller !== undefined && Object.hasOwn(messages, claimsFamily) ? { hasCaller: true } : {}),
+    ...(unusual.length === 0 ? {} : { statuses: Object.fromEntries(unusual) }),
   };
 }
 

@@ -155,6 +155,8 @@ function sourceView(from: ProjectedVersion): JsonValue {
     }),
     ...(projection.timers && { timers: projection.timers }),
     ...(projection.systemTablesSince && { systemTablesSince: projection.systemTablesSince }),
+    ...(projection.hasCaller && { hasCaller: true }),
+    ...(projection.statuses && { statuses: projection.statuses }),
   };
 }
 

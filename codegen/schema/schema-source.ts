@@ -1,4 +1,5 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument } from "yaml";
+import { isInClaimsFamily } from "./caller-claims.ts";
 import type { DiagnosticSink, Span } from "./diagnostics.ts";
 import type { SchemaValue } from "./document.ts";
 import { pointerInTables } from "./table-rows.ts";
@@ -103,6 +104,8 @@ export class SchemaSource {
   }
 
   #nearest(pointer: string): Place {
+    const caller = isInClaimsFamily(pointer) && !this.#places.has(pointer) ? this.#places.get("/caller") : undefined;
+    if (caller !== undefined) return caller;
     const isOfTable = this.#places.has("/tables") && !this.#places.has("/messages/row");
     for (let at = isOfTable ? pointerInTables(pointer) : pointer; at !== ""; at = at.slice(0, at.lastIndexOf("/"))) {
       const place = this.#places.get(at);

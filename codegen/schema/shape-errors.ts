@@ -70,7 +70,8 @@ function describe(error: ErrorObject, source: SchemaSource): ShapeProblem {
     case "enum": {
       const allowed: readonly string[] = error.params["allowedValues"];
       const message = `${nameIn(pointer)} cannot be ${show(error.data)}`;
-      const hint = `one of ${allowed.join(", ")}`;
+      const why = pointer.startsWith("/statuses/") ? ", which clients neither repeat nor blame on their token" : "";
+      const hint = `one of ${allowed.join(", ")}${why}`;
       return { rule: "S013", span: source.value(pointer), message, hint };
     }
     case "pattern":

@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { claimsFamily } from "./caller-claims.ts";
 import type { SchemaDocument } from "./document.ts";
 import { definitionAt, type SchemaPath } from "./format/key-order.ts";
 import { type LoadResult, loadSchema } from "./load.ts";
@@ -10,7 +11,8 @@ import { rowFamily } from "./table-rows.ts";
  */
 export function storedSchemaText({ imports: _, functions, ...document }: SchemaDocument): string {
   const hasRows = Object.keys(document.tables ?? {}).length > 0;
-  const families = Object.entries(document.messages).filter(([family]) => !hasRows || family !== rowFamily);
+  const derived = [...(hasRows ? [rowFamily] : []), ...(document.caller === undefined ? [] : [claimsFamily])];
+  const families = Object.entries(document.messages).filter(([family]) => !derived.includes(family));
   // The folders of an imported module depend on where packages are installed.
   const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
   return valueText({ ...document, messages: Object.fromEntries(families), ...module }, []);

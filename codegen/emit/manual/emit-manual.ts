@@ -2,6 +2,7 @@ import { readModel } from "../../model/read-model.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import type { Section } from "./block.ts";
+import { callerSections } from "./caller-section.ts";
 import { compatibilitySection } from "./compatibility-section.ts";
 import { flowsSection } from "./flow-sections.ts";
 import { frameSection } from "./frame-section.ts";
@@ -49,6 +50,7 @@ export function describeProtocol(source: ManualSource): Section {
       messagesSection(source, new WorkedExamples(source)),
       typesSection(source),
       flowsSection(source),
+      ...callerSections(source),
       ...storageSections(source),
       ...(hasVersions(source) ? [compatibilitySection(source)] : []),
       limitsSection(source),

@@ -49,7 +49,10 @@ function flowSection(name: string, flow: Flow, source: ManualSource): Section {
     ask: arrowOf(ask, flow, source),
     answers: answers.map((answer) => arrowOf(answer, flow, source)),
   };
-  const refusals = (flow.refusal ?? []).map((refusal) => [code(refusal)]);
+  const refusals = (flow.refusal ?? []).map((refusal) => {
+    const status = source.model.statuses?.[refusal];
+    return [code(refusal), ...(status === undefined ? [] : [` (HTTP status ${status})`])];
+  });
   const refusal =
     refusals.length === 0
       ? []

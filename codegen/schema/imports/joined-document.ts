@@ -1,5 +1,6 @@
 import { dirname, relative } from "node:path";
 import { answerFamilies, askFamilies, familiesIn } from "../../model/flow-messages.ts";
+import { refusalsOfCalls } from "../../model/service-model.ts";
 import { type FamilyDefinition, isLibrary, type SchemaDocument } from "../document.ts";
 import { child } from "../schema-source.ts";
 import { locate } from "./import-paths.ts";
@@ -87,7 +88,7 @@ function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaD
   return { functions: path.startsWith("../") ? path : `./${path}` };
 }
 
-/** Imported families bring their reserved tags, and the flows among their messages. The schema's own ones come first. */
+/** Imported families bring their reserved tags, the flows among their messages, and the statuses of refusals. The schema's own ones come first. */
 function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document: SchemaDocument): SchemaDocument {
   const messages = imported.filter((entry) => entry.home === home && entry.family !== undefined);
   const reserved = Object.entries(home.document.reserved ?? {}).flatMap(([name, tags]) => {
@@ -105,9 +106,18 @@ function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document:
     const isWhole = ![ask, ...answer, ...(refusal ?? [])].includes(undefined);
     return isWhole ? [[name, { ...flow, ask, answer, ...(refusal && { refusal }) }]] : [];
   });
-  return {
+  const related: SchemaDocument = {
     ...document,
     ...(reserved.length === 0 ? {} : { reserved: { ...document.reserved, ...Object.fromEntries(reserved) } }),
     ...(flows.length === 0 ? {} : { flows: { ...Object.fromEntries(flows), ...document.flows } }),
   };
+  const refusals = refusalsOfCalls(related);
+  const statuses = Object.entries(home.document.statuses ?? {}).flatMap(([name, status]) =>
+    ["result", "queryResult"].flatMap((family) => {
+      const here = nameHere([family], name);
+      return here !== undefined && refusals.includes(here) ? [[here, status]] : [];
+    }),
+  );
+  if (statuses.length === 0) return related;
+  return { ...related, statuses: { ...Object.fromEntries(statuses), ...document.statuses } };
 }

@@ -3,6 +3,7 @@ import { loadSchema } from "../load.ts";
 import { idleChecksums } from "../rules/idle-checksums.ts";
 import { RuleContext } from "../rules/rule-context.ts";
 import { withoutAllowed } from "./allowances.ts";
+import { lintClaims } from "./claim-lints.ts";
 import { lintDocs } from "./doc-lints.ts";
 import { LintContext } from "./lint-context.ts";
 import type { LintId } from "./lints.ts";
@@ -29,6 +30,7 @@ export function lintSchema(text: string, file: string, allowed: readonly LintId[
   lintSizes(context);
   lintTags(context);
   lintValues(context);
+  lintClaims(context);
   for (const { field, problem } of idleChecksums(context.schema)) context.reportKey("L023", field.pointer, ...problem);
   // An imported file has its own findings, and its own comments that allow them.
   const own = context.findings.filter(({ span }) => span.origin === undefined);

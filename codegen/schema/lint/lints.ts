@@ -17,7 +17,9 @@ export type LintId =
   | "L021"
   | "L022"
   | "L023"
-  | "L024";
+  | "L024"
+  | "L025"
+  | "L026";
 
 export interface Lint {
   /** The subject of the lint in one or two words. Every diagnostic shows it. */
@@ -104,5 +106,16 @@ export const lints: Readonly<Record<LintId, Lint>> = {
     topic: "range",
     summary: "An end of a range of physical values is not just short of a step.",
     reason: "Otherwise that step is outside, and encoders refuse the end itself.",
+  },
+  L025: {
+    topic: "long claims",
+    summary: "The claims of a caller take at most 156 bytes, by their lengths and counts.",
+    reason:
+      "Claims and name share 255 bytes of the log, and longer ones are refused. `check` and `generate` also warn of this.",
+  },
+  L026: {
+    topic: "private claim",
+    summary: "No claim is an e-mail address, a phone number or a secret.",
+    reason: "The log keeps the claims with each command, and `hawser log` shows them.",
   },
 };

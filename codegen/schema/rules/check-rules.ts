@@ -2,6 +2,7 @@ import type { DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaSource } from "../schema-source.ts";
 import type { ShapeResult } from "../shape.ts";
 import { checkBits } from "./bit-rules.ts";
+import { checkCallers } from "./caller-rules.ts";
 import { checkComputed } from "./computed-rules.ts";
 import { checkConstraints } from "./constraint-rules.ts";
 import { checkExamples } from "./example-rules.ts";
@@ -51,5 +52,6 @@ export function checkRules({ document, damaged }: ShapeResult, source: SchemaSou
   checkExamples(context);
   checkFlows(context);
   checkTables(context);
+  checkCallers(context);
   checkNames(context);
 }

@@ -39,10 +39,10 @@ interface Answer {
 }
 
 /** Whether the schema uses something that only a service has. Other schemas may leave calls without a flow. */
-function describesService({ tables, timers, systemTables, flows = {}, messages }: SchemaDocument): boolean {
+function describesService({ tables, timers, systemTables, caller, flows = {}, messages }: SchemaDocument): boolean {
   const isCall = (ask: string) => callKinds.some((kind) => Object.hasOwn(messages[kind] ?? {}, ask));
   const refuses = Object.values(flows).some(({ ask, refusal }) => refusal !== undefined && isCall(ask));
-  return tables !== undefined || timers !== undefined || systemTables !== undefined || refuses;
+  return refuses || [tables, timers, systemTables, caller].some((key) => key !== undefined);
 }
 
 function checkRefusals(context: RuleContext, flow: FlowDefinition, pointer: string, ask: FieldSequence | undefined) {

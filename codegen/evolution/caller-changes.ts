@@ -1,0 +1,47 @@
+import { usualRefusalStatus } from "../model/service-model.ts";
+import { child } from "../schema/schema-source.ts";
+import { type Comparison, newVersionHint } from "./comparison.ts";
+import type { VersionProjection } from "./projection.ts";
+
+/** C075 and C076. The rules for fields explain a change of the claims' struct. */
+export function compareCallers(comparison: Comparison): void {
+  if (changesCaller(comparison)) reportCaller(comparison);
+  compareStatuses(comparison);
+}
+
+/** Whether the version has `caller` in only one of its two states. */
+export function changesCaller({ before, after }: Comparison): boolean {
+  return before.projection.hasCaller !== after.projection.hasCaller;
+}
+
+function reportCaller(comparison: Comparison): void {
+  const { before, findings, isDeclared } = comparison;
+  const place = { label: "caller", pointer: "/caller" };
+  if (before.projection.hasCaller === undefined) {
+    const hint = `a replay would forbid commands that were applied; ${newVersionHint(comparison)} on the struct of the claims`;
+    findings.report("C075", "refused", place, "is new", hint);
+  } else if (isDeclared(place.pointer)) {
+    const hint = "the log has claims of this version; keep their struct, and give new claims since";
+    findings.report("C075", "refused", place, "begins in a later version", hint);
+  } else {
+    const hint = "a replay would apply commands that were forbidden; put it back, and let the rules allow what is open";
+    findings.report("C075", "refused", place, "is deleted, so everybody may make every call", hint);
+  }
+}
+
+/** C060 and C030 explain a refusal that comes, goes or gets another name. */
+function compareStatuses({ before, after, findings }: Comparison): void {
+  const [from, to] = [before.projection, after.projection];
+  for (const name of new Set(Object.keys({ ...from.statuses, ...to.statuses }))) {
+    const [was, is] = [statusOf(name, from), statusOf(name, to)];
+    if (was === is || was === undefined || is === undefined) continue;
+    const place = { label: `refusal ${name}`, pointer: child("/statuses", name) };
+    const hint = "callers over HTTP may know it by its status; keep that, or add another refusal with since";
+    findings.report("C076", "warning", place, `had the status ${was} and has ${is}`, hint);
+  }
+}
+
+function statusOf(refusal: string, { flows, statuses }: VersionProjection): number | undefined {
+  const isRefusal = Object.values(flows).some((flow) => flow.refusal?.includes(refusal));
+  return isRefusal ? (statuses?.[refusal] ?? usualRefusalStatus) : undefined;
+}

@@ -1,0 +1,33 @@
+# C001-claim.yaml:27:3 C001 wire: version 1: Role was u8 and is u16
+#    |
+# 27 |   Role: { type: u16, example: 1, doc: What a caller is. }
+#    |   ^^^^ put u8 back; a new version can have a new field of another type
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+frame: { version: u8, tag: u8 }
+caller: Claims
+types:
+  Role: { type: u8, example: 1, doc: What a caller is. }
+  Claims: { doc: What a token says., struct: { role: Role } }
+messages:
+  command: { Join: { tag: 1, doc: Becomes a member. } }
+  result: { Joined: { tag: 1, doc: It is done. }, Full: { tag: 2, doc: No room. } }
+flows:
+  join: { ask: Join, answer: [Joined], refusal: [Full] }
+---
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+frame: { version: u8, tag: u8 }
+caller: Claims
+types:
+  Role: { type: u16, example: 1, doc: What a caller is. }
+  Claims: { doc: What a token says., struct: { role: Role } }
+messages:
+  command: { Join: { tag: 1, doc: Becomes a member. } }
+  result: { Joined: { tag: 1, doc: It is done. }, Full: { tag: 2, doc: No room. } }
+flows:
+  join: { ask: Join, answer: [Joined], refusal: [Full] }

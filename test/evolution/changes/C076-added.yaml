@@ -1,0 +1,26 @@
+# C076-added.yaml:21:19 warning C076 status: version 1: refusal Full had the status 409 and has 422
+#    |
+# 21 | statuses: { Full: 422 }
+#    |                   ^^^ callers over HTTP may know it by its status; keep that, or add another refusal with since
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+frame: { version: u8, tag: u8 }
+messages:
+  command: { Join: { tag: 1, doc: Becomes a member. } }
+  result: { Joined: { tag: 1, doc: It is done. }, Full: { tag: 2, doc: No room. } }
+flows:
+  join: { ask: Join, answer: [Joined], refusal: [Full] }
+---
+protocol: shop
+doc: A service.
+versions:
+  1: { status: frozen, packing: byte, doc: First. }
+frame: { version: u8, tag: u8 }
+statuses: { Full: 422 }
+messages:
+  command: { Join: { tag: 1, doc: Becomes a member. } }
+  result: { Joined: { tag: 1, doc: It is done. }, Full: { tag: 2, doc: No room. } }
+flows:
+  join: { ask: Join, answer: [Joined], refusal: [Full] }
