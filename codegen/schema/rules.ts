@@ -82,7 +82,6 @@ export type RuleId =
   | "D008"
   | "D009"
   | "D010"
-  | "D011"
   | "N001"
   | "N002"
   | "N003"
@@ -297,8 +296,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D007: { topic: "system tables", summary: "Only a service has `systemTables`." },
   D008: { topic: "caller", summary: "Only a service has `caller`, which names a struct." },
   D009: { topic: "caller", summary: "A schema with `caller` has no family `callerClaims`, no header and no trailer." },
-  D010: { topic: "claim", summary: "Claims have only values that JSON has: no bytes, and no integers of 64 bits." },
-  D011: { topic: "status", summary: "`statuses` names refusals of commands and queries." },
+  D010: { topic: "status", summary: "`statuses` names refusals of commands and queries." },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
   N002: {

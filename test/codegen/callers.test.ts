@@ -16,6 +16,7 @@ import { lintSchema } from "../../codegen/schema/lint/lint-schema.ts";
 import { type LoadResult, loadSchema } from "../../codegen/schema/load.ts";
 import { loadStoredSchema, storedSchemaText } from "../../codegen/schema/stored-schema.ts";
 import { callerBytesMax, callerText } from "../../runtime/protocol/shared/caller-text.ts";
+import { buildService } from "../support/build-service.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 
@@ -81,6 +82,11 @@ test("the schema that a store keeps has both keys, and can be loaded", () => {
   const stored = documentOf(loadStoredSchema(storedSchemaText(document)));
   expect(stored).toMatchObject({ caller: "Claims", statuses: { Full: 422 } });
   expect(Object.keys(stored.messages)).toEqual(Object.keys(document.messages));
+});
+
+test("the catalog has the JSON of the claims", async () => {
+  const { definition } = await buildService(club);
+  expect(JSON.parse(definition.catalog?.json ?? "")).toMatchObject({ Claims: { fields: [{ name: "rank" }] } });
 });
 
 test("a schema without caller keeps a family of its own with the name callerClaims", () => {
@@ -157,6 +163,12 @@ describe("the size of claims", () => {
     expect(await check(153)).toMatchObject({ exitCode: 0, stderr: "" });
     expect(await check(154)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("can take 157 bytes") });
   });
+});
+
+test("hawser check warns of a claim of 64 bits", async () => {
+  const check = (type: string) => runHawser(["check", saved("wide.yaml", withClaim(`type: ${type}, example: 1`))]);
+  expect(await check("u53")).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(await check("u64")).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("warning L027") });
 });
 
 describe("an import", () => {

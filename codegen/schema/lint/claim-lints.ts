@@ -1,8 +1,9 @@
 import { lowerVersion } from "../../model/lower.ts";
 import { baseOf, fieldsOf } from "../../model/measure.ts";
+import type { Part, VersionModel } from "../../model/model.ts";
 import { mostBits } from "../../model/most-bits.ts";
+import { stepSearch } from "../../model/step-search.ts";
 import { claimsFamily } from "../caller-claims.ts";
-import { claimsOf } from "../rules/caller-rules.ts";
 import type { LintContext } from "./lint-context.ts";
 
 /**
@@ -11,32 +12,42 @@ import type { LintContext } from "./lint-context.ts";
  */
 export const claimsBytesMax = 156;
 
-/** L025 and L026: the claims of callers fit into the log, and belong there. */
+/** L025 to L027: the claims of callers fit into the log, belong there, and can come from JSON. */
 export function lintClaims(context: LintContext): void {
-  const open = claimsOf(context.schema).filter(({ lifetime }) => context.isGiven || context.isOpen(lifetime));
-  if (open.length > 0) lintSize(context);
-  for (const { name, pointer } of open.filter((field) => privateName.test(field.name))) {
-    const hint = "keep it in a row, under the user's name, and leave it out here";
-    context.reportKey("L026", pointer, `the log would keep "${name}" with each command`, hint);
+  const { document, schema } = context;
+  if (document.caller === undefined) return;
+  const fields = schema.groupsOf(document.caller).flatMap((group) => group.fields);
+  const open = fields.filter(({ lifetime }) => context.isGiven || context.isOpen(lifetime));
+  if (open.length === 0) return;
+  const number = schema.versions.at(-1) ?? 1;
+  const version = lowerVersion(document, { packing: "byte", doc: "", ...document.versions[number], number });
+  const struct = baseOf({ kind: "named", name: document.caller }, version);
+  const claims = struct.kind === "sequence" ? fieldsOf(struct) : [];
+  lintSize(context, claims, version);
+  for (const { name, pointer } of open) {
+    if (privateName.test(name)) {
+      const hint = "keep it in a row, under the user's name, and leave it out here";
+      context.reportKey("L026", pointer, `the log would keep "${name}" with each command`, hint);
+    }
+    if (claims.some((claim) => claim.name === name && hasBigint(claim.step, version))) {
+      const message = `"${name}" has an integer of 64 bits, and a token with a number beyond 2^53 is refused`;
+      context.reportKey("L027", pointer, message, "write u53 or i53, or a string if tokens have the digits as a text");
+    }
   }
 }
 
-const privateName =
-  /^(e?mail|emailAddress|phone|phoneNumber|password|secret|token)$|[a-z](Email|Password|Secret|Token)$/;
-
-function lintSize(context: LintContext): void {
-  const { document, schema } = context;
-  const number = schema.versions.at(-1) ?? 1;
-  const version = lowerVersion(document, { packing: "byte", doc: "", ...document.versions[number], number });
+function lintSize(context: LintContext, claims: readonly Part[], version: VersionModel): void {
   const frame = version.families.find(({ name }) => name === claimsFamily)?.frame;
   const bytes = frame === undefined ? 0 : Math.ceil(mostBits(frame, version) / 8);
-  const struct = baseOf({ kind: "named", name: document.caller ?? "" }, version);
-  if (bytes <= claimsBytesMax || struct.kind !== "sequence") return;
-  const [longest] = fieldsOf(struct)
-    .map(({ name, step }) => ({ name, bits: mostBits(step, version) }))
-    .toSorted((a, b) => b.bits - a.bits);
+  if (bytes <= claimsBytesMax) return;
+  const [longest] = claims.toSorted((a, b) => mostBits(b.step, version) - mostBits(a.step, version));
   const size = bytes > 2 ** 32 ? "any number of" : bytes;
   const message = `the claims can take ${size} bytes, and a caller with more than ${claimsBytesMax} may be refused`;
   const hint = `limit them with length: ..40 or count: ..8, above all "${longest?.name}"; a pattern does not count`;
   context.reportValue("L025", "/caller", message, hint);
 }
+
+const hasBigint = stepSearch((step) => step.kind === "number" && step.value === "bigint");
+
+const privateName =
+  /^(e?mail|emailAddress|phone|phoneNumber|password|secret|token)$|[a-z](Email|Password|Secret|Token)$/;

@@ -19,7 +19,8 @@ export type LintId =
   | "L023"
   | "L024"
   | "L025"
-  | "L026";
+  | "L026"
+  | "L027";
 
 export interface Lint {
   /** The subject of the lint in one or two words. Every diagnostic shows it. */
@@ -117,5 +118,11 @@ export const lints: Readonly<Record<LintId, Lint>> = {
     topic: "private claim",
     summary: "No claim is an e-mail address, a phone number or a secret.",
     reason: "The log keeps the claims with each command, and `hawser log` shows them.",
+  },
+  L027: {
+    topic: "wide claim",
+    summary: "No claim is an integer of 64 bits.",
+    reason:
+      "JSON rounds numbers beyond 2^53, so a token that has one is refused, unless it is a text. `check` and `generate` also warn of this.",
   },
 };

@@ -3,7 +3,7 @@
 # 13 | caller: Claims
 #    | ^^^^^^ remove it
 #
-# caller-no-service.yaml:14:13 D011 status: no command or query has the refusal "Ping"
+# caller-no-service.yaml:14:13 D010 status: no command or query has the refusal "Ping"
 #    |
 # 14 | statuses: { Ping: 404 }
 #    |             ^^^^ list it under refusal in a flow

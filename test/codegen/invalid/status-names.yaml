@@ -1,14 +1,14 @@
-# status-names.yaml:20:13 D011 status: no command or query has the refusal "Ful"
+# status-names.yaml:20:13 D010 status: no command or query has the refusal "Ful"
 #    |
 # 20 | statuses: { Ful: 404, Joined: 410, Missing: 404 }
 #    |             ^^^ did you mean "Full"?
 #
-# status-names.yaml:20:23 D011 status: Joined is an answer of the flow join, and only refusals have a status
+# status-names.yaml:20:23 D010 status: Joined is an answer of the flow join, and only refusals have a status
 #    |
 # 20 | statuses: { Ful: 404, Joined: 410, Missing: 404 }
 #    |                       ^^^^^^ move it to refusal, or remove it here
 #
-# status-names.yaml:20:36 D011 status: no command or query has the refusal "Missing"
+# status-names.yaml:20:36 D010 status: no command or query has the refusal "Missing"
 #    |
 # 20 | statuses: { Ful: 404, Joined: 410, Missing: 404 }
 #    |                                    ^^^^^^^ the refusals are Full

@@ -1,6 +1,7 @@
 import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
 import type { Model } from "../../../model/model.ts";
 import { familyNamed } from "../../../model/service-model.ts";
+import { claimsFamily } from "../../../schema/caller-claims.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
 import { storedSchemaText } from "../../../schema/stored-schema.ts";
 import { layoutsOf, storedFamilies } from "./layouts.ts";
@@ -26,10 +27,11 @@ ${layouts.join("")}  ],
 };`;
 }
 
-/** The shapes of the stored families, and of all that they use. */
+/** The shapes of the stored families and of the claims, and of all that they use. */
 function storedShapes(model: Model): Readonly<Record<string, Shape>> {
   const shapes = jsonShapes(model);
-  const used = new Set(storedFamilies.flatMap((family) => familyNamed(model, family)?.typeName ?? []));
+  const families = model.caller === undefined ? storedFamilies : [...storedFamilies, claimsFamily];
+  const used = new Set(families.flatMap((family) => familyNamed(model, family)?.typeName ?? []));
   for (const name of used) for (const inner of namesIn(shapes[name])) used.add(inner);
   return Object.fromEntries(Object.entries(shapes).filter(([name]) => used.has(name)));
 }
