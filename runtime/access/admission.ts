@@ -1,7 +1,9 @@
 import { inspect, types } from "node:util";
+import type { ClientIdentity } from "../protocol/server/client-identity.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { Alarm } from "../shell/alarm.ts";
 import { describe } from "../shell/check-options.ts";
-import type { Proof } from "./visitor.ts";
+import type { Finding } from "./gate.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 
 /** The rules that decide which pages and users may connect. */
@@ -25,6 +27,15 @@ export function checkAdmissionRules(
     throw wrongOption("proxies", `is ${describe(proxies)}, it must be a whole number from 0`);
   }
   return { user, origins, proxies };
+}
+
+/** Throws `InvalidArgumentError`. A list beside rules would promise a restriction that nothing enforces. */
+export function checkWorkers(workers: readonly string[], hasRules: boolean): readonly string[] {
+  if (!Array.isArray(workers) || !workers.every((name) => typeof name === "string")) {
+    throw wrongOption("workers", `is ${describe(workers)}, it must be an array of names of users`);
+  }
+  if (!hasRules || workers.length === 0) return [...workers];
+  throw wrongOption("workers", "is given, but the schema has `caller`, so the rules in `allow` say who may work");
 }
 
 /** Pages of apps and browser extensions have schemes of their own, such as `capacitor://localhost`. */
@@ -63,21 +74,42 @@ export async function identify(
   }
 }
 
-/** The function `again` of a visitor's proof. */
-export function identifyAgain(visitor: Visitor, rules: AdmissionRules): Proof["again"] {
-  return async () => {
-    const found = await identify(visitor, rules);
-    if (found === undefined) return { name: undefined };
-    if ("name" in found) return found;
-    return found.cause === "undecided" ? undefined : "refused";
-  };
+/** What a door has learned from a token. It is kept apart from `ClientIdentity`, which reports and logs show. */
+export interface Proof extends Pick<WebSocketUser, "claims" | "recheck"> {
+  /** The function that has found the user. */
+  readonly source: FindUser | undefined;
+  /** Checks the token again. Never rejects. */
+  again(): Promise<Finding>;
+}
+
+/** The proof behind each identity that a transport reports. It reaches the gate so even through a program's wrapper of the transport. */
+export const proofs: WeakMap<ClientIdentity, Proof> = new WeakMap();
+
+export function proofOf(visitor: Visitor, user: WebSocketUser | undefined, rules: AdmissionRules): Proof {
+  const again = async () => (await identify(visitor, rules)) ?? { name: undefined };
+  return { claims: user?.claims, recheck: user?.recheck, source: rules.user, again };
+}
+
+/** Calls `ended` when a token ends. Returns a function that stops the wait. */
+export function atEndOfToken(until: Date, ended: () => void): () => void {
+  // The alarm may ring early: a timer has a longest delay, and the machine's clock can be set.
+  const alarm = new Alarm((asOf) => {
+    const leftMs = until.getTime() - Date.now();
+    if (leftMs > 0) alarm.set(asOf + leftMs);
+    else ended();
+  });
+  alarm.set(performance.now() + until.getTime() - Date.now());
+  return () => alarm.clear();
 }
 
 function checkedUser(found: string | WebSocketUser): WebSocketUser {
-  const { name, until, claims }: WebSocketUser = typeof found === "string" ? { name: found } : found;
+  const { name, until, claims, recheck }: WebSocketUser = typeof found === "string" ? { name: found } : found;
   if (typeof name !== "string" || name === "" || !name.isWellFormed() || Buffer.byteLength(name) > userNameBytesMax) {
     throw new TypeError(`the option user must return a name of 1 to ${userNameBytesMax} bytes of UTF-8`);
   }
-  if (until === undefined || (types.isDate(until) && !Number.isNaN(until.getTime()))) return { name, until, claims };
-  throw new TypeError("the option user must return a Date as until");
+  if (until !== undefined && !(types.isDate(until) && !Number.isNaN(until.getTime()))) {
+    throw new TypeError("the option user must return a Date as until");
+  }
+  if (recheck === undefined || typeof recheck === "boolean") return { name, until, claims, recheck };
+  throw new TypeError("the option user must return true or false as recheck");
 }

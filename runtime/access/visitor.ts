@@ -21,6 +21,11 @@ export interface WebSocketUser {
   readonly until?: Date | undefined;
   /** For a service whose schema has `caller`: a value of that struct. Properties that the struct lacks are dropped. */
   readonly claims?: unknown;
+  /**
+   * Whether the server asks about this token every few seconds while a connection, watch or poll stays open. Give false for a
+   * token that is good for one use. Default: true if the schema has `caller`, or if the same function serves the HTTP API.
+   */
+  readonly recheck?: boolean | undefined;
 }
 
 /** Longest name of a user, in bytes. The log has room for no more. */
@@ -63,14 +68,13 @@ export function parseForwardedAddress(entry: string): string | undefined {
  * lead to 127.0.0.1, and controls both. Behind a proxy, `Host` is often the proxy's word, and `localhost` the visitor's machine.
  */
 export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[], proxies: number): boolean {
-  if (origin === undefined || origins.includes(origin)) return true;
+  if (origin === undefined) return !isEmbedded(headers);
+  if (origins.includes(origin)) return true;
   if (origins.length > 0 || proxies > 0) return false;
   return URL.canParse(origin) && namesThisMachine(new URL(origin).host) && namesThisMachine(headers.host);
 }
 
-/** What a user's token says. It is kept apart from `ClientIdentity`, which reports and logs show. */
-export interface Proof {
-  readonly claims: unknown;
-  /** Checks the token again. Resolves with `undefined` if that is not possible at present. */
-  again(): Promise<{ readonly name: string | undefined; readonly claims?: unknown } | "refused" | undefined>;
+/** Whether a page of another site asks for an image, a script or the like. Browsers name no origin then. */
+function isEmbedded(headers: IncomingHttpHeaders): boolean {
+  return headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-mode"] === "no-cors";
 }

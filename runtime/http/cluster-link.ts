@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { connectGateway, type Gateway, type TakenPiece } from "../client/gateway.ts";
 import { isSessionError } from "../protocol/shared/errors.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import { type GatewayRoute, gatewayClient } from "../server/gateway-door.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { limits } from "./limits.ts";
 import { noLeader, stopping } from "./problem.ts";
@@ -111,7 +111,7 @@ export class ClusterLink {
  * that the pauses between its rounds stay short while the cluster starts.
  */
 const SESSION = {
-  capabilities: { client: "hawser-http" },
+  capabilities: { client: gatewayClient },
   renewSession: true,
   sessionTimeoutMs: 15_000,
   connectTimeoutMs: 6_000,

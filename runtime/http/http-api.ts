@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { assertProtected } from "../access/exposure.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { Peer } from "./exchange.ts";
-import { assertProtected } from "./exposure.ts";
 import { exchangeByFetch } from "./fetch-exchange.ts";
 import { limits } from "./limits.ts";
 import { HttpListener, type ListenOptions } from "./listener.ts";

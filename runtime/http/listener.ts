@@ -3,6 +3,7 @@ import { createServer as createTlsServer, Server as TlsServer } from "node:https
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
+import type { Reach } from "../access/exposure.ts";
 import { isLoopback } from "../access/local.ts";
 import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
 import { listenOn } from "../network/listen.ts";
@@ -11,7 +12,6 @@ import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { warn } from "../shell/harmless.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
-import type { Reach } from "./exposure.ts";
 import { limits } from "./limits.ts";
 import { whenOver } from "./response-end.ts";
 

@@ -1,10 +1,10 @@
-import { checkAdmissionRules } from "../access/admission.ts";
+import { checkAdmissionRules, checkWorkers } from "../access/admission.ts";
+import { assertProtected } from "../access/exposure.ts";
 import type { FindUser } from "../access/visitor.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
 import type { ApiDefinition } from "./api-definition.ts";
-import { assertProtected } from "./exposure.ts";
 import { limits } from "./limits.ts";
 
 /** Options of `httpApi`. */
@@ -19,7 +19,10 @@ export interface HttpApiOptions {
    * machine may call.
    */
   readonly user?: FindUser | undefined;
-  /** The users who may take and finish work. Default: nobody, or every caller if there are no users. */
+  /**
+   * For a schema without `caller`: the users who may take and end jobs. The list holds for WebSocket too, unless the server has
+   * `workers` or `authorize`. Default: the server's `workers`, or nobody; every caller if there are no users.
+   */
   readonly workers?: readonly string[] | undefined;
   /**
    * The only origins whose pages may call: `["https://example.com"]`. Default: pages of this machine may call an address of this
@@ -49,14 +52,12 @@ export type CheckedHttpApiOptions = {
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOptions {
   checkKeys(options, KEYS, "the options of httpApi");
-  const { server, api, workers = [], basePath = "", requestsPerSecond = limits.httpRequestsPerSecond } = options;
+  const { server, api, basePath = "", requestsPerSecond = limits.httpRequestsPerSecond } = options;
   withMethods("server", server, ["status", "openGateway"]);
   if (!Array.isArray(api?.definition?.flows) || api.json === undefined) {
     throw wrongOption("api", `is ${describe(api)}, it must be the export "api" of the generated http.ts`);
   }
-  if (!Array.isArray(workers) || !workers.every((name) => typeof name === "string")) {
-    throw wrongOption("workers", `is ${describe(workers)}, it must be an array of names of users`);
-  }
+  const workers = checkWorkers(options.workers ?? [], api.definition.callerSince !== undefined);
   if (typeof basePath !== "string" || !/^(\/[\w.~-]+)*\/?$/.test(basePath)) {
     throw wrongOption("basePath", `is ${describe(basePath)}, it must be a path such as /api`);
   }
@@ -68,7 +69,7 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
     throw wrongOption("workers", (name, the) => `${name} has names of users, but there are no users (${the("user")})`);
   }
   assertProtected({ isLocal: true, isEncrypted: false }, access);
-  return { server, api, ...access, workers: [...workers], basePath: basePath.replace(/\/$/, ""), requestsPerSecond };
+  return { server, api, ...access, workers, basePath: basePath.replace(/\/$/, ""), requestsPerSecond };
 }
 
 const KEYS: readonly (keyof HttpApiOptions)[] = [

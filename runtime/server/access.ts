@@ -1,10 +1,8 @@
-import { isOnLoopback } from "../access/local.ts";
-import type { ServerEvent } from "../protocol/index.ts";
+import type { ServerEvent, StateMachine } from "../protocol/index.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
-import type { Transport } from "../transport/transport.ts";
 
 /**
  * Decides whether a client gets the session that it asks for. The server calls this function for every handshake,
@@ -30,6 +28,14 @@ export interface AdmissionOptions {
 export function checkAuthorize(authorize: Authorize | undefined): Authorize | undefined {
   if (authorize === undefined || typeof authorize === "function") return authorize;
   throw wrongOption("authorize", `is ${describe(authorize)}, it must be a function`);
+}
+
+/** Throws `InvalidArgumentError` if the value is not a function, or if nothing would read its claims. */
+export function checkClaims<Find>(claims: Find | undefined, { guard }: StateMachine): Find | undefined {
+  if (claims === undefined) return undefined;
+  if (typeof claims !== "function") throw wrongOption("claims", `is ${describe(claims)}, it must be a function`);
+  if (guard === undefined) throw wrongOption("claims", "is given, but the service's schema has no `caller`");
+  return claims;
 }
 
 /** Fills in the defaults. Throws `InvalidArgumentError` for an invalid rate. */
@@ -59,17 +65,9 @@ export function askHook(
     );
 }
 
-/**
- * Whether other machines can reach a listener without proving anything. `address`: where the server actually listens.
- * Throws `InvalidArgumentError` if this is the case and not wanted.
- */
-export function checkExposure(transport: Transport, address: string, isWanted: boolean): boolean {
-  if (transport.authenticatesClients || isOnLoopback(address)) return false;
-  if (isWanted) return true;
-  throw wrongOption("address", (name, the) => {
-    const solution = /^wss?:/.test(address)
-      ? "give webSocketServer a certificate (tls) and a function that checks tokens (user)"
-      : `give the server keys (${the("curve")})`;
-    return `${name} ${address} can be reached from other machines, and the transport lets everybody in: ${solution}, or set ${the("insecure")}`;
-  });
+/** The kinds of work in the schema of a state machine that `service()` has made. */
+export function kindsOfWork(stateMachine: object): readonly string[] {
+  const flows: readonly { readonly kind: string; readonly ask: string }[] =
+    Reflect.get(stateMachine, "definition")?.flows ?? [];
+  return flows.filter(({ kind }) => kind === "work").map(({ ask }) => ask);
 }

@@ -2,6 +2,9 @@ import { randomInt, randomUUID } from "node:crypto";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import { decodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, Member } from "../../generated/protocol/messages.ts";
+import { GatedConnections } from "../access/connections.ts";
+import { type Ending, Gate } from "../access/gate.ts";
+import { Stays } from "../access/stays.ts";
 import type { Application, Entry, SnapshotRef } from "../engine/consensus.ts";
 import { lent } from "../engine/lent-memory.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
@@ -25,21 +28,14 @@ import { type Deferred, deferred } from "../shell/deferred.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
 import { ownZones } from "../shell/zone-rules.ts";
-import type {
-  ClientIdentity,
-  Listener,
-  ListenerHandlers,
-  LongFrame,
-  Proof,
-  RoutingId,
-} from "../transport/transport.ts";
+import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
-import { type Authorize, askHook } from "./access.ts";
+import { type Authorize, askHook, kindsOfWork } from "./access.ts";
 import { CommitProblems } from "./commit-problems.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
-import { Gate, type Stay } from "./gate.ts";
 import { GatewayDoor } from "./gateway-door.ts";
 import { HeapWatch } from "./heap-watch.ts";
+import { limits } from "./limits.ts";
 import { listenAt } from "./listening.ts";
 import { LoadWatch } from "./load-watch.ts";
 import { MachineClocks } from "./machine-clocks.ts";
@@ -57,6 +53,7 @@ export class MemberShell {
   readonly endpoint: ServerEndpoint;
   readonly door: GatewayDoor;
   readonly gate: Gate;
+  readonly stays: Stays;
   readonly monitor: ServiceMonitor;
   readonly loading: LoadWatch;
   readonly commitProblems: CommitProblems = new CommitProblems();
@@ -81,7 +78,7 @@ export class MemberShell {
   readonly #refused: Deferred = deferred();
   readonly #calls = new Map<number, (outcome: Outcome) => void>();
   readonly #copies = new Map<number, Store>();
-  readonly #stays = new Map<RoutingId, { readonly stay: Stay; readonly leave: () => void }>();
+  readonly #gated: GatedConnections;
   #lastId = 0;
   #isStepping = false;
   #performing: MemberEffect[] | undefined;
@@ -104,13 +101,18 @@ export class MemberShell {
       () => replicated.service.isRetired,
     );
     this.gate = new Gate({
-      ...options,
+      guard: stateMachine.guard,
+      kindsOfWork: kindsOfWork(stateMachine),
+      claims: options.claims,
+      workers: options.workers,
+      hasAuthorize: options.authorize !== undefined,
       version: () =>
         replicated.appliedIndex > 0
           ? Math.max(replicated.service.version, state.versions.oldestVersion)
           : state.versions.version,
-      reviewWatches: () => this.step({ type: "review" }),
     });
+    this.stays = new Stays(this.gate, limits);
+    this.#gated = new GatedConnections(this.gate, this.stays, (...ended) => this.#shutOut(...ended));
     this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
     this.loading = new LoadWatch(options.onReport);
@@ -147,8 +149,10 @@ export class MemberShell {
       endpoint: {
         ...options,
         limits: this.#heap.endpointLimits,
-        authorizes: options.authorize !== undefined || this.gate.decides,
-        isGateway: (client) => this.door.admits(client),
+        authorizes: options.authorize !== undefined,
+        isGated: () => this.gate.decides,
+        isGateway: (client, capabilities) => this.door.admits(client, capabilities),
+        mayBeGateway: (connectionId) => this.door.isWayOfMembers(connectionId),
         unixMs: Date.now,
         newSessionId: randomUUID,
         isSending: (connectionId) => this.listener?.isSending?.(connectionId) ?? false,
@@ -232,7 +236,8 @@ export class MemberShell {
   async #listen(): Promise<readonly string[]> {
     const { transport, address, alsoAt, onReport } = this.#options;
     const handlers: ListenerHandlers = {
-      connected: (connectionId, client, proof) => this.#connected(connectionId, client, proof),
+      connected: (connectionId, client) =>
+        this.step({ type: "connected", connectionId, client, pass: this.#gated.connected(connectionId, client) }),
       received: (connectionId, frame) => this.#received(connectionId, frame),
       progressed: (connectionId) => this.step({ type: "progressed", connectionId }),
       tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
@@ -256,42 +261,25 @@ export class MemberShell {
     ).unref();
   }
 
-  /** A client whose connection is ended connects again, and is refused or continues its session with its new claims. */
-  #connected(connectionId: RoutingId, client: ClientIdentity, proof: Proof | undefined): void {
-    const { hasRules } = this.gate;
-    const entrant = this.gate.enter(client, proof?.claims);
-    if (hasRules || proof !== undefined) {
-      const end = (): void => {
-        this.listener?.drop(connectionId);
-        this.#lost(connectionId);
-      };
-      // Without rules `user` is called once for a connection, because a token may be good for one use.
-      const stay = { entrant, again: proof?.again, capabilities: undefined, isQuiet: !hasRules, end };
-      this.#stays.set(connectionId, { stay, leave: this.gate.keep(stay) });
-    }
-    this.step({ type: "connected", connectionId, client, pass: hasRules ? entrant : undefined });
+  /** The client connects again, and is refused or continues its session with its new claims. */
+  #shutOut(connectionId: RoutingId, { type }: Ending, isWorker: boolean): void {
+    this.listener?.drop(connectionId);
+    if (isWorker && type !== "outdated") this.step({ type: "dismissed", connectionId, mayReturn: type === "unproven" });
+    this.#lost(connectionId);
   }
 
   #lost(connectionId: RoutingId): void {
-    this.#leave(connectionId);
+    this.#gated.forget(connectionId);
     this.step({ type: "connectionLost", connectionId });
   }
 
-  #leave(connectionId: RoutingId): void {
-    this.#stays.get(connectionId)?.leave();
-    this.#stays.delete(connectionId);
-  }
-
-  /** Asks the gate, and then the application. A gateway is asked about its callers instead. */
+  /** Asks the gate, and then the application. The gate is asked about a gateway's callers instead of the gateway. */
   #authorizing(connectionId: RoutingId): Authorize {
-    const stay = this.#stays.get(connectionId)?.stay;
     return (request) => {
-      if (this.door.admits(request)) return this.door.authorize(request);
-      const capabilities = Object.keys(request.capabilities);
-      const reason = this.gate.refusal(stay?.entrant ?? this.gate.enter(request, undefined), capabilities);
-      if (reason !== undefined) return { allow: false, reason };
-      if (stay !== undefined) this.gate.states(stay, capabilities);
-      return this.door.authorize(request);
+      const { door } = this;
+      const isGateway = door.admits(request, request.capabilities) && door.isWayOfMembers(connectionId);
+      if (isGateway) this.#gated.forget(connectionId);
+      return (isGateway ? undefined : this.#gated.refusal(connectionId, request)) ?? door.authorize(request);
     };
   }
 
@@ -356,8 +344,11 @@ export class MemberShell {
     if (this.core.phase === "starting") this.loading.advanced({ step: "replaying" });
     else this.loading.ended();
     this.commitProblems.clear();
+    const { replicated } = this.#state;
+    const { version } = replicated.service;
     this.step({ type: "entry", entry, byteLength: stored.payload.length });
-    if (this.#state.replicated.appliedIndex < entry.index) return this.#refused.promise;
+    if (replicated.appliedIndex < entry.index) return this.#refused.promise;
+    this.stays.applied(replicated.service.version === version ? replicated.changes : undefined);
     tracing?.applied(entry.records);
     return this.#reader.reading;
   }
@@ -368,6 +359,7 @@ export class MemberShell {
     const watched = this.core.phase === "stopped" ? snapshot : this.loading.watching(this.#heap.guarding(snapshot));
     await restoreSnapshot(this.#state, watched);
     this.step({ type: "restored", engineIndex: snapshot.index });
+    this.stays.applied(undefined);
     if (this.core.phase !== "starting") this.loading.ended();
   }
 
@@ -398,7 +390,7 @@ export class MemberShell {
         tracing?.begin(effect);
         return;
       case "drop":
-        this.#leave(effect.connectionId);
+        this.#gated.forget(effect.connectionId);
         this.listener?.drop(effect.connectionId);
         return;
       case "authorize":
@@ -507,7 +499,7 @@ export class MemberShell {
   async #release(): Promise<void> {
     clearInterval(this.#looking);
     this.#alarm.clear();
-    this.gate.stop();
+    this.stays.stop();
     this.#watchTurns.stop();
     this.#backlog.stop();
     this.#reader.stop();

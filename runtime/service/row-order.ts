@@ -2,7 +2,7 @@ import type sortedBtree from "sorted-btree";
 import type { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
 import type diffAgainst from "sorted-btree/extended/diffAgainst.js";
 import type union from "sorted-btree/extended/union.js";
-import type { QueryContext } from "../protocol/replicated/state-machine.ts";
+import type { RuleReader } from "../protocol/replicated/state-machine.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { optionalPackage } from "../shell/optional-package.ts";
 import type { KeyField } from "./definition.ts";
@@ -45,7 +45,7 @@ export class RowOrder {
   }
 
   /** Returns the rows of a range, and tells a query which keys it has looked at. */
-  scan(range: Range<unknown[]>, query: QueryContext | undefined): RowText[] {
+  scan(range: Range<unknown[]>, query: RuleReader | undefined): RowText[] {
     const limit = limitOf(range);
     const { reverse = false } = range;
     let { low, high } = this.#bounds(range);
@@ -65,7 +65,7 @@ export class RowOrder {
   }
 
   /** The number of rows in a range. It looks at the leaves of the tree, and at no row. */
-  count(range: Range<unknown[]>, query: QueryContext | undefined): number {
+  count(range: Range<unknown[]>, query: RuleReader | undefined): number {
     const limit = limitOf(range);
     const { low, high } = this.#bounds(range);
     const [first, last] = [low ?? this.tree.minKey(), high ?? this.tree.maxKey()];
@@ -89,7 +89,7 @@ export class RowOrder {
     treePackage().diffAgainst(earlier.tree, this.tree, each, each, each);
   }
 
-  #depend(query: QueryContext | undefined, low: TreeKey | undefined, high: TreeKey | undefined): void {
+  #depend(query: RuleReader | undefined, low: TreeKey | undefined, high: TreeKey | undefined): void {
     query?.dependOn(this.name, {
       from: low === undefined ? undefined : keyText(low),
       to: high === undefined ? undefined : keyText(high),

@@ -88,6 +88,8 @@ export class ServerEndpointLimits {
    * answer.
    */
   readonly authorizationTimeoutMs: number = 4_000;
+  /** How long the session of a worker whose token was withdrawn waits for it to return with another. Then others get its work. */
+  readonly dismissedWorkerLeaseMs: number = 4_000;
   /**
    * Number of handshakes that wait for a decision; further ones are refused. All clients may connect again at once and
    * fit.

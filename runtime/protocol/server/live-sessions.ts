@@ -181,6 +181,13 @@ export class LiveSessions {
     if (!isWatched) this.#leases.set(session.sessionId, session.leaseEndsAt);
   }
 
+  /** Lets a lease end by this time, unless the client gives a sign of life. */
+  shorten(session: LiveSession, endsAt: number): void {
+    if (session.ending || session.leaseEndsAt <= endsAt) return;
+    session.leaseEndsAt = endsAt;
+    this.#leases.set(session.sessionId, endsAt);
+  }
+
   /** Continues a session whose proposed end did not happen and will not. */
   survived(session: LiveSession, now: number): void {
     session.ending = false;

@@ -8,4 +8,7 @@ export function isClosedTable(refusal: string): boolean {
   return refusal.endsWith(CLOSED);
 }
 
+/** How soon a client should ask again. */
+export const closedRetryMs = 250;
+
 const CLOSED = " is being migrated: try again later";

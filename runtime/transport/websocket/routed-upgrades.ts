@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { isLoopback, isOnLoopback } from "../../access/local.ts";
+import { strayProblem } from "../../access/exposure.ts";
 import { addressInUse } from "../../network/listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, WebSocketListener } from "./listener.ts";
@@ -39,17 +39,13 @@ export class RoutedUpgrades {
     const { socket } = request;
     const listener = this.#listener;
     ignoreErrors(socket);
-    if (listener === undefined) answer(socket, 503);
-    else if (this.#mayArriveAt(socket.localAddress, listener.address)) listener.upgrade(request, head);
-    else {
-      const problem = `the request came to ${socket.localAddress}, but the server's address ${listener.address} is for this machine only`;
-      listener.refuse(request, 403, `${problem}: give it the address at which clients reach your HTTP server`);
+    if (listener === undefined) {
+      answer(socket, 503);
+      return;
     }
-  }
-
-  /** Frameworks listen at all addresses by default. That must not open a server to everybody without its knowledge. */
-  #mayArriveAt(localAddress: string | undefined, address: string): boolean {
-    if (this.isEncrypted && this.#settings.user !== undefined) return true;
-    return localAddress === undefined || isLoopback(localAddress) || !isOnLoopback(address);
+    const isProtected = this.isEncrypted && this.#settings.user !== undefined;
+    const problem = isProtected ? undefined : strayProblem(socket.localAddress, listener.address);
+    if (problem === undefined) listener.upgrade(request, head);
+    else listener.refuse(request, 403, problem);
   }
 }

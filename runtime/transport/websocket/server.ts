@@ -51,6 +51,8 @@ export interface WebSocketServerOptions {
    * Default: 0.
    */
   readonly proxies?: number | undefined;
+  /** @internal Refuses requests of other machines by the rule of the HTTP API. */
+  readonly isLocalOnly?: boolean | undefined;
 }
 
 /** The transport of `webSocketServer`. */
@@ -69,9 +71,9 @@ export interface WebSocketServerTransport extends Transport {
 export function webSocketServer(options: WebSocketServerOptions = {}): WebSocketServerTransport {
   checkOptions(options);
   const { user, origins, proxies } = checkAdmissionRules(options);
-  const { tls, server, noServer = false } = options;
+  const { tls, server, noServer = false, isLocalOnly = false } = options;
   const ws = loadWs("webSocketServer");
-  const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies };
+  const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies, isLocalOnly };
   const routed = noServer ? new RoutedUpgrades(settings) : undefined;
   const isEncrypted = tls !== undefined || server instanceof TlsServer;
   return {
@@ -93,7 +95,11 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
 }
 
 function checkOptions(options: WebSocketServerOptions): void {
-  checkKeys(options, ["user", "origins", "tls", "server", "noServer", "proxies"], "the options of webSocketServer");
+  checkKeys(
+    options,
+    ["user", "origins", "tls", "server", "noServer", "proxies", "isLocalOnly"],
+    "the options of webSocketServer",
+  );
   const { tls, server, noServer = false } = options;
   if (typeof noServer !== "boolean") {
     throw wrongOption("noServer", `is ${describe(noServer)}, it must be true or false`);

@@ -1,0 +1,62 @@
+import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
+import type { ClientIdentity, Pass } from "../protocol/server/client-identity.ts";
+import type { ConnectionId } from "../protocol/server/server-events.ts";
+import { proofs } from "./admission.ts";
+import type { Ending, Gate } from "./gate.ts";
+import type { Stay, Stays } from "./stays.ts";
+
+/** Ends a connection. `isWorker`: whether it has stated a kind of work. */
+export type EndConnection = (connectionId: ConnectionId, ending: Ending, isWorker: boolean) => void;
+
+/** Brings the connections of all transports before the gate: at their beginning, at each handshake, and while they stay. */
+export class GatedConnections {
+  readonly #gate: Gate;
+  readonly #stays: Stays;
+  readonly #end: EndConnection;
+  readonly #open = new Map<ConnectionId, Stay>();
+
+  constructor(gate: Gate, stays: Stays, end: EndConnection) {
+    this.#gate = gate;
+    this.#stays = stays;
+    this.#end = end;
+  }
+
+  /** Returns the stamp and the account of the connection, if the service has rules. */
+  connected(connectionId: ConnectionId, client: ClientIdentity): Pass | undefined {
+    const proof = proofs.get(client);
+    const { hasRules } = this.#gate;
+    if (!hasRules && proof === undefined) return undefined;
+    const stay: Stay = {
+      entrant: this.#gate.enter(client, proof?.claims),
+      proof,
+      work: undefined,
+      end: (ending) => this.#end(connectionId, ending, (stay.work?.length ?? 0) > 0),
+    };
+    this.#open.set(connectionId, stay);
+    this.#stays.keep(stay);
+    return hasRules ? stay.entrant : undefined;
+  }
+
+  /** Call this when a connection has ended, or has turned out to be a gateway's. */
+  forget(connectionId: ConnectionId): void {
+    const stay = this.#open.get(connectionId);
+    if (stay === undefined) return;
+    this.#stays.leave(stay);
+    this.#open.delete(connectionId);
+  }
+
+  /** The refusal of a handshake; `undefined` if the gate has no objection. Throws if it cannot decide. */
+  refusal(connectionId: ConnectionId, request: AuthorizationRequest): Decision | undefined {
+    const gate = this.#gate;
+    const stay = this.#open.get(connectionId);
+    const work = gate.workIn(Object.keys(request.capabilities));
+    const denial = gate.refusal(stay?.entrant ?? gate.enter(request, undefined), work);
+    if (denial?.type === "undecided") throw denial.error;
+    if (denial !== undefined) return { allow: false, reason: denial.reason };
+    if (stay === undefined) return undefined;
+    // The kinds of an earlier handshake still count, because this one may yet fail.
+    stay.work = [...new Set([...(stay.work ?? []), ...work])];
+    this.#stays.judge(stay);
+    return undefined;
+  }
+}

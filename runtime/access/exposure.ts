@@ -1,0 +1,93 @@
+import type { IncomingHttpHeaders } from "node:http";
+import { theOption, wrongOption } from "../protocol/shared/option-errors.ts";
+import { isLoopback, isOnLoopback, namesThisMachine } from "./local.ts";
+
+/** How callers reach a listener, or how one caller has. */
+export interface Reach {
+  /** Whether only programs of this machine can connect. */
+  readonly isLocal: boolean;
+  readonly isEncrypted: boolean;
+}
+
+/** The options that protect a service. */
+export interface Protection {
+  readonly user: unknown;
+  readonly proxies: number;
+  readonly insecure: boolean;
+}
+
+/** What a service lacks to be served with this reach; `undefined` if it lacks nothing. A proxy carries other machines' calls. */
+function missingProtection(
+  { isLocal, isEncrypted }: Reach,
+  given: Protection,
+  the: typeof theOption = theOption,
+): string | undefined {
+  if (given.insecure || (isLocal && given.proxies === 0)) return undefined;
+  const missing = [
+    ...(given.user === undefined ? [`callers must prove who they are (${the("user")})`] : []),
+    ...(isEncrypted || given.proxies > 0
+      ? []
+      : [`their tokens need TLS, here (${the("tls")}) or at a reverse proxy (${the("proxies")})`]),
+  ];
+  return missing.length === 0 ? undefined : missing.join(", and ");
+}
+
+/** Throws `InvalidArgumentError` if other machines could call without a proof, or with one that anybody can read. */
+export function assertProtected(reach: Reach, given: Protection): void {
+  if (missingProtection(reach, given) === undefined) return;
+  throw wrongOption("address", (_, the) => {
+    return `other machines can reach the HTTP address, so ${missingProtection(reach, given, the)}; or set ${the("insecure")}`;
+  });
+}
+
+/**
+ * Whether other machines can reach a listener without proving anything. `address`: where the server actually listens.
+ * Throws `InvalidArgumentError` if this is the case and not wanted.
+ */
+export function checkExposure(
+  transport: { readonly authenticatesClients: boolean },
+  address: string,
+  isWanted: boolean,
+): boolean {
+  if (transport.authenticatesClients || isOnLoopback(address)) return false;
+  if (isWanted) return true;
+  throw wrongOption("address", (name, the) => {
+    const solution = /^wss?:/.test(address)
+      ? "give webSocketServer a certificate (tls) and a function that checks tokens (user)"
+      : `give the server keys (${the("curve")})`;
+    return `${name} ${address} can be reached from other machines, and the transport lets everybody in: ${solution}, or set ${the("insecure")}`;
+  });
+}
+
+/**
+ * Why a request may not be served; `undefined` if it may. A program's own server may listen at every address, or stand behind a
+ * proxy, without saying so. So each request is judged by itself. A foreign page can make its own name lead to this machine, so the
+ * name that it asks for counts as well.
+ */
+export function exposureProblem(
+  headers: IncomingHttpHeaders,
+  peer: { readonly address: string | undefined; readonly isEncrypted?: boolean | undefined },
+  given: Protection,
+): string | undefined {
+  if (peer.address === undefined && given.user === undefined && !given.insecure) {
+    return "the API has no users and does not know who calls: the program must give it the caller's address, or the option user";
+  }
+  const isForwarded = PROXY_HEADERS.some((name) => headers[name] !== undefined);
+  const isLocal = !isForwarded && isLoopback(peer.address ?? "::1") && namesThisMachine(headers.host);
+  const missing = missingProtection({ isLocal, isEncrypted: peer.isEncrypted === true }, given);
+  return (
+    missing && `the request comes from another machine, by a proxy or by another name than localhost, so ${missing}`
+  );
+}
+
+/**
+ * Why a server that calls itself local may not serve a socket with this address of its own; `undefined` if it may. Frameworks
+ * listen at all addresses by default, which must not open a server to everybody without its knowledge.
+ */
+export function strayProblem(socketAddress: string | undefined, serverAddress: string): string | undefined {
+  if (socketAddress === undefined || isLoopback(socketAddress) || !isOnLoopback(serverAddress)) return undefined;
+  const problem = `the request came to ${socketAddress}, but the server's address ${serverAddress} is for this machine only`;
+  return `${problem}: give it the address at which clients reach your HTTP server`;
+}
+
+const PROXY_HEADERS = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];

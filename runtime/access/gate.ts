@@ -1,0 +1,172 @@
+import { askingOf } from "../protocol/replicated/session.ts";
+import type { Guard, RuleReader } from "../protocol/replicated/state-machine.ts";
+import { accountKey } from "../protocol/server/client-accounts.ts";
+import { type ClientIdentity, ownerOf, type Pass } from "../protocol/server/client-identity.ts";
+import { callerBytesMax, callerText } from "../protocol/shared/caller-text.ts";
+import { isClosedTable } from "../protocol/shared/closed-tables.ts";
+import { textOfThrown } from "../protocol/shared/thrown-text.ts";
+
+/** What a gate needs from its server. */
+export interface GateParts {
+  /** The service's rules, if its schema has `caller`. */
+  readonly guard: Guard | undefined;
+  readonly kindsOfWork: readonly string[];
+  /** The server's option of this name. */
+  readonly claims: ((client: ClientIdentity) => unknown) | undefined;
+  /** The server's option of this name. */
+  readonly workers: readonly string[] | undefined;
+  /** Whether the server has the option `authorize`. */
+  readonly hasAuthorize: boolean;
+  /** The version of the state machine that is in force. */
+  version(): number;
+}
+
+/** A client, and what the gate has made of its claims. */
+export interface Entrant extends Pass {
+  readonly client: ClientIdentity;
+  /** The claims that came with its token. */
+  readonly proven: unknown;
+  /** Why its claims cannot be used. */
+  readonly denial?: Denial | undefined;
+}
+
+/** Why a client may not come in. `undecided`: a later attempt may pass, and only the operator sees `error`. */
+export type Denial =
+  | { readonly type: "forbidden"; readonly reason: string }
+  | { readonly type: "undecided"; readonly error: unknown };
+
+/** What a door has found when it has checked a token again. `undecided`: it cannot check tokens at present. */
+export type Finding =
+  | { readonly name: string | undefined; readonly claims?: unknown }
+  | { readonly cause: "refused" | "ended" | "undecided" };
+
+/** Why a connection, watch or poll ends. `outdated`: the token has ended or the claims have changed, so the client may return. */
+export type Ending =
+  | { readonly type: "outdated" }
+  | { readonly type: "unproven" }
+  | { readonly type: "forbidden"; readonly reason: string };
+
+/**
+ * Decides for every door who a client is, whether it may come in, and whether it may stay. It has no clock and no I/O: doors find
+ * the proof, and `Stays` asks again. Whether a single call is allowed is the state machine's decision, from the stamp that is made here.
+ */
+export class Gate {
+  readonly #parts: GateParts;
+  readonly #kindsOfWork: Set<string>;
+  /** The only users whose connections may take work; `undefined` if all may. */
+  #workers: readonly string[] | undefined;
+
+  constructor(parts: GateParts) {
+    this.#parts = parts;
+    this.#kindsOfWork = new Set(parts.kindsOfWork);
+    this.#workers = parts.workers;
+  }
+
+  /** Whether the service has rules for its callers. */
+  get hasRules(): boolean {
+    return this.#parts.guard !== undefined;
+  }
+
+  /** Whether `refusal` can refuse a handshake. */
+  get decides(): boolean {
+    return this.hasRules || (this.#workers !== undefined && this.#kindsOfWork.size > 0);
+  }
+
+  /**
+   * Notes an HTTP API, and returns the users who may work by it. The workers that it names hold for connections too, unless the
+   * server says who may work there, by `workers` or `authorize`.
+   */
+  addApi(kindsOfWork: readonly string[], named: readonly string[]): readonly string[] {
+    const { workers, hasAuthorize } = this.#parts;
+    for (const kind of kindsOfWork) this.#kindsOfWork.add(kind);
+    if (named.length === 0) return workers ?? [];
+    if (workers !== undefined) return named.filter((name) => workers.includes(name));
+    if (!hasAuthorize) this.#workers = [...(this.#workers ?? []), ...named];
+    return named;
+  }
+
+  /** The kinds of work among these capabilities. */
+  workIn(capabilities: readonly string[]): readonly string[] {
+    return capabilities.filter((name) => this.#kindsOfWork.has(name));
+  }
+
+  /** `proven`: the claims of the client's token. Without them the server's option `claims` is asked. Never throws. */
+  enter(client: ClientIdentity, proven: unknown): Entrant {
+    const { guard } = this.#parts;
+    const owner = ownerOf(client);
+    const plain = { client, proven, caller: owner ?? "", account: accountKey(client) };
+    if (guard === undefined) return plain;
+    try {
+      const claims = proven ?? this.#parts.claims?.(client);
+      if (claims === undefined || claims === null) return plain;
+      const caller = this.#stamp(guard, owner, claims);
+      if (typeof caller !== "string") return { ...plain, denial: caller };
+      return { client, proven, caller, account: guard.shareOf(askingOf(caller)) ?? plain.account };
+    } catch (error) {
+      return { ...plain, denial: { type: "undecided", error } };
+    }
+  }
+
+  /** Why a client may not come in with these capabilities; `undefined` if it may. `workers`: what `addApi` has returned. */
+  refusal(
+    entrant: Entrant,
+    capabilities: readonly string[],
+    workers: readonly string[] | undefined = this.#workers,
+  ): Denial | undefined {
+    if (this.hasRules) return entrant.denial ?? this.#byRules(entrant, capabilities);
+    const { user } = entrant.client;
+    if (user === undefined || workers === undefined || workers.includes(user)) return undefined;
+    if (this.workIn(capabilities).length === 0) return undefined;
+    return { type: "forbidden", reason: "this user is not among the workers that the server names" };
+  }
+
+  /**
+   * Why a client that has come in must leave; `undefined` if it may stay. An outage of the source of tokens or claims ends
+   * nothing, and neither does a table that is being migrated.
+   *
+   * `work`: the kinds that it does; `undefined` before its handshake. `found`: absent if its token was not checked again.
+   * `reader` learns which rows the rules have read.
+   */
+  ending(
+    entrant: Entrant,
+    work: readonly string[] | undefined,
+    found?: Finding,
+    reader?: RuleReader,
+  ): Ending | undefined {
+    const user = found !== undefined && "name" in found ? found : undefined;
+    if (found !== undefined && "cause" in found && found.cause !== "undecided")
+      return { type: found.cause === "ended" ? "outdated" : "unproven" };
+    if (user !== undefined && user.name !== entrant.client.user) return { type: "unproven" };
+    if (!this.hasRules) return undefined;
+    const fresh = this.enter(entrant.client, user === undefined ? entrant.proven : user.claims);
+    const present = fresh.denial?.type === "undecided" ? entrant : fresh;
+    const denial = work && (present.denial ?? this.#byRules(present, work, reader));
+    if (denial?.type === "forbidden") return denial;
+    // A rule that fails allows nothing. The client's next attempt brings the error to the operator.
+    const hasFailed = denial !== undefined && !isClosedTable(textOfThrown(denial.error));
+    const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
+    return hasFailed || hasChanged ? { type: "outdated" } : undefined;
+  }
+
+  #stamp(guard: Guard, owner: string | undefined, claims: unknown): string | Denial {
+    const unfit = (why: string): Denial => ({ type: "forbidden", reason: `the claims of this caller ${why}` });
+    let stamp: string;
+    try {
+      stamp = callerText(owner, guard.encode(claims, this.#parts.version()));
+    } catch (error) {
+      return unfit(`do not fit the schema: ${textOfThrown(error)}`);
+    }
+    const length = Buffer.byteLength(stamp);
+    if (length <= callerBytesMax) return stamp;
+    return unfit(`take ${length} bytes with its name, the limit is ${callerBytesMax}`);
+  }
+
+  #byRules({ caller }: Entrant, capabilities: readonly string[], reader?: RuleReader): Denial | undefined {
+    try {
+      const reason = this.#parts.guard?.refusal(askingOf(caller), capabilities, reader);
+      return reason === undefined ? undefined : { type: "forbidden", reason };
+    } catch (error) {
+      return { type: "undecided", error };
+    }
+  }
+}

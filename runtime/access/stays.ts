@@ -1,0 +1,138 @@
+import type { EntryChanges } from "../protocol/replicated/entry-changes.ts";
+import { RuleReads } from "../protocol/server/rule-reads.ts";
+import { nextTurn } from "../shell/next-turn.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
+import type { Proof } from "./admission.ts";
+import type { Ending, Entrant, Finding, Gate } from "./gate.ts";
+import type { FindUser } from "./visitor.ts";
+
+/** Something that outlasts the moment of its check: a connection, a watch over HTTP, or a poll. */
+export interface Stay {
+  readonly entrant: Entrant;
+  /** Keys have none: their transport ends their connections. */
+  readonly proof: Proof | undefined;
+  /** The kinds of work that it does; `undefined` until a connection has had a handshake. */
+  work: readonly string[] | undefined;
+  end(ending: Ending): void;
+}
+
+/** The server's limits that concern stays. */
+export interface StayLimits {
+  readonly callerReviewMs: number;
+  readonly callersReviewedAtOnce: number;
+}
+
+/**
+ * Asks the gate again about everything that stays open. Each stay has its own time for that, so the checks are spread as the
+ * arrivals were, and none waits for another's token. A stay whose rules have read a row is also checked when that row changes.
+ */
+export class Stays {
+  readonly #gate: Gate;
+  readonly #limits: StayLimits;
+  readonly #all = new Set<Stay>();
+  /** When the next check of a stay is due, earliest first, in monotonic milliseconds. */
+  readonly #due = new Map<Stay, number>();
+  /** Since when a stay waits for the check of its token. */
+  readonly #asking = new Map<Stay, number>();
+  readonly #reads = new RuleReads<Stay>();
+  readonly #repeatable = new Set<FindUser | undefined>();
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(gate: Gate, limits: StayLimits) {
+    this.#gate = gate;
+    this.#limits = limits;
+  }
+
+  /** Notes a function that serves the HTTP API. It gets the same token again and again there, so its tokens are not for one use. */
+  addRepeatable(user: FindUser | undefined): void {
+    this.#repeatable.add(user);
+  }
+
+  /** Checks a stay again and again, until it is ended or has left. */
+  keep(stay: Stay): void {
+    if (this.#isStopped) return;
+    this.#all.add(stay);
+    if (!this.#gate.hasRules && !this.#rechecks(stay.proof)) return;
+    this.#due.set(stay, performance.now() + this.#limits.callerReviewMs);
+    this.#timer ??= setTimeout(this.#checkDue, this.#limits.callerReviewMs).unref();
+    if (stay.work !== undefined) this.judge(stay);
+  }
+
+  leave(stay: Stay): void {
+    this.#all.delete(stay);
+    this.#due.delete(stay);
+    this.#asking.delete(stay);
+    this.#reads.delete(stay);
+  }
+
+  /** Asks the gate about a stay now, and ends it if the gate says so. */
+  judge(stay: Stay, found?: Finding): void {
+    if (!this.#all.has(stay)) return;
+    const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.entrant, stay.work, found, reader));
+    if (ending === undefined) return;
+    this.leave(stay);
+    stay.end(ending);
+  }
+
+  /** Call this after each entry. `changes`: `undefined` if the version or the whole state is another. */
+  applied(changes: EntryChanges | undefined): void {
+    if (!this.#gate.hasRules) return;
+    for (const stay of changes === undefined ? [...this.#all] : this.#reads.take(changes)) this.judge(stay);
+  }
+
+  /** Checks every stay now. Resolves when all have their verdict, except those whose tokens take longer than a period. */
+  async review(): Promise<void> {
+    const checks: Promise<void>[] = [];
+    for (const [position, stay] of [...this.#all].entries()) {
+      if (position % this.#limits.callersReviewedAtOnce === 0 && position > 0) await nextTurn();
+      const { proof } = stay;
+      if (proof === undefined || proof.recheck === false) this.judge(stay);
+      else if (this.#all.has(stay)) checks.push(this.#ask(stay, proof));
+    }
+    await withTimeout(Promise.all(checks), this.#limits.callerReviewMs);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    for (const stay of this.#all) this.leave(stay);
+  }
+
+  /** Earlier releases checked the token of a connection once, so programs without rules may have tokens for one use. */
+  #rechecks(proof: Proof | undefined): proof is Proof {
+    if (proof === undefined) return false;
+    return proof.recheck ?? (this.#gate.hasRules || this.#repeatable.has(proof.source));
+  }
+
+  readonly #checkDue = (): void => {
+    const { callerReviewMs, callersReviewedAtOnce } = this.#limits;
+    const now = performance.now();
+    let room = callersReviewedAtOnce;
+    for (const [stay, dueAt] of this.#due) {
+      if (dueAt > now || room === 0) break;
+      room -= 1;
+      this.#due.delete(stay);
+      this.#due.set(stay, now + callerReviewMs);
+      const askedAt = this.#asking.get(stay);
+      const isWaiting = askedAt !== undefined && now - askedAt < PERIODS_FOR_AN_ANSWER * callerReviewMs;
+      if (isWaiting || !this.#rechecks(stay.proof)) this.judge(stay);
+      else void this.#ask(stay, stay.proof);
+    }
+    const [nextAt] = this.#due.values();
+    // Stays that are due at nearly the same time share one timer.
+    const pauseMs = room === 0 ? 0 : Math.max((nextAt ?? 0) - now, callerReviewMs / TIMERS_PER_PERIOD_MAX);
+    this.#timer = nextAt === undefined ? undefined : setTimeout(this.#checkDue, pauseMs).unref();
+  };
+
+  async #ask(stay: Stay, proof: Proof): Promise<void> {
+    this.#asking.set(stay, performance.now());
+    const found = await proof.again();
+    this.#asking.delete(stay);
+    this.judge(stay, found);
+  }
+}
+
+/** A source of users that hangs gets another question about the same token only after so many periods. */
+const PERIODS_FOR_AN_ANSWER = 3;
+const TIMERS_PER_PERIOD_MAX = 20;
