@@ -195,6 +195,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /**
    * Yields the answer to a query: first as `query` gives it, then again after each change and each reconnection. A slow
    * reader skips answers. Each loop is a watch of its own, which ends when the loop is left or the client is closed.
+   * The option `onStale` tells when the last answer may be out of date.
    *
    * A loop throws `RequestError` if the query is refused or the server is too old, and `SessionError` when the session
    * ends. Needs version 3 of the protocol.
@@ -414,7 +415,10 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         this.#serverRequests.deliver(effect.request, effect.attempt);
         return;
       case "answerWatch":
-        this.#watches.answer(effect.watchId, effect.result);
+        this.#watches.tell(effect.watchId, effect.result);
+        return;
+      case "staleWatch":
+        this.#watches.tell(effect.watchId, effect.staleness);
         return;
       case "endWatch":
         this.#watches.end(effect.watchId, effect.error);

@@ -5,7 +5,7 @@ export type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 export type { Member } from "../../generated/protocol/messages.ts";
 export { type Limits, limits } from "../limits.ts";
 export type { CircuitState } from "../protocol/client/circuit-breaker.ts";
-export type { ClientStatus } from "../protocol/client/client-events.ts";
+export type { ClientStatus, Staleness } from "../protocol/client/client-events.ts";
 export type { ClientObservation, ClientStateName, ObservedEvent } from "../protocol/client/client-observation.ts";
 export {
   InvalidArgumentError,

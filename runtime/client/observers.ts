@@ -10,6 +10,8 @@ export class Observers {
   readonly #watchers = new Set<(status: ClientStatus) => void>();
   #lastStatus: ClientStatus | undefined;
   #lastMembers: ClientStatus | undefined;
+  /** The status `watchesPostponed`, while it holds. */
+  #postponed: ClientStatus | undefined;
   #trouble: string | undefined;
   #isOver = false;
 
@@ -29,11 +31,13 @@ export class Observers {
   }
 
   /**
-   * Returns a stream of statuses that begins with the present one, followed by the cluster's members if they are known.
+   * Returns a stream of statuses that begins with the present one, followed by the cluster's members if they are known,
+   * and by `watchesPostponed` if that holds.
    */
   status(): Stream<ClientStatus> {
     const stream = this.#stream(this.#statuses, limits.statusEventsBufferedMax);
-    for (const status of [this.#lastStatus, this.#lastMembers]) if (status !== undefined) stream.push(copyOf(status));
+    for (const status of [this.#lastStatus, this.#lastMembers, this.#postponed])
+      if (status !== undefined) stream.push(copyOf(status));
     if (this.#isOver) stream.end();
     return stream;
   }
@@ -61,6 +65,8 @@ export class Observers {
     if (status.type === "sessionNotSaved") this.#trouble = `the session could not be stored: ${status.reason}`;
     else if (status.type === "disconnected") this.#trouble = status.reason;
     if (status.type === "members") this.#lastMembers = status;
+    else if (status.type === "watchesPostponed") this.#postponed = status;
+    else if (status.type === "watchesResumed") this.#postponed = undefined;
     else if (isLasting(status)) this.#lastStatus = status;
     for (const reader of this.#statuses) reader.push(copyOf(status));
     for (const watcher of this.#watchers) watcher(status);

@@ -1,7 +1,7 @@
 import { observationOf, transportOf } from "#needs-node";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
-import type { ClientEffect } from "../protocol/client/client-events.ts";
+import type { ClientEffect, Staleness } from "../protocol/client/client-events.ts";
 import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { capabilityProblem } from "../protocol/server/admission.ts";
@@ -136,6 +136,11 @@ export interface SubmitOptions extends CallOptions {
 export interface WatchOptions {
   /** Ends the watch. Its loop then throws `ERR_ABORTED`. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Called while the loop waits, when its last answer may be out of date or its first is held up, and again if the reason
+   * changes. The next answer of the loop is fresh. If this function throws, the loop throws that error.
+   */
+  readonly onStale?: ((staleness: Staleness) => void) | undefined;
   /** For hawser's own use. The client that a gateway acts for. */
   readonly caller?: string | undefined;
 }

@@ -1,6 +1,6 @@
 import type { WatchId } from "../../generated/protocol/messages.ts";
-import type { ClientEvent } from "../protocol/client/client-events.ts";
-import { RequestError } from "../protocol/shared/errors.ts";
+import type { ClientEvent, Staleness } from "../protocol/client/client-events.ts";
+import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { type ClientCodec, decodedAnswer, encoded } from "./codec.ts";
 import { shortText, type WatchOptions } from "./options.ts";
@@ -9,7 +9,7 @@ import { Stream } from "./stream.ts";
 
 /** One loop over a watch. */
 interface Reader {
-  readonly answers: Stream<Uint8Array>;
+  readonly answers: Stream<Uint8Array | Staleness>;
   /** Stops listening to the caller's signal. */
   readonly release: (() => void) | undefined;
 }
@@ -27,14 +27,16 @@ export class Watches {
   }
 
   /** Each loop over the result is a watch of its own. Throws `InvalidArgumentError` for a wrong argument. */
-  make(query: unknown, { signal, caller }: WatchOptions = {}): AsyncIterable<unknown> {
+  make(query: unknown, { signal, caller, onStale = () => {} }: WatchOptions = {}): AsyncIterable<unknown> {
     const payload = encoded(this.#codec.query, query, "query");
     shortText("caller", caller, 0);
-    return { [Symbol.asyncIterator]: () => this.#iterator(payload, caller, signal) };
+    if (typeof onStale !== "function") throw new InvalidArgumentError("onStale must be a function");
+    return { [Symbol.asyncIterator]: () => this.#iterator(payload, { caller, signal, onStale }) };
   }
 
-  answer(watchId: WatchId, result: Uint8Array): void {
-    this.#readers.get(watchId)?.answers.push(result);
+  /** Answers and notices share one queue, so that a loop gets them in their order. */
+  tell(watchId: WatchId, news: Uint8Array | Staleness): void {
+    this.#readers.get(watchId)?.answers.push(news);
   }
 
   /** Ends a loop, which throws `error` if there is one. */
@@ -46,7 +48,7 @@ export class Watches {
   }
 
   /** Not a generator, because `return()` of a generator would wait for the next answer. */
-  #iterator(payload: Uint8Array, caller: string | undefined, signal: AbortSignal | undefined): AsyncIterator<unknown> {
+  #iterator(payload: Uint8Array, { caller, signal, onStale }: WatchOptions): AsyncIterator<unknown> {
     do this.#lastWatchId = (this.#lastWatchId + 1) >>> 0;
     while (this.#readers.has(this.#lastWatchId));
     const watchId = this.#lastWatchId;
@@ -57,7 +59,7 @@ export class Watches {
     };
     const abort = (): void =>
       leave(new RequestError("ERR_ABORTED", "not-applied", "the watch was aborted", { cause: signal?.reason }));
-    const reader = { answers: new Stream<Uint8Array>({ itemsMax: 1 }), release: signal && onAbort(signal, abort) };
+    const reader: Reader = { answers: new Stream({ itemsMax: 1 }), release: signal && onAbort(signal, abort) };
     this.#readers.set(watchId, reader);
     if (signal?.aborted) abort();
     else this.#step({ type: "watch", watchId, payload, caller });
@@ -66,8 +68,11 @@ export class Watches {
       const answer = answers.next();
       if (this.#readers.get(watchId) === reader) this.#step({ type: "nextAnswer", watchId });
       try {
-        const { done, value } = await answer;
-        return done ? { done, value } : { done: false, value: this.#decoded(value) };
+        for (let news = await answer; ; news = await answers.next()) {
+          if (news.done) return news;
+          if (!("cause" in news.value)) return { done: false, value: this.#decoded(news.value) };
+          onStale?.({ ...news.value });
+        }
       } catch (error) {
         // A loop does not call `return()` after an error.
         leave();

@@ -478,6 +478,8 @@ const clientLines: Lines<ClientStatus> = {
     message: "a server request is not acknowledged and holds up the later ones",
     fields: ({ requestId, laterCount }) => ({ requestId, laterCount }),
   },
+  watchesPostponed: { level: "warn", message: "the leader has postponed watches, whose answers may be out of date" },
+  watchesResumed: { level: "info", message: "no watch is postponed any more" },
   sessionSaved: { level: "debug", message: "the session is stored" },
   sessionNotSaved: {
     level: "warn",

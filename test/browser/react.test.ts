@@ -108,6 +108,9 @@ describeWithBrowser("the manual's program for React", () => {
     await using other = await connect({ members: { a: server.address }, transport: webSocket({ token: "bob" }) });
     await other.submit(Buffer.from("watched"));
     await expect.poll(() => page.locator("output").textContent()).toBe("7 commands");
+    await other.close();
+    await server.stop();
+    await expect.poll(() => page.locator("output").textContent()).toBe("7 commands (not live)");
     expect(errors).toEqual([]);
   });
 });

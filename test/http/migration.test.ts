@@ -54,6 +54,15 @@ test("queries and watches over HTTP wait for a closed table, and a worker's resu
   await expect.poll(people).toContain("mailed");
 });
 
+test("an open watch ends if its table stays closed for too long", async () => {
+  withLimits({ httpLeaderWaitMs: 10 });
+  const { url, stall } = await startMigratingClub();
+  const { next } = await watch(`${url}/watch/Read?table=people`);
+  await next();
+  await stall();
+  await expect.poll(next, { interval: 1 }).toMatchObject(unavailable);
+});
+
 test("a query and a watch get 503 if the table stays closed for too long", async () => {
   const { url, stall } = await startMigratingClub();
   await stall();

@@ -1,6 +1,4 @@
-import { expect, test } from "vitest";
-import { noLeader } from "../../runtime/http/problem.ts";
-import { replyWithEvents } from "../../runtime/http/watch-events.ts";
+import { describe, expect, test } from "vitest";
 import { as, eventsOf, post, startBank, user, watch, withLimits } from "./stage.ts";
 
 const funds = (balance: number) => ({ type: "Funds", balance });
@@ -82,18 +80,64 @@ test("a watch whose token ends before the first answer gets no second", async ()
 });
 
 test("a watch whose next answer is always ready ends with its token, too", async () => {
-  const { body } = await replyWithEvents({
-    answers: { next: async () => ({ done: false, value: new Uint8Array() }) },
-    signal: AbortSignal.abort(new Error("the token has ended")),
-    firstTimeoutMs: 3_600_000,
-    stop() {},
-    unanswered: noLeader,
-    jsonOf: () => "{}",
-    problemOf: () => noLeader(),
+  withLimits({ httpHeartbeatMs: 3_600_000 });
+  const until = new Date(Date.now() + 500);
+  const { url, http } = await startBank({
+    user: ({ token }) => (token === "short" ? { name: "ann", until } : "bob"),
   });
-  const events: string[] = [];
-  for await (const event of body as AsyncIterable<string>) if (events.push(event) === 100) break;
-  expect(events.map((event) => event.split(":")[0])).toEqual(["retry", "event"]);
+  const request = new Request("http://localhost/watch/GetMine", { headers: { authorization: "Bearer short" } });
+  // This body is read only on demand, so the change before each read leaves the stream no idle moment.
+  const { body } = await http.fetch(request, { address: "::1" });
+  let [last, lateCount] = ["", 0];
+  for await (const event of body ?? []) {
+    last = Buffer.from(event).toString();
+    if (Date.now() > until.getTime() && ++lateCount === 50) break;
+    await post(`${url}/commands/Deposit`, { account: "ann", amount: 1 });
+  }
+  expect(last).toMatch(/^event: problem\ndata: .*"status":401/);
+});
+
+test("a watch that the leader has no more room for ends with that cause", async () => {
+  withLimits({ httpLeaderWaitMs: 50, httpCallTimeoutMs: 300, httpHeartbeatMs: 3_600_000 });
+  const { url } = await startBank({}, { limits: { watchBytesMax: 6_000 } });
+  const path = `${url}/watch/List?order=Up&limit=200`;
+  const events = eventsOf(await fetch(path));
+  await events.next();
+  const names = Array.from({ length: 200 }, (_, at) => `${at}`.padEnd(40, "x"));
+  await Promise.all(names.map((account) => post(`${url}/commands/Deposit`, { account, amount: 1 })));
+  let last: unknown;
+  for await (const event of events) last = event;
+  expect(last).toMatchObject({ event: "problem", data: { status: 429, code: "ERR_OVERLOADED" } });
+  expect((await fetch(path)).status).toBe(429);
+});
+
+describe("a failure before the first answer", () => {
+  const eventSource = { accept: "text/event-stream", "sec-fetch-dest": "empty", "cache-control": "no-cache" };
+
+  test("that may pass is an event for a browser's EventSource, and a status for all others", async () => {
+    withLimits({ httpCallerWatchesMax: 0 });
+    const { url } = await startBank();
+    const { response, next } = await watch(`${url}/watch/GetMine`, eventSource);
+    expect([response.status, response.headers.get("content-type")]).toEqual([200, "text/event-stream"]);
+    expect([await next(), await next()]).toEqual([expect.objectContaining({ status: 429 }), undefined]);
+    for (const name of Object.keys(eventSource)) {
+      expect((await fetch(`${url}/watch/GetMine`, { headers: { ...eventSource, [name]: "*/*" } })).status).toBe(429);
+    }
+  });
+
+  test("tells EventSource how long to wait", async () => {
+    const { url } = await startBank({ requestsPerSecond: 0.1 });
+    while ((await post(`${url}/commands/Sign`)).status === 200);
+    const response = await fetch(`${url}/watch/GetMine`, { headers: eventSource });
+    expect(await response.text()).toMatch(/^retry: ([2-9]|\d\d)000\nevent: problem\n/);
+  });
+
+  test("that lasts ends EventSource by its status", async () => {
+    const { url } = await startBank({ user });
+    const statusOf = async (path: string, more = {}) =>
+      (await fetch(`${url}/watch/${path}`, { headers: { ...eventSource, ...more } })).status;
+    expect([await statusOf("GetMine"), await statusOf("List", as("ann"))]).toEqual([401, 400]);
+  });
 });
 
 test("a reader of a standard Response that waits skips answers, and one that cancels frees its watch", async () => {

@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { buildSync } from "esbuild";
 import { expect, test } from "vitest";
 
-test("a web page loads at most 29 KB of the client", () => {
+test("a web page loads at most 29.5 KB of the client", () => {
   const { outputFiles } = buildSync({
     stdin: { contents: 'export { connect } from "hawser/client";', resolveDir: import.meta.dirname },
     bundle: true,
@@ -13,5 +13,5 @@ test("a web page loads at most 29 KB of the client", () => {
     conditions: ["hawser-source"],
     write: false,
   });
-  expect(gzipSync(outputFiles[0]!.contents, { level: 9 }).length).toBeLessThanOrEqual(29_000);
+  expect(gzipSync(outputFiles[0]!.contents, { level: 9 }).length).toBeLessThanOrEqual(29_500);
 });

@@ -63,6 +63,33 @@ test("1,000 watches of one client all go on after a lost connection, and after a
   expect(await all()).toEqual(["1"]);
 });
 
+test("a watch says that it is stale while it has no connection, and its next answer is fresh", async () => {
+  const { open, openBehindProxy, proxy } = await openWorkshop();
+  const causes: string[] = [];
+  const { next } = watch(await openBehindProxy(), "count", { onStale: ({ cause }) => causes.push(cause) });
+  expect([await next(), causes]).toEqual(["0", []]);
+  const fresh = next();
+  proxy.set("refuse");
+  await until(() => causes.length > 0);
+  await (await open()).submit(add);
+  proxy.set("pass");
+  expect([await fresh, new Set(causes)]).toEqual(["1", new Set(["disconnected"])]);
+});
+
+test("a watch that the leader has no room for says so, also in the status, and onStale may end it", async () => {
+  const client = await (await openWorkshop({ limits: { queriesPendingMax: 1 } })).open();
+  const onStale: WatchOptions["onStale"] = ({ cause }) => {
+    throw new Error(cause);
+  };
+  const [first, patient, impatient] = [watch(client), watch(client), watch(client, "count", { onStale })];
+  await expect(impatient.next()).rejects.toThrow("postponed");
+  const statuses: string[] = [];
+  for await (const { type } of client.status()) if (statuses.push(type) && type === "watchesResumed") break;
+  expect([statuses[0], ...statuses.slice(-2)]).toEqual(["connected", "watchesPostponed", "watchesResumed"]);
+  expect([await first.next(), await patient.next()]).toEqual(["0", "0"]);
+  expect(() => client.watch(add, { onStale: "yes" as never })).toThrow(InvalidArgumentError);
+});
+
 test("each loop is a watch of its own, with the bytes that the query had at the call", async () => {
   const client = await (await openWorkshop()).open();
   const query = bytesOf("below 1");

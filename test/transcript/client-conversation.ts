@@ -250,6 +250,8 @@ function formatEffect(effect: ClientEffect): string {
       return `deliver ${effect.request.requestId}${effect.attempt > 1 ? ` again (${effect.attempt})` : ""}: ${formatValue(effect.request.payload)}`;
     case "answerWatch":
       return `watch ${effect.watchId} yields ${formatValue(effect.result)}`;
+    case "staleWatch":
+      return `watch ${effect.watchId} is stale, ${effect.staleness.cause}: ${effect.staleness.reason}`;
     case "endWatch":
       return `watch ${effect.watchId} ends${effect.error === undefined ? "" : `: ${effect.error.code}: ${effect.error.message}`}`;
     case "startWork":

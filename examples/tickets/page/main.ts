@@ -40,7 +40,8 @@ async function showAccount(client: ShopClient): Promise<void> {
 
 async function showStatus(client: ShopClient): Promise<void> {
   for await (const status of client.status()) {
-    if (status.type === "connected") showConnection("good", "Live");
+    if (status.type === "connected" || status.type === "watchesResumed") showConnection("good", "Live");
+    if (status.type === "watchesPostponed") showConnection("warn", "The server is busy. Seats may be out of date");
     if (status.type === "disconnected") showConnection("warn", "No server. Your clicks wait here");
   }
 }

@@ -178,6 +178,8 @@ export type ClientEffect =
   | { readonly type: "deliver"; readonly request: ServerRequest; readonly attempt: number }
   /** Give the application the answer that it has asked for by `nextAnswer`. */
   | { readonly type: "answerWatch"; readonly watchId: WatchId; readonly result: Uint8Array }
+  /** Tell the application, which waits for an answer of a watch, that the last one may be out of date. It goes on waiting. */
+  | { readonly type: "staleWatch"; readonly watchId: WatchId; readonly staleness: Staleness }
   /** End a watch. There is no error if the application has closed the client. */
   | { readonly type: "endWatch"; readonly watchId: WatchId; readonly error: RequestError | SessionError | undefined }
   /** Run the handler of a piece of work, and report `workEnded` with the same `request`. */
@@ -195,6 +197,14 @@ export type ClientEffect =
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
   /** Report a change of the connection or the session. */
   | { readonly type: "report"; readonly status: ClientStatus };
+
+/** Why a watch gets no answers for now. */
+export interface Staleness {
+  /** `disconnected`: the client has no connection to a leader. `postponed`: the leader is overloaded, or migrates a table. */
+  readonly cause: "disconnected" | "postponed";
+  /** The same for people. */
+  readonly reason: string;
+}
 
 /** A change in the life of a client's connection and session. */
 export type ClientStatus =
@@ -237,6 +247,10 @@ export type ClientStatus =
    * sends no more until this one is acknowledged.
    */
   | { readonly type: "serverRequestsHeldUp"; readonly requestId: RequestId; readonly laterCount: number }
+  /** The leader has refused a watch for now, so its last answer may be out of date. The client repeats the watch. */
+  | { readonly type: "watchesPostponed" }
+  /** Every watch that was postponed has got an answer, or has ended. */
+  | { readonly type: "watchesResumed" }
   /** The session is stored, so another process can continue it. */
   | { readonly type: "sessionSaved" }
   /**

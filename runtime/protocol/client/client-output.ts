@@ -44,7 +44,7 @@ export class ClientOutput {
   }
 
   /** Adds an effect of a watch or of work. */
-  add(effect: ClientEffect & { type: "answerWatch" | "endWatch" | "startWork" | "cancelWork" | "stopWork" }): void {
+  add(effect: ClientEffect & { type: `${string}Watch` | `${string}Work` }): void {
     this.#effects.push(effect);
   }
 

@@ -159,8 +159,12 @@ export class ClientSession {
     if (this.#work !== undefined) this.#proceed(this.#work);
     // The event may have made room for commands that wait for their turn.
     this.#calls.sendCommands(now);
-    const { name } = this.#state;
-    if ((name === "connected" || name === "connecting") && this.#calls.size > 0) this.#search.waiting(now);
+    const state = this.#state;
+    if ((state.name === "connected" || state.name === "connecting") && this.#calls.size > 0) this.#search.waiting(now);
+    // Only a keep-alive tells a silent server from an answer that does not change.
+    if (state.name === "connected" && this.#watches.size > 0 && this.#options.keepAliveIntervalMs === undefined) {
+      state.keepAlives.sendBy(now + this.#limits.watchKeepAliveMs);
+    }
     return this.#output.take();
   }
 
@@ -612,7 +616,7 @@ export class ClientSession {
     this.#search.stop();
     this.#output.hangUp();
     this.#calls.hold(reason);
-    this.#watches.hold();
+    this.#watches.hold(reason);
   }
 
   // ---------------------------------------------------------------- time

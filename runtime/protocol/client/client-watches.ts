@@ -2,7 +2,7 @@ import type { WatchAnswer, WatchError, WatchId } from "../../../generated/protoc
 import { RequestError, type SessionError } from "../shared/errors.ts";
 import { hasServices } from "../shared/versions.ts";
 import { refusedError, tooLargeError, tooOldText } from "./call-errors.ts";
-import type { ClientEvent } from "./client-events.ts";
+import type { ClientEvent, Staleness } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 
@@ -20,6 +20,10 @@ interface OpenWatch {
   arrivedAt: number;
   /** Whether the application waits for an answer. */
   isWanted: boolean;
+  /** Why no answers come, until the next one does. */
+  staleness: Staleness | undefined;
+  /** The reason that the application was told since its last answer. */
+  toldReason: string | undefined;
 }
 
 /**
@@ -28,6 +32,9 @@ interface OpenWatch {
  * A watch keeps only its newest answer. It gives the server new credit when the application asks for an answer, so a
  * reader that has stopped costs the server nothing. But the kept answer grows old once the credit is spent. A reader
  * that comes back late therefore gets a fresh one instead, for which the watch begins again.
+ *
+ * A watch without a connection, or that the leader has postponed, is stale until its next answer. The application learns
+ * of that after it has taken the kept answer, so it never takes an old answer for the end of the trouble.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -38,6 +45,10 @@ export class ClientWatches {
   /** Watches that an overloaded server has refused. They are sent again at `#retryAt`. */
   readonly #refused = new Set<OpenWatch>();
   #retryAt = 0;
+  /** Watches that have had no answer since such a refusal. */
+  readonly #postponed = new Set<OpenWatch>();
+  /** Why there is no connection; `undefined` with one, and before the first attempt has failed. */
+  #outage: Staleness | undefined;
   /** The version of the connection; `undefined` without one. */
   #version: number | undefined;
   /** The error for every later watch, set when the client has ended. */
@@ -46,6 +57,11 @@ export class ClientWatches {
   constructor(output: ClientOutput, limits: ClientSessionLimits) {
     this.#output = output;
     this.#limits = limits;
+  }
+
+  /** Number of open watches. */
+  get size(): number {
+    return this.#open.size;
   }
 
   /** When refused watches are sent again; `undefined` if there are none. */
@@ -69,13 +85,16 @@ export class ClientWatches {
   /** Sends every watch over a new connection. */
   connected(version: number): void {
     this.#version = version;
+    this.#outage = undefined;
     for (const watch of this.#open.values()) this.#begin(watch);
   }
 
   /** Stops sending, because there is no connection. */
-  hold(): void {
+  hold(reason: string = this.#outage?.reason ?? "the client has no connection"): void {
     this.#version = undefined;
     this.#refused.clear();
+    this.#outage = { cause: "disconnected", reason };
+    for (const watch of this.#open.values()) this.#stall(watch, this.#outage);
   }
 
   /** Takes an answer. Answers to a watch that has ended are ignored. */
@@ -85,6 +104,8 @@ export class ClientWatches {
     watch.credit = Math.max(0, watch.credit - 1);
     watch.newest = result;
     watch.arrivedAt = now;
+    watch.staleness = undefined;
+    this.#resume(watch);
     this.#give(watch);
   }
 
@@ -96,6 +117,9 @@ export class ClientWatches {
     if (reason.type !== "Overloaded") return;
     if (this.#refused.size === 0) this.#retryAt = now + Math.max(reason.retryAfter, this.#limits.backoffMinMs);
     this.#refused.add(watch);
+    if (this.#postponed.size === 0) this.#output.report({ type: "watchesPostponed" });
+    this.#postponed.add(watch);
+    this.#stall(watch, { cause: "postponed", reason: "the leader is overloaded, or migrates a table" });
   }
 
   deadline(now: number): void {
@@ -109,7 +133,17 @@ export class ClientWatches {
   }
 
   #add({ watchId, payload, caller }: WatchEvent & { type: "watch" }): void {
-    const watch = { watchId, payload, caller, credit: 0, newest: undefined, arrivedAt: 0, isWanted: false };
+    const watch: OpenWatch = {
+      watchId,
+      payload,
+      caller,
+      credit: 0,
+      newest: undefined,
+      arrivedAt: 0,
+      isWanted: false,
+      staleness: this.#outage,
+      toldReason: undefined,
+    };
     const error = this.#end ?? tooLargeError(payload);
     if (error !== undefined) {
       this.#fail(watch, error);
@@ -149,10 +183,26 @@ export class ClientWatches {
   }
 
   #give(watch: OpenWatch): void {
-    if (!watch.isWanted || watch.newest === undefined) return;
-    this.#output.add({ type: "answerWatch", watchId: watch.watchId, result: watch.newest });
-    watch.newest = undefined;
-    watch.isWanted = false;
+    const { watchId, isWanted, newest, staleness } = watch;
+    if (!isWanted) return;
+    if (newest !== undefined) {
+      this.#output.add({ type: "answerWatch", watchId, result: newest });
+      watch.newest = undefined;
+      watch.toldReason = undefined;
+      watch.isWanted = false;
+    } else if (staleness !== undefined && staleness.reason !== watch.toldReason) {
+      this.#output.add({ type: "staleWatch", watchId, staleness });
+      watch.toldReason = staleness.reason;
+    }
+  }
+
+  #stall(watch: OpenWatch, staleness: Staleness): void {
+    watch.staleness = staleness;
+    this.#give(watch);
+  }
+
+  #resume(watch: OpenWatch): void {
+    if (this.#postponed.delete(watch) && this.#postponed.size === 0) this.#output.report({ type: "watchesResumed" });
   }
 
   #fail(watch: OpenWatch, error: RequestError | SessionError | undefined): void {
@@ -162,6 +212,7 @@ export class ClientWatches {
 
   #remove(watch: OpenWatch): void {
     this.#open.delete(watch.watchId);
+    this.#resume(watch);
     this.#refused.delete(watch);
   }
 }

@@ -44,6 +44,11 @@ export class KeepAlives {
     this.#answerDueAt = undefined;
   }
 
+  /** Lets the next keep-alive be due no later than `at`. */
+  sendBy(at: number): void {
+    this.#nextAt = Math.min(this.#nextAt, at);
+  }
+
   /** Takes the timestamp of the keep-alive to send now; `undefined` if none is due. */
   take(now: number): Timestamp | undefined {
     if (this.#nextAt > now) return undefined;

@@ -1,0 +1,38 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Stream } from "../../runtime/client/stream.ts";
+import { limits } from "../../runtime/http/limits.ts";
+import { noLeader } from "../../runtime/http/problem.ts";
+import { replyWithEvents } from "../../runtime/http/watch-events.ts";
+
+test("a stream's time without answers counts from the first notice, and begins anew after each answer", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const answers = new Stream<Uint8Array>({ itemsMax: 1 });
+  const lasting = new AbortController();
+  let stall = (): void => {};
+  answers.push(new Uint8Array());
+  const { body } = await replyWithEvents({
+    open(onStale) {
+      stall = () => onStale({ cause: "disconnected", reason: "lost" });
+      return answers;
+    },
+    lasting,
+    firstTimeoutMs: 1,
+    unanswered: () => noLeader(),
+    jsonOf: () => "{}",
+    problemOf: () => noLeader(),
+  });
+  void (async () => {
+    for await (const _ of body as AsyncIterable<string>);
+  })();
+  const isOverAfter = async (stalledMs: number) => {
+    await vi.advanceTimersByTimeAsync(0);
+    stall();
+    await vi.advanceTimersByTimeAsync(stalledMs);
+    return lasting.signal.aborted;
+  };
+  expect(await isOverAfter(limits.httpLeaderWaitMs - 1)).toBe(false);
+  answers.push(new Uint8Array());
+  expect([await isOverAfter(limits.httpLeaderWaitMs - 1), await isOverAfter(1)]).toEqual([false, true]);
+  answers.end();
+});
