@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -56,6 +57,15 @@ type answer struct {
 type rejected struct{ reason zraft.RejectionReason }
 
 func (r rejected) Error() string { return "the server refuses the session: " + r.reason.String() }
+
+// ErrForbidden is within the error of a call that a rule of the service forbids for this caller. It was not applied.
+var ErrForbidden = errors.New("forbidden")
+
+// ErrShare is within the error of a call whose caller has used up its share of a limit. It was not applied, and may succeed later.
+var ErrShare = errors.New("over the share")
+
+// The detail of an InvalidRequest can begin with one of these.
+var marks = map[string]error{"[hawser:forbidden] ": ErrForbidden, "[hawser:share] ": ErrShare}
 
 // ErrTimeout is the error of a call without an answer after CallTimeout. A command may have been applied or not.
 var ErrTimeout = errors.New("the server has not answered in time")
@@ -363,11 +373,21 @@ func (s *Session) take(message zraft.ServerMessage) {
 
 // refusal turns the reason of a RequestError or QueryError into an answer.
 func refusal(what string, reason any) answer {
+	detail := ""
 	switch reason := reason.(type) {
+	case *zraft.RequestFailureInvalidRequest:
+		detail = reason.Detail
+	case *zraft.QueryFailureInvalidRequest:
+		detail = reason.Detail
 	case *zraft.RequestFailureOverloaded:
 		return answer{retryAfter: max(retryDelay, time.Duration(reason.RetryAfter)*time.Millisecond)}
 	case *zraft.QueryFailureOverloaded:
 		return answer{retryAfter: max(retryDelay, time.Duration(reason.RetryAfter)*time.Millisecond)}
+	}
+	for mark, err := range marks {
+		if why, isMarked := strings.CutPrefix(detail, mark); isMarked {
+			return answer{err: fmt.Errorf("%w: %s", err, why)}
+		}
 	}
 	return answer{err: fmt.Errorf("the %s is refused: %T%+v", what, reason, reason)}
 }

@@ -22,6 +22,18 @@ class SessionError(Exception):
     """The server has refused something, or has not answered."""
 
 
+class ForbiddenError(SessionError):
+    """A rule of the service forbids this call for this caller. It was not applied."""
+
+
+class ShareError(SessionError):
+    """The caller has used up its share of a limit. The call was not applied, and may succeed later."""
+
+
+# The detail of an InvalidRequest can begin with one of these.
+MARKS = {"[hawser:forbidden] ": ForbiddenError, "[hawser:share] ": ShareError}
+
+
 class Session:
     """Waits for each answer before it sends the next request: as little as a client needs."""
 
@@ -65,7 +77,7 @@ class Session:
             self._lowest_pending_id = max(self._lowest_pending_id, request_id + 1)
             raise
         if isinstance(answer, zraft.RequestError):
-            raise SessionError(f"refused: {answer.reason}")
+            raise _error_of(answer.reason)
         return answer
 
     def query(self, correlation_id: str, payload: bytes) -> zraft.QueryResponse:
@@ -75,7 +87,7 @@ class Session:
             request, zraft.QueryResponse, zraft.QueryError, lambda one: one.correlation_id == correlation_id
         )
         if isinstance(answer, zraft.QueryError):
-            raise SessionError(f"refused: {answer.reason}")
+            raise _error_of(answer.reason)
         return answer
 
     def server_requests(self) -> Iterator[bytes]:
@@ -150,6 +162,14 @@ class Session:
             self._last_arrived_id += 1
             self._inbox.append(message.payload)
         return message
+
+
+def _error_of(reason: zraft.RequestFailure | zraft.QueryFailure) -> SessionError:
+    if isinstance(reason, (zraft.RequestFailureInvalidRequest, zraft.QueryFailureInvalidRequest)):
+        for mark, error in MARKS.items():
+            if reason.detail.startswith(mark):
+                return error(reason.detail[len(mark) :])
+    return SessionError(f"refused: {reason}")
 
 
 def _now_ms() -> int:

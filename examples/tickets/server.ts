@@ -5,6 +5,7 @@
  */
 import { runService } from "hawser/run";
 import { api } from "./generated/http.ts";
+import type { Caller } from "./generated/messages.ts";
 import { pageServer } from "./page-server.ts";
 import { tickets } from "./tickets.ts";
 
@@ -12,8 +13,11 @@ await runService({
   stateMachine: tickets(),
   api,
   webSocket: true,
-  // Here a customer's name is the token. A real shop verifies a signed token.
-  user: ({ token }) => (/^[\w-]{1,64}$/.test(token) ? token : undefined),
+  // Here a customer's name is the token. A real shop leaves this out, and gives the settings for JWTs.
+  user: ({ token: name }) =>
+    /^[\w-]{1,64}$/.test(name) ? { name, claims: { role: "Customer", name } satisfies Caller } : undefined,
+  // Only the TCP address has callers who are no users: programs of this machine, or those with a listed key.
+  claims: ({ user }): Caller | undefined => (user === undefined ? { role: "Worker", name: "worker" } : undefined),
   onRequest: await pageServer(),
   defaults: { data: "tickets-data" },
 });

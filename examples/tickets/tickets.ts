@@ -1,13 +1,22 @@
-/** The ticket shop: all that it does, as one handler for each command, timer, kind of work and query of tickets.yaml. */
-import { type Service, type SessionInfo, service } from "hawser/service";
+/** The ticket shop: who may do what, and one handler for each command, timer, kind of work and query of tickets.yaml. */
+import { type Service, service } from "hawser/service";
+import type { Caller } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 import { HELD_MAX, HOLD_MS, priceOf } from "./hall.ts";
 
 export function tickets(): Service<Types> {
   return service(definition, {
+    allow: {
+      Hold: isCustomer,
+      Release: isCustomer,
+      Buy: isCustomer,
+      GetSeats: isCustomer,
+      GetAccount: isCustomer,
+      Charge: ({ role }) => role === "Worker",
+    },
+
     commands: {
-      Hold({ seat }, { tables: { claims }, timers, session, atUnixMs }) {
-        const user = customerOf(session);
+      Hold({ seat }, { tables: { claims }, timers, caller: { name: user }, atUnixMs }) {
         if (claims.has(seat)) return { type: "SeatTaken" };
         if (claims.byUser.count({ prefix: [user, "Held"] }) >= HELD_MAX) return { type: "TooManyHeld" };
         const until = atUnixMs + HOLD_MS;
@@ -15,16 +24,16 @@ export function tickets(): Service<Types> {
         timers.holdEnds.set(seat, until);
         return { type: "Held", until };
       },
-      Release({ seat }, { tables: { claims }, timers, session }) {
+      Release({ seat }, { tables: { claims }, timers, caller }) {
         const claim = claims.get(seat);
-        if (claim?.user !== customerOf(session) || claim.state !== "Held") return { type: "NotHeld" };
+        if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
         claims.delete(seat);
         timers.holdEnds.cancel(seat);
         return { type: "Released" };
       },
-      Buy({ seat }, { tables: { claims, orders }, timers, work, session, id }) {
+      Buy({ seat }, { tables: { claims, orders }, timers, work, caller, id }) {
         const claim = claims.get(seat);
-        if (claim?.user !== customerOf(session) || claim.state !== "Held") return { type: "NotHeld" };
+        if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
         const price = priceOf(seat);
         claims.put({ ...claim, state: "Paying" });
         orders.put({ id, user: claim.user, seat, price, state: "Charging" });
@@ -57,20 +66,19 @@ export function tickets(): Service<Types> {
     },
 
     queries: {
-      // This handler does not read the session, so the server computes one answer for all watchers.
+      // This handler does not read the caller, so the server computes one answer for all watchers.
       GetSeats: (_, { tables }) => ({ type: "SeatMap", taken: tables.claims.range() }),
-      GetAccount: (_, { tables, session }) => ({
+      GetAccount: (_, { tables, caller }) => ({
         type: "Account",
-        claims: tables.claims.byUser.range({ prefix: [customerOf(session)] }),
-        orders: tables.orders.byUser.range({ prefix: [customerOf(session)], reverse: true, limit: 20 }),
+        claims: tables.claims.byUser.range({ prefix: [caller.name] }),
+        orders: tables.orders.byUser.range({ prefix: [caller.name], reverse: true, limit: 20 }),
       }),
     },
   });
 }
 
-function customerOf({ user }: SessionInfo): string {
-  if (user === undefined) throw new Error("only a customer who has signed in can do this");
-  return user;
+function isCustomer({ role }: Caller): boolean {
+  return role === "Customer";
 }
 
 /** A throw undoes all that the handler has changed. The job then stays with its error, and the handler is called again. */

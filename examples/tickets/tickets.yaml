@@ -9,6 +9,9 @@ frame: { version: u8, tag: u8, maxSize: 64KiB }
 
 systemTables: { since: 1 }
 
+caller: Caller
+statuses: { NotHeld: 404 }
+
 types:
   User: { type: string<u8>, length: 1..64, example: ada, doc: "A customer's name." }
 
@@ -23,6 +26,16 @@ types:
   Time: { type: u53, as: instant, unit: ms, example: 1767225600000, doc: "A time since the Unix epoch." }
   OrderId: { type: u53, example: 17, doc: "Identifies an order. Later orders have greater ids." }
   Note: { type: string<u16>, length: 0..1024, example: receipt 1042, doc: "A text from the payment provider." }
+
+  Role:
+    doc: What a caller is.
+    enum: u8
+    unknown: reject
+    values:
+      Customer: { tag: 1, doc: "Holds and buys seats." }
+      Worker: { tag: 2, doc: "Collects payments." }
+
+  Caller: { doc: "What the server knows of a caller.", struct: { role: Role, name: User } }
 
   SeatState:
     doc: Why a seat is not free.

@@ -48,12 +48,17 @@ class Service(Protocol[Worker]):
 
 
 class ServiceError(Exception):
-    """A request has no answer. `outcome` is "not-applied", "unknown" or "applied"."""
+    """A request has no answer. `outcome` is "not-applied", "unknown" or "applied".
 
-    def __init__(self, detail: str, code: str, outcome: str) -> None:
+    `code` is ERR_UNAUTHORIZED for a wrong token, ERR_FORBIDDEN for a call that a rule forbids, and ERR_OVERLOADED
+    if the caller's share of a limit is used up. `retry_after_seconds` is the pause that the server has asked for.
+    """
+
+    def __init__(self, detail: str, code: str, outcome: str, retry_after_seconds: float = 0) -> None:
         super().__init__(f"{detail} ({outcome})")
         self.code = code
         self.outcome = outcome
+        self.retry_after_seconds = retry_after_seconds
 
 
 @dataclass(frozen=True)
@@ -140,7 +145,7 @@ class Members:
         return int(reply.headers["Work-Timeout-Ms"]) / 1000
 
     def _post(self, path: str, body: bytes, headers: Mapping[str, str] | None = None) -> Reply:
-        """Repeats a request until it has its answer. A refusal is an answer. Raises ServiceError."""
+        """Repeats a request until it has its answer. A refusal of any status is an answer. Raises ServiceError."""
         ends_at = time.monotonic() + self._patience_seconds
         is_unknown, pause = False, 0.05
         while True:
@@ -148,7 +153,7 @@ class Members:
             try:
                 reply = self._once(at, path, body, {"Content-Type": BYTES, **self._headers, **(headers or {})})
             except (OSError, http.client.HTTPException) as error:
-                detail, code, wait = f"{self._urls[at].geturl()}: {error}", "", 0.0
+                detail, code, asked = f"{self._urls[at].geturl()}: {error}", "", 0.0
                 outcome = "not-applied" if isinstance(error, ConnectionRefusedError) else "unknown"
             else:
                 if reply.status == 204 or reply.headers.get_content_type() == BYTES:
@@ -157,12 +162,12 @@ class Members:
                 if reply.status not in PASSING:
                     raise ServiceError(detail, code, "unknown" if is_unknown and outcome != "applied" else outcome)
                 after = reply.headers.get("Retry-After", "")
-                wait = float(after) if after.isdecimal() else 0.0
+                asked = float(after) if after.isdecimal() else 0.0
             is_unknown = is_unknown or outcome == "unknown"
             self._next = (at + 1) % len(self._urls)
-            wait, pause = max(wait, random.uniform(0, pause)), min(2 * pause, 2.0)
+            wait, pause = max(asked, random.uniform(0, pause)), min(2 * pause, 2.0)
             if time.monotonic() + wait > ends_at:
-                raise ServiceError(detail, code, "unknown" if is_unknown else "not-applied")
+                raise ServiceError(detail, code, "unknown" if is_unknown else "not-applied", asked)
             time.sleep(wait)
 
     def _once(self, at: int, path: str, body: bytes, headers: Mapping[str, str]) -> Reply:

@@ -14,7 +14,20 @@ frame: { version: u8, tag: u8 }
 # The service keeps failed timers and jobs, and an operator can see and mend its rows.
 systemTables: { since: 1 }
 
+# Each caller has these claims, and src/warehouse.ts has a rule for each call.
+caller: Claims
+
 types:
+  Role:
+    doc: What a caller is.
+    enum: u8
+    unknown: reject
+    values:
+      Admin: { tag: 1, doc: "Runs the warehouse." }
+      Customer: { tag: 2, doc: "Buys from it." }
+      Worker: { tag: 3, doc: "Deals with the supplier." }
+
+  Claims: { doc: "What the server knows of a caller.", struct: { role: Role } }
   Item: { type: string<u8>, length: 1.., example: apples, doc: "Names a kind of item." }
   Count: { type: u53, example: 5, doc: "A number of items." }
   ReservationId: { type: u53, example: 17, doc: "Names a reservation." }

@@ -112,7 +112,15 @@ describeWithBrowser("the ticket shop", () => {
     expect(await hold()).toBe(first);
   });
 
+  test("answers the release of a seat that is not held with the status of its schema", async () => {
+    const headers = { authorization: "Bearer gus", "content-type": "application/json" };
+    const response = await fetch(`${site}/commands/Release`, { method: "POST", headers, body: '{"seat":"H2"}' });
+    expect([response.status, await response.json()]).toMatchObject([404, { refusal: { type: "NotHeld" } }]);
+  });
+
   test("gives no work to a customer", async () => {
+    const poll = await fetch(`${site}/work/Charge`, { method: "POST", headers: { authorization: "Bearer eve" } });
+    expect(poll.status).toBe(403);
     const connecting = connect({
       members: { "node-1": `${site.replace("http", "ws")}/hawser` },
       transport: webSocket({ token: "eve" }),

@@ -147,9 +147,33 @@ test("its worker fetches what was ordered, and the README's curl adds its items 
   expect(answers).toEqual(Array(2).fill('{"type":"Done","count":7}'));
 });
 
+test("with the user of its README, a call over HTTP needs his token and his role, in every language", async () => {
+  const [user = "", claims = "", command = ""] = readme(/```bash\n([\s\S]*?)\n```/g)[1]?.split("\n") ?? [];
+  execFileSync("bash", ["-c", `${user} && ${claims}`], { cwd: service });
+  const stop = await start(Object.fromEntries(command.split(" ", 2).map((setting) => setting.split("="))));
+  const [, TOKEN = ""] = readFileSync(join(service, "users"), "utf8").trim().split(" ");
+  const statusOf = async (path: string, token: string) => {
+    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
+    const request = { method: "POST", headers, body: '{"item": "plums", "count": 1}' };
+    return (await fetch(`${environment["URLS"]}/commands/${path}`, request)).status;
+  };
+  const statuses = [await statusOf("Reserve", "wrong"), await statusOf("Reserve", TOKEN), await statusOf("Add", TOKEN)];
+  const clients = ["python", "go"].map((language) =>
+    spawnSync("npm", ["run", `client:${language}`], { cwd: service, encoding: "utf8", env: { ...environment, TOKEN } }),
+  );
+  await stop();
+  expect(statuses).toEqual([401, 200, 403]);
+  for (const client of clients)
+    expect(client).toMatchObject({ status: 1, stderr: expect.stringMatching(/may not .*Add.*\(not-applied\)/) });
+});
+
 /** Runs `npm start` until it serves. Returns a function that ends it by SIGTERM, and resolves with its exit. */
-async function start(): Promise<() => Promise<unknown>> {
-  const server = spawn("npm", ["start"], { cwd: service, env: environment, stdio: ["ignore", "pipe", "ignore"] });
+async function start(settings: NodeJS.ProcessEnv = {}): Promise<() => Promise<unknown>> {
+  const server = spawn("npm", ["start"], {
+    cwd: service,
+    env: { ...environment, ...settings },
+    stdio: ["ignore", "pipe", "ignore"],
+  });
   const ended = once(server, "exit");
   for await (const line of createInterface({ input: server.stdout })) {
     if (line.includes(SERVING)) break;
@@ -167,19 +191,20 @@ test("its own test passes", () => {
   expect(status).toBe(0);
 });
 
-test("a command that is added to the schema alone is shown by the compiler, which asks for its handler", () => {
-  const [message = "", flow = "", handler = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
+test("a command that is added to the schema alone is shown by the compiler, which asks for its rule and its handler", () => {
+  const [message = "", flow = "", rule = "", handler = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
   insert("schema.yaml", "  result:\n", `${message}\n`);
   insert("schema.yaml", "  read: {", flow);
   const missing = npm(service, "test");
   expect(missing.status).not.toBe(0);
-  const complaints = missing.stdout.split("\n").filter((line) => line.includes("error TS"));
-  expect(complaints).toEqual([expect.stringMatching(/^src\/warehouse\.ts.*'Take' is missing/)]);
+  const complaints = missing.stdout.split(/^(?=\S)/m).filter((text) => text.includes("error TS"));
+  expect(complaints).toEqual(Array(2).fill(expect.stringMatching(/^src\/warehouse\.ts.*'Take' is missing/s)));
 
+  insert("src/warehouse.ts", "      Reserve: ", rule);
   insert("src/warehouse.ts", "      Reserve(", handler);
   insert("src/warehouse.test.ts", '  assert.deepEqual(await client.query({ type: "Read", item: "pears"', takes);
   const { status, stdout } = npm(service, "test");
-  expect(stdout).toContain("# pass 4");
+  expect(stdout).toContain("# pass 5");
   expect(status).toBe(0);
 });
 
@@ -198,7 +223,7 @@ test("an edit that makes the stored data unreadable is refused at the start", ()
 });
 
 test("a release as its README describes it keeps all data, and serves old and new clients", async () => {
-  const [, , , version = "", field = "", rule = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
+  const [, , , , version = "", field = "", rule = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
   const [, freeze = ""] = readme(/```sh\n([\s\S]*?)\n```/g);
   expect(spawnSync(freeze, { cwd: service, shell: true }).status).toBe(0);
   edit("schema.yaml", "\n    Reserve:\n", "        note: Item?\n\n    Reserve:\n");

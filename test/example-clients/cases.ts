@@ -3,14 +3,16 @@ import { once } from "node:events";
 import { connect } from "hawser/client";
 import { type ConsensusEngine, startServer, UnavailableError } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
+import { service } from "hawser/service";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
+import { type AnyTypes, buildService } from "../support/build-service.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { slowed } from "../support/slowed-engine.ts";
 
 /**
  * Starts a program of this folder with the arguments HOST:PORT TASK NUMBER. It prints "ready" when it has a session, and
- * an error before it ends with 1. Every time limit that the task does not name is an hour.
+ * an error before it ends with 1, or with 3 if a call is forbidden. Every time limit that the task does not name is an hour.
  *
  * - `count`: submits NUMBER commands.
  * - `wait`: submits one command, with a time limit of NUMBER ms.
@@ -62,6 +64,20 @@ export function testExampleClient(start: StartClient, afterSilence: "ends" | "co
     expect(commands.length).toBe(3);
   });
 
+  test("tells a forbidden command from other failures", async (context) => {
+    const { definition } = await buildService<AnyTypes<never> & { caller: { rank: number } }>(COUNTING);
+    const stateMachine = service(definition, {
+      allow: { Count: () => false },
+      commands: { Count: () => ({ type: "Counted" }) },
+      queries: {},
+      work: {},
+    });
+    const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport: () => {} };
+    await using server = await startServer({ ...options, stateMachine, claims: () => ({ rank: 1 }) });
+    const { ended } = run(context, Number(new URL(server.address).port), "count", 1);
+    expect(await ended).toMatch(/^ready\nforbidden: [^[]*Count.*\nexit 3$/);
+  });
+
   test("gives up a call that gets no answer", async (context) => {
     let release = () => {};
     const stall = new Promise<void>((resolve) => {
@@ -92,6 +108,20 @@ export function testExampleClient(start: StartClient, afterSilence: "ends" | "co
     expect(await client.ended).toMatch(/^ready\n.+\nexit 1$/);
   });
 }
+
+/** Magic, version and tag spell "count", so that the command of the programs is a frame of this schema. */
+const COUNTING = `
+protocol: counting
+doc: Has one command.
+versions: { 1: { status: draft, packing: byte, wire: 0x6e, doc: First. } }
+frame: { magic: cou, version: u8, tag: u8 }
+caller: Claims
+types: { Claims: { doc: Of a caller., struct: { rank: { type: u8, example: 1, doc: A number. } } } }
+messages:
+  command: { Count: { tag: 0x74, doc: Counts. } }
+  result: { Counted: { tag: 1, doc: Done. } }
+flows: { count: { ask: Count, answer: [Counted] } }
+`;
 
 /** A service that notes its commands. "piece" adds work, and "done ID" completes it. */
 async function serve(beforeProposal: () => Promise<void> = async () => {}) {

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strconv"
@@ -49,6 +50,9 @@ func main() {
 func check(err error) {
 	if err != nil {
 		fmt.Println(err)
+		if errors.Is(err, ErrForbidden) {
+			os.Exit(3)
+		}
 		os.Exit(1)
 	}
 }

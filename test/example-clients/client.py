@@ -2,7 +2,7 @@
 
 import sys
 
-from session import Session, SessionError
+from session import ForbiddenError, Session, SessionError
 from zmtp_client import ZmtpClient, ZmtpError
 
 
@@ -21,6 +21,9 @@ def main(address: str, task: str, number: int) -> None:
 
 try:
     main(sys.argv[1], sys.argv[2], int(sys.argv[3]))
+except ForbiddenError as error:
+    print(f"forbidden: {error}")
+    sys.exit(3)
 except (OSError, SessionError, ZmtpError) as error:
     print(error)
     sys.exit(1)

@@ -12,9 +12,28 @@ import { tickets } from "../../examples/tickets/tickets.ts";
 /** The state machine of the example `npm run tickets`, and the types that its schema gives. */
 async function shop() {
   const machine = testMachine(tickets, { codec: clientCodec(1) });
-  const [ann, bob] = [await machine.session({ user: "ann" }), await machine.session({ user: "bob" })];
-  return { machine, ann, bob, seats: await bob.watch({ type: "GetSeats" }) };
+  const [ann, bob] = [await machine.session(customer("ann")), await machine.session(customer("bob"))];
+  return { machine, ann, bob, worker: await machine.session(WORKER), seats: await bob.watch({ type: "GetSeats" }) };
 }
+
+const customer = (name: string) => ({ user: name, claims: { role: "Customer", name } });
+const WORKER = { claims: { role: "Worker", name: "worker" } };
+
+test("only customers hold seats and see them, and only a worker's payment counts", async () => {
+  const { machine, ann, worker, seats } = await shop();
+  const forbidden = { code: "ERR_FORBIDDEN", outcome: "not-applied" };
+  for (const other of [worker, await machine.session({ user: "eve" })]) {
+    for (const type of ["Hold", "Release", "Buy"] as const)
+      await expect(other.submit({ type, seat: "C7" })).rejects.toMatchObject(forbidden);
+    for (const type of ["GetSeats", "GetAccount"] as const)
+      await expect(other.query({ type })).rejects.toMatchObject(forbidden);
+  }
+  await ann.submit({ type: "Hold", seat: "C7" });
+  await ann.submit({ type: "Buy", seat: "C7" });
+  const pay = async () => (await ann.takeWork("Charge"))?.done({ type: "Charged", receipt: "none" });
+  await Promise.allSettled([pay()]);
+  expect(seats.latest.taken).toEqual([{ seat: "C7", state: "Paying" }]);
+});
 
 test("of two customers in one entry the first gets the seat, until the hold ends", async () => {
   const { machine, ann, bob, seats } = await shop();
@@ -31,12 +50,12 @@ test("of two customers in one entry the first gets the seat, until the hold ends
 
 test("a payment whose order is missing is booked when an operator has put the order back", async () => {
   const machine = await testService(tickets, { codec: clientCodec(1), expectedErrors: /has lost its row/ });
-  const ann = await machine.session({ user: "ann" });
+  const [ann, worker] = [await machine.session(customer("ann")), await machine.session(WORKER)];
   await ann.submit({ type: "Hold", seat: "A1" });
   await ann.submit({ type: "Buy", seat: "A1" });
   const orders = machine.tables.orders.range();
   for (const { id } of orders) await machine.operator.delete("orders", id);
-  await (await ann.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
+  await (await worker.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
   expect(machine.jobs()).toMatchObject([{ state: "failed", result: { receipt: "r1" } }]);
   for (const order of orders) await machine.operator.put("orders", order);
   for (const job of machine.jobs()) await machine.operator.retry(job);
@@ -45,7 +64,7 @@ test("a payment whose order is missing is booked when an operator has put the or
 });
 
 test("a seat is sold at the second attempt, and free again after the last failure", async () => {
-  const { machine, ann, bob, seats } = await shop();
+  const { machine, ann, bob, worker, seats } = await shop();
   for (const [seat, failures] of [
     ["A1", 1],
     ["H16", 4],
@@ -53,10 +72,10 @@ test("a seat is sold at the second attempt, and free again after the last failur
     await ann.submit({ type: "Hold", seat });
     await ann.submit({ type: "Buy", seat });
     for (let attempt = 0; attempt < failures; attempt++) {
-      await (await bob.takeWork("Charge"))?.fail("busy");
+      await (await worker.takeWork("Charge"))?.fail("busy");
       await machine.advance(HOLD_MS);
     }
-    await (await bob.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
+    await (await worker.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
   }
   expect(seats.latest.taken).toEqual([{ seat: "A1", state: "Sold" }]);
   expect((await ann.query({ type: "GetAccount" })).orders).toMatchObject([

@@ -3,8 +3,13 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { httpApi } from "hawser/http";
+import { startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { service } from "hawser/service";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
+import { type AnyTypes, buildService } from "../../test/support/build-service.ts";
 import { startMigratingClub } from "../../test/support/migrating-club.ts";
 import { sourceFlags } from "../../test/support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../../test/support/real-etcd.ts";
@@ -161,6 +166,60 @@ func main() {
 }
 `;
 
+/** Each sends the frames in FRAMES as the command Run, and prints each result's frame, or what its error says. */
+const PYTHON_ERRORS = `
+import os
+from types import SimpleNamespace
+from members import Members, ServiceError
+
+for frame in os.environ["FRAMES"].split():
+    request = SimpleNamespace(kind="command", name="Run", frame=bytes.fromhex(frame), idempotency_key=None)
+    try:
+        print(Members.from_environment().send(request).hex())
+    except ServiceError as error:
+        print(error.code, error.outcome, int(error.retry_after_seconds / 60))
+`;
+const GO_ERRORS = `package main
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"os"
+	"strings"
+
+	"example.com/hawser-client/members"
+)
+
+func main() {
+	for _, text := range strings.Fields(os.Getenv("FRAMES")) {
+		frame, _ := hex.DecodeString(text)
+		result, err := members.FromEnvironment().Send(context.Background(), members.Request{Kind: "command", Name: "Run", Frame: frame})
+		if problem, isProblem := err.(*members.Error); isProblem {
+			fmt.Println(problem.Code, problem.Outcome, int(problem.RetryAfter.Minutes()))
+		} else {
+			fmt.Printf("%x\\n", result)
+		}
+	}
+}
+`;
+
+const GUARDED = `
+protocol: guarded
+doc: Has a rule, and a refusal with a status.
+versions: { 1: { status: draft, packing: byte, doc: First. } }
+frame: { version: u8, tag: u8 }
+caller: Claims
+statuses: { Missing: 404, Locked: 403 }
+types:
+  N: { type: u8, example: 1, doc: A number. }
+  Claims: { doc: Of a caller., struct: { rank: N } }
+messages:
+  command: { Run: { tag: 1, doc: Is refused., fields: { n: N } } }
+  result: { Done: { tag: 1, doc: Yes. }, Missing: { tag: 2, doc: No. }, Locked: { tag: 3, doc: Not now. } }
+flows: { run: { ask: Run, answer: [Done], refusal: [Missing, Locked] } }
+`;
+
 beforeAll(async () => {
   for (const language of ["python", "go"]) {
     cpSync(join(root, "templates", language), join(folder, language), { recursive: true });
@@ -175,7 +234,22 @@ beforeAll(async () => {
   writeFileSync(join(python, "send.py"), PYTHON_SEND);
   mkdirSync(join(go, "send"));
   writeFileSync(join(go, "send/main.go"), GO_SEND);
-  await runStep(go, ["go", "build", "-trimpath", "-o", "bin/", "./client", "./worker", "./long", "./send", "."]);
+  writeFileSync(join(python, "errors.py"), PYTHON_ERRORS);
+  mkdirSync(join(go, "errors"));
+  writeFileSync(join(go, "errors/main.go"), GO_ERRORS);
+  await runStep(go, [
+    "go",
+    "build",
+    "-trimpath",
+    "-o",
+    "bin/",
+    "./client",
+    "./worker",
+    "./long",
+    "./send",
+    "./errors",
+    ".",
+  ]);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -204,13 +278,14 @@ test("they pass the usual linters and type checkers", async () => {
 
 async function startMembers(): Promise<{ readonly servers: readonly ServiceProcess[]; readonly URLS: string }> {
   writeFileSync(join(folder, "users"), `ann ${TOKEN}\n`);
+  writeFileSync(join(folder, "claims.json"), '{ "user ann": { "role": "Admin" } }');
   const settings = {
     ETCD: (await startEtcd(1)).endpoints.join(","),
     MEMBERS: (await freePorts(3)).map((port, at) => `m${at}=tcp://127.0.0.1:${port}`).join(","),
     ADMIN_ADDRESS: "off",
     HTTP_ADDRESS: "http://127.0.0.1:0",
     HTTP_USERS: join(folder, "users"),
-    HTTP_WORKERS: "ann",
+    CALLER_CLAIMS: join(folder, "claims.json"),
   };
   const program = [...sourceFlags, join(root, "templates/typescript/src/server.ts")];
   const servers = [0, 1, 2].map((at) => new ServiceProcess(program, { ...settings, MEMBER: `m${at}` }));
@@ -243,6 +318,32 @@ test.each(["python", "go"] as const)(
     const { status, output } = await ended;
     expect([status, result.decode(Buffer.from(output.trim(), "hex"))], output).toEqual([0, { type: "Done" }]);
     expect(people()).toEqual(["m0", "m1", "m2", "m7"]);
+  },
+);
+
+test.each(["python", "go"] as const)(
+  "a client in %s takes a refusal of any status as an answer, and tells a forbidden call from a share that is used up",
+  async (language) => {
+    type Types = Omit<AnyTypes<never>, "work"> & { work: Record<never, never>; caller: { rank: number } };
+    const { definition, api } = await buildService<Types>(GUARDED);
+    const stateMachine = service(definition, {
+      allow: { Run: ({ rank }, { n }) => Number(n) <= rank },
+      commands: { Run: ({ n }) => ({ type: n === 1 ? "Missing" : "Locked" }) },
+      queries: {},
+    });
+    // Three requests at once, perhaps a fourth that overdraws the rate, and the next one after more than half an hour.
+    const limits = { requestsPerSecond: 1 / 2048, burstSeconds: 3 * 2048 };
+    const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
+    const server = await startServer({ ...options, stateMachine, authorize: () => ({ allow: true, limits }) });
+    const http = httpApi({ server, api, user: () => ({ name: "ann", claims: { rank: 2 } }) });
+    onTestFinished(() => http.stop().then(() => server.stop()));
+    const URLS = await http.listen({ address: "http://127.0.0.1:0" });
+    const { output } = await run(folder, programs[language]("errors"), {
+      URLS,
+      TOKEN,
+      FRAMES: "010101 010102 010103 010101 010101",
+    });
+    expect(output).toMatch(/^0102\n0103\nERR_FORBIDDEN not-applied 0\n(0102\n)?(ERR_OVERLOADED not-applied 3\d\n)+$/);
   },
 );
 

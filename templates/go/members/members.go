@@ -36,12 +36,15 @@ var passing = []int{429, 502, 503, 504}
 // Error says why a request has no answer.
 type Error struct {
 	Detail string `json:"detail"`
-	Code   string `json:"code"`
+	// Code is ERR_UNAUTHORIZED for a wrong token, ERR_FORBIDDEN for a call that a rule forbids, and ERR_OVERLOADED
+	// if the caller's share of a limit is used up.
+	Code string `json:"code"`
 	// Outcome is "not-applied", "unknown" or "applied".
 	Outcome string `json:"outcome"`
+	// RetryAfter is the pause that the server has asked for.
+	RetryAfter time.Duration `json:"-"`
 
 	isFinal bool
-	wait    time.Duration
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s (%s)", e.Detail, e.Outcome) }
@@ -148,7 +151,7 @@ func (m *Members) Extend(ctx context.Context, timeout time.Duration) (time.Durat
 	return time.ParseDuration(response.Header.Get("Work-Timeout-Ms") + "ms")
 }
 
-// post repeats a request until it has its answer. A refusal is an answer.
+// post repeats a request until it has its answer. A refusal is an answer, whatever its status.
 func (m *Members) post(ctx context.Context, path string, header http.Header, body []byte) (*http.Response, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -163,12 +166,12 @@ func (m *Members) post(ctx context.Context, path string, header http.Header, bod
 		if isUnknown = isUnknown || problem.Outcome == "unknown"; isUnknown && problem.Outcome != "applied" {
 			problem.Outcome = "unknown"
 		}
-		if problem.isFinal {
+		if deadline, _ := ctx.Deadline(); problem.isFinal || problem.RetryAfter > time.Until(deadline) {
 			return nil, nil, problem
 		}
 		m.next.CompareAndSwap(at, at+1)
 		select {
-		case <-time.After(max(problem.wait, chance.N(pause))):
+		case <-time.After(max(problem.RetryAfter, chance.N(pause))):
 		case <-ctx.Done():
 			return nil, nil, problem
 		}
@@ -206,6 +209,6 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, body
 	problem := &Error{Detail: "the answer has the status " + response.Status, Outcome: "unknown"}
 	_ = json.Unmarshal(body, problem)
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
-	problem.wait, problem.isFinal = time.Duration(seconds)*time.Second, !slices.Contains(passing, response.StatusCode)
+	problem.RetryAfter, problem.isFinal = time.Duration(seconds)*time.Second, !slices.Contains(passing, response.StatusCode)
 	return nil, nil, problem
 }

@@ -15,6 +15,19 @@ test("what is added is in stock", async () => {
   assert.deepEqual(await client.query({ type: "Read", item: "pears" }), { type: "Stock", count: 0 });
 });
 
+test("a customer reserves items but adds none, and a user without claims can do nothing", async () => {
+  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const ann = await machine.session({ user: "ann", claims: { role: "Admin" } });
+  const bob = await machine.session({ user: "bob", claims: { role: "Customer" } });
+  const eve = await machine.session({ user: "eve" });
+  await ann.submit({ type: "Add", item: "apples", count: 5 });
+
+  assert.equal((await bob.submit({ type: "Reserve", item: "apples", count: 3 })).type, "Reserved");
+  await assert.rejects(bob.submit({ type: "Add", item: "apples", count: 3 }), { code: "ERR_FORBIDDEN" });
+  await assert.rejects(eve.query({ type: "Read", item: "apples" }), { code: "ERR_FORBIDDEN" });
+  assert.deepEqual(await bob.query({ type: "Read", item: "apples" }), { type: "Stock", count: 2 });
+});
+
 test("reserved items come back after a minute", async () => {
   const machine = await testService(warehouse, { codec: clientCodec(1) });
   const client = await machine.session();
