@@ -1,24 +1,28 @@
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import type { ClientIdentity, Pass } from "../protocol/server/client-identity.ts";
-import type { ConnectionId } from "../protocol/server/server-events.ts";
+import type { ConnectionId, ServerEvent } from "../protocol/server/server-events.ts";
 import { proofs } from "./admission.ts";
 import type { Ending, Gate } from "./gate.ts";
 import type { Stay, Stays } from "./stays.ts";
 
-/** Ends a connection. `isWorker`: whether it has stated a kind of work. */
-export type EndConnection = (connectionId: ConnectionId, ending: Ending, isWorker: boolean) => void;
+/** The member whose connections these are. */
+export interface ConnectionHolder {
+  /** Closes a connection, and reports nothing more of it. */
+  drop(connectionId: ConnectionId): void;
+  step(event: ServerEvent & { readonly type: "dismissed" | "connectionLost" }): void;
+}
 
 /** Brings the connections of all transports before the gate: at their beginning, at each handshake, and while they stay. */
 export class GatedConnections {
   readonly #gate: Gate;
   readonly #stays: Stays;
-  readonly #end: EndConnection;
+  readonly #holder: ConnectionHolder;
   readonly #open = new Map<ConnectionId, Stay>();
 
-  constructor(gate: Gate, stays: Stays, end: EndConnection) {
+  constructor(gate: Gate, stays: Stays, holder: ConnectionHolder) {
     this.#gate = gate;
     this.#stays = stays;
-    this.#end = end;
+    this.#holder = holder;
   }
 
   /** Returns the stamp and the account of the connection, if the service has rules. */
@@ -30,7 +34,7 @@ export class GatedConnections {
       entrant: this.#gate.enter(client, proof?.claims),
       proof,
       work: undefined,
-      end: (ending) => this.#end(connectionId, ending, (stay.work?.length ?? 0) > 0),
+      end: (ending) => this.#shutOut(connectionId, stay, ending),
     };
     this.#open.set(connectionId, stay);
     this.#stays.keep(stay);
@@ -58,5 +62,14 @@ export class GatedConnections {
     stay.work = [...new Set([...(stay.work ?? []), ...work])];
     this.#stays.judge(stay);
     return undefined;
+  }
+
+  /** The client connects again, and is refused or continues its session with its new claims. */
+  #shutOut(connectionId: ConnectionId, { work = [] }: Stay, { type }: Ending): void {
+    this.#holder.drop(connectionId);
+    if (work.length > 0 && type !== "outdated")
+      this.#holder.step({ type: "dismissed", connectionId, mayReturn: type === "unproven" });
+    this.forget(connectionId);
+    this.#holder.step({ type: "connectionLost", connectionId });
   }
 }

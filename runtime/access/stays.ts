@@ -22,6 +22,21 @@ export interface StayLimits {
   readonly callersReviewedAtOnce: number;
 }
 
+/** The time of a server, or of the simulator, in monotonic milliseconds. */
+export interface StayClock {
+  now(): number;
+  /** Returns a function that stops the wait. */
+  after(delayMs: number, run: () => void): () => void;
+}
+
+const machineClock: StayClock = {
+  now: () => performance.now(),
+  after(delayMs, run) {
+    const timer = setTimeout(run, delayMs).unref();
+    return () => clearTimeout(timer);
+  },
+};
+
 /**
  * Asks the gate again about everything that stays open. Each stay has its own time for that, so the checks are spread as the
  * arrivals were, and none waits for another's token. A stay whose rules have read a row is also checked when that row changes.
@@ -29,6 +44,7 @@ export interface StayLimits {
 export class Stays {
   readonly #gate: Gate;
   readonly #limits: StayLimits;
+  readonly #clock: StayClock;
   readonly #all = new Set<Stay>();
   /** When the next check of a stay is due, earliest first, in monotonic milliseconds. */
   readonly #due = new Map<Stay, number>();
@@ -36,10 +52,11 @@ export class Stays {
   readonly #asking = new Map<Stay, number>();
   readonly #reads = new RuleReads<Stay>();
   readonly #repeatable = new Set<FindUser | undefined>();
-  #timer: NodeJS.Timeout | undefined;
+  #stopTimer: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(gate: Gate, limits: StayLimits) {
+  constructor(gate: Gate, limits: StayLimits, clock: StayClock = machineClock) {
+    this.#clock = clock;
     this.#gate = gate;
     this.#limits = limits;
   }
@@ -54,8 +71,8 @@ export class Stays {
     if (this.#isStopped) return;
     this.#all.add(stay);
     if (!this.#gate.hasRules && !this.#rechecks(stay.proof)) return;
-    this.#due.set(stay, performance.now() + this.#limits.callerReviewMs);
-    this.#timer ??= setTimeout(this.#checkDue, this.#limits.callerReviewMs).unref();
+    this.#due.set(stay, this.#clock.now() + this.#limits.callerReviewMs);
+    this.#stopTimer ??= this.#clock.after(this.#limits.callerReviewMs, this.#checkDue);
     if (stay.work !== undefined) this.judge(stay);
   }
 
@@ -95,7 +112,7 @@ export class Stays {
 
   stop(): void {
     this.#isStopped = true;
-    clearTimeout(this.#timer);
+    this.#stopTimer?.();
     for (const stay of this.#all) this.leave(stay);
   }
 
@@ -107,7 +124,7 @@ export class Stays {
 
   readonly #checkDue = (): void => {
     const { callerReviewMs, callersReviewedAtOnce } = this.#limits;
-    const now = performance.now();
+    const now = this.#clock.now();
     let room = callersReviewedAtOnce;
     for (const [stay, dueAt] of this.#due) {
       if (dueAt > now || room === 0) break;
@@ -122,11 +139,11 @@ export class Stays {
     const [nextAt] = this.#due.values();
     // Stays that are due at nearly the same time share one timer.
     const pauseMs = room === 0 ? 0 : Math.max((nextAt ?? 0) - now, callerReviewMs / TIMERS_PER_PERIOD_MAX);
-    this.#timer = nextAt === undefined ? undefined : setTimeout(this.#checkDue, pauseMs).unref();
+    this.#stopTimer = nextAt === undefined ? undefined : this.#clock.after(pauseMs, this.#checkDue);
   };
 
   async #ask(stay: Stay, proof: Proof): Promise<void> {
-    this.#asking.set(stay, performance.now());
+    this.#asking.set(stay, this.#clock.now());
     const found = await proof.again();
     this.#asking.delete(stay);
     this.judge(stay, found);

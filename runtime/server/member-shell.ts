@@ -3,7 +3,7 @@ import { encodeLogMessage } from "../../generated/log/codec.ts";
 import { decodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, Member } from "../../generated/protocol/messages.ts";
 import { GatedConnections } from "../access/connections.ts";
-import { type Ending, Gate } from "../access/gate.ts";
+import { Gate } from "../access/gate.ts";
 import { Stays } from "../access/stays.ts";
 import type { Application, Entry, SnapshotRef } from "../engine/consensus.ts";
 import { lent } from "../engine/lent-memory.ts";
@@ -112,7 +112,10 @@ export class MemberShell {
           : state.versions.version,
     });
     this.stays = new Stays(this.gate, limits);
-    this.#gated = new GatedConnections(this.gate, this.stays, (...ended) => this.#shutOut(...ended));
+    this.#gated = new GatedConnections(this.gate, this.stays, {
+      drop: (connectionId) => this.listener?.drop(connectionId),
+      step: (event) => this.step(event),
+    });
     this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
     this.loading = new LoadWatch(options.onReport);
@@ -259,13 +262,6 @@ export class MemberShell {
       () => this.step({ type: "look" }),
       this.#options.limits.endpoint.deadlineLookMs,
     ).unref();
-  }
-
-  /** The client connects again, and is refused or continues its session with its new claims. */
-  #shutOut(connectionId: RoutingId, { type }: Ending, isWorker: boolean): void {
-    this.listener?.drop(connectionId);
-    if (isWorker && type !== "outdated") this.step({ type: "dismissed", connectionId, mayReturn: type === "unproven" });
-    this.#lost(connectionId);
   }
 
   #lost(connectionId: RoutingId): void {
