@@ -9,6 +9,7 @@ import { type MemberLimits, limits as memberLimits } from "./protocol/member/lim
 import { type ReplicatedLimits, limits as replicatedLimits } from "./protocol/replicated/limits.ts";
 import { type ServerEndpointLimits, limits as serverEndpointLimits } from "./protocol/server/limits.ts";
 import { type SharedLimits, limits as sharedLimits } from "./protocol/shared/limits.ts";
+import { type RunLimits, limits as runLimits } from "./run/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
 import { type TelemetryLimits, limits as telemetryLimits } from "./telemetry/limits.ts";
 import { type TransportLimits, limits as transportLimits } from "./transport/limits.ts";
@@ -29,6 +30,7 @@ export interface Limits
     ServerEndpointLimits,
     ServerLimits,
     ReplicatedLimits,
+    RunLimits,
     SharedLimits,
     TelemetryLimits,
     TransportLimits {}
@@ -51,6 +53,7 @@ export const limits: Limits = Object.create(Object.prototype, {
       serverEndpointLimits,
       serverLimits,
       replicatedLimits,
+      runLimits,
       sharedLimits,
       telemetryLimits,
       transportLimits,

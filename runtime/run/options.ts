@@ -28,7 +28,7 @@ export interface RunOptions
   readonly api?: HttpApiOptions["api"] | undefined;
   /** Whether pages and programs can connect by WebSocket, at `/hawser` of the HTTP address. Needs the package `ws`. */
   readonly webSocket?: boolean | undefined;
-  /** Finds the user of a token, for HTTP and WebSocket. Default: the users of `--http-users`, if that is given. */
+  /** Finds the user of a token, for HTTP and WebSocket. Default: the users of `--http-users` and of JWTs, if settings give them. */
   readonly user?: FindUser | undefined;
   /** Answers all other requests at the HTTP address, such as those for a page. An application of Express fits. */
   readonly onRequest?: ((request: IncomingMessage, response: ServerResponse) => unknown) | undefined;
@@ -79,6 +79,7 @@ export const DEFAULTS: SettingDefaults = {
   address: "tcp://127.0.0.1:7000",
   httpAddress: "http://127.0.0.1:8080",
   adminAddress: "http://127.0.0.1:7001",
+  httpJwtToleranceMs: "5000",
   data: "data",
   logLevel: "info",
 };

@@ -2,9 +2,11 @@ import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
 import { type PrometheusTelemetry, prometheus } from "../telemetry/prometheus.ts";
+import { claimsTypeOf } from "./claims-type.ts";
 import { Credentials } from "./credentials.ts";
 import { lineLogger } from "./line-logger.ts";
 import { membershipOf } from "./membership.ts";
+import { logDoors } from "./open-doors.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions } from "./options.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";
@@ -24,7 +26,7 @@ export interface RunningService {
 export interface StartedService extends RunningService, AsyncDisposable {
   /** Where hawser's own clients connect, with the actual port. */
   readonly address: string;
-  /** Reads the files with keys, users and the certificate again. A file that cannot be used changes nothing, and is logged. */
+  /** Reads the keys, the users, the claims and the certificate again. A file that cannot be used changes nothing, and is logged. */
   reload(): void;
   /** Finishes the HTTP requests under way, then stops the server and the admin endpoint. You may call it twice. */
   stop(): Promise<void>;
@@ -55,7 +57,8 @@ export interface PreparedService extends Pick<StartedService, "logger" | "reload
 export function prepareService(options: ProgramOptions, settings: Settings): Promise<PreparedService> {
   return settings.naming(async () => {
     const logger = options.logger ?? lineLogger(settings, process.stdout);
-    const credentials = new Credentials(settings);
+    const log = harmlessLogger(logger);
+    const credentials = new Credentials(settings, claimsTypeOf(options.stateMachine), log);
     const telemetry = prometheus();
     const membership = await membershipOf(settings);
     const web = await WebFront.listen(options, settings, credentials);
@@ -68,7 +71,7 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
         ...membership,
         alsoAt: [...(own.alsoAt ?? []), ...(web?.places ?? [])],
         workers: own.workers ?? web?.workers,
-        claims: credentials.claims(own.claims),
+        claims: credentials.claims(options),
         curve: credentials.curve(own.authorize !== undefined),
         insecure: settings.isOn("insecure"),
         // `createServer` refuses any other number.
@@ -81,26 +84,35 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
       web?.serveApi(server);
       admin = await startAdmin(server, telemetry, settings);
     } catch (error) {
+      credentials.stop();
       return stopAndThrow(async () => web?.stop(), error);
     }
     let stopping: Promise<void> | undefined;
     const stop = (): Promise<void> => {
       stopping ??= Promise.resolve(web?.stop())
+        .finally(() => credentials.stop())
         .finally(() => server.stop())
         .finally(() => admin?.stop());
       return stopping;
     };
     server.stopped.then(stop, stop).catch(() => {});
-    const log = harmlessLogger(logger);
     const reload = (): void => {
-      credentials.reload(log);
+      credentials.reload();
+      void credentials.fetchKeys();
       void server.reviewCallers();
     };
     const controls = { logger, stop, reload };
     const start = async (): Promise<StartedService> => {
       const [member, adminAddress] = [membership.memberId, admin?.address];
       log.info({ member, event: "starting", adminAddress }, "the server starts");
+      void credentials.fetchKeys();
       await settings.naming(() => server.start());
+      const hasRules = credentials.claimsType !== undefined;
+      logDoors(
+        { program: options, settings, addresses: server.addresses, hasRules, http: web?.door, adminAddress },
+        member,
+        log,
+      );
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
       log.info({ member, event: "serving", ...addresses }, "the server serves");
       return { server, ...addresses, ...controls, [Symbol.asyncDispose]: stop };

@@ -2,7 +2,7 @@
 export interface ServiceCatalog {
   /** The whole schema in the schema language, with its imports and without its docs. */
   readonly schema: string;
-  /** The `JsonShapes` of `RowMessage`, `WorkMessage` and `WorkResultMessage` as JSON, as far as the schema has these families. */
+  /** The `JsonShapes` of `RowMessage`, `WorkMessage`, `WorkResultMessage` and `CallerClaimsMessage` as JSON, as far as the schema has these families. */
   readonly json: string;
   readonly layouts: readonly Layout[];
 }

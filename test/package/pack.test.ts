@@ -175,6 +175,20 @@ test("hawser/prometheus needs no other package, and hawser/opentelemetry names t
   });
 });
 
+test("a server with JWTs names the package that it needs", () => {
+  const program = `
+    import { startService } from "hawser/run";
+    const stateMachine = { apply: (command) => command, query: (query) => query, snapshot: () => [], restore: async () => {} };
+    const places = { address: "tcp://127.0.0.1:0", httpAddress: "http://127.0.0.1:0", adminAddress: "off" };
+    const settings = { ...places, httpJwtSecret: "s".repeat(32), httpJwtIssuer: "a", httpJwtAudience: "b" };
+    await startService({ stateMachine, onRequest() {}, settings }).catch(({ message }) => console.log(message));`;
+  const ran = spawnSync(process.execPath, ["--input-type=module", "--eval", program], {
+    cwd: consumer,
+    encoding: "utf8",
+  });
+  expect(ran.stdout).toBe("settings.httpJwtSecret needs the package jose, which is not installed: npm install jose\n");
+});
+
 test.each([
   {
     entryPoint: "hawser/server/lmdb",

@@ -55,6 +55,7 @@ const PARTS: Readonly<Record<string, string>> = {
   telemetry: "telemetry",
   admin: "admin endpoint",
   http: "HTTP API",
+  run: "JWTs",
 };
 
 type Units = readonly (readonly [name: string, size: number])[];

@@ -1,0 +1,47 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { keyFileText } from "../security/key-file-text.ts";
+import { decodeZ85 } from "../security/z85.ts";
+import { parseJson, WireError } from "../wire/index.ts";
+import type { ClaimsType } from "./claims-type.ts";
+
+/** What a file of claims says. */
+export interface ListedClaims {
+  /** By `user NAME` or a public key. */
+  readonly byOwner: ReadonlyMap<string, unknown>;
+  /** Why entries were left out. A mistake in one entry must not undo another entry, which may take access away. */
+  readonly misfits: readonly string[];
+}
+
+/** Reads a JSON object whose keys are `user NAME` or public keys, and whose values are claims. Throws `InvalidArgumentError`. */
+export function parseClaims(bytes: Uint8Array, fileName: string, type: Pick<ClaimsType, "read">): ListedClaims {
+  const byOwner = new Map<string, unknown>();
+  const misfits: string[] = [];
+  for (const [index, [owner, json]] of Object.entries(objectOf(keyFileText(bytes), fileName)).entries()) {
+    const isUser = /^user \S/.test(owner);
+    // Other names are not repeated, because they may be tokens or secret keys.
+    const entry = `entry ${isUser ? JSON.stringify(owner) : index + 1} of ${fileName}`;
+    if (!isUser && (owner.length !== 40 || decodeZ85(owner) === undefined))
+      throw new InvalidArgumentError(`${entry} must be named "user NAME", or by the 40 characters of a public key`);
+    try {
+      byOwner.set(owner, type.read(json));
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      misfits.push(`${entry}: ${error.message.replace(/^\w+\./, "")}`);
+    }
+  }
+  return { byOwner, misfits };
+}
+
+function objectOf(text: string, fileName: string): object {
+  if (text.includes("\uFFFD")) throw new InvalidArgumentError(`${fileName} is not UTF-8`);
+  if (!text.trimStart().startsWith("{"))
+    throw new InvalidArgumentError(`${fileName} must be a JSON object, such as {"user ann": {"role": "Admin"}}`);
+  try {
+    return parseJson(text) as object;
+  } catch (error) {
+    if (!(error instanceof WireError)) throw error;
+    const lineOf = (position: string) => text.slice(0, Number(position)).split(/\r\n?|\n/).length;
+    const problem = error.message.replace(/at position (\d+)/, (_, position) => `in line ${lineOf(position)}`);
+    throw new InvalidArgumentError(`${fileName} cannot be read: ${problem}`);
+  }
+}

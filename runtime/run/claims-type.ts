@@ -1,0 +1,39 @@
+import type { StateMachine } from "../protocol/index.ts";
+import type { Message, ServiceDefinition } from "../service/definition.ts";
+import { jsonCodec } from "../wire/index.ts";
+import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes.ts";
+
+/** The struct that a schema names as its `caller`. */
+export interface ClaimsType {
+  readonly fields: readonly JsonField[];
+  /** The shape that a name stands for; other shapes stay as they are. */
+  resolve(shape: JsonShape): JsonShape;
+  /** Turns the struct's JSON into its value. Throws `WireError`. */
+  read(json: unknown): unknown;
+}
+
+/** Returns `undefined` if the state machine has no schema with `caller`. */
+export function claimsTypeOf(stateMachine: StateMachine): ClaimsType | undefined {
+  // `createServer` checks the state machine later.
+  const { definition }: { readonly definition?: ServiceDefinition } = Object(stateMachine);
+  const codec = definition?.codecs?.callerClaims;
+  if (codec === undefined || definition?.catalog === undefined) return undefined;
+  const shapes: JsonShapes = JSON.parse(definition.catalog.json);
+  const checks = definition.versions.toReversed().map((version) => ({
+    encode: (message: Message) => codec.encode(message, version),
+    decode: (frame: Uint8Array) => codec.decode(frame).message,
+  }));
+  const { fromJsonValue } = jsonCodec<Message & { readonly claims?: unknown }>(shapes, FAMILY, () => checks);
+  const resolve = (shape: JsonShape): JsonShape =>
+    shape.kind === "named" ? resolve(shapes[shape.name] as JsonShape) : shape;
+  const [{ shape }] = (shapes[MESSAGE] as JsonRecordShape).fields as readonly [JsonField];
+  return {
+    fields: (resolve(shape) as JsonRecordShape).fields,
+    resolve,
+    read: (claims) => fromJsonValue({ claims }, { type: MESSAGE }).claims,
+  };
+}
+
+/** The names that the generator gives. */
+const FAMILY = "CallerClaimsMessage";
+const MESSAGE = "ClaimsOfCaller";

@@ -1,0 +1,83 @@
+import type * as Jose from "jose";
+import { namesThisMachine } from "../../access/local.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { packageError } from "../../shell/optional-package.ts";
+import type { Logger } from "../../telemetry/logging.ts";
+import type { ClaimsType } from "../claims-type.ts";
+import type { SettingName } from "../setting-table.ts";
+import type { Settings } from "../settings.ts";
+import { ClaimMapping } from "./claim-mapping.ts";
+import type { JwtRules } from "./jwt-users.ts";
+import { FileKeys, type KeySource, ProviderKeys } from "./key-sources.ts";
+import { secretKey } from "./signing-keys.ts";
+
+/** The setting that gives the keys for JWTs, if one does. Throws `InvalidArgumentError`. */
+export function jwtKeysSetting(settings: Settings): SettingName | undefined {
+  const [name, other] = (["httpJwtKeys", "httpJwtSecret"] as const).filter((one) => settings.text(one) !== undefined);
+  if (name === undefined)
+    settings.require("httpJwtKeys", ["httpJwtIssuer", "httpJwtAudience", "httpJwtClaims", "httpJwtToleranceMs"]);
+  if (name === undefined || other === undefined) return name;
+  throw new InvalidArgumentError(`${settings.nameOf(name)} and ${settings.nameOf(other)} are both set: leave one out`);
+}
+
+/** `keys`: the result of `jwtKeysSetting`. No keys are read or fetched yet. Throws `InvalidArgumentError`. */
+export function jwtRulesOf(
+  settings: Settings,
+  keys: SettingName,
+  type: ClaimsType | undefined,
+  logger: Logger,
+): JwtRules {
+  const [issuer, audiences = []] = [settings.text("httpJwtIssuer"), settings.list("httpJwtAudience")];
+  if (issuer === undefined || audiences.length === 0) {
+    const needed = `${settings.nameOf("httpJwtIssuer")} and ${settings.nameOf("httpJwtAudience")}`;
+    const why = "a provider signs the tokens of other applications with the same keys";
+    throw new InvalidArgumentError(`${settings.nameOf(keys)} needs ${needed}, because ${why}`);
+  }
+  return {
+    issuer,
+    audiences,
+    toleranceMs: settings.number("httpJwtToleranceMs") ?? 0,
+    mapping: new ClaimMapping(settings.list("httpJwtClaims") ?? [], settings.nameOf("httpJwtClaims"), type),
+    source: keys === "httpJwtSecret" ? secretSource(settings) : publicSource(settings, logger),
+  };
+}
+
+/** Rejects with `InvalidArgumentError`. `neededBy`: the name of a setting. */
+export async function loadJose(neededBy: string): Promise<typeof Jose> {
+  try {
+    return await import("jose");
+  } catch (cause) {
+    throw packageError("jose", neededBy, cause);
+  }
+}
+
+function secretSource(settings: Settings): KeySource {
+  const [secret = "", name] = [settings.text("httpJwtSecret"), settings.nameOf("httpJwtSecret")];
+  // Whoever knows a public key could sign with it as a secret.
+  if (/-----BEGIN |"kty"/.test(secret))
+    throw new InvalidArgumentError(
+      `${name} has a key and no secret: name its file in ${settings.nameOf("httpJwtKeys")}`,
+    );
+  if (Buffer.byteLength(secret) < SECRET_BYTES_MIN)
+    throw new InvalidArgumentError(
+      `${name} must have ${SECRET_BYTES_MIN} bytes or more: make one with openssl rand -hex 32`,
+    );
+  return { keys: [secretKey(secret)] };
+}
+
+function publicSource(settings: Settings, logger: Logger): KeySource {
+  const [text = "", name] = [settings.text("httpJwtKeys"), settings.nameOf("httpJwtKeys")];
+  if (!/^https?:\/\//i.test(text)) return new FileKeys();
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url === undefined || url.username !== "" || url.password !== "")
+    throw new InvalidArgumentError(`${name} must be a file, or a URL without a user and a password`);
+  if (url.protocol === "https:" || namesThisMachine(url.host) || settings.isOn("insecure") === true)
+    return new ProviderKeys(url, name, logger);
+  throw settings.wrong(
+    "httpJwtKeys",
+    `anybody on the way could replace the keys: use https://, or set ${settings.nameOf("insecure")}`,
+  );
+}
+
+/** RFC 7518, section 3.2. */
+const SECRET_BYTES_MIN = 32;

@@ -1,0 +1,143 @@
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import type { Logger } from "../../telemetry/logging.ts";
+import { limits } from "../limits.ts";
+import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";
+
+/** The keys that count at present. */
+export interface KeySource {
+  /** Is `undefined` while the keys are not known. */
+  readonly keys: readonly SigningKey[] | undefined;
+  /** Looks for new keys, because a token needs one that is missing. Never rejects. */
+  seek?(): Promise<void>;
+}
+
+/** Keys from a file. */
+export class FileKeys implements KeySource {
+  keys: readonly SigningKey[] = [];
+
+  /** Throws `InvalidArgumentError`, and then changes nothing. */
+  read(bytes: Uint8Array, what: string): void {
+    const keys = parseSigningKeys(bytes, what);
+    if (keys.length === 0) throw new InvalidArgumentError(`${what} ${NO_KEY}`);
+    this.keys = keys;
+  }
+}
+
+/**
+ * The keys at a provider's URL. They are fetched in the background, so a token with a known key never waits for the provider. jose's
+ * own remote set does not fit: while the provider is away it asks again for each token, and refuses all once its keys are old.
+ */
+export class ProviderKeys implements KeySource {
+  readonly #url: URL;
+  readonly #setting: string;
+  readonly #logger: Logger;
+  readonly #stopped = new AbortController();
+  #fetched: { readonly keys: readonly SigningKey[]; readonly at: number } | undefined;
+  #fetching: Promise<void> | undefined;
+  #hasFailed = false;
+  #pausedUntil = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** `setting`: the name of the setting that has the URL. */
+  constructor(url: URL, setting: string, logger: Logger) {
+    this.#url = url;
+    this.#setting = setting;
+    this.#logger = logger;
+  }
+
+  get keys(): readonly SigningKey[] | undefined {
+    const fetched = this.#fetched;
+    return fetched !== undefined && performance.now() - fetched.at < limits.jwtKeysKeptMs ? fetched.keys : undefined;
+  }
+
+  async seek(): Promise<void> {
+    if (performance.now() < this.#pausedUntil) return;
+    await this.#fetchOrJoin();
+    this.#pausedUntil = performance.now() + limits.jwtKeysPauseMs;
+  }
+
+  /** Fetches the keys now, and from then on regularly. Never rejects. */
+  async refresh(): Promise<void> {
+    // The answer to a fetch that is under way may be older than the reason for this call.
+    if (this.#fetching !== undefined) await this.#fetching;
+    await this.#fetchOrJoin();
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    clearTimeout(this.#timer);
+  }
+
+  #fetchOrJoin(): Promise<void> {
+    this.#fetching ??= this.#fetch().finally(() => {
+      this.#fetching = undefined;
+    });
+    return this.#fetching;
+  }
+
+  async #fetch(): Promise<void> {
+    clearTimeout(this.#timer);
+    try {
+      this.#take(parseSigningKeys(await download(this.#url, this.#stopped.signal), "the answer"));
+    } catch (error) {
+      if (!this.#stopped.signal.aborted) this.#fail(error as Error);
+    }
+    if (!this.#stopped.signal.aborted)
+      this.#timer = setTimeout(() => void this.#fetchOrJoin(), limits.jwtKeysRefreshMs).unref();
+  }
+
+  /** An empty set counts too, because the provider may have withdrawn its last key. */
+  #take(keys: readonly SigningKey[]): void {
+    const isNews = this.#hasFailed || this.#fetched === undefined || summary(this.#fetched.keys) !== summary(keys);
+    this.#fetched = { keys, at: performance.now() };
+    this.#hasFailed = false;
+    if (!isNews) return;
+    const fields = { event: "jwtKeysFetched", keyIds: keys.map(({ id }) => id) };
+    if (keys.length > 0) this.#logger.info(fields, `the keys of ${this.#setting} were fetched`);
+    else this.#logger.warn(fields, `the URL of ${this.#setting} ${NO_KEY}, so every JWT is refused`);
+  }
+
+  #fail({ message, cause }: Error): void {
+    this.#hasFailed = true;
+    // `fetch` has the same message for every fault of the network.
+    const problem = cause instanceof Error ? cause.message || (cause as NodeJS.ErrnoException).code : message;
+    const effect = this.keys === undefined ? "no JWT can be checked" : "the last ones stay in use";
+    this.#logger.warn(
+      { event: "jwtKeysFailed", problem },
+      `the keys of ${this.#setting} cannot be fetched, so ${effect}`,
+    );
+  }
+}
+
+async function download(url: URL, stopped: AbortSignal): Promise<Uint8Array> {
+  stopped.throwIfAborted();
+  const ended = new AbortController();
+  const end = () => ended.abort(new Error(`there was no answer within ${limits.jwtKeysTimeoutMs} ms`));
+  const timer = setTimeout(end, limits.jwtKeysTimeoutMs);
+  stopped.addEventListener("abort", end);
+  try {
+    // A redirection could lead away from TLS.
+    const { status, body } = await fetch(url, { signal: ended.signal, redirect: "manual" });
+    if (status !== 200 || body === null) throw new Error(`the answer has the status ${status}`);
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of body) {
+      length += chunk.length;
+      if (length > limits.jwtKeysBytesMax) throw new Error(`the answer has more than ${limits.jwtKeysBytesMax} bytes`);
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+  } finally {
+    clearTimeout(timer);
+    stopped.removeEventListener("abort", end);
+    // Frees the connection if the body was not read.
+    end();
+  }
+}
+
+/** Some providers list their keys in a random order. */
+function summary(keys: readonly SigningKey[]): string {
+  return String(keys.map(({ fingerprint }) => fingerprint).sort());
+}
+
+const NO_KEY = "has no key for signatures by RSA from 2048 bits, P-256, P-384, P-521 or Ed25519";

@@ -1,0 +1,89 @@
+import { createPublicKey, createSecretKey, type JsonWebKey, type KeyObject } from "node:crypto";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { keyFileText } from "../../security/key-file-text.ts";
+
+/** A key that checks the signatures of JWTs. */
+export interface SigningKey {
+  /** A key without an id is tried for every token. */
+  readonly id: string | undefined;
+  readonly key: KeyObject;
+  /** The key decides these, because anybody can write the header of a token. */
+  readonly algorithms: readonly string[];
+  /** Tells whether a key that was read again is the same. */
+  readonly fingerprint: string;
+}
+
+/**
+ * Reads a JWKS, one JWK, or public keys and certificates in PEM. Keys that cannot check a JWT are left out, as RFC 7517, section 5
+ * asks. `what` names the source. Throws `InvalidArgumentError`, whose message has nothing of the text.
+ */
+export function parseSigningKeys(bytes: Uint8Array, what: string): readonly SigningKey[] {
+  const text = keyFileText(bytes).trim();
+  const jwks = text.startsWith("{") ? jwksOfJson(text, what) : jwksOfPem(text, what);
+  if (jwks.some(({ d, k }) => d !== undefined || k !== undefined)) throw secretIn(what);
+  return jwks.flatMap((jwk) => signingKeyOf(jwk) ?? []);
+}
+
+export function secretKey(secret: string): SigningKey {
+  const key = createSecretKey(Buffer.from(secret));
+  return { id: undefined, key, algorithms: ["HS256", "HS384", "HS512"], fingerprint: "the secret" };
+}
+
+function jwksOfJson(text: string, what: string): readonly JsonWebKey[] {
+  let json: Readonly<Record<string, unknown>>;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    throw new InvalidArgumentError(`${what} is not valid JSON`);
+  }
+  if (Array.isArray(json["keys"])) return json["keys"].map(Object);
+  if ("kty" in json) return [json];
+  const advice = "jwks_uri" in json ? ", but a provider's configuration: give the URL in its jwks_uri" : "";
+  throw new InvalidArgumentError(`${what} is no JWKS${advice}`);
+}
+
+function jwksOfPem(text: string, what: string): readonly JsonWebKey[] {
+  if (text.includes("PRIVATE KEY-----")) throw secretIn(what);
+  const blocks = text.split(/(?=-----BEGIN )/).filter((block) => block.startsWith("-----BEGIN "));
+  if (blocks.length === 0) throw new InvalidArgumentError(`${what} has neither a JWKS nor a public key in PEM`);
+  return blocks.map((block, index) => {
+    try {
+      return createPublicKey(block).export({ format: "jwk" });
+    } catch {
+      throw new InvalidArgumentError(`PEM block ${index + 1} of ${what} is no public key or certificate for JWTs`);
+    }
+  });
+}
+
+function signingKeyOf(jwk: JsonWebKey): SigningKey | undefined {
+  const { kid, alg, use = "sig", key_ops: operations = ["verify"] } = jwk;
+  if (use !== "sig" || !Array.isArray(operations) || !operations.includes("verify")) return undefined;
+  let key: KeyObject;
+  try {
+    key = createPublicKey({ key: jwk, format: "jwk" });
+  } catch {
+    return undefined;
+  }
+  const { modulusLength = RSA_BITS_MIN } = key.asymmetricKeyDetails ?? {};
+  const possible = ALGORITHMS.get(jwk.kty === "RSA" ? jwk.kty : jwk.crv) ?? [];
+  const algorithms = possible.filter((name) => alg === undefined || name === alg);
+  if (algorithms.length === 0 || modulusLength < RSA_BITS_MIN) return undefined;
+  const id = typeof kid === "string" ? kid : undefined;
+  return { id, key, algorithms, fingerprint: JSON.stringify([id, algorithms, jwk.n, jwk.e, jwk.x, jwk.y]) };
+}
+
+function secretIn(what: string): InvalidArgumentError {
+  return new InvalidArgumentError(`${what} has a private key or a secret, it must have only public keys`);
+}
+
+/** By the type of the key, or its curve. */
+const ALGORITHMS: ReadonlyMap<unknown, readonly string[]> = new Map([
+  ["RSA", ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"]],
+  ["P-256", ["ES256"]],
+  ["P-384", ["ES384"]],
+  ["P-521", ["ES512"]],
+  ["Ed25519", ["EdDSA", "Ed25519"]],
+]);
+
+/** RFC 7518, section 3.3. */
+const RSA_BITS_MIN = 2048;

@@ -1,0 +1,17 @@
+/** Limits of the check of JWTs. */
+export class RunLimits {
+  /** Time between two fetches of a provider's keys. A key that the provider withdraws works for so long. */
+  readonly jwtKeysRefreshMs: number = 60_000;
+  /** Pause after a fetch that a token with an unknown key has caused. Anybody can make such tokens, and must not flood the provider. */
+  readonly jwtKeysPauseMs: number = 5_000;
+  /** Longest time for a fetch of keys. A request that waits for it must be answered within `authorizationTimeoutMs`. */
+  readonly jwtKeysTimeoutMs: number = 3_000;
+  /** How long fetched keys are used while their provider cannot be reached. It may have withdrawn one meanwhile. */
+  readonly jwtKeysKeptMs: number = 3_600_000;
+  /** Largest answer of a provider. A key takes 2 KiB with its certificate. */
+  readonly jwtKeysBytesMax: number = 1024 * 1024;
+  /** Total length of the JWTs that are remembered as valid, because a signature costs more than the rest of a request. */
+  readonly jwtCacheBytesMax: number = 64 * 1024 * 1024;
+}
+
+export const limits: RunLimits = new RunLimits();

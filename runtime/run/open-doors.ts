@@ -1,0 +1,103 @@
+import { isOnLoopback, namesThisMachine } from "../access/local.ts";
+import type { Logger } from "../telemetry/logging.ts";
+import type { ProgramOptions } from "./options.ts";
+import type { Settings } from "./settings.ts";
+
+/** Where a server listens, and what protects it. */
+export interface Doors {
+  readonly program: ProgramOptions;
+  /** Whether the schema has `caller`. */
+  readonly hasRules: boolean;
+  readonly settings: Settings;
+  /** That of `ADDRESS`, then those of the program's option `alsoAt`, then that of WebSocket. */
+  readonly addresses: readonly string[];
+  readonly http: { readonly address: string; readonly hasUsers: boolean; readonly hasProxy: boolean } | undefined;
+  readonly adminAddress: string | undefined;
+}
+
+/** Logs one line for each door, which says who can do what without proof. */
+export function logDoors(doors: Doors, member: string, logger: Logger): void {
+  const asksForProof = doors.http?.hasUsers === true || doors.settings.text("curveKeys") !== undefined;
+  for (const { door, address, needs, open, hasProxy = false } of [
+    ...clientDoors(doors),
+    ...webDoors(doors),
+    ...adminDoors(doors),
+  ]) {
+    const isLocal = !hasProxy && (isOnLoopback(address) || namesThisMachine(address.split("/")[2]));
+    const can = `${isLocal ? "every program of this machine" : "everybody who reaches it"} can ${open}`;
+    const text =
+      needs === undefined
+        ? `needs no proof: ${can}`
+        : `needs ${needs}${open === undefined ? "" : `; without that ${can}`}`;
+    // A local door is a risk too if it leads past the proof that another door asks for.
+    const isBypass = door !== "admin" && asksForProof;
+    const isRisk = needs === undefined && open !== OWN_ROUTES && open !== GUEST && (!isLocal || isBypass);
+    logger[isRisk ? "warn" : "info"]({ member, event: "door", door }, `${address} ${text}`);
+  }
+}
+
+interface Door {
+  readonly door: "clients" | "http" | "webSocket" | "admin";
+  readonly address: string;
+  /** The proof that a caller must show. */
+  readonly needs?: string | undefined;
+  /** What a caller can do without it. */
+  readonly open?: string | undefined;
+  readonly hasProxy?: boolean;
+}
+
+function clientDoors(doors: Doors): readonly Door[] {
+  const { program, settings, addresses, http } = doors;
+  const hasKeys = settings.text("curveKeys") !== undefined;
+  const isDecided = settings.text("curveClients") === undefined && program.authorize !== undefined;
+  const isCluster = (settings.list("members") ?? []).length > 1;
+  const transports = [program.transport, ...(program.alsoAt ?? []).map(({ transport }) => transport)];
+  // Members without keys cannot tell a client from the gateway of another member.
+  const trustsAll = isCluster && !hasKeys && http !== undefined && program.api !== undefined;
+  return transports.map((transport, index): Door => {
+    const place = { door: "clients", address: addresses[index] ?? "" } as const;
+    if (typeof transport === "object" && transport.authenticatesClients)
+      return { ...place, needs: `what the transport ${transport.name} asks for` };
+    if (typeof transport !== "object" && hasKeys)
+      return { ...place, needs: isDecided ? "a key that authorize admits" : "a listed key" };
+    return { ...place, open: trustsAll ? "act for any user, because the members have no keys" : callsOf(doors) };
+  });
+}
+
+function webDoors(doors: Doors): readonly Door[] {
+  const { program, http, addresses } = doors;
+  if (http === undefined) return [];
+  const { address, hasUsers, hasProxy } = http;
+  const token = program.user === undefined ? "a token" : "what the program's function user asks for";
+  const guarded = hasUsers ? { needs: token } : { open: callsOf(doors) };
+  const ownRoutes = program.onRequest === undefined ? {} : { open: OWN_ROUTES };
+  const webSocket: Door = { door: "webSocket", address: addresses.at(-1) ?? "", hasProxy, ...guarded };
+  return [
+    {
+      door: "http",
+      address,
+      hasProxy,
+      ...(program.api === undefined ? { open: OWN_ROUTES } : { ...ownRoutes, ...guarded }),
+    },
+    ...(program.webSocket === true ? [webSocket] : []),
+  ];
+}
+
+function adminDoors({ adminAddress, settings }: Doors): readonly Door[] {
+  if (adminAddress === undefined) return [];
+  const guarded =
+    settings.text("adminToken") !== undefined
+      ? { needs: "the admin token", open: "ask the probes" }
+      : { open: "read the status, the sessions and the metrics" };
+  return [{ door: "admin", address: adminAddress, ...guarded }];
+}
+
+/** What a caller without proof can do behind a door that admits it. */
+function callsOf({ program, hasRules }: Doors): string {
+  if (hasRules)
+    return program.claims === undefined ? GUEST : "do what the rules allow with the claims that the program gives it";
+  return `make every call and take every job${program.authorize === undefined ? "" : ", if authorize admits it"}`;
+}
+
+const GUEST = "do only what the rules allow a caller without claims";
+const OWN_ROUTES = "call the program's own routes";

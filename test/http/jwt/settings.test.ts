@@ -1,0 +1,162 @@
+import { writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { generateKeyPair } from "hawser/keys";
+import type { SettingValues, StartServiceOptions } from "hawser/run";
+import { describe, expect, test } from "vitest";
+import { jwtRulesOf } from "../../../runtime/run/jwt/jwt-settings.ts";
+import { ProviderKeys } from "../../../runtime/run/jwt/key-sources.ts";
+import { logDoors } from "../../../runtime/run/open-doors.ts";
+import { Settings } from "../../../runtime/run/settings.ts";
+import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
+import { bank } from "../bank.ts";
+import { api } from "../generated/http.ts";
+import { fileWith, jwks, Signer, startMirror } from "./stage.ts";
+
+const signer = new Signer("one");
+const secret = { httpJwtSecret: "s".repeat(32) };
+const TOKEN = "0123456789abcdef";
+const withoutCaller = () => ({ stateMachine: bank(), api });
+
+test("settings that contradict each other or cannot work are refused by name", async () => {
+  const [httpUsers, callerClaims] = [fileWith(`ann ${TOKEN}`), fileWith('{"user ann": {"roles": [], "groups": []}}')];
+  const cases: readonly (readonly [SettingValues, RegExp, Partial<StartServiceOptions>?])[] = [
+    [{ httpJwtIssuer: "a" }, /^settings.httpJwtIssuer needs settings.httpJwtKeys$/],
+    [
+      { ...secret, httpJwtIssuer: undefined },
+      /httpJwtSecret needs settings.httpJwtIssuer and settings.httpJwtAudience/,
+    ],
+    [{ ...secret, httpJwtAudience: "," }, /needs settings.httpJwtIssuer and settings.httpJwtAudience/],
+    [{ ...secret, httpJwtKeys: "file" }, /httpJwtKeys and settings.httpJwtSecret are both set/],
+    [{ httpJwtSecret: "hunter2" }, /^settings.httpJwtSecret must have 32 bytes or more[^2]*32$/],
+    [{ httpJwtSecret: signer.pem }, /httpJwtSecret has a key and no secret/],
+    [{ httpJwtKeys: fileWith('{"keys": []}') }, /the file of settings.httpJwtKeys has no key/],
+    [{ ...secret, httpJwtToleranceMs: "5s" }, /httpJwtToleranceMs is "5s"/],
+    [{ ...secret, httpJwtClaims: "role" }, /httpJwtClaims has "role", which is no NAME=PATH/],
+    [
+      { ...secret, httpJwtClaims: "org=tenant" },
+      /httpJwtClaims names "org", it can name sub, aud, role, roles, tenant/,
+    ],
+    [{ ...secret, httpJwtClaims: "role=a,role=b" }, /httpJwtClaims names role twice/],
+    [{ ...secret, httpJwtClaims: "role=a" }, /without caller in the schema it can name sub, aud$/, withoutCaller()],
+    [secret, /httpJwtSecret is given, but this program finds its users itself/, { user: () => "ann" }],
+    [{ httpUsers, httpWorkers: "ann" }, /httpWorkers is given, but the schema has caller/],
+    [{ httpUsers, callerClaims }, /callerClaims is given, but the schema has no caller/, withoutCaller()],
+    [
+      { httpUsers, callerClaims },
+      /callerClaims is given, but this program finds the claims itself/,
+      { claims: () => ({}) },
+    ],
+    [{ ...secret, callerClaims }, /callerClaims names users, which needs settings.httpUsers/],
+  ];
+  for (const [settings, message, options] of cases) {
+    await expect(startMirror(settings, options)).rejects.toMatchObject({
+      code: "ERR_INVALID_ARGUMENT",
+      message: expect.stringMatching(message),
+    });
+  }
+});
+
+test("keys come over TLS, unless they come from this machine or the server is insecure", () => {
+  const logger = { debug() {}, info() {}, warn() {}, error() {} };
+  // This only reads the settings, and fetches nothing.
+  const read = (httpJwtKeys: string, insecure = false) => {
+    const settings = Settings.of({ httpJwtKeys, httpJwtIssuer: "a", httpJwtAudience: "b", insecure }, {});
+    return jwtRulesOf(settings, "httpJwtKeys", undefined, logger).source;
+  };
+  for (const url of ["http://login.invalid/keys", "http://localhost.invalid/keys"]) {
+    expect(() => read(url)).toThrow(/^settings.httpJwtKeys is .* use https:.* or set settings.insecure$/);
+    expect(read(url, true)).toBeInstanceOf(ProviderKeys);
+  }
+  expect(read("https://login.invalid/keys")).toBeInstanceOf(ProviderKeys);
+  expect(() => read("https://a:b@login.invalid/keys")).toThrow(/a URL without a user and a password$/);
+});
+
+test("users of the file have the claims of the file, beside users with JWTs, and a reload changes them", async () => {
+  const callerClaims = fileWith('{"user ann": {"role": "Member", "roles": [], "groups": []}}');
+  const httpUsers = fileWith(`ann ${TOKEN}`);
+  const mirror = await startMirror({ httpJwtKeys: fileWith(jwks(signer)), httpUsers, callerClaims });
+  const after = (text: string) => {
+    writeFileSync(callerClaims, text);
+    mirror.reload();
+    return mirror.ask(TOKEN);
+  };
+  expect(await mirror.ask(TOKEN)).toMatchObject({ user: "ann", claims: { role: "Member" } });
+  expect(await mirror.ask(await signer.sign())).toEqual({
+    type: "You",
+    user: "ann",
+    claims: { roles: [], groups: [] },
+  });
+  const admin = { claims: { role: "TenantAdmin" } };
+  expect(await after('{"user ann": {"role": "TenantAdmin", "roles": [], "groups": []}}')).toMatchObject(admin);
+  expect(await after('{"user ann": {')).toMatchObject(admin);
+  expect(await after('{"user ann": {"tenat": "acme", "roles": [], "groups": []}}')).toBe(403);
+  expect(mirror.log.find(({ event }) => event === "claimsLeftOut")?.["problem"]).toMatch(
+    /^entry "user ann" of the file of settings.callerClaims: claims.tenat is no field/,
+  );
+});
+
+test("a service without caller gets its users from JWTs too", async () => {
+  const mirror = await startMirror({ httpJwtKeys: fileWith(jwks(signer)), httpWorkers: "ann" }, withoutCaller());
+  expect([await mirror.connect(await signer.sign()), await mirror.connect(TOKEN)]).toEqual([
+    "connected",
+    "ERR_UNAUTHORIZED",
+  ]);
+});
+
+describe("the log says for each door who can do what without proof", () => {
+  async function lines(settings: SettingValues, options: Partial<StartServiceOptions> = withoutCaller()) {
+    const { log } = await startMirror(settings, options);
+    return log
+      .filter(({ event }) => event === "door")
+      .map(({ level, msg }) => `${level} ${msg}`.replace(/127.0.0.1:\d+/, "here"));
+  }
+  const everything = "needs no proof: every program of this machine can make every call and take every job";
+
+  test("by default", async () => {
+    expect(await lines({ adminAddress: "http://127.0.0.1:0" })).toEqual([
+      `info tcp://here ${everything}`,
+      `info http://here ${everything}`,
+      `info ws://here/hawser ${everything}`,
+      "info http://here needs no proof: every program of this machine can read the status, the sessions and the metrics",
+    ]);
+  });
+
+  test("a door that leads past the users is a warning", async () => {
+    expect(await lines(secret, { ...withoutCaller(), onRequest: () => {} })).toEqual([
+      `warn tcp://here ${everything}`,
+      "info http://here needs a token; without that every program of this machine can call the program's own routes",
+      "info ws://here/hawser needs a token",
+    ]);
+    expect((await lines(secret, {}))[0]).toMatch(/^info .* can do only what the rules allow a caller without claims$/);
+  });
+
+  test("with keys, and a proxy without users", async () => {
+    const { secretPath } = writeKeyFiles(generateKeyPair(), {
+      directory: dirname(fileWith("")),
+      name: "a",
+      force: false,
+    });
+    const open = "needs no proof: everybody who reaches it can make every call and take every job";
+    expect(await lines({ curveKeys: secretPath, httpProxies: 1, insecure: true })).toEqual([
+      "info tcp://here needs a listed key",
+      `warn http://here ${open}`,
+      `warn wss://here/hawser ${open}`,
+    ]);
+  });
+
+  test("in a cluster without keys", () => {
+    const warnings: string[] = [];
+    const doors = {
+      program: withoutCaller(),
+      hasRules: true,
+      settings: Settings.of({ members: "a=tcp://192.0.2.1:7000,b=tcp://192.0.2.2:7000" }, {}),
+      addresses: ["tcp://192.0.2.1:7000"],
+      http: { address: "https://192.0.2.1:8080", hasUsers: true, hasProxy: false },
+      adminAddress: undefined,
+    };
+    logDoors(doors, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
+    expect(warnings).toEqual([
+      "tcp://192.0.2.1:7000 needs no proof: everybody who reaches it can act for any user, because the members have no keys",
+    ]);
+  });
+});
