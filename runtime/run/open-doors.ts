@@ -1,4 +1,6 @@
 import { isOnLoopback, namesThisMachine } from "../access/local.ts";
+import { askingOf } from "../protocol/replicated/session.ts";
+import type { Guard } from "../protocol/replicated/state-machine.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import type { ProgramOptions } from "./options.ts";
 import type { Settings } from "./settings.ts";
@@ -6,8 +8,6 @@ import type { Settings } from "./settings.ts";
 /** Where a server listens, and what protects it. */
 export interface Doors {
   readonly program: ProgramOptions;
-  /** Whether the schema has `caller`. */
-  readonly hasRules: boolean;
   readonly settings: Settings;
   /** That of `ADDRESS`, then those of the program's option `alsoAt`, then that of WebSocket. */
   readonly addresses: readonly string[];
@@ -31,7 +31,7 @@ export function logDoors(doors: Doors, member: string, logger: Logger): void {
         : `needs ${needs}${open === undefined ? "" : `; without that ${can}`}`;
     // A local door is a risk too if it leads past the proof that another door asks for.
     const isBypass = door !== "admin" && asksForProof;
-    const isRisk = needs === undefined && open !== OWN_ROUTES && open !== GUEST && (!isLocal || isBypass);
+    const isRisk = needs === undefined && open !== OWN_ROUTES && open !== NOTHING && (!isLocal || isBypass);
     logger[isRisk ? "warn" : "info"]({ member, event: "door", door }, `${address} ${text}`);
   }
 }
@@ -93,11 +93,23 @@ function adminDoors({ adminAddress, settings }: Doors): readonly Door[] {
 }
 
 /** What a caller without proof can do behind a door that admits it. */
-function callsOf({ program, hasRules }: Doors): string {
-  if (hasRules)
-    return program.claims === undefined ? GUEST : "do what the rules allow with the claims that the program gives it";
-  return `make every call and take every job${program.authorize === undefined ? "" : ", if authorize admits it"}`;
+function callsOf({ program }: Doors): string {
+  const { guard } = program.stateMachine;
+  const condition = program.authorize === undefined ? "" : ", if authorize admits it";
+  if (guard === undefined) return `make every call and take every job${condition}`;
+  if (program.claims !== undefined)
+    return `call with the claims that the program's function claims gives it${condition}`;
+  return admitsGuests(guard) ? `call with the claims that the service's function caller gives it${condition}` : NOTHING;
 }
 
-const GUEST = "do only what the rules allow a caller without claims";
+/** A rule that fails at present may admit a caller later. */
+function admitsGuests(guard: Guard): boolean {
+  try {
+    return guard.refusal(askingOf(""), []) === undefined;
+  } catch {
+    return true;
+  }
+}
+
+const NOTHING = "connect, but the service admits no caller without claims";
 const OWN_ROUTES = "call the program's own routes";

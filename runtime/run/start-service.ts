@@ -107,12 +107,7 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
       log.info({ member, event: "starting", adminAddress }, "the server starts");
       void credentials.fetchKeys();
       await settings.naming(() => server.start());
-      const hasRules = credentials.claimsType !== undefined;
-      logDoors(
-        { program: options, settings, addresses: server.addresses, hasRules, http: web?.door, adminAddress },
-        member,
-        log,
-      );
+      logDoors({ program: options, settings, addresses: server.addresses, http: web?.door, adminAddress }, member, log);
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
       log.info({ member, event: "serving", ...addresses }, "the server serves");
       return { server, ...addresses, ...controls, [Symbol.asyncDispose]: stop };

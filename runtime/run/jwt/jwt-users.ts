@@ -58,7 +58,7 @@ export class JwtUsers {
     const key = await this.#signerOf(token, header, keysFor(header, source.keys));
     if (typeof key === "string") return this.#refuse(key);
     const name = nameOf(String(mapping.valueOf("sub", payload)));
-    const user = { name, until: new Date(untilMs), claims: mapping.claimsOf(payload) };
+    const user = { name, until: new Date(untilMs), claims: mapping.claimsOf(payload), recheck: true };
     this.#verified.set(token, { user, fingerprint: key.fingerprint });
     return user;
   }

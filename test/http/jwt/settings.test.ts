@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { generateKeyPair } from "hawser/keys";
 import type { SettingValues, StartServiceOptions } from "hawser/run";
+import { service } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { jwtRulesOf } from "../../../runtime/run/jwt/jwt-settings.ts";
 import { ProviderKeys } from "../../../runtime/run/jwt/key-sources.ts";
@@ -10,7 +11,8 @@ import { Settings } from "../../../runtime/run/settings.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
 import { bank } from "../bank.ts";
 import { api } from "../generated/http.ts";
-import { fileWith, jwks, Signer, startMirror } from "./stage.ts";
+import { definition } from "./generated/service.ts";
+import { fileWith, jwks, Signer, serve, setLimits, startMirror } from "./stage.ts";
 
 const signer = new Signer("one");
 const secret = { httpJwtSecret: "s".repeat(32) };
@@ -95,12 +97,17 @@ test("users of the file have the claims of the file, beside users with JWTs, and
   );
 });
 
-test("a service without caller gets its users from JWTs too", async () => {
-  const mirror = await startMirror({ httpJwtKeys: fileWith(jwks(signer)), httpWorkers: "ann" }, withoutCaller());
-  expect([await mirror.connect(await signer.sign()), await mirror.connect(TOKEN)]).toEqual([
-    "connected",
-    "ERR_UNAUTHORIZED",
-  ]);
+test("a service without caller and without an API ends the WebSockets of a withdrawn key by itself", async () => {
+  setLimits({ callerReviewMs: 20, jwtKeysRefreshMs: 20 });
+  let keys = jwks(signer);
+  const httpJwtKeys = await serve((_, response) => response.end(keys));
+  const mirror = await startMirror({ httpJwtKeys }, { stateMachine: bank(), api: undefined });
+  const client = await mirror.open(await signer.sign());
+  const query = api.definition.codecs.query.encode({ type: "GetBalance", account: "a" }, 2);
+  const answers = client.watch(query)[Symbol.asyncIterator]();
+  await answers.next();
+  keys = jwks();
+  await expect(answers.next()).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
 });
 
 describe("the log says for each door who can do what without proof", () => {
@@ -127,7 +134,21 @@ describe("the log says for each door who can do what without proof", () => {
       "info http://here needs a token; without that every program of this machine can call the program's own routes",
       "info ws://here/hawser needs a token",
     ]);
-    expect((await lines(secret, {}))[0]).toMatch(/^info .* can do only what the rules allow a caller without claims$/);
+  });
+
+  test("with rules, the line says whether they admit a caller without claims", async () => {
+    const opening = "tcp://here needs no proof: every program of this machine can";
+    expect((await lines(secret, {}))[0]).toBe(
+      `info ${opening} connect, but the service admits no caller without claims`,
+    );
+    const stateMachine = service(definition, {
+      allow: { WhoAmI: () => true },
+      caller: (proven) => proven ?? { roles: [], groups: [] },
+      queries: { WhoAmI: (_, { caller }) => ({ type: "You", user: "", claims: caller }) },
+    });
+    expect((await lines(secret, { stateMachine }))[0]).toBe(
+      `warn ${opening} call with the claims that the service's function caller gives it`,
+    );
   });
 
   test("with keys, and a proxy without users", async () => {
@@ -148,7 +169,6 @@ describe("the log says for each door who can do what without proof", () => {
     const warnings: string[] = [];
     const doors = {
       program: withoutCaller(),
-      hasRules: true,
       settings: Settings.of({ members: "a=tcp://192.0.2.1:7000,b=tcp://192.0.2.2:7000" }, {}),
       addresses: ["tcp://192.0.2.1:7000"],
       http: { address: "https://192.0.2.1:8080", hasUsers: true, hasProxy: false },

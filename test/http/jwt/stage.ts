@@ -5,7 +5,7 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "hawser/client";
+import { type Client, connect } from "hawser/client";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
 import { type Limits, limits } from "hawser/server";
 import { service } from "hawser/service";
@@ -96,7 +96,9 @@ export interface Mirror {
   ask(token: string): Promise<unknown>;
   /** The statuses for several tokens. */
   statuses(...tokens: readonly string[]): Promise<readonly number[]>;
-  /** Connects by WebSocket. Resolves with "connected" or the code of the error. */
+  /** Connects by WebSocket. */
+  open(token: string): Promise<Client>;
+  /** Connects by WebSocket and leaves. Resolves with "connected" or the code of the error. */
   connect(token: string): Promise<string>;
   /** Opens a watch over HTTP and one over WebSocket. `ended` resolves when the server has ended both. */
   watch(token: string): Promise<{ readonly ended: Promise<unknown> }>;
@@ -135,6 +137,7 @@ export async function startMirror(given: SettingValues, options: Partial<StartSe
   return {
     log,
     ask,
+    open,
     reload: started.reload,
     statuses: async (...tokens) =>
       (await Promise.all(tokens.map(ask))).map((one) => (typeof one === "number" ? one : 200)),
