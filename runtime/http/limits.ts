@@ -34,6 +34,12 @@ export class HttpLimits {
   readonly httpReceiveTimeoutMs: number = 60_000;
   /** How long a connection without a request is kept. Load balancers keep theirs for 60 s, and must be the first to close. */
   readonly httpKeepAliveMs: number = 75_000;
+  /** Number of open requests of one connection of HTTP/2. It is above one caller's limits, which answer with a status. */
+  readonly httpConnectionStreamsMax: number = 8_000;
+  /** Number of open requests of all connections of HTTP/2. A connection gets no more than are free, and always one. */
+  readonly httpStreamsMax: number = 100_000;
+  /** Bytes that wait in one connection of HTTP/2, above which it takes no new request. Node's 10 MB are only ten long answers. */
+  readonly httpConnectionBytesMax: number = 128 * MiB;
   /** How long a stop waits for the answers that are under way. */
   readonly httpStopTimeoutMs: number = 3_000;
 }

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, Server as TlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
-import type { SecureContextOptions } from "node:tls";
+import type { SecureContextOptions, TLSSocket } from "node:tls";
 import type { Reach } from "../access/exposure.ts";
 import { isLoopback } from "../access/local.ts";
 import { formatHttpAddress, resolveHttpAddress } from "../network/http-address.ts";
@@ -11,7 +11,10 @@ import { listenError } from "../network/listen-error.ts";
 import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { warn } from "../shell/harmless.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
+import { relayAsHttp1 } from "./http1-relay.ts";
+import { Http2Connections, http2StreamOf } from "./http2-connections.ts";
 import { limits } from "./limits.ts";
 import { whenOver } from "./response-end.ts";
 
@@ -25,11 +28,15 @@ export interface ListenOptions {
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => unknown;
 
-/** An HTTP or HTTPS server with limits for slow and idle callers, and a stop that lets answers finish. */
+/**
+ * An HTTP or HTTPS server with limits for slow and idle callers, and a stop that lets answers finish. With TLS it speaks HTTP/2
+ * too, because a browser has only six connections of HTTP/1.1 to a server, and each watch takes one.
+ */
 export class HttpListener {
   readonly #http: Server;
+  readonly #http2: Http2Connections | undefined;
   readonly #place: TcpAddress;
-  /** The answers that have not ended. */
+  /** The answers over HTTP/1.1 that have not ended. */
   readonly #open = new Set<ServerResponse>();
   /** The answer to the last request of each connection. */
   readonly #newest = new WeakMap<Duplex, ServerResponse>();
@@ -50,10 +57,14 @@ export class HttpListener {
     };
     const handshakeTimeout = limits.httpReceiveTimeoutMs;
     this.#http = tls
-      ? usable(() => createTlsServer({ ...tls, ...settings, handshakeTimeout }))
+      ? usable(() => createTlsServer({ ALPNProtocols: ["h2", "http/1.1"], ...tls, ...settings, handshakeTimeout }))
       : createServer(settings);
     this.#http.maxConnections = transportLimits.connectionsMax;
-    this.#http.on("request", (request, response) => void this.#serve(answer, request, response));
+    this.#http.on("request", (request, response) => {
+      this.#note(request, response);
+      void serve(answer, request, response);
+    });
+    if (tls) this.#http2 = besideHttp1(this.#http, answer);
   }
 
   /** The address, with the actual port once the server listens. */
@@ -95,6 +106,16 @@ export class HttpListener {
     });
   }
 
+  /**
+   * Lets a handler of the program answer a request, which must then be one of HTTP/1.1. A request of HTTP/2 comes to this
+   * listener's `answer` once more, in that form.
+   */
+  overHttp1(handler: Answer, request: IncomingMessage, response: ServerResponse): unknown {
+    const stream = http2StreamOf(response);
+    if (stream === undefined) return handler(request, response);
+    return relayAsHttp1(request, response, stream, (socket) => this.#http.emit("secureConnection", socket));
+  }
+
   #isForWebSocket({ url = "" }: IncomingMessage): boolean {
     return url.split("?", 1)[0] === this.#webSocketPath;
   }
@@ -122,30 +143,46 @@ export class HttpListener {
   async stop(): Promise<void> {
     this.#http.close();
     for (const response of this.#open) response.shouldKeepAlive = false;
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, this.#open.size === 0 ? 0 : limits.httpStopTimeoutMs);
-      this.#onIdle = () => {
-        clearTimeout(timer);
-        resolve();
-      };
+    const answered = new Promise<void>((resolve) => {
+      if (this.#open.size === 0) setTimeout(resolve, 0);
+      else this.#onIdle = resolve;
     });
+    await withTimeout(Promise.all([answered, this.#http2?.close()]), limits.httpStopTimeoutMs);
     this.#http.closeAllConnections();
+    this.#http2?.destroy();
   }
 
-  async #serve(answer: Answer, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  #note(request: IncomingMessage, response: ServerResponse): void {
     this.#open.add(response);
     this.#newest.set(request.socket, response);
     whenOver(request, response, () => {
       if (this.#open.delete(response) && this.#open.size === 0) this.#onIdle?.();
     });
-    try {
-      await answer(request, response);
-    } catch (error) {
-      warn(`a handler of HTTP requests threw: ${error instanceof Error ? error.stack : String(error)}`);
-      if (response.headersSent) response.destroy();
-      else response.writeHead(500).end();
-    }
   }
+}
+
+async function serve(answer: Answer, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  try {
+    await answer(request, response);
+  } catch (error) {
+    warn(`a handler of HTTP requests threw: ${error instanceof Error ? error.stack : String(error)}`);
+    if (response.headersSent) response.destroy();
+    else response.writeHead(500).end();
+  }
+}
+
+/**
+ * Takes the connections that have chosen HTTP/2 from an HTTPS server. Node's own `allowHTTP1` would change the others: it ignores
+ * the options for their time limits, lacks `closeAllConnections`, and has broken upgrades (nodejs/node#59783, #59924).
+ */
+function besideHttp1(https: Server, answer: Answer): Http2Connections {
+  const http2 = new Http2Connections((request, response) => void serve(answer, request, response));
+  const ofHttp1 = https.listeners("secureConnection");
+  https.removeAllListeners("secureConnection").on("secureConnection", (socket: TLSSocket) => {
+    if (socket.alpnProtocol === "h2") http2.add(socket);
+    else for (const listener of ofHttp1) listener.call(https, socket);
+  });
+  return http2;
 }
 
 function placeOf(address: string, hasTls: boolean): TcpAddress {

@@ -1,21 +1,24 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
+import type { ServerHttp2Stream } from "node:http2";
 import type { TLSSocket } from "node:tls";
 import type { Incoming, Reply } from "./exchange.ts";
+import { http2StreamOf } from "./http2-connections.ts";
 import { Problem } from "./problem.ts";
 import { whenOver } from "./response-end.ts";
 import { wholeUrl } from "./routes.ts";
 
 /** A request of Node's server. It does not become a standard `Request` first, which would cost more than the command. */
 export function incomingOfNode(request: IncomingMessage, response: ServerResponse): Incoming {
-  const { method = "", url = "", headers, socket } = request;
-  // The host of a whole URL wins (RFC 9112, section 3.2.2). HTTP/2 has the host in a header of its own.
-  const host = wholeUrl.exec(url)?.[1] ?? headers.host ?? `${headers[":authority"] ?? ""}`;
+  const { method = "", url = "", socket } = request;
+  const headers = headersOf(request);
+  // The host of a whole URL wins (RFC 9112, section 3.2.2).
+  const host = wholeUrl.exec(url)?.[1] ?? headers.host ?? "";
   return {
     method,
     target: url,
     headers: host === headers.host ? headers : { ...headers, host },
     peer: { address: socket.remoteAddress, isEncrypted: (socket as TLSSocket).encrypted === true },
-    body: (arrived) => bodyOf(request, arrived),
+    body: (arrived) => bodyOf(request, http2StreamOf(response), arrived),
     gone() {
       const gone = new AbortController();
       if (socket.destroyed || response.headersSent) gone.abort();
@@ -25,9 +28,22 @@ export function incomingOfNode(request: IncomingMessage, response: ServerRespons
   };
 }
 
-function bodyOf(request: IncomingMessage, arrived: (byteLength: number) => void): Promise<Uint8Array> {
+/** The headers as HTTP/1.1 has them: without the pseudo-headers of HTTP/2, of which `:authority` replaces `Host`. */
+export function headersOf({ headers, httpVersionMajor }: IncomingMessage): IncomingHttpHeaders {
+  if (httpVersionMajor !== 2) return headers;
+  const plain = Object.entries(headers).filter(([name]) => !name.startsWith(":"));
+  return { ...Object.fromEntries(plain), host: `${headers[":authority"] ?? headers.host ?? ""}` };
+}
+
+function bodyOf(
+  request: IncomingMessage,
+  stream: ServerHttp2Stream | undefined,
+  arrived: (byteLength: number) => void,
+): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const cutShort = () => reject(new Problem(400, "ERR_BAD_REQUEST", "the body was cut short"));
+    // Over HTTP/2 a body that is cut short ends like a whole one, but its stream is closed before the answer.
+    if (stream?.closed) return cutShort();
     if (request.readableEnded) {
       const detail = "another handler has read the body; the program must put the API before its parsers of bodies";
       return reject(new Problem(500, "ERR_INTERNAL", detail));
@@ -45,19 +61,23 @@ function bodyOf(request: IncomingMessage, arrived: (byteLength: number) => void)
         reject(error);
       }
     };
-    request
-      .on("data", take)
-      .on("end", () => resolve(pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces)));
+    request.on("data", take).on("end", () => {
+      if (stream?.closed) cutShort();
+      else resolve(pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces));
+    });
     request.on("close", () => request.readableEnded || cutShort());
   });
 }
 
-export async function sendToNode({ status, headers, body }: Reply, response: ServerResponse): Promise<void> {
+export async function sendToNode(reply: Reply, response: ServerResponse): Promise<void> {
+  const { status, body } = reply;
+  const stream = http2StreamOf(response);
+  const headers = stream === undefined ? reply.headers : withoutConnection(reply.headers);
   // A middleware that limits the time of requests has answered meanwhile.
   if (response.headersSent) return;
   if (typeof body !== "object" || ArrayBuffer.isView(body)) {
     const length = body === undefined ? {} : { "content-length": Buffer.byteLength(body) };
-    response.writeHead(status, { ...headers, ...length }).end(body ?? "");
+    response.writeHead(status, { ...headers, ...length }).end(body);
     return;
   }
   response.writeHead(status, headers);
@@ -65,9 +85,14 @@ export async function sendToNode({ status, headers, body }: Reply, response: Ser
     const hasRoom = response.write(text);
     // The middleware `compression` would hold events back until its buffer is full.
     (response as { flush?(): void }).flush?.();
-    if (!hasRoom && !response.destroyed) await drained(response);
+    if (!hasRoom && !(stream ?? response).destroyed) await drained(response);
   }
   response.end();
+}
+
+/** HTTP/2 forbids this header, and ends a connection by a frame instead. */
+function withoutConnection({ connection: _, ...headers }: Reply["headers"]): Reply["headers"] {
+  return headers;
 }
 
 function drained(response: ServerResponse): Promise<void> {

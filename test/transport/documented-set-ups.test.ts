@@ -1,17 +1,16 @@
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect as tcpConnect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { Stage } from "../support/interop.ts";
+import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { useRegistry } from "../support/registry.ts";
 
@@ -72,36 +71,23 @@ describe("frameworks", () => {
   });
 });
 
-// Debian keeps nginx outside of a user's path.
-const nginx = ["nginx", "/usr/sbin/nginx"].find((path) => spawnSync(path, ["-v"]).status === 0);
-
 test("nginx carries frames, and the server sees the client's address and origin", async ({ skip }) => {
-  if (nginx === undefined && process.env["CI"] === undefined) skip("nginx is missing: sudo apt-get install nginx");
+  if (nginxPath === undefined && process.env["CI"] === undefined) skip(nginxProblem);
   const options = { proxies: 1, origins: ["https://example.com"], user: () => "ann" };
   const server = await stage.listen(webSocketServer(options), { address: "ws://127.0.0.1:0/hawser", echoes: true });
-  const certificates = new Certificates();
-  const { certFile, keyFile } = certificates.sign("proxy");
-  const port = await freePort();
-  const site = (blocksOf("nginx")[0] ?? "")
-    .replace("443", `127.0.0.1:${port}`)
-    .replace("127.0.0.1:8080", new URL(server.listener.address).host)
-    .replace("/etc/ssl/example.com.crt", certFile)
-    .replace("/etc/ssl/example.com.key", keyFile);
-  const folder = mkdtempSync(join(tmpdir(), "hawser-nginx-"));
-  stage.defer(async () => rmSync(folder, { recursive: true, force: true }));
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${folder};`);
-  const main = `daemon off; master_process off; pid ${folder}/pid; error_log stderr emerg; events {}`;
-  writeFileSync(join(folder, "nginx.conf"), `${main} http { access_log off; ${paths.join(" ")} ${site} }`);
-  start(nginx ?? "nginx", ["-p", folder, "-c", "nginx.conf"]);
+  const { url, ca } = await startNginx(blocksOf("nginx")[0] ?? "", new URL(server.listener.address).host);
 
   function visit(origin: string) {
     class Page extends WebSocket {
       constructor(address: string | URL, protocols: string[]) {
         const headers = { "x-forwarded-for": "192.0.2.66" };
-        super(address, protocols, { origin, headers, ca: pemOf(certificates.ca.certFile) });
+        super(address, protocols, { origin, headers, ca });
       }
     }
-    return stage.connect(webSocket({ token: "x".repeat(7_000), WebSocket: Page }), `wss://127.0.0.1:${port}/hawser`);
+    return stage.connect(
+      webSocket({ token: "x".repeat(7_000), WebSocket: Page }),
+      `${url.replace("https", "wss")}/hawser`,
+    );
   }
   await expect.poll(() => visit("http://localhost:3000").lost.next()).toContain("does not admit pages of this origin");
   const long = "x".repeat(1024 * 1024);

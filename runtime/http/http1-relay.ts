@@ -1,0 +1,110 @@
+import { type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse, request as send } from "node:http";
+import { constants, type ServerHttp2Stream } from "node:http2";
+import { type Duplex, duplexPair } from "node:stream";
+import type { TLSSocket } from "node:tls";
+import { headersOf } from "./node-exchange.ts";
+
+/**
+ * Repeats a request of HTTP/2 in HTTP/1.1, over a connection in memory whose far end `serve` gets, and passes the answer back.
+ *
+ * Programs are promised a real `IncomingMessage` and `ServerResponse`. Those of Node's compatibility API only look alike: Express
+ * replaces their prototypes and then ends the process, `Host` is missing, and a header such as `Keep-Alive` throws.
+ */
+export function relayAsHttp1(
+  request: IncomingMessage,
+  response: ServerResponse,
+  stream: ServerHttp2Stream,
+  serve: (socket: Duplex) => void,
+): void {
+  const [near, far] = duplexPair();
+  // The two ends do not learn of each other's end by themselves.
+  far.on("error", () => {}).once("close", () => near.push(null));
+  near.once("close", () => far.destroy());
+  serve(likeSocket(far, request.socket as TLSSocket, stream));
+  const hasBody = !stream.endAfterHeaders;
+  const { method, url: path } = request;
+  const inner = send({
+    createConnection: () => near,
+    method,
+    path,
+    headers: innerHeaders(request, hasBody),
+    ...ANY_SIZE,
+  });
+  if (hasBody) inner.flushHeaders();
+
+  // A stream that is cut off ends its body like a whole one.
+  const isCutOff = (): boolean => stream.closed && (!response.writableEnded || stream.rstCode !== NGHTTP2_NO_ERROR);
+  const pass = (piece: Buffer) => inner.write(piece) || request.pause();
+  request.on("data", pass).once("end", () => isCutOff() || inner.end());
+  // `pipe` would stall: once it has its answer, Node's client no longer reports that its connection has room.
+  for (const each of [inner, near]) each.on("drain", () => request.resume());
+  stream.once("close", () => isCutOff() && far.destroy());
+
+  const fail = (): void => stream.close(NGHTTP2_INTERNAL_ERROR);
+  inner.once("response", (answer) => passBack(answer, response, fail));
+  inner
+    .on("error", () => {})
+    .once("close", () => {
+      if (!response.headersSent) fail();
+      near.resume().end();
+      request.off("data", pass).resume();
+    });
+}
+
+function innerHeaders(request: IncomingMessage, hasBody: boolean): OutgoingHttpHeaders {
+  // The caller has been told to continue already.
+  const { expect: _, ...headers } = headersOf(request);
+  const isChunked = hasBody && headers["content-length"] === undefined;
+  // With `close` the program could not read the body after it has answered.
+  return { ...headers, connection: "keep-alive", ...(isChunked && { "transfer-encoding": "chunked" }) };
+}
+
+function passBack(answer: IncomingMessage, response: ServerResponse, fail: () => void): void {
+  answer.on("error", fail);
+  try {
+    response.writeHead(answer.statusCode ?? 500, forHttp2(answer.headers));
+  } catch {
+    // HTTP/2 refuses some answers that HTTP/1.1 carries, such as a status above 599.
+    fail();
+    return;
+  }
+  answer.once("end", () => response.addTrailers(forHttp2(answer.trailers))).pipe(response);
+}
+
+function forHttp2(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !ONLY_HTTP1.includes(name)));
+}
+
+/** Gives a connection in memory what programs read from a request's socket. Its settings are those of the shared connection. */
+function likeSocket(duplex: Duplex, socket: TLSSocket, stream: ServerHttp2Stream): Duplex {
+  stream.on("timeout", () => duplex.emit("timeout"));
+  return Object.assign(duplex, Object.fromEntries(OF_SOCKET.map((name) => [name, Reflect.get(socket, name)])), {
+    setNoDelay: () => duplex,
+    setKeepAlive: () => duplex,
+    setTimeout(timeoutMs: number, onTimeout?: () => void) {
+      stream.setTimeout(timeoutMs);
+      return onTimeout === undefined ? duplex : duplex.once("timeout", onTimeout);
+    },
+  });
+}
+
+const { NGHTTP2_INTERNAL_ERROR, NGHTTP2_NO_ERROR } = constants;
+
+const OF_SOCKET = [
+  ...["remoteAddress", "remoteFamily", "remotePort", "localAddress", "localPort", "address"],
+  ...["encrypted", "authorized", "servername", "getCipher", "getPeerCertificate", "getProtocol"],
+];
+
+/** The headers of a connection, which HTTP/2 forbids (RFC 9113, section 8.2.2). */
+const ONLY_HTTP1 = [
+  "connection",
+  "http2-settings",
+  "keep-alive",
+  "proxy-connection",
+  "te",
+  "transfer-encoding",
+  "upgrade",
+];
+
+/** Node limits the headers that it reads, but not those that a program writes. */
+const ANY_SIZE = { maxHeaderSize: 1024 * 1024 };
