@@ -7,15 +7,15 @@ import { pathToFileURL } from "node:url";
 import { type StartedService, type StartServiceOptions, startService } from "hawser/run";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { bank } from "../http/bank.ts";
-import { api } from "../http/generated/http.ts";
-import { withLimits } from "../http/stage.ts";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { installPackages } from "../support/npm-packages.ts";
 import { root } from "../support/run-program.ts";
+import { bank } from "./bank.ts";
+import { api } from "./generated/http.ts";
+import { withLimits } from "./stage.ts";
 
 /** Runs the lines for pages and for nginx that docs/http.md shows. */
 const manual = readFileSync(join(root, "docs/http.md"), "utf8");
