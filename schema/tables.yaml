@@ -88,7 +88,10 @@ types:
     doc: How the last attempt at a job has ended.
     union: u8
     cases:
-      Done: { tag: 1, doc: "A worker has done it.", fields: { result: Frame, worker: Session } }
+      Done:
+        tag: 1
+        doc: A worker has done it.
+        fields: { result: Frame, worker: Session, claims: { type: Frame?, doc: "What the worker has proven." } }
       Failed: { tag: 2, doc: "No attempt is left.", fields: { problem: Text } }
 
   Rule:

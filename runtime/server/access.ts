@@ -1,4 +1,5 @@
 import type { ServerEvent, StateMachine } from "../protocol/index.ts";
+import { guardOf } from "../protocol/replicated/migrator.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
@@ -31,10 +32,10 @@ export function checkAuthorize(authorize: Authorize | undefined): Authorize | un
 }
 
 /** Throws `InvalidArgumentError` if the value is not a function, or if nothing would read its claims. */
-export function checkClaims<Find>(claims: Find | undefined, { guard }: StateMachine): Find | undefined {
+export function checkClaims<Find>(claims: Find | undefined, machine: StateMachine): Find | undefined {
   if (claims === undefined) return undefined;
   if (typeof claims !== "function") throw wrongOption("claims", `is ${describe(claims)}, it must be a function`);
-  if (guard === undefined) throw wrongOption("claims", "is given, but the service's schema has no `caller`");
+  if (guardOf(machine) === undefined) throw wrongOption("claims", "is given, but the service's schema has no `caller`");
   return claims;
 }
 
@@ -67,7 +68,6 @@ export function askHook(
 
 /** The kinds of work in the schema of a state machine that `service()` has made. */
 export function kindsOfWork(stateMachine: object): readonly string[] {
-  const flows: readonly { readonly kind: string; readonly ask: string }[] =
-    Reflect.get(stateMachine, "definition")?.flows ?? [];
-  return flows.filter(({ kind }) => kind === "work").map(({ ask }) => ask);
+  const flows: unknown = Reflect.get(stateMachine, "definition")?.flows;
+  return Array.isArray(flows) ? flows.filter((flow) => flow?.kind === "work").map(({ ask }) => ask) : [];
 }

@@ -101,7 +101,7 @@ export class MemberShell {
       () => replicated.service.isRetired,
     );
     this.gate = new Gate({
-      guard: stateMachine.guard,
+      guard: replicated.guard,
       kindsOfWork: kindsOfWork(stateMachine),
       claims: options.claims,
       workers: options.workers,

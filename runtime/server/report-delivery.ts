@@ -83,6 +83,10 @@ function troubleOf(report: ServerReport): string | undefined {
       return "the service has moved: this store serves no client, and only gives its final backup";
     case "ledByStranger":
       return `${report.leader} leads and is not among the members of this server`;
+    case "insecure":
+      return (
+        report.trustsClaims && `the members have no keys, so whoever reaches ${report.address} can state any claims`
+      );
     case "nameTaken":
       return "another process runs under the name of this member; stop one of them, or give it another name";
     case "loadingStalls":

@@ -64,7 +64,8 @@ function collectTables(observe: Observe, { tableSizes = [], systemTables: system
   }
 }
 
-function collectHandlers(observe: Observe, { handlers = [] }: ServiceStatus): void {
+function collectHandlers(observe: Observe, { handlers = [], refusalsByRule = {} }: ServiceStatus): void {
+  for (const [rule, count] of Object.entries(refusalsByRule)) observe("hawser.server.rules.refusals", count, { rule });
   for (const { kind, message, totalMs, ...counts } of handlers) {
     for (const outcome of ["answered", "refused", "threw"] as const) {
       observe("hawser.server.handlers.calls", counts[outcome], { kind, message, outcome });

@@ -30,6 +30,8 @@ export interface ServiceStatus extends WatchLoad {
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
   /** Each command and query of a service, if the server has a telemetry. */
   readonly handlers?: readonly HandlerFigures[] | undefined;
+  /** How often each rule has refused a caller in this process. Only a service whose schema has `caller` has rules. */
+  readonly refusalsByRule?: Readonly<Record<string, number>> | undefined;
   /** The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
   readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** The unfinished work of each capability that has some. */
@@ -96,14 +98,18 @@ export class ServiceMonitor {
     return { ...figures, ...watches, ...own, ...this.#ofService() };
   }
 
-  #ofService(): Pick<ServiceStatus, "tableSizes" | "handlers" | "systemTables" | "isMigrationStalled"> {
+  #ofService(): Pick<
+    ServiceStatus,
+    "tableSizes" | "handlers" | "refusalsByRule" | "systemTables" | "isMigrationStalled"
+  > {
     const service = migratorOf(this.#machine);
     if (service === undefined) return {};
-    const { system } = service;
+    const { system, guard } = service;
     const tables = service.inspect(this.#replicated.scheduled).tables();
     return {
       tableSizes: tables.map(({ name, rows, bytes }) => ({ name, rows, bytes })),
       ...(this.#calls && { handlers: this.#calls.figures }),
+      ...(guard?.refusals && { refusalsByRule: Object.fromEntries(guard.refusals) }),
       ...(system && { systemTables: system.figures, isMigrationStalled: system.stall !== undefined }),
     };
   }

@@ -36,11 +36,12 @@ export function keptProblems(
   trial?: KeptTrial,
 ): readonly string[] {
   const findings = new Findings();
-  const check = (family: "work" | "workResult", workId: WorkId, frame: Uint8Array, capability?: string) => {
+  const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string) => {
     const problem = pieceProblem(messages, storedCatalog, family, frame, capability, trial?.wayBack);
     if (problem === undefined || (capability !== undefined && trial?.context.work.cancel(workId) === false)) return;
-    const name = capability ?? messages.tryDecode(family, frame)?.message.type;
-    const subject = `${family === "work" ? "" : "the result of "}piece ${workId}${name ? ` of the work ${name}` : ""}`;
+    const name =
+      family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
+    const subject = `${PARTS[family]}piece ${workId}${name ? ` of the work ${name}` : ""}`;
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
@@ -48,6 +49,7 @@ export function keptProblems(
   for (const { workId, piece, end } of system?.failedJobs.all() ?? []) {
     check("work", workId, piece);
     if (end.type === "Done") check("workResult", workId, end.result);
+    if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims);
   }
   // A removed kind of timer need not have a handler.
   const sinces = new Map(
@@ -69,7 +71,7 @@ export function keptProblems(
 function pieceProblem(
   messages: ServiceMessages,
   catalog: StoredCatalog | undefined,
-  family: "work" | "workResult",
+  family: JobFamily,
   frame: Uint8Array,
   capability: string | undefined,
   wayBack: WayBack | undefined,
@@ -79,7 +81,7 @@ function pieceProblem(
     const { message, version } = messages.codec(family).decode(frame);
     const { type } = message;
     if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${untilEnded}`;
-    const problem = misread(catalog?.problemOf(family, type, version));
+    const problem = family === "callerClaims" ? undefined : misread(catalog?.problemOf(family, type, version));
     if (problem !== undefined) return problem;
   } catch (error) {
     return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${untilEnded}`;
@@ -136,7 +138,7 @@ function keyProblems(
 /** How much of a message would be lost in an older version. */
 function lossOf(
   messages: ServiceMessages,
-  family: "work" | "workResult" | "result",
+  family: JobFamily | "result",
   frame: Uint8Array,
   version: number,
 ): "some" | "all" | undefined {
@@ -145,4 +147,7 @@ function lossOf(
   return older === frame || messages.reworded(family, frame, version) !== undefined ? undefined : "some";
 }
 
+type JobFamily = keyof typeof PARTS;
+
+const PARTS = { work: "", workResult: "the result of ", callerClaims: "the worker's identity for " } as const;
 const DATE_MAX = 8.64e15;

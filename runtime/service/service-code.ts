@@ -10,6 +10,7 @@ import type {
   TimerHandlers,
   WorkHandlers,
 } from "./handlers.ts";
+import type { ServiceGuard } from "./service-guard.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 
 /** The types of any service, with all that a context can have. */
@@ -33,6 +34,8 @@ export interface ServiceCode {
   readonly version: number;
   readonly messages: ServiceMessages;
   readonly handlers: AnyHandlers;
+  /** `undefined` unless the schema has `caller`. */
+  readonly guard: ServiceGuard | undefined;
   /** The options that stand beside the handlers of each kind of work. */
   readonly workOptions: ReadonlyMap<string, WorkOptions>;
   /** See `SystemPort.refuseEntries`. */

@@ -38,6 +38,7 @@ export interface PresentState {
 /** Tries a service's changes of version, and carries its work and idempotency keys over them. */
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
+  readonly guard: Migrator["guard"];
   readonly #code: ServiceCode;
   readonly #messages: ServiceMessages;
   readonly #present: PresentState;
@@ -45,6 +46,7 @@ export class ServiceMigrator implements Migrator {
   constructor(present: PresentState) {
     const { code, system } = present.calls;
     this.#code = code;
+    this.guard = code.guard;
     this.#messages = code.messages;
     this.#present = present;
     this.system = system && new ServiceSystem(() => present.calls);

@@ -57,6 +57,7 @@ export const clientMetrics = {
         "ERR_ABORTED",
         "ERR_CLOSED",
         "ERR_DISCONNECTED",
+        "ERR_FORBIDDEN",
         "ERR_INVALID_REQUEST",
         "ERR_INVALID_RESULT",
         "ERR_OVERLOADED",

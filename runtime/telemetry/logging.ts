@@ -232,7 +232,10 @@ const serverLines: Lines<ServerReport> = {
   },
   insecure: {
     level: "warn",
-    message: "the server listens at an address that other machines can reach, and its transport admits every client",
+    message: ({ trustsClaims }) =>
+      trustsClaims
+        ? "the members have no keys, so whoever reaches the address can act for any user with any claims: give the members keys"
+        : "the server listens at an address that other machines can reach, and its transport admits every client",
     fields: ({ address }) => ({ address }),
   },
   connectionRefused: {

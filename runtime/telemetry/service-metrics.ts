@@ -18,6 +18,13 @@ export const serviceMetrics = {
       "The time that those calls took, without any waiting. Its rate is the share of the server's thread; divided by the rate of handlers.calls it is the mean time of a call.",
     attributes: { kind: ["command", "query"], message: [] as readonly string[] },
   },
+  "hawser.server.rules.refusals": {
+    kind: "counter",
+    unit: "{refusal}",
+    description:
+      "Calls, handshakes and open connections that a service's rules have refused, by the name in allow. caller: the service does not admit the caller at all. claims: they do not fit the schema. Every member counts each command, also again at its start.",
+    attributes: { rule: [] as readonly string[] },
+  },
   "hawser.server.tables.rows": {
     kind: "gauge",
     unit: "{row}",

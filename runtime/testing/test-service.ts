@@ -9,7 +9,8 @@ import type { ReadTables } from "../service/table-types.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { type Replay, type ReplayOptions, replayed } from "./replay.ts";
 import type { TestLog } from "./test-log.ts";
-import { beginTest, type TestMachine, type TestMachineOptions } from "./test-machine.ts";
+import { beginTest, type TestMachine, type TestMachineOptions, type TestSessionOptions } from "./test-machine.ts";
+import type { TestSession } from "./test-session.ts";
 import { testTables } from "./test-tables.ts";
 
 /** Options of `testService`. */
@@ -24,6 +25,7 @@ export interface TestServiceOptions<Types extends ServiceTypes, Codec extends Cl
 /** A service under test: a state machine whose rows, jobs and timers the test can see and change. */
 export interface TestService<Types extends ServiceTypes, Codec extends ClientCodec = BytesCodec>
   extends TestMachine<Codec> {
+  session(options?: TestSessionOptions<Types["caller"]>): Promise<TestSession<Codec>>;
   /** The tables as a query has them. They can be read during a migration too. */
   readonly tables: ReadTables<Types>;
   /** Needs `systemTables` in the schema. */

@@ -26,6 +26,7 @@ test.each([
   { version: "1.4.0" },
   { version: 0, oldestVersion: 0 },
   { definition: "a ledger", tableMemory: 5, versionChanged: true },
+  { guard: { name: "Ann" }, definition: { flows: 3 } },
 ])("its store stays in format 1 with %j", async (own) => {
   const ledger = () => Object.assign(new Ledger(), own as object);
   expect([await formatAfterCommand(ledger()), await formatAfterCommand(typed({}, ledger()))]).toEqual([1, 1]);

@@ -1,5 +1,5 @@
 import type { KeyRecord } from "./key-records.ts";
-import type { ApplyContext, StateMachine, WorkId } from "./state-machine.ts";
+import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "./system-port.ts";
 
 /**
@@ -11,6 +11,8 @@ export interface Migrator {
   readonly rowBytes: number;
   /** `undefined` unless the schema has `systemTables`. */
   readonly system?: SystemPort | undefined;
+  /** `undefined` unless the schema has `caller`. */
+  readonly guard?: Guard | undefined;
   inspect(scheduled: ScheduledState): Inspection;
   /** Tells the watcher of each later command and query, and returns the flows of the schema. */
   watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
@@ -114,4 +116,9 @@ export function hasSystemTables(machine: StateMachine, version: number): boolean
 
 export function migratorOf(machine: StateMachine): Migrator | undefined {
   return (machine as { readonly [MIGRATOR]?: Migrator })[MIGRATOR];
+}
+
+/** The rules of a service whose schema has `caller`. */
+export function guardOf(machine: StateMachine): Guard | undefined {
+  return migratorOf(machine)?.guard;
 }

@@ -16,7 +16,7 @@ import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
 import { LoggedLimits, type LoggedValues } from "./limits-in-force.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
-import { hasSystemTables, type KeptMessages, migratorOf, REWRITE_TIMER } from "./migrator.ts";
+import { guardOf, hasSystemTables, type KeptMessages, migratorOf, REWRITE_TIMER } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { PresentEntry } from "./present-entry.ts";
@@ -268,11 +268,12 @@ export class ReplicatedState {
     return keptBytes(checkedResult(context === undefined ? machine.query(query) : machine.query(query, context)));
   }
 
+  /** @internal */
   get guard(): Guard | undefined {
-    return this.#stateMachine.guard;
+    return guardOf(this.#stateMachine);
   }
 
-  /** The kind of a piece of work that is not done. */
+  /** @internal The kind of a piece of work that is not done. */
   capabilityOf(workId: WorkId): string | undefined {
     return this.#work.get(workId)?.capability;
   }

@@ -1,4 +1,5 @@
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated/protocol/messages.ts";
+import { askingOf } from "../replicated/session.ts";
 import type { RunningAttempt, StateEffect } from "../replicated/state-effect.ts";
 import { allowsExtensions, extensionIn } from "../replicated/work-extensions.ts";
 import { lineOf } from "../replicated/work-lines.ts";
@@ -421,6 +422,7 @@ export class LeaderWork {
       // A gateway counts the pieces that it has asked for, and would wait for this one for ever.
       return session.isGateway ? overNotice(attempt) : undefined;
     }
+    if (this.#isDismissed(session, capability)) return undefined;
     const isTaken = replicated.work.get(workId)?.stage === "Taken";
     const hasNotices = isTaken && takesNotices(replicated.sessions.get(session.sessionId)?.capabilities ?? {});
     const timeout = Math.min(Math.max(0, Math.floor(followed.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
@@ -451,6 +453,16 @@ export class LeaderWork {
       payload: NOTHING,
       ...(isFull && { timeout: 1 }),
     };
+  }
+
+  /** Whether a row has just taken this kind of work from a worker. The server ends its session after the present entry. */
+  #isDismissed({ caller }: LiveSession, capability: string): boolean {
+    try {
+      return caller !== undefined && this.#parts.replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined;
+    } catch {
+      // Its report meets the rule again, and the error is reported then.
+      return false;
+    }
   }
 
   #lingers({ sessionId, attempt, endsAtUnixMs }: Followed): void {

@@ -79,7 +79,7 @@ export class Failures {
   }
 }
 
-export function storedSession({ user, createdAtUnixMs, ...session }: SessionInfo): Session {
+export function storedSession({ user, claims, createdAtUnixMs, ...session }: SessionInfo): Session {
   return { ...session, createdAt: createdAtUnixMs };
 }
 

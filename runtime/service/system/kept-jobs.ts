@@ -2,13 +2,14 @@ import type { Action, JobEnd, Policy } from "../../../generated/tables/messages.
 import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { limitError, moreRoom } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
-import type { ApplyContext, WorkContext, WorkId } from "../../protocol/replicated/state-machine.ts";
+import type { ApplyContext, Asking, WorkContext, WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/work-piece.ts";
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { Message } from "../definition.ts";
 import type { Context } from "../service-code.ts";
+import { Forbidden, textOfClaims } from "../service-guard.ts";
 import type { Transactor } from "../transactor.ts";
 import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
 import { JobLines } from "./job-lines.ts";
@@ -95,11 +96,9 @@ export class KeptJobs {
     const { code, schemaVersion } = this.#calls;
     const piece = code.messages.nearest("work", row.piece, schemaVersion);
     if (row.end?.type !== "Done") return { ...row, piece };
-    return {
-      ...row,
-      piece,
-      end: { ...row.end, result: code.messages.nearest("workResult", row.end.result, schemaVersion) },
-    };
+    const result = code.messages.nearest("workResult", row.end.result, schemaVersion);
+    const claims = row.end.claims && code.messages.nearest("callerClaims", row.end.claims, schemaVersion);
+    return { ...row, piece, end: { ...row.end, result, claims } };
   }
 
   forgetHandled(): void {
@@ -133,16 +132,28 @@ export class KeptJobs {
     });
   }
 
-  #done(job: EndedJob, { result, worker }: JobEnd & { readonly type: "Done" }, own: Context): void {
+  #done(job: EndedJob, { result, worker, claims }: JobEnd & { readonly type: "Done" }, own: Context): void {
     const { messages, handlers } = this.#calls.code;
     const { workId, attempts: attempt } = job;
     // Decoders return views, which a handler may change before it throws.
     const piece = messages.codec("work").decode(job.piece.slice()).message;
     const answer = messages.codec("workResult").decode(result.slice()).message;
-    const context = Object.assign(own, { workId, attempt, session: sessionInfoOf(worker), reject });
+    const session = sessionInfoOf(worker);
+    const caller = this.#callerOf(piece, { ...session, claims: claims && textOfClaims(claims) });
+    const context = Object.assign(own, { workId, attempt, session, reject, caller });
     this.#forget(workId);
     refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");
     this.#lines.release(workId, job.throws === 0);
+  }
+
+  /** The rule holds for each call of `done`, so a kept result does not count once its worker is dismissed. */
+  #callerOf(piece: Message, worker: Asking): unknown {
+    const { code, schemaVersion } = this.#calls;
+    try {
+      return code.guard?.check(piece, worker, { schemaVersion });
+    } catch (error) {
+      throw error instanceof Forbidden ? new Rejection(error.reason) : error;
+    }
   }
 
   #failed(job: EndedJob, problem: string, own: Context): void {

@@ -1,9 +1,14 @@
 /** What programs for 8c7fee1 do with the types of hawser/service: they wrap any service, and make contexts by hand. */
 import {
+  type CommandHandlers,
+  type EventHandlers,
   type Handlers,
   type Indexes,
+  type QueryHandlers,
   type ReadTables,
+  type Section,
   type Service,
+  type ServiceCommandContext,
   type ServiceContext,
   type ServiceDefinition,
   type ServiceQueryContext,
@@ -15,6 +20,7 @@ import {
   type Tables,
   type Timer,
   type TimerHandlers,
+  type TimerSection,
   type WithSession,
   type WorkHandler,
   type WorkHandlers,
@@ -28,6 +34,41 @@ export function withFarewell<Types extends ServiceTypes>(
   handlers: Handlers<Types>,
 ): Service<Types> {
   return service(definition, { ...handlers, sessionEnded() {} });
+}
+
+export function command<Types extends ServiceTypes, Name extends keyof Types["commands"]>(
+  handlers: CommandHandlers<Types>,
+  name: Name,
+  ask: Types["commands"][Name]["ask"],
+  context: ServiceCommandContext<Types>,
+): Types["commands"][Name]["answer"] {
+  return handlers[name](ask, context);
+}
+
+export function query<Types extends ServiceTypes, Name extends keyof Types["queries"]>(
+  handlers: QueryHandlers<Types>,
+  name: Name,
+  ask: Types["queries"][Name]["ask"],
+  context: ServiceQueryContext<Types>,
+): Types["queries"][Name]["answer"] {
+  return handlers[name](ask, context);
+}
+
+export function withoutSends<Types extends ServiceTypes, Name extends keyof Types["commands"]>(
+  handlers: CommandHandlers<Types>,
+  name: Name,
+): CommandHandlers<Types> {
+  const quiet: CommandHandlers<Types>[Name] = (ask, { id, index, version, atUnixMs, tables, timers, work, session }) =>
+    handlers[name](ask, { id, index, version, atUnixMs, tables, timers, work, session, send: () => false });
+  return { ...handlers, [name]: quiet };
+}
+
+export function assembled<Types extends ServiceTypes>(
+  calls: Section<"commands", CommandHandlers<Types>> & Section<"queries", QueryHandlers<Types>>,
+  later: TimerSection<Types> & Section<"work", WorkHandlers<Types>>,
+  events: EventHandlers<Types>,
+): Handlers<Types> {
+  return { ...calls, ...later, ...events };
 }
 
 export function fire<Types extends ServiceTypes, Name extends keyof Types["timers"]>(

@@ -1,0 +1,50 @@
+import { type Entrant, Gate } from "../access/gate.ts";
+import { userOf } from "../protocol/replicated/session.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { kindsOfWork } from "../server/access.ts";
+import type { TestLog } from "./test-log.ts";
+
+/** The client behind a session of a test, as a server's gate sees it. */
+export class TestCaller {
+  readonly #gate: Gate;
+  readonly #enter: () => Entrant;
+  readonly #hasClaims: boolean;
+
+  /** Throws `InvalidArgumentError` for claims that a server would not take. */
+  constructor(log: TestLog, owner: string | undefined, claims: unknown) {
+    const { replicated, stateMachine } = log.member;
+    const user = userOf(owner);
+    const client = { address: undefined, publicKey: user === undefined ? owner : undefined, user };
+    this.#gate = new Gate({
+      guard: replicated.guard,
+      kindsOfWork: kindsOfWork(stateMachine),
+      claims: undefined,
+      workers: undefined,
+      hasAuthorize: false,
+      version: () => log.member.replicated.service.version || log.member.versions.version,
+    });
+    this.#hasClaims = claims !== undefined;
+    if (this.#hasClaims && !this.#gate.hasRules)
+      throw new InvalidArgumentError("claims are given, but the schema has no `caller`");
+    this.#enter = () => {
+      const entrant = this.#gate.enter(client, claims);
+      const { denial } = entrant;
+      if (denial === undefined) return entrant;
+      throw denial.type === "forbidden" ? new InvalidArgumentError(denial.reason) : denial.error;
+    };
+    this.#enter();
+  }
+
+  /** The field `caller` of a record. It follows the version in force, as it does for a client that connects again. */
+  get stamp(): string | undefined {
+    return this.#hasClaims ? this.#enter().caller : undefined;
+  }
+
+  /** Why the caller may not do the kinds of work among these capabilities. Throws what a rule throws. */
+  refusalOfWork(capabilities: readonly string[]): string | undefined {
+    const work = this.#gate.workIn(capabilities);
+    const denial = work.length === 0 ? undefined : this.#gate.refusal(this.#enter(), work);
+    if (denial?.type === "undecided") throw denial.error;
+    return denial?.reason;
+  }
+}

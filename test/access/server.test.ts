@@ -1,0 +1,295 @@
+import { connect } from "hawser/client";
+import { type HttpApiOptions, httpApi, type Visitor } from "hawser/http";
+import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { prometheus } from "hawser/prometheus";
+import { webSocket } from "hawser/transport/websocket";
+import { webSocketServer } from "hawser/transport/websocket/server";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { connectGateway } from "../../runtime/client/gateway.ts";
+import { deferred } from "../../runtime/shell/deferred.ts";
+import { post, watch, withLimits } from "../http/stage.ts";
+import { SharedLog } from "../support/shared-log.ts";
+import { until } from "../support/until.ts";
+import { buildOffice, office, SENT } from "./office.ts";
+
+const [guarded, plain] = [await buildOffice(), await buildOffice(false)];
+const as = (token: string) => ({ authorization: `Bearer ${token}` });
+const codeOf = (error: unknown) => (error as { readonly code: string }).code;
+const note = (id: string, user = "", text = "") => ({ type: "Put", note: { id, user, text } });
+
+/** A member with all doors. A token is `NAME.ROLE.DESK`. No review comes by itself, unless a test asks for it. */
+async function start(
+  built = guarded,
+  own: Partial<ServerOptions> = {},
+  ofApi: Partial<HttpApiOptions> = {},
+  reviewMs = 3_600_000,
+) {
+  withLimits({ callerReviewMs: reviewMs });
+  const deleted = new Set<string>();
+  const user = ({ token }: Visitor) => {
+    const [name = "", role, desk] = token.split(".");
+    return deleted.has(name) ? undefined : { name, claims: { role, desk } };
+  };
+  const reports: ServerReport[] = [];
+  const server = await startServer({
+    ...{ memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), stateMachine: office(built) },
+    alsoAt: [{ address: "ws://127.0.0.1:0/hawser", transport: webSocketServer({ user }) }],
+    onReport: (report) => reports.push(report),
+    ...own,
+  });
+  const http = httpApi({ server, api: built.api, user, ...ofApi });
+  onTestFinished(() => http.stop().then(() => server.stop()));
+  const url = await http.listen({ address: "http://127.0.0.1:0" });
+  const codec = built.clientCodec(1);
+  async function open(token: string, more: object = {}) {
+    const way = { members: { a: server.addresses[1] ?? "" }, transport: webSocket({ token }) };
+    const client = await connect({ ...way, codec, ...more });
+    onTestFinished(() => client.close().catch(() => {}));
+    return client;
+  }
+  const call = (token: string, route: string, body?: object) => post(`${url}/${route}`, body, as(token));
+  const order = ({ type, ...body }: { readonly type: string; readonly [field: string]: unknown }) =>
+    call("bea.boss", `commands/${type}`, body);
+  const read = async (id: string) => (await call("bea.boss", "queries/Read", { id })).body?.["text"];
+  /** Adds a job, and takes it. Resolves with the part of the route that names the attempt. */
+  async function take(token: string, kind: string): Promise<string> {
+    await order({ type: "Add", kind });
+    const { headers } = await call(token, `work/${kind}`);
+    return `${headers.get("work-id")}/${headers.get("work-attempt")}`;
+  }
+  return { server, url, reports, deleted, open, call, order, read, take };
+}
+
+/** Two members without keys. The second can be held back. */
+async function startPair(built = guarded, own: Partial<ServerOptions> = {}, ofApi: Partial<HttpApiOptions> = {}) {
+  const log = new SharedLog("a");
+  const engine = log.member("b");
+  const lag = { until: Promise.resolve() };
+  const begin = engine.start.bind(engine);
+  engine.start = (application) =>
+    begin({ ...application, onEntry: (entry) => lag.until.then(() => application.onEntry(entry)) });
+  const leader = await start(built, { ...own, engine: log.member("a") }, ofApi);
+  const follower = await start(built, { ...own, memberId: "b", engine }, ofApi);
+  for (const { server } of [leader, follower])
+    server.setMembers({ a: leader.server.address, b: follower.server.address });
+  return { leader, follower, lag };
+}
+
+describe("a row that takes access away", () => {
+  test("ends connections, watches and polls on every member, without a review", async () => {
+    const { leader, follower } = await startPair();
+    const answers = (await leader.open("max.mailer")).watch({ type: "Who" })[Symbol.asyncIterator]();
+    const streams = await Promise.all([leader, follower].map(({ url }) => watch(`${url}/watch/Who`, as("max.mailer"))));
+    const polls = [leader, follower].map(({ call }) => call("max.mailer", "work/Mail?waitMs=60000"));
+    await Promise.all([answers, ...streams].map((one) => one.next()));
+    await leader.order({ type: "Dismiss", user: "max" });
+    await expect(answers.next()).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
+    const ends = await Promise.all([...streams.map((one) => one.next()), ...polls]);
+    expect(ends).toMatchObject(ends.map(() => ({ status: 403 })));
+  });
+
+  test("ends a watch whose own rule has read it, although the answer is the same", async () => {
+    const { open, order } = await start();
+    await order(note("reader of a", "ann"));
+    const ann = await open("ann.clerk");
+    const answers = ann.watch({ type: "Read", id: "a" })[Symbol.asyncIterator]();
+    await answers.next();
+    await order(note("reader of a", "ann", "changed, and still hers"));
+    await order(note("a", "", "new"));
+    expect((await answers.next()).value).toMatchObject({ text: "new" });
+    await order(note("reader of a", "bob"));
+    await expect(answers.next()).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });
+    expect(await ann.query({ type: "Who" })).toMatchObject({ text: "clerk" });
+  });
+
+  test("still lets the command that has written it be answered", async () => {
+    const { open } = await start();
+    expect(await (await open("bea.boss")).submit({ type: "Dismiss", user: "bea" })).toEqual({ type: "Done" });
+  });
+});
+
+describe("a dismissed worker", () => {
+  /** Two workers. The first would get the next job. */
+  async function workers({ open }: Awaited<ReturnType<typeof start>>) {
+    const attempts: string[] = [];
+    for (const name of ["max", "mia"]) {
+      const Mail = (_: unknown, { attempt }: { readonly attempt: number }) => {
+        attempts.push(`${name} ${attempt}`);
+        return SENT;
+      };
+      await open(`${name}.mailer`, { work: { Mail } });
+    }
+    return attempts;
+  }
+
+  test("does not get the job of the entry that dismisses it, and that job loses no attempt", async () => {
+    const stage = await start();
+    const attempts = await workers(stage);
+    await stage.order({ type: "Dismiss", user: "max", kind: "Mail" });
+    await expect.poll(() => stage.read("Mail")).toBe("mailer");
+    expect(attempts).toEqual(["mia 1"]);
+  });
+
+  test("loses its session soon after its token, also without `caller`", async () => {
+    withLimits({ dismissedWorkerLeaseMs: 100 });
+    const stage = await start(plain, {}, { workers: ["max", "mia"] }, 20);
+    const attempts = await workers(stage);
+    stage.deleted.add("max");
+    await until(() => stage.reports.some(({ type }) => type === "sessionDetached"));
+    await stage.order({ type: "Add", kind: "Mail" });
+    await expect.poll(() => attempts).toEqual(["mia 1"]);
+  });
+});
+
+describe("a report", () => {
+  test("neither ends nor extends an attempt under the name of another kind", async () => {
+    const { server, call, take, read } = await start();
+    const attempt = await take("pam.payer", "Charge");
+    const statuses = async (token: string, kind: string) => [
+      (await call(token, `work/${kind}/${attempt}/extend?timeoutMs=1000`)).status,
+      (await call(token, `work/${kind}/${attempt}/done`, {})).status,
+      (await call(token, `work/${kind}/${attempt}/failed`, { problem: "no" })).status,
+    ];
+    expect(await statuses("max.mailer", "Mail")).toEqual([403, 403, 403]);
+    expect(await statuses("pam.payer", "Charge")).toEqual([204, 204, 409]);
+    expect([await read("Charge"), server.serviceStatus().failedAttempts]).toEqual(["payer", []]);
+  });
+});
+
+describe("a report at a member that lags, and does not know the job", () => {
+  async function statusesAt(...given: Parameters<typeof startPair>) {
+    const { leader, follower, lag } = await startPair(...given);
+    await follower.read("Charge");
+    const { promise, resolve } = deferred();
+    lag.until = promise;
+    const attempt = await leader.take("pam.payer", "Charge");
+    const index = leader.server.appliedIndex;
+    const wrong = Promise.all([
+      follower.call("max.mailer", `work/Mail/${attempt}/extend?timeoutMs=1000`),
+      follower.call("max.mailer", `work/Mail/${attempt}/failed`, { problem: "no" }),
+    ]);
+    await Promise.race([wrong, until(() => leader.server.appliedIndex > index)]);
+    const right = follower.call("pam.payer", `work/Charge/${attempt}/done`, {});
+    resolve();
+    return [...(await wrong), await right].map(({ status }) => status);
+  }
+
+  test("is judged by the leader's rules", async () => expect(await statusesAt()).toEqual([403, 403, 204]));
+
+  test("waits for the member if `authorize` tells the kinds apart", async () => {
+    const authorize: ServerOptions["authorize"] = ({ user, capabilities }) =>
+      !("Charge" in capabilities) || user === "pam";
+    const [extended, failed, done] = await statusesAt(plain, { authorize }, { workers: ["max", "pam"] });
+    // The right report may overtake a wrong one, which then finds the job ended.
+    expect([[403, 409].includes(extended ?? 0), [403, 409].includes(failed ?? 0), done]).toEqual([true, true, 204]);
+  });
+});
+
+describe("the list of workers", () => {
+  const verdicts = async ({ open, call }: Awaited<ReturnType<typeof start>>, name: string) => [
+    (await call(name, "work/Mail?waitMs=0")).status,
+    await open(name, { work: { Mail: () => SENT } }).then(() => "admitted", codeOf),
+  ];
+
+  test.each([
+    ["the server", { workers: ["max"] }, {}],
+    ["the API", {}, { workers: ["max"] }],
+  ])("of %s holds at every door", async (_, own, ofApi) => {
+    const stage = await start(plain, own, ofApi);
+    expect([await verdicts(stage, "max"), await verdicts(stage, "ann")]).toEqual([
+      [204, "admitted"],
+      [403, "ERR_UNAUTHORIZED"],
+    ]);
+  });
+
+  test("of the API leaves connections to `authorize`", async () => {
+    const stage = await start(plain, { authorize: () => true }, { workers: ["max"] });
+    expect(await verdicts(stage, "ann")).toEqual([403, "admitted"]);
+  });
+
+  test("is refused beside rules, and so are claims without them", async () => {
+    await expect(start(guarded, { workers: ["max"] })).rejects.toThrow("the rules in `allow` say who may work");
+    await expect(start(plain, { claims: () => ({}) })).rejects.toThrow("has no `caller`");
+  });
+});
+
+describe("a change of version", () => {
+  test("gives open connections the claims of the version in force, and keeps their sessions", async () => {
+    const { server, open } = await start();
+    const ann = await open("ann.clerk");
+    const { sessionId } = ann;
+    expect(await (await open("bob.clerk.window")).query({ type: "Who" })).toMatchObject({ text: "clerk at window" });
+    await server.upgrade({ version: 1 });
+    expect([await ann.query({ type: "Who" }), ann.sessionId]).toMatchObject([{ text: "clerk" }, sessionId]);
+    await expect((await open("bea.boss")).submit(note("a"))).resolves.toEqual({ type: "Done" });
+    await expect(open("bob.clerk.window")).rejects.toThrow("do not fit the schema");
+  });
+
+  test("lets callers wait while a table that the rules read is closed", async () => {
+    // The trial passes, and the migration itself stalls until the test lets it go on.
+    let isStalled = () => false;
+    const bans = () => isStalled() && JSON.parse("stalled on purpose");
+    const stateMachine = office(guarded, { migrations: { 2: { up: { bans }, down: {} } } });
+    const { server, open, order, call } = await start(guarded, { stateMachine });
+    await server.upgrade({ version: 1 });
+    await order({ type: "Dismiss", user: "nobody" });
+    const answers = (await open("ann.clerk")).watch({ type: "Who" })[Symbol.asyncIterator]();
+    await answers.next();
+    isStalled = () => server.status().version === 2;
+    server.upgrade({ version: 2 }).catch(() => {});
+    await until(() => server.serviceStatus().isMigrationStalled === true);
+    expect((await call("ann.clerk", "queries/Who")).body).toMatchObject({ status: 503, code: "ERR_MIGRATING" });
+    const late = open("bob.clerk");
+    isStalled = () => false;
+    expect(await (await late).query({ type: "Who" })).toMatchObject({ text: "clerk" });
+    const ended = answers.next().catch(codeOf);
+    await order({ type: "Dismiss", user: "ann" });
+    expect(await ended).toBe("ERR_UNAUTHORIZED");
+  });
+});
+
+describe("a cluster without keys", () => {
+  test("warns that any client can state claims, if the service has rules", async () => {
+    const warnings = async (built: typeof plain) =>
+      (await startPair(built)).leader.reports.filter(({ type }) => type === "insecure");
+    expect([await warnings(guarded), await warnings(plain)]).toMatchObject([[{ trustsClaims: true }], []]);
+  });
+
+  test("applies the rules to an ordinary client without a key", async () => {
+    const { leader } = await startPair();
+    await expect(connect({ members: { a: leader.server.address } })).rejects.toMatchObject({
+      code: "ERR_UNAUTHORIZED",
+    });
+  });
+
+  test("takes no client of another address for a member", async () => {
+    const alsoAt = [{ address: "ws://127.0.0.1:0/hawser", transport: webSocketServer() }];
+    const { leader } = await startPair(guarded, { alsoAt });
+    const way = { members: { a: leader.server.addresses[1] ?? "" }, transport: webSocket() };
+    await expect(connectGateway({ ...way, capabilities: { client: "hawser-http" } }, () => {})).rejects.toMatchObject({
+      code: "ERR_UNAUTHORIZED",
+    });
+  });
+});
+
+test("the rules hold with the option refuseEntries too", async () => {
+  const { open } = await start(guarded, { refuseEntries: [999] });
+  expect(await (await open("ann.clerk")).query({ type: "Who" })).toMatchObject({ text: "clerk" });
+});
+
+test("refusals are counted by their rule, and by the client", async () => {
+  const [telemetry, ofClient] = [prometheus(), prometheus()];
+  const { open, call, order } = await start(guarded, { telemetry });
+  await order({ type: "Dismiss", user: "max" });
+  await (await open("ann.clerk", { telemetry: ofClient })).submit(note("a")).catch(codeOf);
+  for (const token of ["ann.clerk", "pam.payer", "max.mailer", "roleless"]) await call(token, "work/Mail?waitMs=0");
+  const counted = (of: typeof telemetry, name: string, attribute: string) => {
+    const all = of.figures().values.get(name as never) ?? [];
+    return Object.fromEntries(
+      all.flatMap(({ attributes, value }) => (value > 0 ? [[attributes[attribute], value]] : [])),
+    );
+  };
+  expect(counted(telemetry, "hawser.server.rules.refusals", "rule")).toEqual({ Put: 1, Mail: 2, caller: 1, claims: 1 });
+  expect(counted(ofClient, "hawser.client.calls", "outcome")).toEqual({ ERR_FORBIDDEN: 1 });
+});
