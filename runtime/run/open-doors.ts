@@ -1,4 +1,5 @@
 import { isOnLoopback, namesThisMachine } from "../access/local.ts";
+import { guardOf } from "../protocol/replicated/migrator.ts";
 import { askingOf } from "../protocol/replicated/session.ts";
 import type { Guard } from "../protocol/replicated/state-machine.ts";
 import type { Logger } from "../telemetry/logging.ts";
@@ -94,7 +95,7 @@ function adminDoors({ adminAddress, settings }: Doors): readonly Door[] {
 
 /** What a caller without proof can do behind a door that admits it. */
 function callsOf({ program }: Doors): string {
-  const { guard } = program.stateMachine;
+  const guard = guardOf(program.stateMachine);
   const condition = program.authorize === undefined ? "" : ", if authorize admits it";
   if (guard === undefined) return `make every call and take every job${condition}`;
   if (program.claims !== undefined)

@@ -12,7 +12,7 @@ export class TestCaller {
 
   /** Throws `InvalidArgumentError` for claims that a server would not take. */
   constructor(log: TestLog, owner: string | undefined, claims: unknown) {
-    const { replicated, stateMachine } = log.member;
+    const { replicated, stateMachine, versions } = log.member;
     const user = userOf(owner);
     const client = { address: undefined, publicKey: user === undefined ? owner : undefined, user };
     this.#gate = new Gate({
@@ -21,7 +21,7 @@ export class TestCaller {
       claims: undefined,
       workers: undefined,
       hasAuthorize: false,
-      version: () => log.member.replicated.service.version || log.member.versions.version,
+      version: () => (replicated.appliedIndex > 0 ? replicated.service.version : versions.version),
     });
     this.#hasClaims = claims !== undefined;
     if (this.#hasClaims && !this.#gate.hasRules)

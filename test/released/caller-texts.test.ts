@@ -1,14 +1,13 @@
 import { expect, test } from "vitest";
 import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
-import { guardOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { askingOf } from "../../runtime/protocol/replicated/session.ts";
 import { callerText } from "../../runtime/protocol/shared/caller-text.ts";
-import { billing } from "../http/callers/billing.ts";
+import { textOfClaims } from "../../runtime/service/service-guard.ts";
 
 /** Logs and clients keep these texts, so they never change. */
 test("a stamp has the claims in Base64 for URLs, and then the owner", () => {
-  const claims = guardOf(billing())?.encode({ role: "Admin", tenant: "acme" }, 4);
-  expect(callerText("user ann", claims)).toBe("with BAECAQRhY21lAA user ann");
+  const claims = textOfClaims(Uint8Array.of(1, 1, 0xfb, 0xff, 0xfe));
+  expect(callerText("user ann", claims)).toBe("with AQH7__4 user ann");
 });
 
 test.each([

@@ -16,8 +16,8 @@ async function shop() {
   return { machine, ann, bob, worker: await machine.session(WORKER), seats: await bob.watch({ type: "GetSeats" }) };
 }
 
-const customer = (name: string) => ({ user: name, claims: { role: "Customer", name } });
-const WORKER = { claims: { role: "Worker", name: "worker" } };
+const customer = (name: string) => ({ user: name, claims: { role: "Customer" as const, name } });
+const WORKER = { claims: { role: "Worker" as const, name: "worker" } };
 
 test("only customers hold seats and see them, and only a worker's payment counts", async () => {
   const { machine, ann, worker, seats } = await shop();

@@ -458,7 +458,9 @@ export class LeaderWork {
   /** Whether a row has just taken this kind of work from a worker. The server ends its session after the present entry. */
   #isDismissed({ caller }: LiveSession, capability: string): boolean {
     try {
-      return caller !== undefined && this.#parts.replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined;
+      return (
+        caller !== undefined && this.#parts.replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined
+      );
     } catch {
       // Its report meets the rule again, and the error is reported then.
       return false;

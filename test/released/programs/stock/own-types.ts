@@ -20,7 +20,6 @@ import {
   type Tables,
   type Timer,
   type TimerHandlers,
-  type TimerSection,
   type WithSession,
   type WorkHandler,
   type WorkHandlers,
@@ -65,7 +64,7 @@ export function withoutSends<Types extends ServiceTypes, Name extends keyof Type
 
 export function assembled<Types extends ServiceTypes>(
   calls: Section<"commands", CommandHandlers<Types>> & Section<"queries", QueryHandlers<Types>>,
-  later: TimerSection<Types> & Section<"work", WorkHandlers<Types>>,
+  later: Section<"timers", TimerHandlers<Types>> & Section<"work", WorkHandlers<Types>>,
   events: EventHandlers<Types>,
 ): Handlers<Types> {
   return { ...calls, ...later, ...events };

@@ -1,16 +1,16 @@
 import { connect } from "hawser/client";
 import { type HttpApiOptions, httpApi, type Visitor } from "hawser/http";
+import { prometheus } from "hawser/prometheus";
 import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
-import { prometheus } from "hawser/prometheus";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { connectGateway } from "../../runtime/client/gateway.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
-import { post, watch, withLimits } from "../http/stage.ts";
-import { SharedLog } from "../support/shared-log.ts";
-import { until } from "../support/until.ts";
+import { connectGateway } from "../../../runtime/client/gateway.ts";
+import { deferred } from "../../../runtime/shell/deferred.ts";
+import { SharedLog } from "../../support/shared-log.ts";
+import { until } from "../../support/until.ts";
+import { post, watch, withLimits } from "../stage.ts";
 import { buildOffice, office, SENT } from "./office.ts";
 
 const [guarded, plain] = [await buildOffice(), await buildOffice(false)];
