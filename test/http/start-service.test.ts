@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -145,4 +146,27 @@ test("a logger that throws does not fail the start", async () => {
   const { httpAddress } = await start(await place(), { logger: { debug: fail, info: fail, warn: fail, error: fail } });
   expect(await deposit(httpAddress, 5)).toMatchObject({ balance: 5 });
   expect(warnings).toHaveBeenCalledOnce();
+});
+
+test("without users a proxy's request gets 403 at both doors, unless the server is insecure", async () => {
+  async function statuses(settings: SettingValues): Promise<unknown[]> {
+    const { httpAddress } = await start(settings);
+    const forwarded = { "x-forwarded-for": "192.0.2.7" };
+    const upgrade = get(`${httpAddress}/hawser`, {
+      headers: {
+        ...forwarded,
+        connection: "upgrade",
+        upgrade: "websocket",
+        "sec-websocket-version": "13",
+        "sec-websocket-key": Buffer.alloc(16).toString("base64"),
+        "sec-websocket-protocol": "hawser.1",
+      },
+    });
+    const [{ statusCode, socket }] = await Promise.race([once(upgrade, "response"), once(upgrade, "upgrade")]);
+    socket.destroy();
+    const headers = { ...forwarded, connection: "close" };
+    return [(await fetch(`${httpAddress}/commands/Sign`, { method: "POST", headers })).status, statusCode];
+  }
+  expect(await statuses(await place())).toEqual([403, 403]);
+  expect(await statuses({ ...(await place("other")), insecure: true })).toEqual([200, 101]);
 });
