@@ -3,6 +3,7 @@ import { type CodecFigures, codec } from "./show/codec.ts";
 import { type CodegenFigures, codegen } from "./show/codegen.ts";
 import { type LanguagesFigures, languages } from "./show/languages.ts";
 import { type SessionsFigures, sessions } from "./show/sessions.ts";
+import { type SharesFigures, shares } from "./show/shares.ts";
 import type { Show } from "./show/show.ts";
 import { type SnapshotsFigures, snapshots } from "./show/snapshots.ts";
 import { type StateFigures, state } from "./show/state.ts";
@@ -25,6 +26,7 @@ export interface Figures {
   readonly transport: TransportFigures;
   readonly sessions: SessionsFigures;
   readonly watchers: WatchersFigures;
+  readonly shares: SharesFigures;
   readonly tables: TablesFigures;
   readonly system: SystemFigures;
   readonly timers: TimersFigures;
@@ -51,6 +53,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   transport: { show: transport },
   sessions: { show: sessions, runsBuild: true },
   watchers: { show: watchers, runsBuild: true },
+  shares: { show: shares, runsBuild: true },
   tables: { show: tables },
   system: { show: system },
   timers: { show: timers, runsBuild: true },

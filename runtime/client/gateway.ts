@@ -3,6 +3,7 @@ import { extensionOf } from "../protocol/client/extension-calls.ts";
 import { Deadlines } from "../protocol/collections/deadlines.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { refusalsCapability } from "../protocol/shared/shortage.ts";
 import { recallNotice, workKeyOf } from "../protocol/shared/work-notices.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { Client } from "./client.ts";
@@ -32,7 +33,9 @@ export async function connectGateway(options: ConnectOptions, onWork: (piece: Ta
     // The callback may call the client, which must not interrupt the effects of this step.
     inMicrotask(request.capability === recallNotice ? handBack : () => onWork(own));
   };
-  const opening = Client.open<BytesCodec>({ ...checkConnectOptions(options), takeWork }).then(
+  // A command that had to wait for room would hold up those of all other callers, so the leader refuses it instead.
+  const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
+  const opening = Client.open<BytesCodec>({ ...checkConnectOptions({ ...options, capabilities }), takeWork }).then(
     (client) => new Gateway(client, taken),
   );
   return await opening;

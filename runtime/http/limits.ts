@@ -1,4 +1,4 @@
-/** Limits of the HTTP API. A caller is a user, or an address if the API has no users. */
+/** Limits of the HTTP API. A caller is a user or its group, or an address if the API has no users. */
 export class HttpLimits {
   /** Greatest length of a request's body. JSON has two characters for each byte of the longest payload, and names for fields. */
   readonly httpBodyBytesMax: number = 4 * MiB;
@@ -20,6 +20,8 @@ export class HttpLimits {
   readonly httpRequestsPerSecond: number = 10_000;
   /** Rate of requests with a wrong token from one address. Ten seconds' worth of them may come at once. */
   readonly httpWrongTokensPerSecond: number = 100;
+  /** Number of recent valid tokens that still pass from an address beyond that rate. The hash of each takes 100 bytes. */
+  readonly httpValidTokensMax: number = 131_072;
   /** How long a request waits for the cluster's answer. This outlasts a change of leader, and not a caller's patience. */
   readonly httpCallTimeoutMs: number = 10_000;
   /** After this time without a leader, requests wait only a tenth of it, and stale watches end, so that callers can ask another member. */

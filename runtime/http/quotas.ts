@@ -1,46 +1,108 @@
+import { hash } from "node:crypto";
+import type { Visitor } from "../access/visitor.ts";
+import { Shares } from "../protocol/server/shares/shares.ts";
 import { TokenBucket } from "../protocol/server/token-bucket.ts";
+import type { GatewayRoute } from "../server/gateway-door.ts";
+import { limits } from "./limits.ts";
 import { overloaded } from "./problem.ts";
 
-/** An amount that callers take and give back, with a limit for each caller and one for all. */
+/** The numbers and names of a quota. */
+export interface QuotaLimits {
+  /** A plural, for messages. */
+  readonly what: string;
+  /** The name of the limit for all, under which refusals are reported. */
+  readonly limit: string;
+  readonly totalMax: number;
+  readonly callerMax: number | undefined;
+}
+
+/** An amount that callers take and give back, with a limit for all, and for each caller a limit and a share. */
 export class Quota {
-  readonly #what: string;
-  readonly #callerMax: number;
-  readonly #totalMax: number;
-  readonly #taken = new Map<string, number>();
+  readonly #limits: QuotaLimits;
+  readonly #report: GatewayRoute["report"];
+  readonly #shares: Shares;
   #total = 0;
 
-  /** `what`: a plural, for messages. */
-  constructor(what: string, callerMax: number, totalMax: number) {
-    this.#what = what;
-    this.#callerMax = callerMax;
-    this.#totalMax = totalMax;
+  constructor({ holders, report }: GatewayRoute, limits: QuotaLimits) {
+    this.#limits = limits;
+    this.#report = report;
+    this.#shares = new Shares(holders);
   }
 
   /** Throws a `Problem`, and takes nothing, if that would pass a limit. */
   take(account: string, amount: number): void {
-    const taken = (this.#taken.get(account) ?? 0) + amount;
-    if (taken > this.#callerMax) throw overloaded(`a caller may have ${this.#callerMax} ${this.#what} at a time`);
-    if (this.#total + amount > this.#totalMax) throw overloaded(`this member has its ${this.#totalMax} ${this.#what}`);
-    this.#taken.set(account, taken);
+    const { what, totalMax, callerMax = Number.POSITIVE_INFINITY } = this.#limits;
+    const free = totalMax - this.#total;
+    if (this.#shares.heldBy(account) + amount > callerMax) {
+      this.#refuse(account, `a caller may have ${callerMax} ${what} at a time`);
+    }
+    if (this.#shares.exceeds(account, amount, free)) {
+      this.#refuse(account, `this caller has its share of this member's ${totalMax} ${what}`);
+    }
+    if (amount > free) this.#refuse(undefined, `this member has its ${totalMax} ${what}`);
+    this.#shares.add(account, amount);
     this.#total += amount;
   }
 
   giveBack(account: string, amount: number): void {
-    const taken = (this.#taken.get(account) ?? 0) - amount;
-    if (taken === 0) this.#taken.delete(account);
-    else this.#taken.set(account, taken);
+    this.#shares.add(account, -amount);
     this.#total -= amount;
+  }
+
+  #refuse(account: string | undefined, detail: string): never {
+    this.#report({ type: "overloaded", limit: this.#limits.limit, ...(account !== undefined && { account }) });
+    throw overloaded(detail);
+  }
+}
+
+/**
+ * Limits how many wrong tokens one address may try. Many users can have one address, so a token that was valid lately is
+ * still checked. That helps no guesser, who would have to know the token already.
+ */
+export class WrongTokens {
+  readonly #rates: CallerRates;
+  /** Hashes of valid tokens. When the newer set is full, it replaces the older one. */
+  #newer = new Set<string>();
+  #older = new Set<string>();
+
+  constructor(route: GatewayRoute) {
+    const what = "requests with a wrong token";
+    this.#rates = new CallerRates(route, "httpWrongTokensPerSecond", what, limits.httpWrongTokensPerSecond);
+  }
+
+  /** Throws a `Problem` if the token may not be checked. Otherwise returns its hash, for `valid` or `wrong`. */
+  check(address: string, { token, headers }: Visitor, now: number): string {
+    // Without a token, `user` may find the proof in a cookie.
+    const digest = hash("sha256", token || String(headers["cookie"] ?? ""), "base64");
+    if (!this.#newer.has(digest) && !this.#older.has(digest)) this.#rates.check(address, now);
+    return digest;
+  }
+
+  valid(digest: string): void {
+    if (this.#newer.add(digest).size < limits.httpValidTokensMax / 2) return;
+    this.#older = this.#newer;
+    this.#newer = new Set();
+  }
+
+  wrong(address: string, digest: string, now: number): void {
+    this.#newer.delete(digest);
+    this.#older.delete(digest);
+    this.#rates.count(address, now);
   }
 }
 
 /** A rate for each caller. Instants are monotonic milliseconds. */
 export class CallerRates {
+  readonly #report: GatewayRoute["report"];
+  readonly #limit: string;
   readonly #what: string;
   readonly #perSecond: number;
   readonly #buckets = new Map<string, TokenBucket>();
   #sweepAtSize = SWEEP_SIZE_MIN;
 
-  constructor(what: string, perSecond: number) {
+  constructor({ report }: GatewayRoute, limit: string, what: string, perSecond: number) {
+    this.#report = report;
+    this.#limit = limit;
     this.#what = what;
     this.#perSecond = perSecond;
   }
@@ -48,7 +110,9 @@ export class CallerRates {
   /** Throws a `Problem` if the caller has used up its rate. */
   check(account: string, now: number): void {
     const waitMs = this.#buckets.get(account)?.waitMs(now) ?? 0;
-    if (waitMs > 0) throw overloaded(`a caller may send ${this.#perSecond} ${this.#what} a second`, waitMs);
+    if (waitMs === 0) return;
+    this.#report({ type: "overloaded", limit: this.#limit, account });
+    throw overloaded(`a caller may send ${this.#perSecond} ${this.#what} a second`, waitMs);
   }
 
   count(account: string, now: number): void {

@@ -28,6 +28,7 @@ import { type Deferred, deferred } from "../shell/deferred.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
 import { ownZones } from "../shell/zone-rules.ts";
+import { limits as transportLimits } from "../transport/limits.ts";
 import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
 import { type Authorize, askHook, kindsOfWork } from "./access.ts";
@@ -156,6 +157,7 @@ export class MemberShell {
         isGated: () => this.gate.decides,
         isGateway: (client, capabilities) => this.door.admits(client, capabilities),
         mayBeGateway: (connectionId) => this.door.isWayOfMembers(connectionId),
+        connectionsMax: transportLimits.connectionsMax,
         unixMs: Date.now,
         newSessionId: randomUUID,
         isSending: (connectionId) => this.listener?.isSending?.(connectionId) ?? false,

@@ -5,6 +5,7 @@ import type { ServerLoad } from "../protocol/server/server-load.ts";
 import type { ServerTally } from "../protocol/server/server-tally.ts";
 import type { Traffic } from "../shell/traffic.ts";
 import type { AttributesOf } from "../telemetry/metrics.ts";
+import { serverMetrics } from "../telemetry/server-metrics.ts";
 import type { Observe, Recorder, Telemetry } from "../telemetry/telemetry.ts";
 import type { ListenerLoad } from "../transport/transport.ts";
 import type { OwnLimits } from "./limit-option.ts";
@@ -199,6 +200,7 @@ class ReportCounts {
   #continued = 0;
   #leaderships = 0;
   #connectionsRefused = 0;
+  readonly #refusedShares = new Map<SharedLimit, number>();
   readonly #ended: Record<AttributesOf<"hawser.server.sessions.ended">["reason"], number> = {
     ClientShutdown: 0,
     Expired: 0,
@@ -216,6 +218,12 @@ class ReportCounts {
     proposalQueueBytesMax: 0,
     sessionProposalsMax: 0,
     queriesPendingMax: 0,
+    watchBytesMax: 0,
+    httpRequestsMax: 0,
+    httpWatchesMax: 0,
+    httpBodiesBytesMax: 0,
+    requestsInFlightMax: 0,
+    requestBytesInFlightMax: 0,
     other: 0,
   };
   readonly #unauthorized: Record<AttributesOf<"hawser.server.authorizations.refused">["reason"], number> = {
@@ -264,7 +272,9 @@ class ReportCounts {
         this.#faults.snapshot += 1;
         return;
       case "overloaded":
-        this.#overloads[limitOf(report.limit)] += 1;
+        // Alerts on overload mean the server, and not one caller that is held to its share.
+        if (report.account === undefined) this.#overloads[limitOf(report.limit)] += 1;
+        else this.#refusedShare(report.limit);
         return;
       case "connectionRefused":
         this.#connectionsRefused += 1;
@@ -280,6 +290,7 @@ class ReportCounts {
         return;
       case "rateLimited":
         this.#rateLimited(report.rate, report.scope);
+        if (report.scope === "client") this.#refusedShare(report.rate);
         return;
       case "diverged":
         this.#divergences.self.count += 1;
@@ -312,9 +323,15 @@ class ReportCounts {
       observe("hawser.server.divergences", this.#divergences[subject].count, { subject });
       observe("hawser.server.divergence.entry", this.#divergences[subject].index, { subject });
     }
+    for (const [limit, count] of this.#refusedShares) observe("hawser.server.shares.refused", count, { limit });
     for (const { count, ...attributes } of this.#rateLimits.values()) {
       observe("hawser.server.rate_limits", count, attributes);
     }
+  }
+
+  #refusedShare(name: string): void {
+    const limit = name as SharedLimit;
+    this.#refusedShares.set(limit, (this.#refusedShares.get(limit) ?? 0) + 1);
   }
 
   #rateLimited(rate: RateLimit["rate"], scope: RateLimit["scope"]): void {
@@ -325,13 +342,12 @@ class ReportCounts {
   }
 }
 
+type SharedLimit = AttributesOf<"hawser.server.shares.refused">["limit"];
 type RateLimit = AttributesOf<"hawser.server.rate_limits"> & { count: number };
 
 /** Limits without an attribute value of their own share the value "other". */
 function limitOf(limit: string): AttributesOf<"hawser.server.overloads">["limit"] {
-  return limit === "proposalQueueBytesMax" || limit === "sessionProposalsMax" || limit === "queriesPendingMax"
-    ? limit
-    : "other";
+  return serverMetrics["hawser.server.overloads"].attributes.limit.find((known) => known === limit) ?? "other";
 }
 
 function keysOf<Key extends string>(counts: Readonly<Record<Key, unknown>>): readonly Key[] {

@@ -446,6 +446,7 @@ const serverLines: Lines<ServerReport> = {
     level: "warn",
     message: "a limit was met",
     fields: ({ limit }) => ({ limit }),
+    identity: ({ account }) => ({ account }),
     isFrequent: true,
   },
 };

@@ -43,7 +43,7 @@ const groups: readonly { readonly title: string; readonly names: () => readonly 
   { title: "Sessions", names: () => ofServer(/^(sessions|table\.|handshakes|authorizations)/) },
   {
     title: "Requests and queries",
-    names: () => ofServer(/^(requests|queries|server_requests|overloads|rate_limits|faults)/),
+    names: () => ofServer(/^(requests|queries|server_requests|overloads|shares|rate_limits|faults)/),
   },
   {
     title: "Work, timers, keys and watches",

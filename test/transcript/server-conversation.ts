@@ -4,7 +4,9 @@ import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
 import { MIGRATOR, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
+import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
 import { identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
+import { ownerOf } from "../../runtime/protocol/server/client-identity.ts";
 import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
 import { allowancesOf, type Rates } from "../../runtime/protocol/server/rates.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
@@ -16,6 +18,7 @@ import type {
   ServerReport,
 } from "../../runtime/protocol/server/server-events.ts";
 import type { SessionStatus } from "../../runtime/protocol/server/session-status.ts";
+import { callerText } from "../../runtime/protocol/shared/caller-text.ts";
 import { requestHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { club } from "../support/migrating-club.ts";
 import { Notebook } from "../support/notebook.ts";
@@ -30,6 +33,9 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     with OPTION=NUMBER      comes first: an option or limit that is not the usual one, such as protocolVersionMax=1
  *     pinboard [FORMAT]       comes first: the application is the pinboard, in version 3 of the protocol and this format of
  *                             the log (2). A client with the capability `gateway` is one
+ *     tenants                 comes next: the service declares its caller. Claims are the name of a tenant, who has one share
+ *     keys BYTES              comes next: the room for idempotency keys
+ *     user 1 NAME [TENANT]    connection 1 stands, and is that of a user
  *     extensions              comes next: the version in force lets workers extend their time limits
  *     store NAME              the next entry gives the store this identity
  *     stand 10s               time passes while the process stands still
@@ -208,6 +214,22 @@ export function serverConversation(): (command: string) => readonly string[] {
         };
         endpoint = new ServerEndpoint(options);
         return [];
+      case "keys":
+        replicated = new ReplicatedState(machine, { idempotencyKeysBytesMax: Number(argument) });
+        clock = newClock();
+        options = { ...options, table: replicated };
+        endpoint = new ServerEndpoint(options);
+        return [];
+      case "tenants":
+        Object.defineProperty(replicated, "guard", { value: TENANTS });
+        endpoint = new ServerEndpoint(options);
+        return [];
+      case "user": {
+        const client = { address: undefined, publicKey: undefined, user: detail };
+        const tenant = words(command)[3];
+        const pass = tenant && { caller: callerText(ownerOf(client), tenant), account: `share ${tenant}` };
+        return step({ type: "connected", connectionId: Number(argument), client, pass: pass || undefined });
+      }
       case "extensions":
         // The pinboard borrows the system tables of a service.
         Object.assign(machine, { [MIGRATOR]: migratorOf(club()) });
@@ -291,6 +313,13 @@ export function serverConversation(): (command: string) => readonly string[] {
     }
   };
 }
+
+const TENANTS: Guard = {
+  encode: String,
+  shareOf: ({ claims }) => claims && `share ${claims}`,
+  refusal: () => undefined,
+  checkQuery() {},
+};
 
 function formatEffect(effect: ServerEffect): string {
   switch (effect.type) {

@@ -52,7 +52,13 @@ export class MemberCore {
     const expectsFormat2 = (): boolean => leadership.expectsFormat2;
     const endpoint =
       options.endpoint &&
-      new ServerEndpoint({ ...options.endpoint, table: options.replicated, entryUnixMs: time.read, expectsFormat2 });
+      new ServerEndpoint({
+        ...options.endpoint,
+        table: options.replicated,
+        entryUnixMs: time.read,
+        expectsFormat2,
+        proposalQueueBytesMax: options.limits.proposalQueueBytesMax,
+      });
     const notes = new NoteBoard(member);
     const guard = new EntryGuard(member, notes);
     const entries = new EntryMaker(member, time.clock, endpoint);

@@ -7,6 +7,14 @@ import type { ReplicatedLimits } from "./limits.ts";
 import type { Crc32 } from "./outcome-digest.ts";
 import { userOf } from "./session.ts";
 
+/** Owners whose keys count together. */
+export interface KeyGroup {
+  readonly bytes: number;
+  /** The multiple of the free room that the group may hold. */
+  readonly factor: number;
+  has(owner: string): boolean;
+}
+
 /**
  * The idempotency keys of all owners, each with the result of its first command. A key is never dropped before its time,
  * because its command could then be applied twice. At the limit, new keys are refused instead.
@@ -18,6 +26,8 @@ import { userOf } from "./session.ts";
  * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
  */
 export class KeptKeys {
+  /** Is told of each change of an owner's bytes. It has no effect on any outcome. */
+  onCount: ((owner: string, change: number) => void) | undefined;
   #records = new KeyRecords();
   #order = new KeyOrder(this.#records);
   #index: KeyIndex;
@@ -72,6 +82,36 @@ export class KeptKeys {
     return true;
   }
 
+  bytesOf(owner: string): number {
+    return this.#bytesByOwner.get(owner) ?? 0;
+  }
+
+  /** One owner, with the share that `makeRoom` gives it. */
+  groupOf(owner: string): KeyGroup {
+    return { bytes: this.bytesOf(owner), factor: factorOf(owner), has: (other) => other === owner };
+  }
+
+  hasRoom({ bytes, factor }: KeyGroup): boolean {
+    return bytes < this.#freeBytes * factor;
+  }
+
+  /**
+   * When enough keys have expired that a group has room, unless others take it. If that takes more than `countMax` keys, it is
+   * the end of the last of these.
+   */
+  roomAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
+    let excess = bytes - this.#freeBytes * factor;
+    let atUnixMs = 0;
+    let count = 0;
+    for (const address of this.#order.ascending()) {
+      if (excess < 0 || count++ === countMax) break;
+      const record = this.#records.read(address);
+      excess -= weight(record) * (has(record.owner) ? factor + 1 : factor);
+      atUnixMs = record.expiresAt;
+    }
+    return atUnixMs;
+  }
+
   add(record: KeyRecord): void {
     const { scoped, hash } = this.#seek(record.owner, record.name);
     const replaced = this.#index.find(scoped, hash);
@@ -116,8 +156,11 @@ export class KeptKeys {
   }
 
   #hasRoom(owner: string): boolean {
-    const freeBytes = this.#limits.idempotencyKeysBytesMax - this.#bytes;
-    return (this.#bytesByOwner.get(owner) ?? 0) < freeBytes * (userOf(owner) === undefined ? 15 : 1);
+    return this.bytesOf(owner) < this.#freeBytes * factorOf(owner);
+  }
+
+  get #freeBytes(): number {
+    return this.#limits.idempotencyKeysBytesMax - this.#bytes;
   }
 
   #count(owner: string, change: number): void {
@@ -125,6 +168,7 @@ export class KeptKeys {
     this.#bytes += change;
     if (bytes === 0) this.#bytesByOwner.delete(owner);
     else this.#bytesByOwner.set(owner, bytes);
+    this.onCount?.(owner, change);
   }
 
   #dropExpired(nowUnixMs: number): boolean {
@@ -149,6 +193,10 @@ function* recordsOf(records: Pick<KeyRecords, "read">, addresses: readonly KeyAd
     const { owner, name, fingerprint, index, result, expiresAt } = records.read(address);
     yield { type: "Key", owner, name, fingerprint, index, result, expiresAt };
   }
+}
+
+function factorOf(owner: string): number {
+  return userOf(owner) === undefined ? 15 : 1;
 }
 
 /** The one byte is that of the owner's length. */

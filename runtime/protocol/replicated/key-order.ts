@@ -27,6 +27,25 @@ export class KeyOrder {
     return this.#heap.slice();
   }
 
+  /** Yields the addresses in the order of expiry, in a time that depends only on how many are taken. Change nothing meanwhile. */
+  *ascending(): Generator<KeyAddress> {
+    const heap = this.#heap;
+    const rules = {
+      isBefore: (one: number, other: number) =>
+        this.#records.isBefore(heap[one] as KeyAddress, heap[other] as KeyAddress),
+      setPosition() {},
+    };
+    // The positions whose parents were yielded, as a heap of their own.
+    const next = heap.length > 0 ? [0] : [];
+    for (let position = next[0]; position !== undefined; position = next[0]) {
+      yield heap[position] as KeyAddress;
+      const last = next.pop() as number;
+      if (next.length > 0) sift(next, last, 0, rules);
+      for (const child of [2 * position + 1, 2 * position + 2])
+        if (child < heap.length) sift(next, child, next.length, rules);
+    }
+  }
+
   add(address: KeyAddress, replaced: KeyAddress | undefined): void {
     const from = replaced === undefined ? this.#heap.length : this.#records.positionOf(replaced);
     sift(this.#heap, address, from, this.#records);

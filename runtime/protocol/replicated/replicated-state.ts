@@ -268,6 +268,11 @@ export class ReplicatedState {
     return keptBytes(checkedResult(context === undefined ? machine.query(query) : machine.query(query, context)));
   }
 
+  /** @internal The idempotency keys, for a leader to read. */
+  get keys(): KeptKeys {
+    return this.#keys;
+  }
+
   /** @internal */
   get guard(): Guard | undefined {
     return guardOf(this.#stateMachine);

@@ -76,6 +76,12 @@ export class ServerEndpointLimits {
   /** Default of the server's `idempotencyKeptMs`: a day, which covers the retries of most callers. */
   readonly idempotencyKeptMs: number = 86_400_000;
 
+  /**
+   * Number of idempotency keys that a leader looks at to find out when a caller has room for another. If more must expire
+   * first, it names the end of the last of these, and a later time when the caller returns.
+   */
+  readonly keysForecastMax: number = 32_768;
+
   /** How long a client should wait after a server could not take a request. */
   readonly retryAfterMs: number = 500;
   /**

@@ -8,12 +8,15 @@ import { LiveSession } from "./live-session.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 import type { ServerRequestDelivery } from "./server-request-delivery.ts";
+import type { ShareHolders } from "./shares/share-holders.ts";
+import { Shares } from "./shares/shares.ts";
 import { isHarmful, StandstillWatch } from "./standstill-watch.ts";
 import type { Watches } from "./watches/watches.ts";
 
 /** The parts of the endpoint that follow sessions and their connections. */
 export interface LiveSessionParts {
   readonly limits: ServerEndpointLimits;
+  readonly holders: ShareHolders;
   readonly accounts: ClientAccounts;
   readonly delivery: ServerRequestDelivery;
   readonly work: LeaderWork;
@@ -44,10 +47,14 @@ export class LiveSessions {
   readonly #unclaimed = new Map<Nonce, UnclaimedSession>();
   /** Sessions whose lease has ended and whose end is on its way into the log. */
   readonly #expiring = new Set<SessionId>();
+  readonly #shares: Shares;
+  /** The accounts of the sessions that have one, also of those that are being created. */
+  readonly #accountBySession = new Map<SessionId, string>();
 
   readonly #limits: ServerEndpointLimits;
 
-  constructor({ accounts, delivery, work, watches, output, limits }: LiveSessionParts) {
+  constructor({ holders, accounts, delivery, work, watches, output, limits }: LiveSessionParts) {
+    this.#shares = new Shares(holders);
     this.#work = work;
     this.#watches = watches;
     this.#limits = limits;
@@ -94,6 +101,23 @@ export class LiveSessions {
     return session;
   }
 
+  /** Whether an account has its share of sessions. `free`: how many more the cluster may have. */
+  hasShare(account: string | undefined, free: number): boolean {
+    return this.#shares.exceeds(account, 1, free);
+  }
+
+  isCounted(sessionId: SessionId): boolean {
+    return this.#accountBySession.has(sessionId);
+  }
+
+  /** Counts a session against an account's share, in the place of any other. */
+  count(sessionId: SessionId, account: string | undefined): void {
+    this.#shares.add(this.#accountBySession.get(sessionId), -1);
+    this.#shares.add(account, 1);
+    if (account === undefined) this.#accountBySession.delete(sessionId);
+    else this.#accountBySession.set(sessionId, account);
+  }
+
   /** The session that a nonce has created or will create, if its client may not know it yet. */
   unclaimed(nonce: Nonce): UnclaimedSession | undefined {
     return this.#unclaimed.get(nonce);
@@ -123,6 +147,7 @@ export class LiveSessions {
     this.claimed(session);
     this.#endConversation(session);
     if (session.connection !== undefined) this.connections.ended(session.connection.connectionId);
+    this.count(session.sessionId, undefined);
     this.#sessions.delete(session.sessionId);
     this.#leases.delete(session.sessionId);
     this.#expiring.delete(session.sessionId);
@@ -237,6 +262,8 @@ export class LiveSessions {
     this.#standstill.clear();
     this.#unclaimed.clear();
     this.#expiring.clear();
+    this.#shares.clear();
+    this.#accountBySession.clear();
   }
 
   /** Ends what lasts only until the session's next handshake. */

@@ -2,6 +2,7 @@ import type { ContinueSession, CreateSession } from "../../../generated/protocol
 import type { ClientIdentity } from "./client-identity.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
+import { Shares, type Sharing } from "./shares/shares.ts";
 
 /** A handshake that waits for a decision of `authorize`. */
 export interface PendingAuthorization {
@@ -11,6 +12,8 @@ export interface PendingAuthorization {
   readonly message: CreateSession | ContinueSession;
   /** The client behind the connection. */
   readonly client: ClientIdentity;
+  /** The account against whose share the handshake counts. */
+  readonly account: string | undefined;
   /** The latest instant for the decision, in monotonic milliseconds. */
   readonly until: number;
 }
@@ -24,9 +27,11 @@ export class PendingAuthorizations {
   readonly #pending = new Map<number, PendingAuthorization>();
   readonly #byConnection = new Map<ConnectionId, PendingAuthorization>();
   readonly #limits: ServerEndpointLimits;
+  readonly #shares: Shares;
   #lastId = 0;
 
-  constructor(limits: ServerEndpointLimits) {
+  constructor(limits: ServerEndpointLimits, sharing: Sharing) {
+    this.#shares = new Shares(sharing);
     this.#limits = limits;
   }
 
@@ -40,16 +45,22 @@ export class PendingAuthorizations {
     return this.#pending.size < this.#limits.authorizationsPendingMax;
   }
 
+  /** Whether another handshake would be beyond an account's share. */
+  isBeyondShare(account: string | undefined): boolean {
+    return this.#shares.exceeds(account, 1, this.#limits.authorizationsPendingMax - this.#pending.size);
+  }
+
   /** The waiting handshake of a connection. */
   of(connectionId: ConnectionId): PendingAuthorization | undefined {
     return this.#byConnection.get(connectionId);
   }
 
   /** Adds a handshake that must wait for a decision. */
-  add(asking: Pick<PendingAuthorization, "recipient" | "message" | "client">, now: number): PendingAuthorization {
+  add(asking: Omit<PendingAuthorization, "authorizationId" | "until">, now: number): PendingAuthorization {
     this.#lastId += 1;
     const until = now + this.#limits.authorizationTimeoutMs;
     const pending = { ...asking, authorizationId: this.#lastId, until };
+    this.#shares.add(asking.account, 1);
     this.#pending.set(this.#lastId, pending);
     this.#byConnection.set(asking.recipient.connectionId, pending);
     return pending;
@@ -59,6 +70,7 @@ export class PendingAuthorizations {
   take(authorizationId: number): PendingAuthorization | undefined {
     const pending = this.#pending.get(authorizationId);
     if (pending === undefined) return undefined;
+    this.#shares.add(pending.account, -1);
     this.#pending.delete(authorizationId);
     this.#byConnection.delete(pending.recipient.connectionId);
     return pending;
@@ -73,6 +85,7 @@ export class PendingAuthorizations {
   /** Removes and returns every waiting handshake. */
   clear(): readonly PendingAuthorization[] {
     const waiting = [...this.#pending.values()];
+    this.#shares.clear();
     this.#pending.clear();
     this.#byConnection.clear();
     return waiting;

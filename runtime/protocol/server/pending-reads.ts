@@ -1,6 +1,7 @@
 import type { CorrelationId, Nonce, Position, SessionId } from "../../../generated/protocol/messages.ts";
 import type { Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
+import { Shares, type Sharing } from "./shares/shares.ts";
 import type { Watch } from "./watches/watch.ts";
 
 /** A read that waits for a read barrier: a query, a new watch, or the check that a session or an entry does not exist. */
@@ -13,6 +14,7 @@ export type PendingRead =
       readonly payload: Uint8Array;
       readonly createdAt: number;
       readonly caller?: string | undefined;
+      readonly account: string | undefined;
     }
   | { readonly type: "watch"; readonly sessionId: SessionId; readonly watch: Watch }
   | {
@@ -33,8 +35,10 @@ export class PendingReads {
   #waiting: PendingRead[] = [];
   #started: { readonly readId: number; readonly reads: readonly PendingRead[] } | undefined;
   #lastReadId = 0;
+  readonly #shares: Shares;
 
-  constructor(output: ServerOutput) {
+  constructor(output: ServerOutput, sharing: Sharing) {
+    this.#shares = new Shares(sharing);
     this.#output = output;
   }
 
@@ -52,8 +56,14 @@ export class PendingReads {
     return counts;
   }
 
+  /** Whether another read would be beyond an account's share of `readsMax`. */
+  isBeyondShare(account: string | undefined, readsMax: number): boolean {
+    return this.#shares.exceeds(account, 1, readsMax - this.size);
+  }
+
   /** Adds a read, and requests its barrier unless one is under way. */
   add(read: PendingRead): void {
+    this.#shares.add(accountOf(read), 1);
     this.#waiting.push(read);
     this.start();
   }
@@ -72,6 +82,7 @@ export class PendingReads {
     if (this.#started?.readId !== readId) return [];
     const { reads } = this.#started;
     this.#started = undefined;
+    for (const read of reads) this.#shares.add(accountOf(read), -1);
     return reads;
   }
 
@@ -79,5 +90,11 @@ export class PendingReads {
   clear(): void {
     this.#waiting = [];
     this.#started = undefined;
+    this.#shares.clear();
   }
+}
+
+function accountOf(read: PendingRead): string | undefined {
+  if (read.type === "watch") return read.watch.account;
+  return read.type === "query" ? read.account : undefined;
 }

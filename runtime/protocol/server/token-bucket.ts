@@ -38,6 +38,12 @@ export class TokenBucket {
     this.#tokens -= count;
   }
 
+  /** The tokens that are missing from a full bucket. */
+  takenAt(now: number): number {
+    this.#refill(now);
+    return this.#allowance.burst - this.#tokens;
+  }
+
   /** Whether the bucket is full. It then equals a new bucket and need not be kept. */
   isFull(now: number): boolean {
     this.#refill(now);

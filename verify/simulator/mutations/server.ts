@@ -30,8 +30,10 @@ export const serverMutations: readonly Mutation[] = [
     seed: 72,
     doc: "a query is answered at once, from the entries that this member has applied",
     file: "server/session-requests.ts",
-    original: 'this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt, caller });',
-    mutated: 'this.answerQuery({ type: "query", recipient, sessionId, correlationId, payload, createdAt, caller });',
+    original:
+      'this.#reads.add({ type: "query", recipient, sessionId, correlationId, payload, createdAt, caller, account });',
+    mutated:
+      'this.answerQuery({ type: "query", recipient, sessionId, correlationId, payload, createdAt, caller, account });',
   },
   {
     name: "barrier-shared-in-flight",
@@ -168,7 +170,7 @@ export const serverMutations: readonly Mutation[] = [
     doc: "the refused requests of one client reduce the share of the others",
     file: "server/client-accounts.ts",
     original: "    const excess = exceeded(own,",
-    mutated: "    take(this.#total, charge);\n    const excess = exceeded(own,",
+    mutated: "    this.#takeTotal(share, charge);\n    const excess = exceeded(own,",
   },
   {
     name: "standstill-unnoticed",

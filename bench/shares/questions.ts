@@ -1,0 +1,22 @@
+import type { Door } from "../show/shares.ts";
+
+/** A tenant sends commands from `begin` until `end`. */
+export type TenantQuestion = { readonly kind: "begin"; readonly door: Door } | { readonly kind: "end" };
+
+export interface TenantAnswers {
+  readonly begin: null;
+  readonly end: TenantTurn;
+}
+
+export interface TenantTurn {
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly servedPerSecond: number;
+  readonly refusedPerSecond: number;
+}
+
+export type ServerQuestion = { readonly kind: "httpPort" };
+
+export interface ServerAnswers {
+  readonly httpPort: number;
+}

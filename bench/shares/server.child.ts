@@ -1,0 +1,33 @@
+/** Runs a server with both doors in its own process: `server.child.ts DIRECTORY`. A token is the name of its tenant. */
+import { httpApi } from "hawser/http";
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { service } from "hawser/service";
+import { webSocketServer } from "hawser/transport/websocket/server";
+import { answerQuestions } from "../transport/question.ts";
+import { api } from "./generated/http.ts";
+import { definition } from "./generated/service.ts";
+
+const [, , directory = ""] = process.argv;
+const user = ({ token }: { readonly token: string }) => ({ name: token, claims: { tenant: token } });
+
+const server = await startServer({
+  memberId: "a",
+  address: "ws://127.0.0.1:0/hawser",
+  transport: webSocketServer({ user }),
+  engine: lmdbEngine({ directory }),
+  admission: { perClient: { requestsPerSecond: 500, burstSeconds: 0.1 } },
+  stateMachine: service(definition, {
+    allow: { Raise: () => true },
+    shareOf: ({ tenant }) => tenant,
+    commands: {
+      Raise(_, { caller: { tenant }, tables: { counters } }) {
+        const count = (counters.get(tenant)?.count ?? 0) + 1;
+        counters.put({ tenant, count });
+        return { type: "Raised", count };
+      },
+    },
+  }),
+});
+const url = await httpApi({ server, api, user }).listen({ address: "http://127.0.0.1:0" });
+answerQuestions({ port: Number(new URL(server.address).port) }, () => Number(new URL(url).port));

@@ -1,0 +1,77 @@
+/** Runs one tenant in its own process: `tenant.child.ts modest|greedy WEBSOCKET_PORT HTTP_PORT`. */
+import { Agent, request } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect, isRequestError } from "hawser/client";
+import { webSocket } from "hawser/transport/websocket";
+import { percentile } from "../measure.ts";
+import type { Door } from "../show/shares.ts";
+import { answerQuestions } from "../transport/question.ts";
+import { clientCodec } from "./generated/codec.ts";
+import type { TenantQuestion, TenantTurn } from "./questions.ts";
+
+const [, , token = "", webSocketPort, httpPort] = process.argv;
+const isGreedy = token === "greedy";
+const GREEDY_LOOPS: Readonly<Record<Door, number>> = { http: 32, webSocket: 256 };
+const MODEST_PAUSE_MS = 5;
+
+const agent = new Agent({ keepAlive: true });
+const client = await connect({
+  members: { a: `ws://127.0.0.1:${webSocketPort}/hawser` },
+  transport: webSocket({ token }),
+  codec: clientCodec(1),
+});
+let turn: Promise<TenantTurn> | undefined;
+let isOver = false;
+
+answerQuestions<TenantQuestion>({}, (question) => {
+  isOver = question.kind === "end";
+  if (question.kind === "end") return turn;
+  turn = run(question.door);
+  return null;
+});
+
+async function run(door: Door): Promise<TenantTurn> {
+  const servedMs: number[] = [];
+  let refused = 0;
+  const began = performance.now();
+  const loop = async (): Promise<void> => {
+    while (!isOver) {
+      const sentAt = performance.now();
+      if (await (door === "http" ? post() : submit())) servedMs.push(performance.now() - sentAt);
+      else refused += 1;
+      if (!isGreedy) await sleep(MODEST_PAUSE_MS);
+    }
+  };
+  await Promise.all(Array.from({ length: isGreedy ? GREEDY_LOOPS[door] : 1 }, loop));
+  const seconds = (performance.now() - began) / 1_000;
+  return {
+    p50Ms: percentile(servedMs, 0.5),
+    p99Ms: percentile(servedMs, 0.99),
+    servedPerSecond: servedMs.length / seconds,
+    refusedPerSecond: refused / seconds,
+  };
+}
+
+/** Resolves with false if the command was refused for lack of room. */
+async function submit(): Promise<boolean> {
+  try {
+    await client.submit({ type: "Raise" });
+    return true;
+  } catch (error) {
+    if (isRequestError(error) && error.code === "ERR_OVERLOADED") return false;
+    throw error;
+  }
+}
+
+function post(): Promise<boolean> {
+  const headers = { authorization: `Bearer ${token}` };
+  const options = { agent, headers, method: "POST", host: "127.0.0.1", port: httpPort, path: "/commands/Raise" };
+  return new Promise((resolve, reject) => {
+    const sent = request(options, (response) => {
+      const { statusCode } = response;
+      if (statusCode !== 200 && statusCode !== 429) reject(new Error(`a command got the status ${statusCode}`));
+      response.resume().on("end", () => resolve(statusCode === 200));
+    });
+    sent.on("error", reject).end();
+  });
+}

@@ -1,0 +1,54 @@
+import { userOf } from "../../replicated/session.ts";
+import type { Guard } from "../../replicated/state-machine.ts";
+import { callerParts } from "../../shared/caller-text.ts";
+import type { Sharing } from "./shares.ts";
+
+/**
+ * Decides whose share of the limits a caller uses.
+ *
+ * If the schema declares its caller, everybody has a share: that of the group which `shareOf` names, or else their own. In
+ * other services only users have shares, and only after this member has met two. So a program with one user, with keys or
+ * without any proof has the whole of each limit.
+ */
+export class ShareHolders implements Sharing {
+  readonly #guard: Guard | undefined;
+  /** The accounts of recent callers, because `shareOf` has to decode their claims. */
+  readonly #accounts = new Map<string, string>();
+  #firstUser: string | undefined;
+  #isShared: boolean;
+
+  constructor(guard: Guard | undefined) {
+    this.#guard = guard;
+    this.#isShared = guard !== undefined;
+  }
+
+  get isShared(): boolean {
+    return this.#isShared;
+  }
+
+  /** `caller`: an owner, or the field `caller`. Returns `undefined` if the caller has no share. */
+  accountOf(caller: string = ""): string | undefined {
+    if (this.#guard !== undefined) return this.#accounts.get(caller) ?? this.#ask(this.#guard, caller);
+    if (userOf(caller) === undefined) return undefined;
+    this.#firstUser ??= caller;
+    this.#isShared ||= caller !== this.#firstUser;
+    return caller;
+  }
+
+  #ask(guard: Guard, caller: string): string {
+    const { owner, claims } = callerParts(caller);
+    let account = owner ?? ANONYMOUS;
+    try {
+      account = guard.shareOf({ owner, user: userOf(owner), claims }) ?? account;
+    } catch {
+      // The gate meets the same error, and refuses the caller with its text.
+    }
+    if (this.#accounts.size >= REMEMBERED_MAX) this.#accounts.clear();
+    this.#accounts.set(caller, account);
+    return account;
+  }
+}
+
+/** No key is this short, and the names of users and groups have a prefix. */
+const ANONYMOUS = "anonymous";
+const REMEMBERED_MAX = 16_384;
