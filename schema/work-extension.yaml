@@ -41,3 +41,7 @@ messages:
     Over:
       tag: 3
       doc: The attempt has already ended, or is not this worker's. The request has changed nothing.
+
+    Mistake:
+      tag: 4
+      doc: Answers a gateway's ordinary report. The attempt has ended, and the handler of its result has shown a bug.

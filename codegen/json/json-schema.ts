@@ -1,7 +1,19 @@
 import { type AcceptedValues, acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { isAmong, type Values } from "../model/conditions.ts";
 import { baseOf, fieldsOf, isProperty, leastBits, refusedAsUnknown } from "../model/measure.ts";
-import type { ChoiceStep, Decider, ListStep, Model, Part, Step, VersionModel } from "../model/model.ts";
+import type {
+  BytesStep,
+  ChoiceStep,
+  Decider,
+  FloatStep,
+  ListStep,
+  Model,
+  NumberStep,
+  Part,
+  SequenceType,
+  Step,
+  VersionModel,
+} from "../model/model.ts";
 import { propertiesOf } from "../plan/fields.ts";
 import { choiceOf, type MessageStep, messagesIn, messagesOf } from "../plan/frame-parts.ts";
 import { isTag } from "../plan/framed-messages.ts";
@@ -26,28 +38,47 @@ import {
   objectSchema,
 } from "./scalar-schemas.ts";
 
-/**
- * The JSON Schema 2020-12 of every type, case, message and family, by the names of their types in TypeScript. They refer to one
- * another by `refPrefix` and the name.
- */
+/** The places in which a document may say more or less than the exact JSON Schema. */
+export interface Dialect {
+  reference(name: string): JsonSchema;
+  scalar(exact: JsonSchema, step: NumberStep | FloatStep | BytesStep): JsonSchema;
+  /** A struct, a case or a message. `rules` are the conditions between its fields, and `nullable` the fields of a type `null<n, T>`. */
+  record(exact: JsonSchema, rules: readonly JsonSchema[], nullable: readonly string[]): JsonSchema;
+  /** `unknown`: the schema of cases that the union keeps without listing them. */
+  union(name: string, cases: readonly SequenceType[], unknown?: JsonSchema): JsonSchema;
+}
+
+const exactDialect: Dialect = {
+  reference: (name) => ({ $ref: `#/$defs/${name}` }),
+  scalar: (exact) => exact,
+  record: (exact, rules) => (rules.length === 0 ? exact : { ...exact, allOf: rules }),
+  union: (_, cases, unknown) => ({
+    oneOf: [...cases.map(({ typeName }) => exactDialect.reference(typeName)), ...(unknown ? [unknown] : [])],
+  }),
+};
+
+/** The JSON Schema 2020-12 of every type, case, message and family, by the names of their types in TypeScript. */
 export function jsonSchemaDefinitions(
   { all }: Model,
-  refPrefix: string = "#/$defs/",
+  dialect: Dialect = exactDialect,
 ): Readonly<Record<string, JsonSchema>> {
-  const schemas = new Schemas(all, refPrefix);
+  const schemas = new Schemas(all, dialect);
   const types = all.types.filter(({ kind }) => kind !== "struct");
   return Object.fromEntries([
     ...all.families.map((family) => [
       family.typeName,
       {
         description: `Every message of the family ${family.name}.`,
-        oneOf: schemas.references(messagesIn(all, family)),
+        ...dialect.union(family.typeName, typesOf(messagesIn(all, family))),
       },
     ]),
     ...recordsOf(all).map((record) => [record.typeName, schemas.record(record)]),
     ...types.map((type) => [
       type.name,
-      { description: withUnit(type.doc, type.unit), ...schemas.of(type.step, surroundingsOf(type, all)) },
+      {
+        description: withUnit(type.doc, type.unit),
+        ...schemas.of(type.step, { ...surroundingsOf(type, all), typeName: type.name }),
+      },
     ]),
   ]);
 }
@@ -57,17 +88,20 @@ function withUnit(doc: string | undefined, unit: string | undefined): string | u
   return unit === undefined ? doc : `${doc ?? ""} Unit: ${unit}.`.trim();
 }
 
+function typesOf(messages: readonly MessageStep[]): readonly SequenceType[] {
+  return messages.map(({ type }) => type);
+}
+
+/** The named type or the record that a value is in. */
+type Place = Surroundings & { readonly typeName: string };
+
 class Schemas {
   readonly #all: VersionModel;
-  readonly #refPrefix: string;
+  readonly #dialect: Dialect;
 
-  constructor(all: VersionModel, refPrefix: string) {
+  constructor(all: VersionModel, dialect: Dialect) {
     this.#all = all;
-    this.#refPrefix = refPrefix;
-  }
-
-  references(messages: readonly MessageStep[]): readonly JsonSchema[] {
-    return messages.map(({ type }) => ({ $ref: this.#refPrefix + type.typeName }));
+    this.#dialect = dialect;
   }
 
   record(record: JsonRecord): JsonSchema {
@@ -80,31 +114,32 @@ class Schemas {
       ...fields.map((part) => [part.name, this.#field(part, record)]),
     ];
     const names = [...(record.type === undefined ? [] : ["type"]), ...required.map(({ name = "" }) => name)];
-    const allOf = fields.flatMap((part) => [...presenceRules(part, record), ...this.#choiceRules(part, record)]);
-    return {
+    const rules = fields.flatMap((part) => [...presenceRules(part, record), ...this.#choiceRules(part, record)]);
+    const exact = {
       description: record.doc,
       ...(record.isDeprecated ? { deprecated: true } : {}),
       ...objectSchema(Object.fromEntries(properties), names),
-      ...(allOf.length === 0 ? {} : { allOf }),
     };
+    const nullable = fields.filter(({ step }) => hasNull(baseOf(step, this.#all))).map(({ name = "" }) => name);
+    return this.#dialect.record(exact, rules, nullable);
   }
 
-  of(step: Step, around: Surroundings): JsonSchema {
+  of(step: Step, around: Place): JsonSchema {
     // The constraints of a field narrow those of its type.
-    if (step.kind === "named" && step.checks === undefined) return { $ref: this.#refPrefix + step.name };
+    if (step.kind === "named" && step.checks === undefined) return this.#dialect.reference(step.name);
     const schema = this.#present(step, around);
     return hasNull(baseOf(step, this.#all)) ? { anyOf: [schema, { type: "null" }] } : schema;
   }
 
-  #present(step: Step, around: Surroundings): JsonSchema {
+  #present(step: Step, around: Place): JsonSchema {
     const base = baseOf(step, this.#all);
     switch (base.kind) {
       case "number":
-        return numberSchema(base, accepted(step, around));
+        return this.#dialect.scalar(numberSchema(base, accepted(step, around)), base);
       case "float":
-        return floatSchema(base);
+        return this.#dialect.scalar(floatSchema(base), base);
       case "bytes":
-        return bytesSchema(base, accepted(step, around));
+        return this.#dialect.scalar(bytesSchema(base, accepted(step, around)), base);
       case "padding":
         return hexSchema;
       case "list":
@@ -115,8 +150,10 @@ class Schemas {
         return this.of(base.step, around);
       case "choice":
         return this.#choice(base, around);
-      case "held":
-        return { oneOf: this.references(around.family?.held === undefined ? [] : messagesOf(around.family.held)) };
+      case "held": {
+        const { held, typeName = "" } = around.family ?? {};
+        return this.#dialect.union(`Held${typeName}`, held === undefined ? [] : typesOf(messagesOf(held)));
+      }
       case "function":
         return {};
       case "sequence":
@@ -136,7 +173,7 @@ class Schemas {
     };
   }
 
-  #list({ key, item }: ListStep, { extent }: AcceptedValues, around: Surroundings): JsonSchema {
+  #list({ key, item }: ListStep, { extent }: AcceptedValues, around: Place): JsonSchema {
     const values = this.of(item, around);
     if (key === undefined) return { type: "array", items: values, ...(extent && limits("Items", extent)) };
     const names = this.of(key, around);
@@ -148,17 +185,22 @@ class Schemas {
     };
   }
 
-  #choice(step: ChoiceStep, around: Surroundings): JsonSchema {
+  #choice(step: ChoiceStep, around: Place): JsonSchema {
     const { by, cases, otherwise } = step;
     if (by.kind === "part") {
       const steps = [...cases.map((one) => one.step), ...(otherwise === undefined ? [] : [otherwise])];
       const distinct = new Map(steps.map((one) => this.of(one, around)).map((one) => [JSON.stringify(one), one]));
       return { anyOf: [...distinct.values()] };
     }
-    const known = this.references(messagesOf(step));
-    if (!step.keepsUnknown || by.tag.kind !== "number") return { oneOf: known };
-    const unknown = integerSchema(integerBounds(by.tag), refusedAsUnknown(step).map(Number));
-    return { oneOf: [...known, objectSchema({ unknown, bytes: hexSchema }, ["unknown", "bytes"])] };
+    const known = typesOf(messagesOf(step));
+    if (!step.keepsUnknown || by.tag.kind !== "number") return this.#dialect.union(around.typeName, known);
+    const tags = integerSchema(integerBounds(by.tag), refusedAsUnknown(step).map(Number));
+    const unknown = this.#dialect.scalar(tags, { ...by.tag, value: "number" });
+    return this.#dialect.union(
+      around.typeName,
+      known,
+      objectSchema({ unknown, bytes: hexSchema }, ["unknown", "bytes"]),
+    );
   }
 
   /** Narrows a field with `by` to the type that another field of the record has chosen. */

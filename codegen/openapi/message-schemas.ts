@@ -1,67 +1,102 @@
+import { isDeepStrictEqual } from "node:util";
 import { ExampleValues } from "../interpret/example-values.ts";
 import { valueText } from "../json/defaults.ts";
-import { absent, jsonSchemaDefinitions } from "../json/json-schema.ts";
+import { absent, type Dialect, jsonSchemaDefinitions } from "../json/json-schema.ts";
 import type { JsonSchema } from "../json/scalar-schemas.ts";
 import type { Model, SequenceType } from "../model/model.ts";
+import type { Call } from "../model/service-model.ts";
+import { answerDialect, type Keywords, requestDialect, withoutAbsent } from "./dialects.ts";
 
-/** One field of a message, as a parameter of a URL. */
+/** One field of a message that callers send. */
 export interface Field {
   readonly name: string;
   readonly isRequired: boolean;
   readonly schema: JsonSchema;
-  /** The types of JSON that the field's values have. */
-  readonly types: ReadonlySet<string>;
 }
 
-export const schemasPrefix = "#/components/schemas/";
-
-/** The JSON Schemas and examples of a schema's messages, as OpenAPI refers to them. */
+/**
+ * The schemas and examples of a service's messages, as OpenAPI refers to them. A type that is in requests and in answers has two
+ * schemas, unless they are equal. The name of the one for requests ends in `Input`.
+ */
 export class MessageSchemas {
-  readonly #definitions: Record<string, JsonSchema>;
+  readonly #definitions = new Map<string, JsonSchema>();
+  /** The names of the service's own types, which the API's own schemas must not take. */
+  readonly #taken: Set<string>;
+  readonly #requests: Dialect;
+  readonly #answers: Dialect;
   readonly #examples: ExampleValues;
 
-  constructor(model: Model) {
-    this.#definitions = { ...jsonSchemaDefinitions(model, schemasPrefix) };
+  constructor(model: Model, calls: readonly Call[]) {
     this.#examples = new ExampleValues(model.versions.at(-1) ?? model.all);
+    this.#taken = new Set(Object.keys(jsonSchemaDefinitions(model)));
+    const add = (name: string, schema: JsonSchema) => this.add(name, schema);
+    this.#answers = answerDialect({ reference: referenceTo, add });
+    for (const [name, schema] of Object.entries(jsonSchemaDefinitions(model, this.#answers)))
+      this.#definitions.set(name, schema);
+    const answered = calls.flatMap(({ kind, ask, answers, refusals }) =>
+      kind === "work" ? [ask] : [...answers, ...refusals],
+    );
+    const inAnswers = Object.entries(this.usedBy(answered.map(({ typeName }) => referenceTo(typeName))));
+    // This draft only shows which schemas differ, so it adds none.
+    const plain = jsonSchemaDefinitions(model, requestDialect({ reference: referenceTo, add: referenceTo }));
+    const inputNames = new Map<string, string>();
+    for (const [name, schema] of inAnswers) {
+      const isShared =
+        !(name in plain) || (referencesIn(schema).length === 0 && isDeepStrictEqual(schema, plain[name]));
+      if (isShared) continue;
+      const inputName = this.#freeName(`${name}Input`);
+      inputNames.set(name, inputName);
+      this.#taken.add(inputName);
+    }
+    this.#requests = requestDialect({ reference: (name) => referenceTo(inputNames.get(name) ?? name), add });
+    for (const [name, schema] of Object.entries(jsonSchemaDefinitions(model, this.#requests)))
+      this.#definitions.set(inputNames.get(name) ?? name, schema);
   }
 
-  /** Adds a schema of the API's own, and returns the reference to it. No name of a schema's type has an underscore. */
+  /** Adds a schema of the API's own, and returns the reference to it. */
   add(name: string, schema: JsonSchema): JsonSchema {
-    const free = name in this.#definitions ? `${name}_` : name;
-    this.#definitions[free] = schema;
-    return { $ref: schemasPrefix + free };
+    const free = this.#freeName(name, schema);
+    this.#definitions.set(free, schema);
+    return referenceTo(free);
   }
 
-  /** The schema of one of these messages, which their property `type` tells apart. */
-  oneOf(messages: readonly SequenceType[]): JsonSchema {
-    const [only, ...others] = messages.map(({ typeName }) => ({ $ref: schemasPrefix + typeName }));
-    if (others.length === 0) return only ?? { not: {} };
-    const mapping = Object.fromEntries(messages.map(({ name, typeName }) => [name, schemasPrefix + typeName]));
-    return { oneOf: [only, ...others], discriminator: { propertyName: "type", mapping } };
+  /** The schema of an answer that is one of these messages. `name` is for their union, if they are several. */
+  answer(name: string, messages: readonly SequenceType[]): JsonSchema {
+    const [only, ...others] = messages;
+    return only !== undefined && others.length === 0 ? referenceTo(only.typeName) : this.openUnion(name, messages);
+  }
+
+  /** The schema of one of these messages, or of one that a later release has added. */
+  openUnion(name: string, messages: readonly SequenceType[]): JsonSchema {
+    return this.add(name, this.#answers.union(name, messages));
   }
 
   /** The schema of a request's body. If the path leaves one message, the body need not name it. */
   body(messages: readonly SequenceType[]): JsonSchema {
-    const [only] = messages;
-    if (only !== undefined && messages.length === 1) {
-      const { required = [], ...rest } = this.#definitions[only.typeName] as Described;
-      this.#definitions[only.typeName] = { ...rest, required: required.filter((name) => name !== "type") };
+    const [only, ...others] = messages;
+    if (only === undefined || others.length > 0) {
+      // Another route may have made `type` optional in one of these messages.
+      return { ...this.#requests.union("", messages), required: ["type"], not: { properties: { type: absent } } };
     }
-    // Another route may have made `type` optional in one of these messages.
-    return { ...this.oneOf(messages), ...(messages.length > 1 && { required: ["type"] }) };
+    const { required = [], properties, ...rest } = this.#definitions.get(only.typeName) as Keywords;
+    const type = { anyOf: [{ type: "string", const: only.name }, absent], default: only.name };
+    const fields = required.filter((name) => name !== "type");
+    const message = { ...rest, properties: { ...properties, type }, required: fields };
+    this.#definitions.set(only.typeName, fields.length > 0 ? message : objectOrNull(message));
+    return referenceTo(only.typeName);
   }
 
   fields({ typeName }: SequenceType): readonly Field[] {
-    const { properties = {}, required = [] } = this.#definitions[typeName] as Described;
+    const { properties = {}, required = [] } = this.#definitions.get(typeName) as Keywords;
     return Object.entries(properties)
       .filter(([name]) => name !== "type")
-      .map(([name, schema]) => [name, withoutAbsent(schema)] as const)
-      .map(([name, schema]) => ({
-        name,
-        schema,
-        isRequired: required.includes(name),
-        types: new Set(this.#types(schema)),
-      }));
+      .map(([name, schema]) => ({ name, schema: withoutAbsent(schema), isRequired: required.includes(name) }));
+  }
+
+  /** The schema to which this one refers, or this one if it is no reference. */
+  resolved(schema: JsonSchema): JsonSchema {
+    const { $ref } = schema as Keywords;
+    return $ref === undefined ? schema : this.resolved(this.#definitions.get($ref.slice(PREFIX.length)) ?? {});
   }
 
   /** The examples of these messages, by their names. */
@@ -77,40 +112,31 @@ export class MessageSchemas {
   /** The schemas to which `root` refers, directly or by others. Rows of tables and their like stay out of the API. */
   usedBy(root: unknown): Readonly<Record<string, JsonSchema>> {
     const names = new Set(referencesIn(root));
-    for (const name of names) for (const other of referencesIn(this.#definitions[name])) names.add(other);
-    return Object.fromEntries(Object.entries(this.#definitions).filter(([name]) => names.has(name)));
+    for (const name of names) for (const other of referencesIn(this.#definitions.get(name))) names.add(other);
+    return Object.fromEntries([...this.#definitions].filter(([name]) => names.has(name)));
   }
 
-  #types(schema: JsonSchema): readonly string[] {
-    const { $ref, type, anyOf = [], oneOf = [], enum: values = [] } = schema as Described;
-    if ($ref !== undefined) return this.#types(this.#definitions[$ref.slice(schemasPrefix.length)] ?? {});
-    if (type !== undefined) return [type].flat();
-    return [...values.map((value) => typeof value), ...[...anyOf, ...oneOf].flatMap((one) => this.#types(one))];
+  /** A number tells equal names apart, because generators drop underscores. A name that has this very `schema` is free. */
+  #freeName(wanted: string, schema?: JsonSchema): string {
+    for (let count = 1; ; count++) {
+      const name = count === 1 ? wanted : `${wanted}${count}`;
+      if (!this.#taken.has(name) && isDeepStrictEqual(this.#definitions.get(name) ?? schema, schema)) return name;
+    }
   }
 }
 
-/** Whether the URL of a watch has a field's value as it is. Other values are JSON. */
-export function isText({ types }: Field): boolean {
-  return types.has("string") && !["number", "object", "array"].some((type) => types.has(type));
+/** Generators know an object by its `properties`. With a choice of two types, the client for Python could not leave the body out. */
+function objectOrNull(message: JsonSchema): JsonSchema {
+  return { ...message, type: undefined, not: { not: { type: ["object", "null"] } } };
 }
 
-/** A URL says that a field is absent by leaving its parameter out. */
-function withoutAbsent(schema: JsonSchema): JsonSchema {
-  const { anyOf, ...rest } = schema as Described;
-  return anyOf?.[1] === absent ? { ...rest, ...anyOf[0] } : schema;
-}
-
-interface Described {
-  readonly $ref?: string;
-  readonly type?: string | readonly string[];
-  readonly enum?: readonly unknown[];
-  readonly anyOf?: readonly JsonSchema[];
-  readonly oneOf?: readonly JsonSchema[];
-  readonly properties?: Readonly<Record<string, JsonSchema>>;
-  readonly required?: readonly string[];
+function referenceTo(name: string): JsonSchema {
+  return { $ref: PREFIX + name };
 }
 
 function referencesIn(value: unknown): readonly string[] {
-  if (typeof value === "string") return value.startsWith(schemasPrefix) ? [value.slice(schemasPrefix.length)] : [];
+  if (typeof value === "string") return value.startsWith(PREFIX) ? [value.slice(PREFIX.length)] : [];
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(referencesIn) : [];
 }
+
+const PREFIX = "#/components/schemas/";

@@ -7,7 +7,7 @@ export function problemSchema(refusal?: JsonSchema): JsonSchema {
     type: "object",
     properties: {
       title: { type: "string", description: "The name of the status." },
-      status: { type: "integer" },
+      status: { type: "integer", format: "int32" },
       detail: { type: "string", description: "The cause, for people." },
       code: { type: "string", description: "The cause, for programs.", examples: ["ERR_BAD_REQUEST"] },
       outcome: {
@@ -19,6 +19,7 @@ export function problemSchema(refusal?: JsonSchema): JsonSchema {
       ...(refusal && { refusal: { description: "The service's own reason.", ...refusal } }),
     },
     required: ["title", "status", "detail", "code", "outcome"],
+    additionalProperties: true,
   };
 }
 
@@ -32,7 +33,7 @@ export interface ProblemStatus {
 export const problemStatuses: Readonly<Record<number, ProblemStatus>> = {
   400: { name: "BadRequest", description: "The body, a parameter or a header is wrong." },
   401: { name: "Unauthorized", description: "The token is missing or not valid." },
-  403: { name: "Forbidden", description: "This caller, or this page, may not do this." },
+  403: { name: "Forbidden", description: "This caller, or this page, may not do this. An Idempotency-Key stays free." },
   404: { name: "NotFound", description: "There is no such route." },
   406: { name: "NotAcceptable", description: "The header Accept allows no format of the answer." },
   409: { name: "Refused", description: "The service has refused the request, and has changed nothing." },
@@ -40,7 +41,7 @@ export const problemStatuses: Readonly<Record<number, ProblemStatus>> = {
   415: { name: "UnsupportedMediaType", description: "The header Content-Type is wrong." },
   422: { name: "KeyReused", description: "The Idempotency-Key was used for another command." },
   429: { name: "Overloaded", description: "A limit is reached. Try again later.", hasRetryAfter: true },
-  500: { name: "Failed", description: "The server has failed." },
+  500: { name: "Failed", description: "The server has failed, or a handler of the service has a bug." },
   501: { name: "Unsupported", description: "The service or its store must be upgraded first." },
   503: {
     name: "Unavailable",

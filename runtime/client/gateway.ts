@@ -1,7 +1,9 @@
 import type { WorkId, WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
+import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
 import { Deadlines } from "../protocol/collections/deadlines.ts";
-import { isRequestError } from "../protocol/shared/errors.ts";
+import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
+import { mistakeDetail } from "../protocol/shared/mistake-detail.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { refusalsCapability } from "../protocol/shared/shortage.ts";
 import { recallNotice, workKeyOf } from "../protocol/shared/work-notices.ts";
@@ -92,7 +94,10 @@ export class Gateway {
     return left;
   }
 
-  /** Ends an attempt, which any gateway may have taken. Resolves with false if the attempt was already over. */
+  /**
+   * Ends an attempt, which any gateway may have taken. Resolves with false if the attempt was already over. Rejects with the
+   * cause `Mistake` if the handler of the result has a bug.
+   */
   async finishWork(
     { workId, attempt }: Pick<WorkRequest, "workId" | "attempt">,
     given: WorkOutcome,
@@ -104,14 +109,20 @@ export class Gateway {
     else if (given.type === "Failed") outcome = { type: "Failed", problem: problemOf(given.problem) };
     // A returned piece comes again with the same number of its attempt.
     else this.#taken.delete(workId);
+    let answer: Uint8Array;
     try {
-      await this.client.request(result, options, { request: { type: "FinishWork", workId, attempt, outcome } });
+      answer = await this.client.request(result, options, {
+        request: { type: "FinishWork", workId, attempt, outcome },
+      });
     } catch (error) {
       if (isRequestError(error) && error.cause === "AttemptOver") return false;
       throw error;
     }
     this.#taken.delete(workId, attempt);
-    return true;
+    if (answer.length === 0 || decodeExtensionMessage(answer).message.type !== "Mistake") return true;
+    throw new RequestError("ERR_ATTEMPT_OVER", "applied", `the attempt has ended, but ${mistakeDetail}`, {
+      cause: "Mistake",
+    });
   }
 }
 

@@ -59,6 +59,15 @@ export function idempotencyKeyOf(header: string | readonly string[] | undefined)
   throw new Problem(400, "ERR_BAD_REQUEST", `the header Idempotency-Key must have ${rule}, such as a UUID`);
 }
 
+/** Throws a `Problem` if a header looks like `Idempotency-Key`. Its sender believes that it may repeat the command. */
+export function refuseMisnamedKey(headers: IncomingHttpHeaders): void {
+  // This finds X-Idempotency-Key, Idempotency_Key, Idempotence-Key, Idempotent-Key and the usual slips of spelling.
+  const field = Object.keys(headers).find((name) => /[mn]pot[aei]n|idemp/.test(name));
+  if (field === undefined) return;
+  const detail = `the header ${field} would not keep a repetition from being applied: name it Idempotency-Key`;
+  throw new Problem(400, "ERR_BAD_REQUEST", detail, { field });
+}
+
 /** Reads the header `Work-Versions`, by which a worker names the versions of the schema that it reads. Throws a `Problem`. */
 export function workVersionsOf(headers: IncomingHttpHeaders): readonly number[] | undefined {
   const header = headers["work-versions"];

@@ -26,12 +26,12 @@ export class HttpLimits {
   readonly httpCallTimeoutMs: number = 10_000;
   /** After this time without a leader, requests wait only a tenth of it, and stale watches end, so that callers can ask another member. */
   readonly httpLeaderWaitMs: number = 5_000;
-  /** How long a worker's poll waits for work, unless it asks for another time. Proxies often give up after 30 s. */
-  readonly httpPollMs: number = 25_000;
+  /** How long a worker's poll waits for work, unless it asks for another time. Clients for Java often give up after 10 s. */
+  readonly httpPollMs: number = 8_000;
   /** Longest time that a worker's poll may ask for. */
   readonly httpPollMaxMs: number = 300_000;
-  /** Time after which a silent watch sends a comment, so that proxies keep it open, and checks its token again. */
-  readonly httpHeartbeatMs: number = 15_000;
+  /** Time after which a silent watch sends a comment, so that proxies and clients keep it open, and checks its token again. */
+  readonly httpHeartbeatMs: number = 8_000;
   /** Time limit for receiving a request with its body. */
   readonly httpReceiveTimeoutMs: number = 60_000;
   /** How long a connection without a request is kept. Load balancers keep theirs for 60 s, and must be the first to close. */

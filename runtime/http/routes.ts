@@ -35,15 +35,18 @@ export class Routes {
     return /^\/(?:(?:commands|queries|watch|work)\/|openapi\.json$)/.test(this.#pathOf(target));
   }
 
-  /** Throws a `Problem` if there is no such route, or if it takes another method. */
+  /** Throws a `Problem` if there is no such route, or if it takes another method or no parameters. */
   find(method: string, target: string): Route {
     const path = this.#pathOf(target);
     const route = this.#fixed.get(path) ?? this.#aboutAttempt(path);
     if (route === undefined) throw new Problem(404, "ERR_NO_ROUTE", `there is no such route; ${this.#hint(path)}`);
     const methods = METHODS[route.type] ?? POST;
-    if (methods.includes(method)) return route;
-    const allow = methods.join(", ");
-    throw new Problem(405, "ERR_NO_ROUTE", `this route takes ${allow}`, { headers: { allow } });
+    if (!methods.includes(method)) {
+      const allow = methods.join(", ");
+      throw new Problem(405, "ERR_NO_ROUTE", `this route takes ${allow}`, { headers: { allow } });
+    }
+    if (WITH_BODY.includes(route.type)) refuseParameters(target);
+    return route;
   }
 
   #pathOf(target: string): string {
@@ -77,6 +80,7 @@ const METHODS: Readonly<Partial<Record<Route["type"], readonly string[]>>> = {
   watch: ["GET"],
 };
 const POST = ["POST"];
+const WITH_BODY: readonly Route["type"][] = ["command", "query", "done", "failed"];
 
 const FOLDERS = {
   commands: { type: "command", kind: "command" },
@@ -88,14 +92,32 @@ const FOLDERS = {
 /** The parameters of a target's query. Throws a `Problem` for one that is given twice, or whose escapes are no UTF-8. */
 export function parametersOf(target: string): ReadonlyMap<string, string> {
   const parameters = new Map<string, string>();
-  const start = target.indexOf("?");
-  for (const pair of start === -1 ? [] : target.slice(start + 1).split("&")) {
-    if (pair === "") continue;
-    const [name = "", ...values] = pair.split("=").map(unescaped);
-    if (parameters.has(name)) throw new Problem(400, "ERR_BAD_REQUEST", "a parameter is given twice", { field: name });
-    parameters.set(name, values.join("="));
+  for (const [name, value] of pairsOf(target)) {
+    if (parameters.has(name)) throw givenTwice(name);
+    parameters.set(name, value);
   }
   return parameters;
+}
+
+/** The names and values in a target's query, in their order. Throws a `Problem` for escapes that are no UTF-8. */
+export function pairsOf(target: string): readonly (readonly [name: string, value: string])[] {
+  const start = target.indexOf("?");
+  const pairs = start === -1 ? [] : target.slice(start + 1).split("&");
+  return pairs.filter(Boolean).map((pair) => {
+    const [name = "", ...values] = pair.split("=").map(unescaped);
+    return [name, values.join("=")];
+  });
+}
+
+export function givenTwice(field: string): Problem {
+  return new Problem(400, "ERR_BAD_REQUEST", "a parameter is given twice", { field });
+}
+
+/** A route that has a message in its body would otherwise answer as if the parameter were not there. */
+function refuseParameters(target: string): void {
+  const [field] = pairsOf(target)[0] ?? [];
+  if (field === undefined) return;
+  throw new Problem(400, "ERR_BAD_REQUEST", "this route takes no parameters: put the fields into the body", { field });
 }
 
 /** `URLSearchParams` would replace wrong escapes silently, and so ask for another thing. */

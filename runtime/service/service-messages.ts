@@ -36,6 +36,16 @@ export class ServiceMessages {
     });
   }
 
+  /** An answer that does not fit the schema is a bug of its handler, unless only the caller's version lacks a place for it. */
+  encodeAnswer(family: ServiceFamily, answer: Message, version: number): Uint8Array {
+    try {
+      return this.codec(family).encode(answer, version);
+    } catch (cause) {
+      if (Reflect.get(Object(cause), "code") === "ERR_WIRE_NOT_IN_VERSION" || !(cause instanceof Error)) throw cause;
+      throw new TypeError(cause.message, { cause });
+    }
+  }
+
   /** `undefined` if the frame cannot be read. */
   tryDecode(family: ServiceFamily, frame: Uint8Array): ReturnType<FamilyCodec["decode"]> | undefined {
     return attempt(() => this.codec(family).decode(frame));

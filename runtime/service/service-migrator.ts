@@ -21,6 +21,7 @@ import { RowTrial } from "./row-trial.ts";
 import type { Context, ServiceCode } from "./service-code.ts";
 import { ServiceInspection } from "./service-inspection.ts";
 import type { ServiceMessages } from "./service-messages.ts";
+import { withSortedMaps } from "./sorted-maps.ts";
 import { rowIn } from "./stored-table.ts";
 import { changeProblems, rowsLeftIn } from "./system/change-checks.ts";
 import { PassTrial } from "./system/pass-trial.ts";
@@ -142,7 +143,10 @@ export class ServiceMigrator implements Migrator {
     const answer = result && messages.tryDecode("result", result)?.message;
     const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);
     const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
-    if (!couldBeSame && !messages.otherFrames("command", command).some(hadBytes)) return undefined;
+    // The HTTP API has sorted the maps of the first command, if that came over HTTP.
+    const frames = new Set([command, withSortedMaps(messages.codec("command"), command)]);
+    const isSame = () => [...frames].some((frame) => messages.otherFrames("command", frame).some(hadBytes));
+    if (!couldBeSame && !isSame()) return undefined;
     return { bytes: result && messages.atMost("result", result, asked.version) };
   }
 

@@ -87,7 +87,7 @@ describe("an error is problem details", () => {
     ["another type", "commands/Deposit", { type: "Withdraw", ...deposit }, {}, { status: 400, field: "type" }],
     ["a key twice", "commands/Deposit", '{"account":"a","amount":1,"amount":2}', {}, { status: 400 }],
     ["broken JSON", "commands/Deposit", '{"account":', {}, { status: 400, code: "ERR_BAD_REQUEST" }],
-    ["null", "commands/Sign", "null", {}, { status: 400 }],
+    ["JSON that is no object", "commands/Sign", "false", {}, { status: 400 }],
     ["deep JSON", "commands/Deposit", "[".repeat(100_000), {}, { status: 413 }],
     ["a form", "commands/Deposit", deposit, form, { status: 415 }],
     [

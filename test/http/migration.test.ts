@@ -34,7 +34,7 @@ describe("a command that meets a closed table", () => {
     });
     await finish();
     expect([await read, await join()]).toMatchObject([{ n: 3 }, { type: "Done" }]);
-    await expect(client.query({ type: "Read", table: "none" })).rejects.not.toHaveProperty("cause");
+    await expect(client.query({ type: "Read", table: "none" })).rejects.toHaveProperty("cause", "Mistake");
   });
 });
 

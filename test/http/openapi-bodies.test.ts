@@ -35,4 +35,5 @@ test("a result must name its type only where the route takes several", () => {
     false,
     true,
   ]);
+  expect([accepts("Letter", { type: null }), accepts("Parcel", { type: null })]).toEqual([true, false]);
 });

@@ -151,6 +151,14 @@ export function answersOf(effects: readonly StateEffect[]): readonly string[] {
   });
 }
 
+/** The messages of the bugs for which commands were refused. Only the server's reports have them. */
+export function mistakesOf(effects: readonly StateEffect[]): readonly string[] {
+  return effects.flatMap((effect, at) => {
+    const isRefused = effect.type === "stateMachineError" && effects[at + 1]?.type === "refused";
+    return isRefused ? [(effect.error as Error).message] : [];
+  });
+}
+
 export function done(result = ""): WorkOutcome {
   return { type: "Done", result: Buffer.from(result) };
 }

@@ -2,7 +2,8 @@ import { commentText } from "../../model/documentation.ts";
 import type { Model } from "../../model/model.ts";
 import { answeringFamilies, familyNamed, serviceOf } from "../../model/service-model.ts";
 import { openApiDocument } from "../../openapi/document.ts";
-import { isText, MessageSchemas } from "../../openapi/message-schemas.ts";
+import { MessageSchemas } from "../../openapi/message-schemas.ts";
+import { type UrlField, urlFieldsOf } from "../../openapi/url-parameters.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { printSourceFile } from "./source-file.ts";
 
@@ -15,18 +16,16 @@ export function emitHttp(model: Model, options: GenerateOptions): readonly Gener
     const typeName = familyNamed(model, name)?.typeName ?? "";
     return { name, value: `json.${typeName.charAt(0).toLowerCase()}${typeName.slice(1)}Json` };
   });
-  const schemas = new MessageSchemas(model);
-  const textFields = calls
+  const schemas = new MessageSchemas(model, calls);
+  const queries = calls
     .filter(({ kind }) => kind === "query")
-    .map(
-      ({ ask }) =>
-        `    ${ask.name}: ${JSON.stringify(
-          schemas
-            .fields(ask)
-            .filter(isText)
-            .map(({ name }) => name),
-        )},`,
-    );
+    .map(({ ask }) => ({ name: ask.name, fields: urlFieldsOf(schemas, ask) }));
+  const byQuery = (of: (fields: readonly UrlField[]) => unknown) =>
+    queries.map(({ name, fields }) => `    ${name}: ${JSON.stringify(of(fields))},`);
+  const textFields = byQuery((fields) => fields.filter(({ isText, list }) => isText && !list).map(({ name }) => name));
+  const listFields = byQuery((fields) =>
+    fields.filter(({ list }) => list).map(({ name, isText, isRequired }) => ({ name, hasTexts: isText, isRequired })),
+  );
   const statements = [
     `import * as json from "./json${options.importExtension}";`,
     `import { definition } from "./service${options.importExtension}";`,
@@ -38,6 +37,7 @@ export function emitHttp(model: Model, options: GenerateOptions): readonly Gener
     ...codecs.map(({ name, value }) => `    readonly ${name}: typeof ${value};`),
     "  };",
     "  readonly textFields: Readonly<Record<string, readonly string[]>>;",
+    "  readonly listFields: Readonly<Record<string, readonly { name: string; hasTexts: boolean; isRequired: boolean }[]>>;",
     "  readonly openApi: string;",
     "} = {",
     "  definition,",
@@ -46,6 +46,9 @@ export function emitHttp(model: Model, options: GenerateOptions): readonly Gener
     "  },",
     "  textFields: {",
     ...textFields,
+    "  },",
+    "  listFields: {",
+    ...listFields,
     "  },",
     `  openApi: ${JSON.stringify(JSON.stringify(openApiDocument(model, calls)))},`,
     "};",

@@ -13,7 +13,9 @@ import type { PresentEntry } from "./present-entry.ts";
 import { RunAnswers } from "./run-answers.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
+import type { StateEffect } from "./state-effect.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
+import { isBug } from "./state-machine-report.ts";
 import type { WorkAttempts } from "./work-attempts.ts";
 import { allowsExtensions, extensionIn } from "./work-extensions.ts";
 import type { WorkQueue } from "./work-queue.ts";
@@ -156,9 +158,24 @@ export class NumberedRequests {
       attempts.lateReport(record);
       return;
     }
+    if (record.type === "FinishWork" && record.isGateway) {
+      this.#reportOfGateway(session, record, answers);
+      return;
+    }
     answers.applied(record.requestId, NO_RESULT);
     if (record.type === "FinishWork") attempts.finish(record, session);
     else work.routes.demand(session, record.capability, record.count);
+  }
+
+  /** Tells the gateway of a bug in the handler of the result. The digest does not have this answer, as in earlier releases. */
+  #reportOfGateway(session: SessionInfo, report: LogRecord & { type: "FinishWork" }, answers: RunAnswers): void {
+    const { attempts, entry } = this.#parts;
+    const countBefore = entry.effects.length;
+    attempts.finish(report, session);
+    const caused = entry.effects.splice(countBefore);
+    const hasMistake = caused.some(isMistakeInDone);
+    answers.applied(report.requestId, hasMistake ? encodeExtensionMessage({ type: "Mistake" }, 1) : NO_RESULT);
+    for (const effect of caused) entry.effects.push(effect);
   }
 
   /** Applies a request for more time. Returns false for other reports, and if the version in force has no extensions. */
@@ -176,6 +193,11 @@ export class NumberedRequests {
     this.#digest.failure(failure);
     answers.failed(requestId, failure);
   }
+}
+
+/** A service with system tables reports every error of `done`, also one that is thrown on purpose or at a limit. */
+function isMistakeInDone(effect: StateEffect): boolean {
+  return effect.type === "stateMachineError" && effect.event === "workDone" && isBug(effect.error);
 }
 
 const NO_RESULT = new Uint8Array(0);

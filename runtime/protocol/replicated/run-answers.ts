@@ -1,11 +1,10 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
-import { refusalOf } from "../shared/refusal.ts";
 import type { CachedResponse } from "./kept-responses.ts";
 import { ResultMemory } from "./result-memory.ts";
 import type { CommandState, Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
-import { reportOfThrown } from "./state-machine-report.ts";
+import { detailOfThrown, reportOfThrown } from "./state-machine-report.ts";
 
 /**
  * The answers to commands of one session that are applied together: the answers to store, and the effects that inform
@@ -45,7 +44,7 @@ export class RunAnswers {
   /** Notes that the state machine refused a command. The command changed nothing and never will. */
   refused(requestId: RequestId, error: unknown): void {
     const { sessionId } = this.#session;
-    const detail = refusalOf(error);
+    const detail = detailOfThrown(error);
     this.kept.push({ requestId, index: this.#index, result: undefined, refusal: detail });
     this.#effects.push(reportOfThrown("apply", sessionId, this.#index, error));
     this.#effects.push({ type: "refused", sessionId, requestId, detail });

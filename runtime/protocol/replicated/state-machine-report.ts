@@ -1,4 +1,6 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { mistakeDetail } from "../shared/mistake-detail.ts";
+import { refusalOf } from "../shared/refusal.ts";
 import { limitReachedBy } from "./limits.ts";
 
 /** Reports an error that a state machine has thrown. */
@@ -51,6 +53,16 @@ export function reportOfThrown(
   if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, error };
   if (isMistake(error)) return { type: "stateMachineError", call, index, sessionId, error };
   return { type: "requestRefused", call, sessionId, error };
+}
+
+/** What a caller learns of an error that `apply` or `query` threw. The text of a bug could show the program and its data. */
+export function detailOfThrown(error: unknown): string {
+  return isBug(error) ? mistakeDetail : refusalOf(error);
+}
+
+/** Like `isMistake`, but false for a limit that is reached, whose error has one of the same classes. */
+export function isBug(error: unknown): boolean {
+  return isMistake(error) && limitReachedBy(error) === undefined;
 }
 
 /**

@@ -13,7 +13,10 @@ export interface JsonCodec<Message, Read = Message> {
   /** The message of a JSON text. An encoder accepts the result, in the newest version that has a place for it. */
   readonly fromJson: (text: string | Uint8Array, options?: JsonOptions) => Read;
   /** The same for JSON that `parseJson` has parsed, or `JSON.parse`, which does not notice duplicate keys. */
-  readonly fromJsonValue: (json: unknown, options?: Pick<JsonOptions, "type" | "bytesAsText">) => Read;
+  readonly fromJsonValue: (
+    json: unknown,
+    options?: Pick<JsonOptions, "type" | "bytesAsText" | "missingAsNull">,
+  ) => Read;
 }
 
 export interface JsonOptions extends JsonLimits {
@@ -21,6 +24,8 @@ export interface JsonOptions extends JsonLimits {
   readonly type?: string | undefined;
   /** Takes bytes as `hawser decode --text` prints them: as their text in UTF-8, or as `{"$bytes": "00ff"}`. */
   readonly bytesAsText?: boolean | undefined;
+  /** Takes a missing field of the type `null<n, T>` for null, because some encoders never write null. */
+  readonly missingAsNull?: boolean | undefined;
 }
 
 /** The encoder and decoder of one version. */
@@ -36,8 +41,11 @@ export function jsonCodec<Message, Read extends Message = Message>(
   versions: () => readonly JsonCheck<Message>[],
 ): JsonCodec<Message, Read> {
   const union = shapes[family] as JsonUnionShape;
-  const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (json, { type, bytesAsText = false } = {}) => {
-    const reader = new JsonReader(shapes, bytesAsText);
+  const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (
+    json,
+    { type, bytesAsText = false, missingAsNull = false } = {},
+  ) => {
+    const reader = new JsonReader(shapes, bytesAsText, missingAsNull);
     const message = reader.message(json, union, type) as Read;
     const decode = encoded<Message>(message, versions());
     const readBack = reader.ownPlaces.length === 0 ? undefined : decode();

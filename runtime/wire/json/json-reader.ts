@@ -22,9 +22,11 @@ export class JsonReader {
   readonly ownPlaces: OwnPlace[] = [];
   readonly #shapes: JsonShapes;
   readonly #keys: (string | number)[] = [];
+  readonly #missingAsNull: boolean;
   #bytesAsText: boolean;
 
-  constructor(shapes: JsonShapes, bytesAsText: boolean) {
+  constructor(shapes: JsonShapes, bytesAsText: boolean, missingAsNull: boolean) {
+    this.#missingAsNull = missingAsNull;
     this.#bytesAsText = bytesAsText;
     this.#shapes = shapes;
   }
@@ -61,6 +63,7 @@ export class JsonReader {
         if (shape.unknown === undefined || !isJsonObject(json)) return nameAmong(json, shape.names, path);
         return this.#unknownNumber(json, shape.unknown, shape.numbers, path);
       case "nullable":
+        if (json === undefined && this.#missingAsNull) return null;
         return json === null ? null : this.#value(json, shape.item, path, deciders);
       case "list":
         if (!Array.isArray(json)) throw unexpected(path, json, "an array");

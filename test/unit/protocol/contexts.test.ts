@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ApplyContext } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { answersOf, done, ScriptedTable, session } from "../../support/scripted-table.ts";
+import { answersOf, done, mistakesOf, ScriptedTable, session } from "../../support/scripted-table.ts";
 
 const NOTHING = new Uint8Array(0);
 
@@ -22,7 +22,8 @@ test.each(Object.keys(USES).flatMap((name) => ([1, 2] as const).map((format) => 
     const stage = new ScriptedTable({}, { apply });
     stage.format = format;
     const effects = stage.entry(session("a"), stage.command("a", []), stage.command("a", []));
-    expect(answersOf(effects)).toEqual(["", expect.stringContaining("a context works only during the call")]);
+    expect(answersOf(effects)[0]).toBe("");
+    expect(mistakesOf(effects)).toEqual([expect.stringContaining("a context works only during the call")]);
   },
 );
 
@@ -37,7 +38,7 @@ test.each([
   const stage = new ScriptedTable({}, { apply });
   const effects = stage.entry(session("a"), stage.command("a", []));
   stage.restart();
-  expect(answersOf(effects)).toEqual([expect.stringContaining("the name of a capability must")]);
+  expect(mistakesOf(effects)).toEqual([expect.stringContaining("the name of a capability must")]);
 });
 
 test("workFailed gets no text of the JavaScript engine, which differs between versions of Node", () => {

@@ -175,7 +175,10 @@ describe("what the state machine has thrown", () => {
     log.create("s1");
     expect(log.command(1)).toMatchObject([
       { type, call: "apply", sessionId: "s1", error: thrown },
-      { type: "refused", detail: "no" },
+      {
+        type: "refused",
+        detail: type === "requestRefused" ? "no" : "the service has a bug, which the server has reported",
+      },
     ]);
   });
 });

@@ -1,12 +1,17 @@
 import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import type { ApplyContext } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { answersOf, ScriptedTable, type Step, session } from "../../support/scripted-table.ts";
+import { answersOf, mistakesOf, ScriptedTable, type Step, session } from "../../support/scripted-table.ts";
 
 function opened(...options: ConstructorParameters<typeof ScriptedTable>) {
   const stage = new ScriptedTable(...options);
   stage.entry(session("s"));
-  return { stage, submit: (...steps: Step[]) => answersOf(stage.entry(stage.command("s", steps)))[0] };
+  const effectsOf = (steps: Step[]) => stage.entry(stage.command("s", steps));
+  return {
+    stage,
+    submit: (...steps: Step[]) => answersOf(effectsOf(steps))[0],
+    mistakeOf: (...steps: Step[]) => mistakesOf(effectsOf(steps))[0],
+  };
 }
 
 test("timers fire once, never early, by time and then by name", () => {
@@ -100,7 +105,7 @@ test.each([
   ["a", new Date(5), "not object"],
 ])("a wrong timer is refused: %#", (name, at, problem) => {
   const apply = (_command: Uint8Array, { timers }: ApplyContext) => timers.set(name as string, at as number) as never;
-  expect(opened({}, { apply }).submit()).toContain(problem);
+  expect(opened({}, { apply }).mistakeOf()).toContain(problem);
 });
 
 test("a name comes back from a snapshot as it was, also with a byte order mark", () => {
@@ -113,14 +118,14 @@ test("a name comes back from a snapshot as it was, also with a byte order mark",
 });
 
 test("a state machine without timerFired cannot set a timer", () => {
-  expect(opened({}, { timerFired: undefined as never }).submit(["set", "a", 1])).toContain(
+  expect(opened({}, { timerFired: undefined as never }).mistakeOf(["set", "a", 1])).toContain(
     "must have the method timerFired",
   );
 });
 
 test("a context sets no timer after its call", () => {
   let old: ApplyContext | undefined;
-  const { submit } = opened(
+  const { submit, mistakeOf } = opened(
     {},
     {
       apply: (_command, context) => {
@@ -131,7 +136,7 @@ test("a context sets no timer after its call", () => {
     },
   );
   submit();
-  expect(submit()).toContain("only during the call");
+  expect(mistakeOf()).toContain("only during the call");
   expect(() => old?.changed("a")).toThrow("only during the call");
 });
 

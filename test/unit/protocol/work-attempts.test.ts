@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { WorkOptions } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { answersOf, done, ScriptedTable, type Step, session } from "../../support/scripted-table.ts";
+import { answersOf, done, mistakesOf, ScriptedTable, type Step, session } from "../../support/scripted-table.ts";
 
 const POLICY = { attemptsMax: 3, timeoutMs: 100, retryAfterMs: 10 };
 const FAILED = { type: "Failed", problem: "down" } as const;
@@ -275,5 +275,7 @@ test.each([
   [{ delayMs: "5" }, "not string"],
   [5, "must be an object"],
 ])("wrong options are refused: %j", (options, problem) => {
-  expect(new Stage().add(1, options as WorkOptions)).toContain(problem);
+  const stage = new Stage();
+  const effects = stage.entry(session("boss"), stage.command("boss", [["add", "a", options as WorkOptions]]));
+  expect(mistakesOf(effects)).toEqual([expect.stringContaining(problem)]);
 });

@@ -105,8 +105,8 @@ test("a command that cannot be decoded is refused, and changes nothing", () => {
   const machine = new Sum();
   const replicated = tableOf(machine);
   expect(command(replicated, 1, "x")).toMatchObject([
-    { type: "stateMachineError" },
-    { type: "refused", detail: "this is no number" },
+    { type: "stateMachineError", error: { message: "this is no number" } },
+    { type: "refused", detail: "the service has a bug, which the server has reported" },
   ]);
   expect(machine.sum).toBe(0);
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type * as visitor from "../../../runtime/access/visitor.ts";
 import type * as headers from "../../../runtime/http/headers.ts";
 import type * as routes from "../../../runtime/http/routes.ts";
+import type * as urlFields from "../../../runtime/http/url-fields.ts";
 import type { Parser } from "../parser-targets.ts";
 
 /** Node gives the bytes of a request's head as Latin-1. */
@@ -45,6 +46,24 @@ const target: Parser<typeof routes> = {
   isRefusal: isProblem,
 };
 
+const fields: Parser<typeof urlFields> = {
+  name: "http.url-fields",
+  module: "runtime/http/url-fields.ts",
+  seeds: ["?item=a&limit=5&names[]=a&names[]=b", '?names=["a"]&sizes=1&sizes=2'],
+  dictionary: ["&", "=", "[]", "names", "sizes", "item", "null", "__proto__", "%5B"],
+  run({ fieldsOfUrl }, input) {
+    const lists = [
+      { name: "names", hasTexts: true, isRequired: true },
+      { name: "sizes", hasTexts: false, isRequired: false },
+    ];
+    const found = fieldsOfUrl(textOf(input), ["item"], lists);
+    assert.equal(Object.getPrototypeOf(found), Object.prototype);
+    assert.equal(typeof (found["item"] ?? ""), "string");
+    assert.ok(found["names"] === null || Array.isArray(found["names"]), "a list has become another value");
+  },
+  isRefusal: isProblem,
+};
+
 const forwarded: Parser<typeof visitor> = {
   name: "http.forwarded",
   module: "runtime/access/visitor.ts",
@@ -57,4 +76,4 @@ const forwarded: Parser<typeof visitor> = {
   isRefusal: () => false,
 };
 
-export const parsers: readonly Parser[] = [key, mediaTypes, target, forwarded];
+export const parsers: readonly Parser[] = [key, mediaTypes, target, fields, forwarded];

@@ -3,10 +3,10 @@ import { dirname, join } from "node:path";
 import { run, runStep } from "../../run-command.ts";
 import { root } from "../schemas.ts";
 
-const packages = ["mypy==2.5.0", "ruff==0.17.8", "numpy>=2,<3"];
+const checkers = ["mypy==2.5.0", "ruff==0.17.8", "numpy>=2,<3"];
 
-/** Installs the checkers of Python and NumPy, unless an earlier run has. Returns their folder, which is for `PYTHONPATH`. */
-export async function pythonTools(): Promise<string> {
+/** Installs packages, by default the checkers and NumPy, unless an earlier run has. Returns their folder, which is for `PYTHONPATH`. */
+export async function pythonTools(packages: readonly string[] = checkers): Promise<string> {
   const version = (await run(root, ["python3", "--version"])).output;
   const folder = join(root, "node_modules/.cache/hawser", [version, ...packages].join("-").replaceAll(/[^\w.]+/g, "-"));
   if (existsSync(folder)) return folder;

@@ -1,0 +1,127 @@
+import { connect } from "hawser/client";
+import { describe, expect, test } from "vitest";
+import { inlineService } from "./inline-service.ts";
+import { post, startBank, watch } from "./stage.ts";
+
+const SCHEMA = `protocol: faults
+doc: Its handlers throw what they are told to.
+frame: { tag: u8 }
+types:
+  Fault: { type: string<u8>, example: bug, doc: What the handler does. }
+  Size: { type: u8, example: 1, doc: Any number. }
+messages:
+  command:
+    Do: { tag: 1, doc: A message., fields: { fault: Fault } }
+    Order: { tag: 2, doc: A message. }
+  result:
+    Did: { tag: 1, doc: A message., fields: { size: Size } }
+  query:
+    Ask: { tag: 1, doc: A message., fields: { fault: Fault } }
+  queryResult:
+    Told: { tag: 1, doc: A message., fields: { size: Size } }
+  work:
+    Job: { tag: 1, doc: A message. }
+  workResult:
+    Ended: { tag: 1, doc: A message., fields: { fault: Fault } }
+flows:
+  do: { ask: Do, answer: [Did] }
+  order: { ask: Order, answer: [Did] }
+  ask: { ask: Ask, answer: [Told] }
+  job: { ask: Job, answer: [Ended] }
+`;
+const plain = await inlineService(SCHEMA);
+const withSystemTables = await inlineService(`${SCHEMA}systemTables: { since: 1 }\n`);
+
+class SoldOut extends RangeError {}
+
+function sizeOr(fault: unknown): number {
+  if (fault === "bug") return JSON.parse("null").secret;
+  if (fault === "error") throw new Error("sold out");
+  if (fault === "subclass") throw new SoldOut("sold out");
+  return fault === "misfit" ? 4711 : 1;
+}
+
+function start({ api, stateMachine } = plain) {
+  const machine = stateMachine({
+    commands: {
+      Do: ({ fault }) => ({ type: "Did", size: sizeOr(fault) }),
+      Order(_, { work }) {
+        work.add({ type: "Job" });
+        return { type: "Did", size: 1 };
+      },
+    },
+    queries: { Ask: ({ fault }) => ({ type: "Told", size: sizeOr(fault) }) },
+    work: { Job: { retryAfterMs: 1, done: (_, { fault }) => void sizeOr(fault), failed() {} } },
+  });
+  return startBank({ api }, { stateMachine: machine });
+}
+
+const BUG = "the service has a bug, which the server has reported";
+
+describe.each([
+  ["bug", "secret"],
+  ["misfit", "4711"],
+])("the insides of a %s", (fault, inside) => {
+  test("reach the operator, and callers over HTTP get 500", async () => {
+    const { url, reports } = await start();
+    const problem = (call: string) => ({
+      title: "Internal Server Error",
+      status: 500,
+      detail: `the ${call} was refused: ${BUG}`,
+      code: "ERR_INTERNAL",
+      outcome: "not-applied",
+    });
+    const key = { "idempotency-key": "k" };
+    expect(await post(`${url}/commands/Do`, { fault }, key)).toMatchObject({ status: 500, body: problem("command") });
+    expect((await post(`${url}/queries/Ask`, { fault })).body).toEqual(problem("query"));
+    const { response, next } = await watch(`${url}/watch/Ask?fault=${fault}`);
+    expect(response.ok ? await next() : await response.json()).toEqual(problem("query"));
+    const errors = reports.flatMap((report) => (report.type === "stateMachineError" ? [String(report.error)] : []));
+    expect(errors).toEqual(Array(3).fill(expect.stringContaining(inside)));
+    expect((await post(`${url}/commands/Do`, { fault: "none" }, key)).status).toBe(200);
+  });
+
+  test("do not reach other clients, whose error keeps its code", async () => {
+    const { server } = await start();
+    await using client = await connect({ members: { a: server.address }, codec: plain.clientCodec });
+    const error = (call: string) => ({
+      code: "ERR_INVALID_REQUEST",
+      outcome: "not-applied",
+      cause: "Mistake",
+      message: `the ${call} was refused: ${BUG}`,
+    });
+    await expect(client.submit({ type: "Do", fault })).rejects.toMatchObject(error("command"));
+    await expect(client.query({ type: "Ask", fault })).rejects.toMatchObject(error("query"));
+    const answers = client.watch({ type: "Ask", fault })[Symbol.asyncIterator]();
+    await expect(answers.next()).rejects.toMatchObject(error("query"));
+  });
+});
+
+test.each(["error", "subclass"])("an %s that is thrown on purpose refuses with its message", async (fault) => {
+  const { url } = await start();
+  const refusal = { status: 409, code: "ERR_INVALID_REQUEST", detail: expect.stringContaining("sold out") };
+  expect((await post(`${url}/commands/Do`, { fault })).body).toMatchObject(refusal);
+  expect((await post(`${url}/queries/Ask`, { fault })).body).toMatchObject(refusal);
+});
+
+describe.each([
+  ["without system tables", plain],
+  ["with system tables", withSystemTables],
+])("a report %s", (_, service) => {
+  const report = async (fault: string) => {
+    const { url } = await start(service);
+    await post(`${url}/commands/Order`);
+    const piece = await post(`${url}/work/Job`);
+    return post(`${url}/work/Job/${piece.headers.get("work-id")}/1/done`, { fault });
+  };
+
+  test("gets 500 if done has a bug, with the code after which workers go on", async () => {
+    const detail = `the attempt has ended, but ${BUG}`;
+    const body = { detail, code: "ERR_ATTEMPT_OVER", outcome: "applied" };
+    expect(await report("bug")).toMatchObject({ status: 500, body });
+  });
+
+  test("counts if done throws on purpose", async () => {
+    expect((await report("error")).status).toBe(204);
+  });
+});

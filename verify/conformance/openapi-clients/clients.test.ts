@@ -1,0 +1,65 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, test } from "vitest";
+import { useRegistry } from "../../../test/support/registry.ts";
+import { run } from "../run-command.ts";
+import { generators } from "./generators.ts";
+import { apiOf, sent, startProbe } from "./probe.ts";
+
+/**
+ * Public generators make clients from the document of the first release. Each client sends the extreme values of each type, and
+ * ends with an error if an answer differs. It then prints what it reads of the answers that the second release changes.
+ */
+const folder = mkdtempSync(join(tmpdir(), "hawser-openapi-clients-"));
+const apis = { 1: await apiOf(1), 2: await apiOf(2) };
+
+beforeAll(() => {
+  useRegistry();
+  writeFileSync(join(folder, "openapi.json"), apis[1].openApi);
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const UNCHANGED = [
+  'watch: {"type":"Found","names":["[]"],"counts":[],"huge":"18446744073709551615"}',
+  'watch: {"type":"Found","names":["a,b","c &d"],"counts":[9007199254740991],"huge":"0","shape":{"type":"Circle","size":1}}',
+  "work: 9007199254740991",
+  "refusal: 404 Missing 9007199254740991",
+];
+const MISSING = "refusal: 404 Missing 9007199254740991";
+const printed = {
+  1: [...UNCHANGED, MISSING, MISSING, "newest: Red Fast Circle Label"],
+  2: [
+    ...UNCHANGED,
+    "refusal: 410 other Gone",
+    "refusal: 409 other Locked",
+    "newest: Blue Slow other Star other Weight",
+  ],
+};
+
+for (const [language, program] of [
+  ["java", "mvn"],
+  ["go", "go"],
+  ["python", "python3"],
+] as const) {
+  const isMissing = process.env["CI"] === undefined && spawnSync("which", [program]).status !== 0;
+  test
+    .skipIf(isMissing)
+    .concurrent(
+      `a generated client in ${language} carries extreme values, also to the next release (needs ${program})`,
+      async ({ expect }) => {
+        const { argv, environment } = await generators[language](folder);
+        const calls = ([1, 2] as const).map(async (release) => {
+          await using probe = await startProbe(apis[release], release);
+          const { status, output, errors } = await run(folder, [...argv, probe.url], environment);
+          expect({ status, lines: output.trimEnd().split("\n") }, errors).toEqual({
+            status: 0,
+            lines: printed[release],
+          });
+          expect(probe.received).toEqual(sent);
+        });
+        await Promise.all(calls);
+      },
+    );
+}
