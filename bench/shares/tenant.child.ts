@@ -1,5 +1,6 @@
 /** Runs one tenant in its own process: `tenant.child.ts modest|greedy WEBSOCKET_PORT HTTP_PORT`. */
 import { Agent, request } from "node:http";
+import { setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, isRequestError } from "hawser/client";
 import { webSocket } from "hawser/transport/websocket";
@@ -13,6 +14,9 @@ const [, , token = "", webSocketPort, httpPort] = process.argv;
 const isGreedy = token === "greedy";
 const GREEDY_LOOPS: Readonly<Record<Door, number>> = { http: 32, webSocket: 256 };
 const MODEST_PAUSE_MS = 5;
+
+// Real tenants have machines of their own, so the greedy one must not take the core from the modest one's process.
+if (isGreedy) setPriority(19);
 
 const agent = new Agent({ keepAlive: true });
 const client = await connect({

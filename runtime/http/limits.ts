@@ -20,6 +20,10 @@ export class HttpLimits {
   readonly httpRequestsPerSecond: number = 10_000;
   /** Rate of requests with a wrong token from one address. Ten seconds' worth of them may come at once. */
   readonly httpWrongTokensPerSecond: number = 100;
+  /** Rate at which one caller gets the status 429 without a pause. Ten seconds' worth of them may come at once. */
+  readonly httpRefusalsPerSecond: number = 20;
+  /** The mean pause before each further 429. It keeps a caller who ignores `Retry-After` to ten requests a second on a connection. */
+  readonly httpRefusalPauseMs: number = 100;
   /** Number of recent valid tokens that still pass from an address beyond that rate. The hash of each takes 100 bytes. */
   readonly httpValidTokensMax: number = 131_072;
   /** How long a request waits for the cluster's answer. This outlasts a change of leader, and not a caller's patience. */

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Visitor } from "../access/visitor.ts";
 import { Shares } from "../protocol/server/shares/shares.ts";
 import { TokenBucket } from "../protocol/server/token-bucket.ts";
@@ -91,20 +92,36 @@ export class WrongTokens {
   }
 }
 
+/**
+ * Holds back the refusals of a caller who ignores them. A refusal costs nearly as much as an answer, so a caller who repeats
+ * at once would keep the member busy. Its connections now rest between their requests.
+ */
+export class RefusalPace {
+  readonly #buckets = new CallerBuckets(limits.httpRefusalsPerSecond);
+
+  /** Resolves when the refusal may be sent. */
+  async refused(account: string, now: number): Promise<void> {
+    const bucket = this.#buckets.of(account, now);
+    if (bucket.waitMs(now) === 0) bucket.take(1);
+    // Equal pauses would bring all of the caller's connections back together.
+    else await delay(limits.httpRefusalPauseMs * (0.5 + Math.random()));
+  }
+}
+
 /** A rate for each caller. Instants are monotonic milliseconds. */
 export class CallerRates {
   readonly #report: GatewayRoute["report"];
   readonly #limit: string;
   readonly #what: string;
   readonly #perSecond: number;
-  readonly #buckets = new Map<string, TokenBucket>();
-  #sweepAtSize = SWEEP_SIZE_MIN;
+  readonly #buckets: CallerBuckets;
 
   constructor({ report }: GatewayRoute, limit: string, what: string, perSecond: number) {
     this.#report = report;
     this.#limit = limit;
     this.#what = what;
     this.#perSecond = perSecond;
+    this.#buckets = new CallerBuckets(perSecond);
   }
 
   /** Throws a `Problem` if the caller has used up its rate. */
@@ -117,7 +134,26 @@ export class CallerRates {
 
   count(account: string, now: number): void {
     if (this.#perSecond === Number.POSITIVE_INFINITY) return;
-    (this.#buckets.get(account) ?? this.#newBucket(account, now)).take(1);
+    this.#buckets.of(account, now).take(1);
+  }
+}
+
+/** A bucket for each caller of the last seconds. */
+class CallerBuckets {
+  readonly #perSecond: number;
+  readonly #buckets = new Map<string, TokenBucket>();
+  #sweepAtSize = SWEEP_SIZE_MIN;
+
+  constructor(perSecond: number) {
+    this.#perSecond = perSecond;
+  }
+
+  get(account: string): TokenBucket | undefined {
+    return this.#buckets.get(account);
+  }
+
+  of(account: string, now: number): TokenBucket {
+    return this.#buckets.get(account) ?? this.#newBucket(account, now);
   }
 
   /** Full buckets are dropped whenever the map has doubled, so it grows with the callers of the last seconds only. */

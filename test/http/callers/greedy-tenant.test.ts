@@ -101,6 +101,16 @@ describe("a service without `caller`", () => {
     expect(statuses(await many(3, () => post(`${url}/commands/Sign`, {}, as("bob"))))).toEqual({ 200: 1, 429: 2 });
   });
 
+  test("lets a user who ignores refusals wait for them, and no other user", async () => {
+    withLimits({ httpRefusalsPerSecond: 0.001, httpRefusalPauseMs: 1_000 });
+    const { url } = await startBank({ user: userByName, requestsPerSecond: 0.01 });
+    const sign = async (name: string) => `${name} ${(await post(`${url}/commands/Sign`, {}, as(name))).status}`;
+    expect([await sign("bob"), await sign("bob"), await sign("ann")]).toEqual(["bob 200", "bob 429", "ann 200"]);
+    const paused = sign("bob");
+    expect(await Promise.race([paused, post(`${url}/none`).then(() => sign("ann"))])).toBe("ann 429");
+    expect(await paused).toBe("bob 429");
+  });
+
   test("gives its only user all watches", async () => {
     withLimits({ httpWatchesMax: 4 });
     const { url } = await startBank({ user: userByName });
