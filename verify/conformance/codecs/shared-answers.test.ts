@@ -86,8 +86,9 @@ func main() {
 
 test("OpenAPI refers to the refusal of each call", () => {
   const { schemas } = JSON.parse(textOf("openapi.json")).components;
-  expect(JSON.stringify(schemas.OpenRefusal)).toContain("/ResultForbidden");
-  expect(JSON.stringify(schemas.QueryBalanceRefusal)).toContain("/QueryResultForbidden");
+  const refusalsOf = (name: string) => schemas[schemas[name].properties.refusal.$ref.split("/").at(-1)].anyOf;
+  expect(JSON.stringify(refusalsOf("OpenRefusal"))).toContain("/ResultForbidden");
+  expect(JSON.stringify(refusalsOf("QueryBalanceRefusal"))).toContain("/QueryResultForbidden");
 });
 
 test("the manual names each flow only at its own messages", () => {
