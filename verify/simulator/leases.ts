@@ -18,6 +18,8 @@ export class Leases {
   readonly #ends = new WeakMap<LogRecord, { readonly term: number; readonly order: number }>();
   /** The time at which each session was last continued. */
   readonly #continuedAt = new Map<string, number>();
+  /** The sessions whose last connection has lost its access. A worker's then ends early. */
+  readonly #dismissed = new Set<string>();
   #sinceMs = 0;
 
   constructor(member: MemberProcess) {
@@ -29,6 +31,7 @@ export class Leases {
     this.#sessions.clear();
     this.#heardAt.clear();
     this.#continuedAt.clear();
+    this.#dismissed.clear();
   }
 
   /** The member's role has changed, so every session gets a whole new lease. */
@@ -55,6 +58,12 @@ export class Leases {
     }
   }
 
+  dismissed(link: Link): void {
+    const sessionId = this.#sessions.get(link);
+    if (sessionId !== undefined) this.#dismissed.add(sessionId);
+    this.left(link);
+  }
+
   left(link: Link): void {
     const sessionId = this.#sessions.get(link);
     this.#sessions.delete(link);
@@ -69,6 +78,7 @@ export class Leases {
     if (this.#ends.get(record)?.term === leadsInTerm) return;
     this.#ends.set(record, { term: leadsInTerm, order: world.newOrder() });
     const { sessionId } = record;
+    if (this.#dismissed.has(sessionId)) return;
     const fate = world.truth.sessions.get(sessionId);
     const timeoutMs = fate?.timeoutMs ?? world.profile.serverSessionTimeoutMs;
     const sinceMs = Math.max(this.#sinceMs, this.#heardAt.get(sessionId) ?? Number.NEGATIVE_INFINITY);
@@ -98,6 +108,7 @@ export class Leases {
     const former = this.#attached.get(sessionId);
     if (former !== undefined) this.#sessions.delete(former);
     this.left(link);
+    this.#dismissed.delete(sessionId);
     this.#attached.set(sessionId, link);
     this.#sessions.set(link, sessionId);
     this.#heardAt.set(sessionId, this.#member.nowMs);

@@ -1,6 +1,7 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
+import type { ClientMessage } from "../../generated/protocol/messages.ts";
 import { NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
@@ -12,9 +13,12 @@ import type {
   MemberRequest,
 } from "../../runtime/protocol/member/member-events.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
+import type { EntryChanges } from "../../runtime/protocol/replicated/entry-changes.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { type Migrator, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
+import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
+import type { ClientIdentity, Pass } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
@@ -35,6 +39,17 @@ export interface StoredSnapshot {
   readonly application: readonly Uint8Array[];
 }
 
+/** Finds the users behind the connections of one member's process, and brings them before the gate. */
+export interface MemberDoor {
+  /** Returns `undefined` if the transport refuses the connection. */
+  connected(link: Link): { readonly client: ClientIdentity; readonly pass?: Pass | undefined } | undefined;
+  heard(link: Link, message: ClientMessage): void;
+  decide(link: Link, request: AuthorizationRequest): Decision;
+  lost(connectionId: number): void;
+  /** `changes`: `undefined` after a snapshot. */
+  applied(changes: EntryChanges | undefined): void;
+}
+
 type Settle = (outcome: Outcome) => void;
 
 /** A member of the simulated cluster: a shell of the real core, with an engine that applies entries at its own pace. */
@@ -49,6 +64,7 @@ export class MemberProcess extends SimulatedProcess {
   application!: SimulatedApplication;
   replicated!: ReplicatedState;
   core!: MemberCore;
+  #door: MemberDoor | undefined;
   #rates: RateWatch | undefined;
   /** Set if the member behaves like a deployed server. */
   #manner: DeployedServerManner | undefined;
@@ -115,12 +131,12 @@ export class MemberProcess extends SimulatedProcess {
 
   /** Stops in good order, and starts again soon. */
   stop(): void {
-    this.arrives(() => this.#step({ type: "stop" }));
+    this.arrives(() => this.step({ type: "stop" }));
   }
 
   call(call: MemberCall): void {
     this.#openCount += 1;
-    this.arrives(() => this.#step({ type: "call", callId: 0, call }));
+    this.arrives(() => this.step({ type: "call", callId: 0, call }));
   }
 
   restart(): void {
@@ -145,6 +161,7 @@ export class MemberProcess extends SimulatedProcess {
     this.replicated = new ReplicatedState(this.application.machine);
     this.#rates = profile.access === undefined ? undefined : new RateWatch(profile.access);
     this.#manner = profile.hasDeployedMembers ? new DeployedServerManner() : undefined;
+    this.#door = this.world.newDoor?.(this);
     this.#startIndex = consensus.committedIndex;
     this.wallClock.booted(consensus.newestUnixMs > 0);
     this.core = new MemberCore({
@@ -169,7 +186,7 @@ export class MemberProcess extends SimulatedProcess {
         sessionTimeoutMaxMs: limits.sessionTimeoutMaxMs,
         resendAfterMs: profile.resendAfterMs,
         admission: profile.access?.admission,
-        authorizes: profile.access?.authorizes ?? false,
+        authorizes: profile.access?.authorizes ?? this.#door !== undefined,
         unixMs: () => this.wallClock.unixMs,
         idempotencyKeptMs: profile.idempotencyKeptMs,
         isSending: () => !this.world.isCalm && chance.happens(profile.sendingShare ?? 0),
@@ -220,16 +237,22 @@ export class MemberProcess extends SimulatedProcess {
         return;
       }
       this.leases.heard(link, message);
+      this.#door?.heard(link, message);
       this.#limited = [];
-      this.#step({ type: "received", connectionId: link.id, version, message, byteLength: frame.length });
+      this.step({ type: "received", connectionId: link.id, version, message, byteLength: frame.length });
       if (this.leadsInTerm === undefined || this.core.phase !== "serving") return;
       this.#rates?.received(link.client.identity, message, frame.length, this.#limited, this.nowMs);
     });
   }
 
   #connected(link: Link): void {
+    const found = this.#door === undefined ? { client: link.client.identity } : this.#door.connected(link);
+    if (found === undefined) {
+      link.closeFromServer();
+      return;
+    }
     this.links.set(link.id, link);
-    this.#step({ type: "connected", connectionId: link.id, client: link.client.identity });
+    this.step({ type: "connected", connectionId: link.id, ...found });
     if (link.isOpenAtServer) this.#rates?.connected(link.client.identity, this.nowMs);
   }
 
@@ -239,8 +262,20 @@ export class MemberProcess extends SimulatedProcess {
       if (!this.links.delete(link.id)) return;
       this.leases.left(link);
       this.#manner?.lost(link.id);
-      this.#step({ type: "connectionLost", connectionId: link.id });
+      this.#door?.lost(link.id);
+      this.step({ type: "connectionLost", connectionId: link.id });
     });
+  }
+
+  /** Ends a connection whose user has lost its access. */
+  shutOut(connectionId: number): void {
+    const link = this.links.get(connectionId);
+    if (link === undefined) return;
+    this.world.note(() => `${this.memberId} shuts ${link.client.name} out`);
+    this.world.count("callers: connection ended");
+    this.leases.dismissed(link);
+    this.links.delete(connectionId);
+    link.closeFromServer();
   }
 
   // ---------------------------------------------------------------- the log
@@ -301,7 +336,7 @@ export class MemberProcess extends SimulatedProcess {
       this.#startIndex = undefined;
       this.wallClock.loaded();
       this.#openCount += 1;
-      this.#step({ type: "call", callId: 0, call: { type: "start" } });
+      this.step({ type: "call", callId: 0, call: { type: "start" } });
     }
     const elected = this.#elected;
     if (elected === undefined || this.replicated.appliedIndex < elected.index) return;
@@ -325,6 +360,7 @@ export class MemberProcess extends SimulatedProcess {
     this.world.checks.applied(this, index);
     this.wallClock.applied();
     this.#performAll(effects);
+    this.#door?.applied(this.replicated.changes);
     const ready = this.#barriers.filter((barrier) => barrier.index <= index);
     if (ready.length > 0) this.#barriers = this.#barriers.filter((barrier) => barrier.index > index);
     for (const { settle } of ready) settle(DONE);
@@ -333,8 +369,8 @@ export class MemberProcess extends SimulatedProcess {
   #lead(role: Role): void {
     this.#role = role;
     this.world.note(() => `${this.memberId} is told: ${JSON.stringify(role)}`);
-    if (role.role === "leader" && this.wallClock.correct()) this.#step({ type: "look" });
-    this.#step({ type: "role", role });
+    if (role.role === "leader" && this.wallClock.correct()) this.step({ type: "look" });
+    this.step({ type: "role", role });
     for (const { settle } of this.#barriers.splice(0)) settle({ error: new NotLeaderError() });
   }
 
@@ -355,19 +391,20 @@ export class MemberProcess extends SimulatedProcess {
       // An engine loads a snapshot in format 1 only if an entry follows it, because it lacks the time.
       if (format > 1 || this.world.consensus.committedIndex > index)
         this.stored = { index, sessions, application: [...application] };
-      this.#step({ type: "stateRead", byteLength: sessions.length });
+      this.step({ type: "stateRead", byteLength: sessions.length });
       settle(DONE);
     };
     this.after(0, write);
   }
 
   #load({ index, sessions, application }: StoredSnapshot, then?: () => void): void {
-    this.#step({ type: "restoring" });
+    this.step({ type: "restoring" });
     this.replicated.restore(index, decodeSnapshotMessage(sessions).message.records);
     this.#knownIndex = Math.max(this.#knownIndex, index);
     this.world.afterPromise(this.application.load(application), () => {
       this.world.checks.loaded(this, index);
-      this.#step({ type: "restored", engineIndex: index });
+      this.step({ type: "restored", engineIndex: index });
+      this.#door?.applied(undefined);
       then?.();
     });
   }
@@ -379,10 +416,10 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   protected wake(): void {
-    this.#step({ type: "deadline", isBehind: this.isBehind });
+    this.step({ type: "deadline", isBehind: this.isBehind });
   }
 
-  #step(event: MemberEvent): void {
+  step(event: MemberEvent): void {
     this.#performAll(this.core.step(event, this.nowMs));
   }
 
@@ -394,7 +431,7 @@ export class MemberProcess extends SimulatedProcess {
     this.#hasWatchTurn = true;
     this.after(this.world.chance.around(this.world.profile.commitMs), () => {
       this.#hasWatchTurn = false;
-      this.#step({ type: "watchTurn" });
+      this.step({ type: "watchTurn" });
     });
   }
 
@@ -414,16 +451,16 @@ export class MemberProcess extends SimulatedProcess {
         this.#wakeUnixMs = this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY;
         return;
       case "awaitTurn":
-        this.after(0, () => this.#step({ type: "turn" }));
+        this.after(0, () => this.step({ type: "turn" }));
         return;
       case "read":
         this.#read((outcome) =>
-          this.#step({ type: "error" in outcome ? "readFailed" : "readReady", readId: effect.readId }),
+          this.step({ type: "error" in outcome ? "readFailed" : "readReady", readId: effect.readId }),
         );
         return;
       case "request":
         this.#request(effect.request, (outcome) =>
-          this.#step({ type: "settled", requestId: effect.requestId, outcome }),
+          this.step({ type: "settled", requestId: effect.requestId, outcome }),
         );
         return;
       case "told":
@@ -443,6 +480,7 @@ export class MemberProcess extends SimulatedProcess {
         const link = this.links.get(effect.connectionId);
         if (link === undefined) return;
         this.leases.left(link);
+        this.#door?.lost(link.id);
         if (this.#manner !== undefined) {
           this.#manner.dropped(link.id);
           return;
@@ -490,7 +528,9 @@ export class MemberProcess extends SimulatedProcess {
   #decide({ authorizationId, connectionId, request }: ServerEffect & { type: "authorize" }): void {
     const link = this.links.get(connectionId);
     if (link === undefined) return;
-    decide(this, link, request, (answer) => this.#step({ ...answer, authorizationId }));
+    const door = this.#door;
+    if (door === undefined) decide(this, link, request, (answer) => this.step({ ...answer, authorizationId }));
+    else this.after(0, () => this.step({ type: "authorized", authorizationId, decision: door.decide(link, request) }));
   }
 
   #request(request: MemberRequest, settle: Settle): void {

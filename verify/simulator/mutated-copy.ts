@@ -1,17 +1,16 @@
 import { importWithEdits } from "../shared/mutated-copy.ts";
 import type { Mutation } from "./mutations.ts";
-import type { runWorld } from "./run-world.ts";
+import type { runWorld, singleWorlds } from "./run-world.ts";
 
 /** Loads the simulator with a planted bug. */
 export async function withMutation(mutation: Mutation): Promise<typeof runWorld> {
-  const world: Record<"runWorld" | "runServiceWorld" | "runSystemWorld", typeof runWorld> = await importWithEdits({
+  const world: { runWorld: typeof runWorld; singleWorlds: typeof singleWorlds } = await importWithEdits({
     folder: FOLDER,
     edits: [mutation],
     copied,
     module: "verify/simulator/run-world.ts",
   });
-  if (mutation.isOfSystem) return world.runSystemWorld;
-  return mutation.isOfService ? world.runServiceWorld : world.runWorld;
+  return mutation.world === undefined ? world.runWorld : world.singleWorlds[mutation.world];
 }
 
 /** The folder with the planted bugs. */

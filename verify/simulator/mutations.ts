@@ -1,4 +1,5 @@
 import type { Edit } from "../shared/mutated-copy.ts";
+import { callerMutations } from "./mutations/callers.ts";
 import { clientMutations } from "./mutations/client.ts";
 import { memberMutations } from "./mutations/member.ts";
 import { releaseMutations } from "./mutations/releases.ts";
@@ -6,6 +7,7 @@ import { replicatedMutations } from "./mutations/replicated.ts";
 import { serverMutations } from "./mutations/server.ts";
 import { serviceMutations } from "./mutations/service.ts";
 import { systemMutations } from "./mutations/system.ts";
+import type { singleWorlds } from "./run-world.ts";
 
 /** A bug that is planted in a copy of the sources, to test whether the simulator finds it. `file` starts at `runtime/protocol`. */
 export interface Mutation extends Edit {
@@ -14,10 +16,8 @@ export interface Mutation extends Edit {
   readonly doc: string;
   /** A world that has shown this bug. It is tried first, which saves the search while it still does. */
   readonly seed?: number;
-  /** Whether only the world of a service can show the bug, so that the others are skipped. */
-  readonly isOfService?: boolean;
-  /** The same for the world of system tables. */
-  readonly isOfSystem?: boolean;
+  /** The only world that can show the bug, so that the others are skipped. */
+  readonly world?: keyof typeof singleWorlds;
 }
 
 /** Bugs of kinds that are common in such systems, one for each mechanism behind a guarantee. */
@@ -29,4 +29,5 @@ export const mutations: readonly Mutation[] = [
   ...releaseMutations,
   ...serviceMutations,
   ...systemMutations,
+  ...callerMutations,
 ];

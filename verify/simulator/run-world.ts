@@ -1,5 +1,6 @@
 import { type Limits, limits } from "../../runtime/limits.ts";
 import { Chance } from "../shared/chance.ts";
+import { CallerWorld } from "./callers/world.ts";
 import { RegisterWorld } from "./register-world.ts";
 import { CopiedStoreWorld } from "./releases/copied-store.ts";
 import { ReleaseWorld } from "./releases/world.ts";
@@ -28,7 +29,7 @@ type Trace = (line: string) => void;
 
 /**
  * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service.
- * Every tenth seed also has one of system tables. `trace` gets every event as a line, and does not change the worlds.
+ * One seed in ten also has a world of system tables, and another has one of callers. `trace` gets every event as a line, and does not change the worlds.
  */
 export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new RegisterWorld(seed, trace);
@@ -38,8 +39,9 @@ export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult
     new CopiedStoreWorld(new Chance(seed ^ RELEASES), observer).run();
   });
   if (first.violation !== undefined) return first;
-  const both = joined(first, await runServiceWorld(seed, trace));
-  return both.violation !== undefined || seed % 10 !== 0 ? both : joined(both, await runSystemWorld(seed, trace));
+  const both = joined(first, await singleWorlds.service(seed, trace));
+  if (both.violation !== undefined || seed % 5 !== 0) return both;
+  return joined(both, await singleWorlds[seed % 10 === 0 ? "system" : "callers"](seed, trace));
 }
 
 function joined(first: WorldResult, second: WorldResult): WorldResult {
@@ -56,13 +58,14 @@ function joined(first: WorldResult, second: WorldResult): WorldResult {
   };
 }
 
-/** Runs only the world of a service. */
-export function runServiceWorld(seed: number, trace?: Trace): Promise<WorldResult> {
-  return run(seed, new ServiceWorld(seed, trace), trace);
-}
+/** The worlds that can run without the others of their seed. */
+export const singleWorlds: Readonly<Record<"service" | "system" | "callers", typeof runWorld>> = {
+  service: (seed, trace) => run(seed, new ServiceWorld(seed, trace), trace),
+  system: runSystemWorld,
+  callers: (seed, trace) => run(seed, new CallerWorld(seed, trace), trace),
+};
 
-/** Runs only the world of system tables. */
-export async function runSystemWorld(seed: number, trace?: Trace): Promise<WorldResult> {
+async function runSystemWorld(seed: number, trace?: Trace): Promise<WorldResult> {
   const counts = new Map<string, number>();
   const world = new SystemWorld(seed, {
     count: (what) => void counts.set(what, (counts.get(what) ?? 0) + 1),

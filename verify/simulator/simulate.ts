@@ -4,7 +4,7 @@ import { anySeed } from "../../test/support/seed.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { withMutation } from "./mutated-copy.ts";
 import { mutations } from "./mutations.ts";
-import { runServiceWorld, runSystemWorld, runWorld, type WorldResult } from "./run-world.ts";
+import { runWorld, singleWorlds, type WorldResult } from "./run-world.ts";
 import { Totals } from "./totals.ts";
 
 /**
@@ -20,6 +20,7 @@ const usage = `npm run verify -- simulate [options]
   --trace          prints everything that happens in the first world, and runs no other
   --service        runs only the worlds of a service
   --system         runs only the worlds of system tables, and one for every seed
+  --callers        does the same for the worlds of callers
   --mutation NAME  puts a bug into a copy of the sources first: ${mutations.map(({ name }) => name).join(", ")}
 `;
 
@@ -50,6 +51,7 @@ async function parseOptions(): Promise<Options | undefined> {
       trace: { type: "boolean" },
       service: { type: "boolean" },
       system: { type: "boolean" },
+      callers: { type: "boolean" },
       mutation: { type: "string" },
       help: { type: "boolean", short: "h" },
     },
@@ -59,7 +61,8 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const unchanged = values.system ? runSystemWorld : values.service ? runServiceWorld : runWorld;
+  const single = (["system", "callers", "service"] as const).find((name) => values[name]);
+  const unchanged = single === undefined ? runWorld : singleWorlds[single];
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),
     operationsMax: wholeNumber("--steps", values.steps, isBounded ? Number.POSITIVE_INFINITY : 100_000),

@@ -67,6 +67,13 @@ export type PromiseName =
   | "unique rows"
   | "switch"
   | "migrations"
+  | "rules obeyed"
+  | "allowed calls pass"
+  | "true claims"
+  | "keys by owner"
+  | "answers by rule"
+  | "jobs by role"
+  | "access ends"
   | "no fault of ours";
 
 /** Throws unless a condition holds. `problem` is only called then, because most checks pass. */

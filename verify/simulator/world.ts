@@ -6,7 +6,7 @@ import { EventQueue } from "../shared/event-queue.ts";
 import { SkewedClock } from "./clock.ts";
 import { Consensus, type Proposal } from "./consensus.ts";
 import { scheduleFaults } from "./faults.ts";
-import { MemberProcess } from "./member-process.ts";
+import { type MemberDoor, MemberProcess } from "./member-process.ts";
 import { type ConnectionEnd, Link } from "./network.ts";
 import type { Profile } from "./profile.ts";
 import type { SessionProcess } from "./session-process.ts";
@@ -108,6 +108,9 @@ export abstract class World {
   }
 
   abstract newApplication(): SimulatedApplication;
+
+  /** Only a world with users has doors. */
+  newDoor?(member: MemberProcess): MemberDoor;
 
   protected abstract startClients(): void;
 

@@ -299,4 +299,4 @@ export const serviceMutations: readonly Mutation[] = [
   ...ofChances,
   ...ofKeys,
   ...ofWatches,
-].map((mutation) => ({ ...mutation, isOfService: true }));
+].map((mutation) => ({ ...mutation, world: "service" }));

@@ -190,4 +190,4 @@ const bugs: readonly Mutation[] = [
 ];
 
 /** Planted bugs in the rules of system tables. */
-export const systemMutations: readonly Mutation[] = bugs.map((bug) => ({ ...bug, isOfSystem: true }));
+export const systemMutations: readonly Mutation[] = bugs.map((bug) => ({ ...bug, world: "system" }));

@@ -1,33 +1,20 @@
 import type { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
-import { type Handlers, type Service, service } from "../../../runtime/service/index.ts";
+import { type Handlers, service } from "../../../runtime/service/index.ts";
 import type { SimulatedApplication } from "../world.ts";
+import { ServiceApplication } from "./application.ts";
 import { decodeQueryResultMessage, encodeQueryMessage } from "./generated/codec.ts";
 import { definition, type Types } from "./generated/service.ts";
 import { SLOTS } from "./handlers.ts";
 
-/** The real `service()` as a member's application. */
-export class Depot implements SimulatedApplication {
-  readonly machine: Service<Types>;
-
+/** The application of the members in the world of a service. */
+export class Depot extends ServiceApplication<Types> {
   constructor(handlers: Handlers<Types>) {
-    this.machine = service(definition, handlers, { oldestVersion: 1 });
+    super(service(definition, handlers, { oldestVersion: 1 }));
   }
 
   /** All rows, as JSON. */
-  get digest(): string {
+  override get digest(): string {
     return JSON.stringify(decodeQueryResultMessage(this.machine.query(ALL_ITEMS)).message);
-  }
-
-  view(): Iterable<Uint8Array> {
-    return this.machine.snapshotView?.() as Iterable<Uint8Array>;
-  }
-
-  load(chunks: readonly Uint8Array[]): Promise<void> {
-    return this.machine.restore(
-      (async function* () {
-        yield* chunks;
-      })(),
-    );
   }
 }
 

@@ -1,0 +1,231 @@
+import { encodeClientMessage } from "../../../generated/protocol/codec.ts";
+import type { WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
+import { Call, type CallExtras } from "../../../runtime/protocol/client/call.ts";
+import type { ClientEffect, ClientEvent } from "../../../runtime/protocol/client/client-events.ts";
+import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
+import { RequestError } from "../../../runtime/protocol/shared/errors.ts";
+import type { SkewedClock } from "../clock.ts";
+import { SessionProcess } from "../session-process.ts";
+import { TENANTS, USERS } from "./directory.ts";
+import { encodeCommandMessage, encodeQueryMessage, encodeWorkResultMessage } from "./generated/codec.ts";
+import type { Act, Action, QueryMessage } from "./generated/messages.ts";
+import { type Caller, isAllowed, KINDS } from "./vault.ts";
+import type { CallerWorld } from "./world.ts";
+
+/** A client of one user, or a gateway for all of them. It tries everything, whatever its claims allow. */
+export class CallerClient extends SessionProcess {
+  declare readonly world: CallerWorld;
+  /** The open watches. Only those of a gateway have a caller. */
+  readonly #watches = new Map<number, { readonly query: QueryMessage; readonly caller: Caller | undefined }>();
+  readonly #open = new Map<Call, { readonly command: Act; readonly since: number }>();
+  readonly #running = new Set<WorkRequest>();
+  readonly #kind: string | undefined;
+
+  /** `user`: absent for a gateway. `kind`: the jobs that a user offers to do. */
+  constructor(world: CallerWorld, user: string | undefined, kind: string | undefined, clock: SkewedClock) {
+    const identity = { address: "10.0.0.1", publicKey: undefined, user };
+    super(world, `${user ?? "gateway"}${world.newId()}`, 3, identity, clock);
+    this.#kind = kind;
+    this.#boot();
+  }
+
+  get isSettled(): boolean {
+    return this.#open.size === 0;
+  }
+
+  /** Whether a watch is open although its rule forbids it. */
+  get hasForbiddenWatch(): boolean {
+    const { truth } = this.world;
+    const own = this.link && truth.callerOf(this.link);
+    return [...this.#watches.values()].some(
+      ({ query, caller = own }) => caller !== undefined && !isAllowed(caller, query, truth.rows),
+    );
+  }
+
+  /** The application makes no more calls by itself once the world is calm. */
+  finish(): void {}
+
+  override crash(): void {
+    super.crash();
+    this.#forget();
+  }
+
+  restart(): void {
+    this.reborn();
+    this.#boot();
+  }
+
+  close(): void {
+    this.step({ type: "close" });
+  }
+
+  pauseConnection(): void {
+    this.step({ type: "disconnect" });
+    this.after(this.world.chance.around(1_000), () => this.step({ type: "connect" }));
+  }
+
+  abortOne(): boolean {
+    const call = this.world.chance.pickIfAny([...this.#open.keys()]);
+    if (call !== undefined) this.step({ type: "abort", call, cause: undefined });
+    return call !== undefined;
+  }
+
+  #boot(): void {
+    const { profile, chance, addresses } = this.world;
+    const capability = this.identity.user === undefined ? "gateway" : this.#kind;
+    this.core = new ClientSession({
+      members: addresses,
+      capabilities: capability === undefined ? {} : { [capability]: "1" },
+      protocolVersionMax: 3,
+      sessionTimeoutMs: undefined,
+      keepAliveIntervalMs: undefined,
+      connectionTimeoutMs: profile.connectionTimeoutMs,
+      resendAfterMs: profile.resendAfterMs,
+      epochOffsetMs: 0,
+      random: chance.next,
+      newNonce: () => BigInt(this.world.newId()),
+      isAddress: () => true,
+      workMax: this.#kind === undefined ? undefined : 2,
+    });
+    this.after(chance.around(20), () => {
+      this.step({ type: "connect" });
+      this.#act();
+    });
+  }
+
+  #forget(): void {
+    for (const all of [this.#watches, this.#open, this.#running]) all.clear();
+  }
+
+  #act(): void {
+    const { chance, profile, isCalm } = this.world;
+    if (isCalm || !this.isUp) return;
+    const caller = this.#drawCaller();
+    const stamp = caller && this.world.stamp(caller);
+    const choice = chance.below(10);
+    if (choice < 6) for (let count = 1 + chance.below(2); count > 0; count--) this.#submit(caller, stamp);
+    else if (choice < 7) this.#call("query", encodeQueryMessage(this.#drawQuery(), 1), { caller: stamp });
+    else if (this.#watches.size < WATCHES_MAX) this.#watch(caller, stamp);
+    if (caller !== undefined) this.#request({ type: "TakeWork", capability: chance.pick(KINDS), count: 1 });
+    this.after(chance.around(profile.thinkMs), () => this.#act());
+  }
+
+  /** A gateway's callers have tokens of any age. */
+  #drawCaller(): Caller | undefined {
+    const { chance, directory } = this.world;
+    if (this.identity.user !== undefined) return undefined;
+    const user = chance.pick(USERS);
+    const any = { role: chance.oneOf("Admin", "Reader", "Payer", "Clerk"), tenant: chance.below(TENANTS) } as const;
+    return { user, claims: (chance.happens(0.5) ? directory.claimsOf(user) : undefined) ?? any };
+  }
+
+  #drawQuery(): QueryMessage {
+    const { chance } = this.world;
+    return chance.happens(0.3) ? { type: "GetOwnBox" } : { type: "GetBox", tenant: chance.oneOf(0, 0, 1) };
+  }
+
+  /** Repeats a keyed command of the same user, who may have had other claims and another door then, or makes a new one. */
+  #submit(caller: Caller | undefined, stamp: string | undefined): void {
+    const { chance, truth, keyed } = this.world;
+    const earlier = keyed.get(caller?.user ?? this.identity.user ?? "") ?? [];
+    const repeated = chance.happens(0.3) ? chance.pickIfAny(earlier) : undefined;
+    const command = repeated ?? this.#drawCommand();
+    const hasKey = repeated !== undefined || chance.happens(0.4);
+    if (hasKey && repeated === undefined) earlier.push(command);
+    this.world.note(() => `${this.name} submits ${JSON.stringify({ ...command, hasKey, caller })}`);
+    const extras = { idempotencyKey: hasKey ? `k${command.serial}` : undefined, caller: stamp };
+    this.#call("submit", encodeCommandMessage(command, 1), extras, (call) =>
+      this.#open.set(call, { command, since: truth.changeCount }),
+    );
+  }
+
+  #drawCommand(): Act {
+    const { chance } = this.world;
+    const action = chance.oneOf<Action>(
+      { type: "Store" },
+      { type: "Store" },
+      { type: "AddJobs" },
+      { type: "SetLock", isOn: chance.happens(0.5) },
+      // Ann is never suspended, so that somebody can let the others in again.
+      { type: "Suspend", user: chance.pick(USERS.slice(1)), isOn: chance.happens(0.3) },
+    );
+    return { type: "Act", serial: this.world.newId(), tenant: chance.oneOf(0, 0, 0, 1), action };
+  }
+
+  #call(type: Call["type"], payload: Uint8Array, extras: CallExtras, begins?: (call: Call) => void): void {
+    const { chance, profile } = this.world;
+    const call = new Call(type, this.world.newId(), payload, chance.between(50, profile.requestTimeoutMaxMs));
+    if (Object.values(extras).some((value) => value !== undefined)) call.extras = extras;
+    this.world.operations += 1;
+    begins?.(call);
+    this.step(call);
+  }
+
+  /** Makes a gateway's request about work, whose answer does not matter. */
+  #request(request: CallExtras["request"], stamp?: string): void {
+    this.#call("submit", new Uint8Array(0), { request, caller: stamp });
+  }
+
+  #watch(caller: Caller | undefined, stamp: string | undefined): void {
+    const [watchId, query] = [this.world.newId(), this.#drawQuery()];
+    this.#watches.set(watchId, { query, caller });
+    this.step({ type: "watch", watchId, payload: encodeQueryMessage(query, 1), caller: stamp });
+    this.#read(watchId);
+  }
+
+  #read(watchId: number): void {
+    if (this.#watches.has(watchId)) this.step({ type: "nextAnswer", watchId });
+  }
+
+  /** A gateway passes the job to any caller, so most of its reports are forbidden. */
+  #work(request: WorkRequest): void {
+    const { chance } = this.world;
+    const { workId, attempt } = request;
+    const outcome: WorkOutcome = chance.happens(0.3)
+      ? { type: "Failed", problem: "the worker fails" }
+      : { type: "Done", result: encodeWorkResultMessage({ type: "Done" }, 1) };
+    this.#running.add(request);
+    this.after(chance.around(100), () => {
+      if (!this.#running.delete(request)) return;
+      const caller = this.#drawCaller();
+      if (caller === undefined) this.step({ type: "workEnded", request, outcome });
+      else this.#request({ type: "FinishWork", workId, attempt, outcome }, this.world.stamp(caller));
+    });
+  }
+
+  protected heard(): void {}
+
+  protected step(event: ClientEvent): void {
+    if (!this.isUp) return;
+    this.world.steps += 1;
+    for (const effect of this.core.step(event, this.nowMs)) this.#perform(effect);
+    this.arm();
+    if (this.core.state !== "over") return;
+    this.isUp = false;
+    this.#forget();
+    this.world.after(this.world.chance.around(1_000), () => this.world.revive(this));
+  }
+
+  #perform(effect: ClientEffect): void {
+    if (effect.type === "send") this.link?.sendUp(encodeClientMessage(effect.message, effect.version));
+    else if (effect.type === "resolve" || effect.type === "reject") this.#settled(effect);
+    else if (effect.type === "answerWatch") this.after(this.world.chance.around(5), () => this.#read(effect.watchId));
+    else if (effect.type === "endWatch") this.#watches.delete(effect.watchId);
+    else if (effect.type === "startWork") this.#work(effect.request);
+    else if (effect.type === "stopWork") this.#running.delete(effect.request);
+    else this.handleConnections(effect);
+  }
+
+  #settled(effect: ClientEffect & { type: "resolve" | "reject" }): void {
+    const { call } = effect;
+    const open = this.#open.get(call);
+    if (open === undefined) return;
+    this.#open.delete(call);
+    this.world.count(`callers: command ${effect.type === "resolve" ? "answered" : `ended with ${effect.error.code}`}`);
+    if (effect.type === "resolve") this.world.truth.resolved(open.command);
+    else if (effect.error instanceof RequestError)
+      this.world.truth.rejected(open.command, call.requestId, open.since, effect.error);
+  }
+}
+
+const WATCHES_MAX = 4;

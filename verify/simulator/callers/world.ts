@@ -1,0 +1,90 @@
+import { Chance } from "../../shared/chance.ts";
+import type { MemberProcess } from "../member-process.ts";
+import type { Profile } from "../profile.ts";
+import { ServiceApplication } from "../service/application.ts";
+import { drawServiceProfile } from "../service/profile.ts";
+import { type MemberChecks, type SimulatedApplication, World } from "../world.ts";
+import { CallerClient } from "./client.ts";
+import { Directory, USERS } from "./directory.ts";
+import { Door, gateOf } from "./door.ts";
+import type { Act } from "./generated/messages.ts";
+import { CallerTruth } from "./truth.ts";
+import { type Caller, vault } from "./vault.ts";
+
+/** A world about a service with rules, whose users gain and lose access while they call, watch and work. */
+export class CallerWorld extends World {
+  readonly clients: CallerClient[] = [];
+  readonly directory: Directory = new Directory(this);
+  readonly truth: CallerTruth = new CallerTruth(this);
+  /** The commands that each user has sent with a key. */
+  readonly keyed: ReadonlyMap<string, Act[]> = new Map(USERS.map((user) => [user, []]));
+  /** Members compare the digests of their outcomes by themselves. */
+  readonly checks: MemberChecks = { said: (...said) => this.truth.said(...said), applied() {}, loaded() {} };
+  readonly #gate = gateOf(this.truth.replicated.guard);
+
+  constructor(seed: number, trace?: (line: string) => void) {
+    const chance = new Chance(seed ^ CALLERS);
+    super(chance, drawCallerProfile(chance), trace);
+    this.consensus.begin([{ type: "Version", version: 1 }]);
+  }
+
+  newApplication(): SimulatedApplication {
+    return new ServiceApplication(vault());
+  }
+
+  override newDoor(member: MemberProcess): Door {
+    return new Door(this, member);
+  }
+
+  /** What a gateway puts into the field `caller`. */
+  stamp(caller: Caller): string {
+    const stamp = this.#gate.enter(
+      { address: undefined, publicKey: undefined, user: caller.user },
+      caller.claims,
+    ).caller;
+    this.truth.stamps.set(stamp, caller);
+    return stamp;
+  }
+
+  protected startClients(): void {
+    // A user with two connections can have two tokens at a time.
+    const users = [["ann"], ["ann"], ["bob"], ["eve", "Charge"], ["sam", "Export"], []];
+    for (const [user, kind] of users) this.clients.push(new CallerClient(this, user, kind, this.newClock()));
+    this.directory.changeEvery(this.chance.oneOf(500, 2_000, 8_000));
+  }
+
+  protected get settling(): readonly CallerClient[] {
+    return this.clients;
+  }
+
+  /** No box changes any more, so a forbidden watch must end without a new answer. The last reviews take their time too. */
+  protected async comeToRest(): Promise<void> {
+    const reviewedAtMs = this.nowMs + REVIEWS_MS;
+    const watching = () => this.clients.find(({ hasForbiddenWatch }) => hasForbiddenWatch);
+    await this.runUntil(
+      () => this.nowMs >= reviewedAtMs && watching() === undefined,
+      undefined,
+      () => `${watching()?.name} keeps a watch that its rule forbids`,
+    );
+  }
+}
+
+/** Keys never end here, so every repetition must find its key. Faults are rare enough for connections to outlive their claims. */
+function drawCallerProfile(chance: Chance): Profile {
+  const drawn = drawServiceProfile(chance);
+  const { idempotencyKeysBytesMax: _, ...limits } = drawn.limits;
+  return {
+    ...drawn,
+    limits,
+    idempotencyKeptMs: KEPT_MS,
+    faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, everyMs]) => [kind, 8 * everyMs])),
+    durationMs: 20_000,
+    operationsMax: 400,
+    thinkMs: 400,
+  };
+}
+
+/** Separates the random numbers of this world from those of the seed's other worlds. */
+const CALLERS = 0xca11;
+const KEPT_MS = 86_400_000;
+const REVIEWS_MS = 7_000;

@@ -1,0 +1,115 @@
+import type { Mutation } from "../mutations.ts";
+
+const bugs: readonly Mutation[] = [
+  {
+    name: "rule-not-asked",
+    doc: "a command's handler runs for everybody who is admitted",
+    file: "../service/service.ts",
+    original: "this.#guard?.check(command, session, { schemaVersion })",
+    mutated: "this.#guard?.callerOf(session, {})",
+  },
+  {
+    name: "query-rule-not-asked",
+    doc: "a query that is not watched skips its rule",
+    file: "../service/service.ts",
+    original: "context?.isGuarded !== true",
+    mutated: "context === undefined",
+  },
+  {
+    name: "claims-shared",
+    doc: "a watched query that reads `caller` gives its answer to other callers",
+    file: "server/query-run.ts",
+    original: "this.#reading.isPrivate = true;",
+    mutated: "",
+  },
+  {
+    name: "rule-for-first-answer",
+    seed: 7,
+    doc: "a watch meets its rule only before its first answer",
+    file: "server/watches/watches.ts",
+    original: "this.#parts.replicated.guard && this.#ruleReads.note(",
+    mutated: "sent !== undefined ? undefined : this.#ruleReads.note(",
+  },
+  {
+    name: "watch-outlives-row",
+    seed: 26,
+    doc: "a watch whose access a row takes away stays open until its answer changes",
+    file: "server/watches/watches.ts",
+    original: "this.#ruleReads.take(this.#parts.replicated.changes)",
+    mutated: "[] as Watch[]",
+  },
+  {
+    name: "keyed-without-stamp",
+    doc: "a command with a key loses the claims of its connection",
+    file: "server/commands.ts",
+    original: "    caller = session.caller,\n",
+    mutated: "    caller,\n",
+  },
+  {
+    name: "stamp-of-first-connection",
+    doc: "a session that is continued keeps the claims of its first connection",
+    file: "server/server-handshakes.ts",
+    original: "session.caller = session.isGateway",
+    mutated: "session.caller ??= session.isGateway",
+  },
+  {
+    name: "stamp-of-other-token",
+    doc: "two connections of one user get the claims of the same token",
+    file: "server/client-accounts.ts",
+    original: "account.guest.caller !== pass?.caller",
+    mutated: "false",
+  },
+  {
+    name: "keys-by-claims",
+    doc: "a change of role loses the user's idempotency keys",
+    file: "replicated/numbered-requests.ts",
+    original: 'const owner = session.owner ?? "";',
+    mutated: 'const owner = (session.owner ?? "") + session.claims;',
+  },
+  {
+    name: "report-of-other-kind",
+    doc: "a caller ends a job of a kind that it may not do",
+    file: "server/session-requests.ts",
+    original: "capability === undefined ? [] : [capability]",
+    mutated: "[]",
+  },
+  {
+    name: "worker-of-other-kind",
+    doc: "a connection takes jobs of a kind that it may not do",
+    file: "../service/service-guard.ts",
+    original: "this.#kindsOfWork.has(name) && this.#allow",
+    mutated: "false && this.#allow",
+  },
+  {
+    name: "claims-not-compared",
+    doc: "a connection keeps its claims when the user's change",
+    file: "../access/gate.ts",
+    original: "present.caller !== entrant.caller ||",
+    mutated: "",
+  },
+  {
+    name: "removal-as-outage",
+    seed: 13,
+    doc: "a removed user stays connected",
+    file: "../access/gate.ts",
+    original: 'found.cause !== "undecided"',
+    mutated: 'found.cause === "ended"',
+  },
+  {
+    name: "one-review",
+    doc: "a connection is reviewed only once",
+    file: "../access/stays.ts",
+    original: "      this.#due.set(stay, now + callerReviewMs);\n",
+    mutated: "",
+  },
+  {
+    name: "row-waits-for-review",
+    doc: "a suspended user stays connected until the next review",
+    file: "../access/stays.ts",
+    original: "this.#reads.take(changes)",
+    mutated: "[]",
+  },
+];
+
+/** Planted bugs in the rules of access. */
+export const callerMutations: readonly Mutation[] = bugs.map((bug) => ({ ...bug, world: "callers" }));
