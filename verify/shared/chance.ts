@@ -54,7 +54,7 @@ export class Chance {
 
   /** One of the items. */
   oneOf<Item>(...items: readonly [Item, ...Item[]]): Item {
-    return items[this.below(items.length)] ?? items[0];
+    return items[this.below(items.length)] as Item;
   }
 }
 
