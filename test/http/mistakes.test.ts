@@ -31,6 +31,9 @@ flows:
 `;
 const plain = await inlineService(SCHEMA);
 const withSystemTables = await inlineService(`${SCHEMA}systemTables: { since: 1 }\n`);
+const withRules = await inlineService(
+  SCHEMA.replace("types:\n", "caller: Claims\ntypes:\n  Claims: { doc: Any claims., struct: { size: Size } }\n"),
+);
 
 class SoldOut extends RangeError {}
 
@@ -41,8 +44,11 @@ function sizeOr(fault: unknown): number {
   return fault === "misfit" ? 4711 : 1;
 }
 
-function start({ api, stateMachine } = plain) {
+function start(service = plain) {
+  const { api, stateMachine } = service;
+  const all = () => true;
   const machine = stateMachine({
+    ...(service === withRules && { caller: () => ({ size: 1 }), allow: { Do: all, Order: all, Ask: all, Job: all } }),
     commands: {
       Do: ({ fault }) => ({ type: "Did", size: sizeOr(fault) }),
       Order(_, { work }) {
@@ -64,36 +70,34 @@ describe.each([
 ])("the insides of a %s", (fault, inside) => {
   test("reach the operator, and callers over HTTP get 500", async () => {
     const { url, reports } = await start();
-    const problem = (call: string) => ({
+    const problem = {
       title: "Internal Server Error",
       status: 500,
-      detail: `the ${call} was refused: ${BUG}`,
+      detail: BUG,
       code: "ERR_INTERNAL",
       outcome: "not-applied",
-    });
+    };
     const key = { "idempotency-key": "k" };
-    expect(await post(`${url}/commands/Do`, { fault }, key)).toMatchObject({ status: 500, body: problem("command") });
-    expect((await post(`${url}/queries/Ask`, { fault })).body).toEqual(problem("query"));
+    expect(await post(`${url}/commands/Do`, { fault }, key)).toMatchObject({ status: 500, body: problem });
+    expect((await post(`${url}/queries/Ask`, { fault })).body).toEqual(problem);
     const { response, next } = await watch(`${url}/watch/Ask?fault=${fault}`);
-    expect(response.ok ? await next() : await response.json()).toEqual(problem("query"));
+    expect(response.ok ? await next() : await response.json()).toEqual(problem);
     const errors = reports.flatMap((report) => (report.type === "stateMachineError" ? [String(report.error)] : []));
     expect(errors).toEqual(Array(3).fill(expect.stringContaining(inside)));
     expect((await post(`${url}/commands/Do`, { fault: "none" }, key)).status).toBe(200);
   });
 
-  test("do not reach other clients, whose error keeps its code", async () => {
-    const { server } = await start();
-    await using client = await connect({ members: { a: server.address }, codec: plain.clientCodec });
-    const error = (call: string) => ({
-      code: "ERR_INVALID_REQUEST",
-      outcome: "not-applied",
-      cause: "Mistake",
-      message: `the ${call} was refused: ${BUG}`,
-    });
-    await expect(client.submit({ type: "Do", fault })).rejects.toMatchObject(error("command"));
-    await expect(client.query({ type: "Ask", fault })).rejects.toMatchObject(error("query"));
+  test.each([
+    ["reach the clients of a service without rules", plain, expect.stringMatching(`refused: (?!${BUG}).*${inside}`)],
+    ["reach no client of a service with rules", withRules, expect.stringMatching(`refused: ${BUG}$`)],
+  ])("%s", async (_, service, message) => {
+    const { server } = await start(service);
+    await using client = await connect({ members: { a: server.address }, codec: service.clientCodec });
+    const error = { code: "ERR_INVALID_REQUEST", outcome: "not-applied", cause: "Mistake", message };
+    await expect(client.submit({ type: "Do", fault })).rejects.toMatchObject(error);
+    await expect(client.query({ type: "Ask", fault })).rejects.toMatchObject(error);
     const answers = client.watch({ type: "Ask", fault })[Symbol.asyncIterator]();
-    await expect(answers.next()).rejects.toMatchObject(error("query"));
+    await expect(answers.next()).rejects.toMatchObject(error);
   });
 });
 

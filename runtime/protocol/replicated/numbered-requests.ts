@@ -7,7 +7,7 @@ import { checkedResult } from "./application-bytes.ts";
 import type { KeptKeys } from "./kept-keys.ts";
 import type { KeyRecord } from "./key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
-import { migratorOf } from "./migrator.ts";
+import { guardOf, migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import { RunAnswers } from "./run-answers.ts";
@@ -89,7 +89,7 @@ export class NumberedRequests {
       } else {
         this.#calls.drop();
         this.#digest.refusal();
-        answers.refused(requestId, error);
+        answers.refused(requestId, error, guardOf(this.#parts.machine) !== undefined);
       }
       return;
     }

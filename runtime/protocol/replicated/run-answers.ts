@@ -42,9 +42,9 @@ export class RunAnswers {
   }
 
   /** Notes that the state machine refused a command. The command changed nothing and never will. */
-  refused(requestId: RequestId, error: unknown): void {
+  refused(requestId: RequestId, error: unknown, hasRules: boolean): void {
     const { sessionId } = this.#session;
-    const detail = detailOfThrown(error);
+    const detail = detailOfThrown(error, hasRules);
     this.kept.push({ requestId, index: this.#index, result: undefined, refusal: detail });
     this.#effects.push(reportOfThrown("apply", sessionId, this.#index, error));
     this.#effects.push({ type: "refused", sessionId, requestId, detail });

@@ -55,9 +55,13 @@ export function reportOfThrown(
   return { type: "requestRefused", call, sessionId, error };
 }
 
-/** What a caller learns of an error that `apply` or `query` threw. The text of a bug could show the program and its data. */
-export function detailOfThrown(error: unknown): string {
-  return isBug(error) ? mistakeDetail : refusalOf(error);
+/**
+ * What a client learns of an error that `apply` or `query` threw. The message of a bug could show the program and its data, so a
+ * service with rules keeps it back. The clients of other programs get it, because these may refuse by a `RangeError` on purpose.
+ */
+export function detailOfThrown(error: unknown, hasRules: boolean): string {
+  if (!isBug(error)) return refusalOf(error);
+  return hasRules ? mistakeDetail : refusalOf(`${mistakeDetail}: ${refusalOf(error)}`);
 }
 
 /** Like `isMistake`, but false for a limit that is reached, whose error has one of the same classes. */

@@ -177,7 +177,7 @@ describe("what the state machine has thrown", () => {
       { type, call: "apply", sessionId: "s1", error: thrown },
       {
         type: "refused",
-        detail: type === "requestRefused" ? "no" : "the service has a bug, which the server has reported",
+        detail: type === "requestRefused" ? "no" : "the service has a bug, which the server has reported: no",
       },
     ]);
   });
