@@ -95,13 +95,19 @@ function fitted(value: unknown, given: JsonShape, type: ClaimsType): unknown {
  * where a schema must have `TenantAdmin`.
  */
 function namesAmong(values: readonly unknown[], names: readonly string[]): readonly string[] {
-  const plain = (text: string) => text.replace(/[-_:. ]/g, "").replace(/[A-Z]/g, (letter) => letter.toLowerCase());
   const found = values.map((value) => {
     if (typeof value !== "string" || names.includes(value)) return value;
-    const [name, another] = names.filter((one) => plain(one) === plain(value));
+    const [name, another] = names.filter((one) => wordsOf(one) === wordsOf(value));
     return another === undefined ? name : undefined;
   });
   return names.filter((name) => found.includes(name));
+}
+
+/** Only the spelling of whole words may differ, so a role `ad-min` that a tenant has made up is no `Admin`. */
+function wordsOf(name: string): string {
+  return name
+    .replace(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_:.]/g, " ")
+    .replace(/[A-Z]/g, (letter) => letter.toLowerCase());
 }
 
 function isList(type: ClaimsType, name: string): boolean {

@@ -150,7 +150,7 @@ describe("tokens in the form of", () => {
       payload: {
         ...{ aud: ["account", AUDIENCE], tenant: ["acme"] },
         realm_access: { roles: ["offline_access", "member", "TENANT_ADMIN"] },
-        resource_access: { "shop.example.com": { roles: ["uma_protection", "member"] } },
+        resource_access: { "shop.example.com": { roles: ["uma_protection", "member", "ten-antadmin"] } },
       },
       claims: { ...admin, roles: ["Member"] },
     },
