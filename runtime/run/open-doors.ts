@@ -53,7 +53,7 @@ function clientDoors(doors: Doors): readonly Door[] {
   const isDecided = settings.text("curveClients") === undefined && program.authorize !== undefined;
   const isCluster = (settings.list("members") ?? []).length > 1;
   const transports = [program.transport, ...(program.alsoAt ?? []).map(({ transport }) => transport)];
-  // Members without keys cannot tell a client from the gateway of another member.
+  // Members without keys cannot tell a client from the gateway of another member. They use only `ADDRESS`.
   const trustsAll = isCluster && !hasKeys && http !== undefined && program.api !== undefined;
   return transports.map((transport, index): Door => {
     const place = { door: "clients", address: addresses[index] ?? "" } as const;
@@ -61,7 +61,10 @@ function clientDoors(doors: Doors): readonly Door[] {
       return { ...place, needs: `what the transport ${transport.name} asks for` };
     if (typeof transport !== "object" && hasKeys)
       return { ...place, needs: isDecided ? "a key that authorize admits" : "a listed key" };
-    return { ...place, open: trustsAll ? "act for any user, because the members have no keys" : callsOf(doors) };
+    return {
+      ...place,
+      open: trustsAll && index === 0 ? "act for any user, because the members have no keys" : callsOf(doors),
+    };
   });
 }
 
