@@ -30,7 +30,8 @@ export class JwtUsers {
   readonly #rules: JwtRules;
   readonly #logger: Logger;
   readonly #verified = new TokenCache<Verified>();
-  #quietUntil = 0;
+  /** When the next line about each kind of problem may be logged. */
+  readonly #quietUntil = new Map<string, number>();
 
   constructor(jose: typeof Jose, rules: JwtRules, logger: Logger) {
     this.#jose = jose;
@@ -55,7 +56,13 @@ export class JwtUsers {
 
     if (keysFor(header, source.keys).length === 0) await source.seek?.();
     if (source.keys === undefined) throw new Error("the keys for JWTs could not be fetched");
-    const key = await this.#signerOf(token, header, keysFor(header, source.keys));
+    const tried = source.keys;
+    let key = await this.#signerOf(token, header, keysFor(header, tried));
+    if (typeof key === "string") {
+      // Some providers give a new key the id of the old one, or no id.
+      await source.seek?.();
+      if (source.keys !== tried) key = await this.#signerOf(token, header, keysFor(header, source.keys));
+    }
     if (typeof key === "string") return this.#refuse(key);
     const name = nameOf(String(mapping.valueOf("sub", payload)));
     const user = { name, until: new Date(untilMs), claims: mapping.claimsOf(payload), recheck: true };
@@ -117,8 +124,10 @@ export class JwtUsers {
 
   /** The caller learns only that the token is not valid, but an operator needs the reason to find a wrong setting. */
   #refuse(problem: string): undefined {
-    if (performance.now() < this.#quietUntil) return;
-    this.#quietUntil = performance.now() + telemetryLimits.logIntervalMs;
+    // The first two words are never the token's, and one client's wrong token must not hide another's problem.
+    const kind = problem.split(" ", 2).join();
+    if (performance.now() < (this.#quietUntil.get(kind) ?? 0)) return;
+    this.#quietUntil.set(kind, performance.now() + telemetryLimits.logIntervalMs);
     this.#logger.warn({ event: "jwtRefused", problem }, "a JWT was refused");
   }
 }

@@ -45,6 +45,26 @@ test("a new key is fetched for its first token, and unknown keys cause no flood"
   expect(provider.requests).toBe(2);
 });
 
+test("a new key with the id of the old one is fetched for its first token", async () => {
+  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  const { provider, mirror } = await start(keys(old));
+  const replaced = new Signer("old");
+  provider.answer = keys(replaced);
+  expect(await mirror.ask(await replaced.sign())).toHaveProperty("user");
+  expect(await mirror.ask(await old.sign())).toBe(401);
+  expect(provider.requests).toBe(2);
+});
+
+test("the log has a line for each kind of wrong token, and not for each token", async () => {
+  setLimits({ logIntervalMs: NEVER });
+  const { mirror } = await start(keys(old));
+  for (const wrong of [{ aud: "a" }, { aud: "b" }, { iss: "c" }]) await mirror.ask(await old.sign(wrong));
+  expect(mirror.log.filter(({ event }) => event === "jwtRefused")).toMatchObject([
+    { problem: expect.stringContaining("its aud") },
+    { problem: expect.stringContaining("its iss") },
+  ]);
+});
+
 test("a withdrawn key stops working by itself, also if it was the last", async () => {
   setLimits({ jwtKeysRefreshMs: 20 });
   const { provider, mirror } = await start(keys(old));
