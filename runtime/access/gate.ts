@@ -30,19 +30,25 @@ export interface Entrant extends Pass {
   readonly denial?: Denial | undefined;
 }
 
-/** Why a client may not come in. `undecided`: a later attempt may pass, and only the operator sees `error`. */
+/**
+ * Why a client may not come in. `undecided`: a later attempt may pass, and only the operator sees `error`.
+ * `isOfRule`: the service has thrown it, and not a source of claims.
+ */
 export type Denial =
   | { readonly type: "forbidden"; readonly reason: string }
-  | { readonly type: "undecided"; readonly error: unknown };
+  | { readonly type: "undecided"; readonly error: unknown; readonly isOfRule?: boolean };
 
 /** What a door has found when it has checked a token again. `undecided`: it cannot check tokens at present. */
 export type Finding =
   | { readonly name: string | undefined; readonly claims?: unknown }
   | { readonly cause: "refused" | "ended" | "undecided" };
 
-/** Why a connection, watch or poll ends. `outdated`: the token has ended or the claims have changed, so the client may return. */
+/**
+ * Why a connection, watch or poll ends. `outdated`: the token has ended or the claims have changed, so the client may return.
+ * It has a `failure` if a rule has thrown.
+ */
 export type Ending =
-  | { readonly type: "outdated" }
+  | { readonly type: "outdated"; readonly failure?: Denial | undefined }
   | { readonly type: "unproven" }
   | { readonly type: "forbidden"; readonly reason: string };
 
@@ -96,14 +102,16 @@ export class Gate {
     const owner = ownerOf(client);
     const plain = { client, proven, caller: owner ?? "", account: accountKey(client) };
     if (guard === undefined) return plain;
+    let isOfRule = false;
     try {
       const claims = proven ?? this.#parts.claims?.(client);
+      isOfRule = true;
       if (claims === undefined || claims === null) return plain;
       const caller = this.#stamp(guard, owner, claims);
       if (typeof caller !== "string") return { ...plain, denial: caller };
       return { client, proven, caller, account: guard.shareOf(askingOf(caller)) ?? plain.account };
     } catch (error) {
-      return { ...plain, denial: { type: "undecided", error } };
+      return { ...plain, denial: { type: "undecided", error, isOfRule } };
     }
   }
 
@@ -145,7 +153,8 @@ export class Gate {
     // A rule that fails allows nothing. The client's next attempt brings the error to the operator.
     const hasFailed = denial !== undefined && !isClosedTable(textOfThrown(denial.error));
     const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
-    return hasFailed || hasChanged ? { type: "outdated" } : undefined;
+    if (hasFailed) return { type: "outdated", failure: denial };
+    return hasChanged ? { type: "outdated" } : undefined;
   }
 
   #stamp(guard: Guard, owner: string | undefined, claims: unknown): string | Denial {
@@ -166,7 +175,7 @@ export class Gate {
       const reason = this.#parts.guard?.refusal(askingOf(caller), capabilities, reader);
       return reason === undefined ? undefined : { type: "forbidden", reason };
     } catch (error) {
-      return { type: "undecided", error };
+      return { type: "undecided", error, isOfRule: true };
     }
   }
 }

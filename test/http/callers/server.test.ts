@@ -11,7 +11,7 @@ import { deferred } from "../../../runtime/shell/deferred.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
 import { post, watch, withLimits } from "../stage.ts";
-import { buildOffice, office, SENT } from "./office.ts";
+import { buildOffice, office, type rules, SENT } from "./office.ts";
 
 const [guarded, plain] = [await buildOffice(), await buildOffice(false)];
 const as = (token: string) => ({ authorization: `Bearer ${token}` });
@@ -276,6 +276,26 @@ describe("a cluster without keys", () => {
 test("the rules hold with the option refuseEntries too", async () => {
   const { open } = await start(guarded, { refuseEntries: [999] });
   expect(await (await open("ann.clerk")).query({ type: "Who" })).toMatchObject({ text: "clerk" });
+});
+
+test.each(["caller", "shareOf"])("a bug in %s is 500, and neither an outage nor a wrong token", async (name) => {
+  const bug = (proven: { readonly role: string }) =>
+    proven.role === "odd" ? JSON.parse("null").secret : name === "caller" ? proven : undefined;
+  const { call, reports } = await start(guarded, { stateMachine: office(guarded, { [name]: bug }) });
+  const { status, body } = await call("ann.odd", "queries/Who");
+  expect([status, JSON.stringify(body).includes("secret")]).toEqual([500, false]);
+  expect(reports).toContainEqual({ type: "authorizationFailed", error: expect.any(TypeError) });
+  expect((await call("ann.clerk", "queries/Who")).status).toBe(200);
+});
+
+test("a watch whose function `caller` meets a bug ends with 500", async () => {
+  const caller: typeof rules.caller = (proven, { user = "", tables }) =>
+    tables.bans.has(user) ? JSON.parse("null").secret : proven;
+  const { url, order } = await start(guarded, { stateMachine: office(guarded, { caller }) });
+  const { next } = await watch(`${url}/watch/Who`, as("ann.clerk"));
+  await next();
+  await order({ type: "Dismiss", user: "ann" });
+  expect(await next()).toMatchObject({ status: 500 });
 });
 
 test("refusals are counted by their rule, and by the client", async () => {
