@@ -7,7 +7,7 @@ export function schemaWarnings(...[schema, functions]: Parameters<typeof example
   // Lints load the schema again, which most schemas can spare.
   const lints = /check|caller/.test(schema.text) ? lintSchema(schema.text, schema.file).diagnostics : [];
   return [
-    ...lints.filter(({ rule }) => ["L023", "L025", "L027"].includes(rule)),
+    ...lints.filter(({ rule }) => ["L023", "L025", "L027", "L028"].includes(rule)),
     ...exampleWarnings(schema, functions),
   ];
 }

@@ -12,11 +12,16 @@ import type { LintContext } from "./lint-context.ts";
  */
 export const claimsBytesMax = 156;
 
-/** L025 to L027: the claims of callers fit into the log, belong there, and can come from JSON. */
+/** L025 to L028: the claims of callers fit into the log, belong there, can come from JSON, and shut nobody out when they go. */
 export function lintClaims(context: LintContext): void {
   const { document, schema } = context;
   if (document.caller === undefined) return;
   const fields = schema.groupsOf(document.caller).flatMap((group) => group.fields);
+  for (const { name, pointer, definition } of fields) {
+    if (definition.removed === undefined || definition.ignorable === true) continue;
+    const message = `from version ${definition.removed} on, a caller who still has "${name}" is refused`;
+    context.reportKey("L028", pointer, message, "write ignorable: true, so that the claim is dropped");
+  }
   const open = fields.filter(({ lifetime }) => context.isGiven || context.isOpen(lifetime));
   if (open.length === 0) return;
   const number = schema.versions.at(-1) ?? 1;

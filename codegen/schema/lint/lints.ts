@@ -20,7 +20,8 @@ export type LintId =
   | "L024"
   | "L025"
   | "L026"
-  | "L027";
+  | "L027"
+  | "L028";
 
 export interface Lint {
   /** The subject of the lint in one or two words. Every diagnostic shows it. */
@@ -124,5 +125,11 @@ export const lints: Readonly<Record<LintId, Lint>> = {
     summary: "No claim is an integer of 64 bits.",
     reason:
       "JSON rounds numbers beyond 2^53, so a token that has one is refused, unless it is a text. `check` and `generate` also warn of this.",
+  },
+  L028: {
+    topic: "removed claim",
+    summary: "A claim that is removed is `ignorable`.",
+    reason:
+      "Tokens and files still have it, and their callers would be refused. `check` and `generate` also warn of this.",
   },
 };
