@@ -4,6 +4,7 @@ import { GatewayDoor } from "../../runtime/server/gateway-door.ts";
 import type { CheckedServerOptions } from "../../runtime/server/options.ts";
 import { type EngineTimes, TimedEngine } from "../../runtime/server/timed-engine.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
+import { Notebook } from "../support/notebook.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { committing, leading, startMember } from "./etcd-members.ts";
 
@@ -18,6 +19,7 @@ describeWithEtcd("a gateway without a link", () => {
     const engine = new TimedEngine(follower.engine, () => ({}) as EngineTimes);
     const options: Partial<CheckedServerOptions> = {
       engine,
+      stateMachine: new Notebook(),
       transport: createMemoryTransport(),
       onReport: (report) => void reports.push(report),
     };

@@ -40,7 +40,7 @@ const groups: readonly { readonly title: string; readonly names: () => readonly 
   { title: "Log and leadership", names: () => ofServer(/^(leader|log|proposal|commit|apply|read_barrier|snapshot)/) },
   { title: "Storage and problems", names: () => ofServer(/^(storage|problems|engine|loading)/) },
   { title: "Releases", names: () => ofServer(/^(state_machine|divergence)/) },
-  { title: "Sessions", names: () => ofServer(/^(sessions|table\.|handshakes|authorizations)/) },
+  { title: "Sessions", names: () => ofServer(/^(sessions|table\.|handshakes|authorizations|rules)/) },
   {
     title: "Requests and queries",
     names: () => ofServer(/^(requests|queries|server_requests|overloads|shares|rate_limits|faults)/),

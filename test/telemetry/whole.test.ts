@@ -21,6 +21,7 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { encodeStoreMessage } from "../../generated/log/codec.ts";
 import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
+import { buildOffice, office } from "../http/callers/office.ts";
 import { changed } from "../support/admin-stage.ts";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
 import { build, clubOf, count, mail, REFUSE, runner, schemaOf, type Types } from "../support/club.ts";
@@ -541,6 +542,19 @@ test("a service is told at its start if it loses its failures, by no report and 
   ]);
   expect(await told(clubOf(await build(schemaOf(1))))).toEqual([]);
   expect(await told(new Notebook())).toEqual([]);
+});
+
+test("rules and shares count whom they refuse", async () => {
+  const built = await buildOffice();
+  const watch = new Watch();
+  const claims = () => ({ role: "clerk" });
+  const server = await watch.serve({ stateMachine: office(built), claims, limits: { queriesPendingMax: 4 } });
+  const client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
+  cleanups.push(() => client.close());
+  await expect(client.submit({ type: "Add", kind: "Mail" })).rejects.toHaveProperty("code", "ERR_FORBIDDEN");
+  expect(watch.of("hawser.server.rules.refusals", { rule: "Add" })).toBe(1);
+  await Promise.allSettled([1, 2, 3].map(() => client.query({ type: "Who" })));
+  expect(watch.of("hawser.server.shares.refused", { limit: "queriesPendingMax" })).toBe(1);
 });
 
 test("every metric of the catalogue has moved", () => {
