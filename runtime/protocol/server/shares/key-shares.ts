@@ -7,7 +7,10 @@ import { Shares } from "./shares.ts";
  * Tells how long a caller must wait for room for an idempotency key.
  *
  * The replicated state gives each owner a share, and that rule never changes. The share of a group of owners is the leader's
- * decision. No key stores its group, so a leader counts an owner's keys for the group from the owner's first new key on.
+ * decision. No key stores its group, so a leader counts an owner's keys for the group from the owner's first request on.
+ *
+ * Until then the keys may be those of any group. So a group has room only if it would have room with all of them, or has gained
+ * little under this leader. That little must be granted, because a greedy group with new owners looks like a modest one.
  */
 export class KeyShares {
   readonly #replicated: ReplicatedState;
@@ -15,6 +18,10 @@ export class KeyShares {
   readonly #limits: ServerEndpointLimits;
   readonly #groups = new Shares({ isShared: true });
   readonly #groupByOwner = new Map<string, string>();
+  /** The bytes of the owners in `#groupByOwner`. */
+  #knownBytes = 0;
+  /** What each group has added while there were keys of unknown groups. */
+  readonly #gains = new Shares({ isShared: true });
   /** When those who have no room get some. Keys never leave early, so each instant is computed only once. */
   readonly #forecasts = new Map<string, { readonly atUnixMs: number; readonly index: number }>();
 
@@ -25,31 +32,56 @@ export class KeyShares {
   }
 
   /** Notes that a command of an owner may have added a key. */
-  added(owner: string, account: string | undefined): void {
-    const group = account === owner ? undefined : account;
-    const former = this.#groupByOwner.get(owner);
-    const bytes = group === former ? 0 : this.#keys.bytesOf(owner);
-    if (bytes === 0) return;
-    this.#groups.add(former, -bytes);
-    this.#groups.add(group, bytes);
-    if (group === undefined) this.#groupByOwner.delete(owner);
-    else this.#groupByOwner.set(owner, group);
-    this.#keys.onCount = this.#counted;
+  added(owner: string, account: string = owner): void {
+    if (this.#replicated.guard === undefined) return;
+    const isFirst = !this.#groupByOwner.has(owner);
+    this.#join(owner, account);
+    if (isFirst) this.#gain(account, this.#keys.bytesOf(owner));
   }
 
   /** In milliseconds; 0 if the owner has room, and so has its account. */
   waitMs(owner: string, account: string | undefined, nowUnixMs: number): number {
-    const own = this.#waitMs(`owner ${owner}`, this.#keys.groupOf(owner), nowUnixMs);
+    const waitMs = (name: string, group: KeyGroup) => this.#waitMs(name, group, nowUnixMs);
+    const own = waitMs(`owner ${owner}`, this.#keys.groupOf(owner));
     if (account === undefined || account === owner) return own;
+    if (!this.#groupByOwner.has(owner)) this.#join(owner, account);
+    const bytes = this.#groups.heldBy(account);
     const has = (other: string) => this.#groupByOwner.get(other) === account;
-    return Math.max(own, this.#waitMs(account, { bytes: this.#groups.heldBy(account), factor: 1, has }, nowUnixMs));
+    const known = Math.max(own, waitMs(account, { bytes, factor: 1, has }));
+    if (this.#unknownBytes === 0) return known;
+    const mayHave = (other: string) => has(other) || !this.#groupByOwner.has(other);
+    const atWorst = waitMs(`worst ${account}`, { bytes: bytes + this.#unknownBytes, factor: 1, has: mayHave });
+    const gained = { bytes: this.#gains.heldBy(account), factor: GAIN_FACTOR, has: () => false };
+    return Math.max(known, Math.min(atWorst, waitMs(`gain ${account}`, gained)));
   }
 
   clear(): void {
     this.#keys.onCount = undefined;
     this.#groups.clear();
     this.#groupByOwner.clear();
+    this.#knownBytes = 0;
+    this.#gains.clear();
     this.#forecasts.clear();
+  }
+
+  get #unknownBytes(): number {
+    return this.#keys.bytes - this.#knownBytes;
+  }
+
+  /** Counts the keys of an owner for a group. An owner without a group is its own. */
+  #join(owner: string, group: string): void {
+    const former = this.#groupByOwner.get(owner);
+    const bytes = group === former ? 0 : this.#keys.bytesOf(owner);
+    if (bytes === 0) return;
+    if (former === undefined) this.#knownBytes += bytes;
+    this.#groups.add(former, -bytes);
+    this.#groups.add(group, bytes);
+    this.#groupByOwner.set(owner, group);
+    this.#keys.onCount = this.#counted;
+  }
+
+  #gain(group: string, bytes: number): void {
+    if (this.#unknownBytes > 0) this.#gains.add(group, bytes);
   }
 
   #waitMs(name: string, group: KeyGroup, nowUnixMs: number): number {
@@ -66,9 +98,15 @@ export class KeyShares {
   }
 
   readonly #counted = (owner: string, change: number): void => {
-    this.#groups.add(this.#groupByOwner.get(owner), change);
-    if (change < 0 && this.#keys.bytesOf(owner) === 0) this.#groupByOwner.delete(owner);
+    const group = this.#groupByOwner.get(owner);
+    if (group === undefined) return;
+    this.#groups.add(group, change);
+    this.#knownBytes += change;
+    if (change > 0) this.#gain(group, change);
+    else if (this.#keys.bytesOf(owner) === 0) this.#groupByOwner.delete(owner);
   };
 }
 
+/** The part of the free room that a group may gain however many keys have no known group. */
+const GAIN_FACTOR = 1 / 8;
 const FORECASTS_MAX = 4_096;

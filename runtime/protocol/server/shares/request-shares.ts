@@ -118,7 +118,7 @@ export class RequestShares {
     return this.#short(keysLimit, account ?? keyOwner, waitMs);
   }
 
-  /** The frames of a gateway mix callers, so each request is charged by itself. Other clients pay by the frame. */
+  /** The frames of a gateway mix callers, so each request is charged by itself. Other clients pay when a frame arrives. */
   #charge(
     session: LiveSession,
     { payload, caller }: ClientRequest | Query | Watch,
