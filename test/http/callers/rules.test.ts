@@ -1,7 +1,7 @@
 import type { Handlers } from "hawser/service";
 import { testService } from "hawser/testing";
 import { describe, expect, test } from "vitest";
-import { buildOffice, type Claims, office, rules, SENT, type Types } from "./office.ts";
+import { buildOffice, type Claims, office, rules, SENT, type Types } from "../../support/office.ts";
 
 const built = await buildOffice();
 const FORBIDDEN = { code: "ERR_FORBIDDEN", outcome: "not-applied" };

@@ -8,10 +8,10 @@ import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connectGateway } from "../../../runtime/client/gateway.ts";
 import { deferred } from "../../../runtime/shell/deferred.ts";
+import { buildOffice, office, type rules, SENT } from "../../support/office.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
 import { post, watch, withLimits } from "../stage.ts";
-import { buildOffice, office, type rules, SENT } from "./office.ts";
 
 const [guarded, plain] = [await buildOffice(), await buildOffice(false)];
 const as = (token: string) => ({ authorization: `Bearer ${token}` });

@@ -1,5 +1,5 @@
 import { type Handlers, type RuleContext, type Service, service } from "hawser/service";
-import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
+import { type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 /** A service with system tables and two kinds of job that share their answer. Version 2 adds a claim. */
 export interface Claims {
