@@ -51,7 +51,7 @@ export type { StateView as TableView } from "./replicated/state-view.ts";
 export type { StoreIdentity } from "./replicated/store-identity.ts";
 export type { WorkCounts } from "./replicated/work-queue.ts";
 export type * from "./server/authorization.ts";
-export type { ClientIdentity } from "./server/client-identity.ts";
+export type { ClientIdentity, Pass } from "./server/client-identity.ts";
 export type { ServerEndpointLimits } from "./server/limits.ts";
 export type * from "./server/rates.ts";
 export { ServerEndpoint } from "./server/server-endpoint.ts";

@@ -21,6 +21,7 @@ export {
   UnavailableError,
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
+export type { MemberLimits } from "../protocol/member/limits.ts";
 export type {
   ApplyContext,
   CommandContext,
@@ -38,6 +39,7 @@ export type {
   WorkOptions,
 } from "../protocol/replicated/state-machine.ts";
 export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
+export type { SystemFigures } from "../protocol/replicated/system-port.ts";
 export { type Jobs, jobsOf } from "../protocol/replicated/work-jobs.ts";
 export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
