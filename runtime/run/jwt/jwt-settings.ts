@@ -53,7 +53,7 @@ export async function loadJose(neededBy: string): Promise<typeof Jose> {
 
 function secretSource(settings: Settings): KeySource {
   const [secret = "", name] = [settings.text("httpJwtSecret"), settings.nameOf("httpJwtSecret")];
-  // Whoever knows a public key could sign with it as a secret.
+  // A public key must not serve as the secret, because everybody could then sign tokens.
   if (/-----BEGIN |"kty"/.test(secret))
     throw new InvalidArgumentError(
       `${name} has a key and no secret: name its file in ${settings.nameOf("httpJwtKeys")}`,

@@ -2,7 +2,7 @@ import { type Service, service } from "../../../runtime/service/index.ts";
 import type { Act, Claims, QueryMessage } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 
-/** Who calls, as the world knows it. */
+/** A user with the claims of one of its tokens. */
 export interface Caller {
   readonly user: string;
   readonly claims: Claims;
