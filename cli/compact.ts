@@ -11,7 +11,7 @@ write-ahead files and the remains of older snapshots, which all can have deleted
 needs room for a second copy. After a kill or a failure the store is whole, and you can repeat the command.
 
 Stop the server cleanly first, because that replaces the log by a snapshot. Kept answers, idempotency keys, jobs and
-timers belong to the state, and stay. docs/erasing.md names every place that can have a deleted row.
+timers belong to the state, and stay. docs/operating/erasing.md names every place that can have a deleted row.
 
 In the snapshot directory of a cluster's member it deletes incomplete snapshots. With --etcd and --member it also
 deletes those before the one that the member has promised to the others. It changes nothing in etcd.

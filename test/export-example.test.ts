@@ -31,7 +31,7 @@ const FIRST: readonly Order[] = Array.from({ length: 2_500 }, (_, at) => ({
 test("the guide shows the code of the example", () => {
   const words = (text: string) => text.replace(/\s+/g, " ").trim();
   const code = words(["orders.ts", "worker.ts"].map((file) => readFileSync(example(file), "utf8")).join(""));
-  const guide = readFileSync(join(import.meta.dirname, "../docs/exporting.md"), "utf8");
+  const guide = readFileSync(join(import.meta.dirname, "../docs/services/exporting.md"), "utf8");
   const blocks = [...guide.matchAll(/```js\n([\s\S]*?)```/g)].map(([, block = ""]) => words(block));
   expect(blocks.length).toBeGreaterThan(3);
   expect(blocks.filter((block) => !code.includes(block))).toEqual([]);

@@ -1,4 +1,4 @@
-/** A service that exports each change of its orders, and then keeps only the recent ones. docs/exporting.md explains it. */
+/** A service that exports each change of its orders, and then keeps only the recent ones. docs/services/exporting.md explains it. */
 import { type Service, type ServiceContext, service } from "hawser/service";
 import type { Order } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";

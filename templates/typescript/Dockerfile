@@ -1,4 +1,4 @@
-# node_modules/hawser/docs/one-machine.md says how to run this image.
+# node_modules/hawser/docs/operating/one-machine.md says how to run this image.
 
 FROM node:24-slim AS build
 WORKDIR /app

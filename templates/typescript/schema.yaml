@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=node_modules/hawser/schema/meta-schema.json
 #
 # The service: what it stores, and what clients may ask. After a change run `npm start`. It generates src/generated, and
-# the compiler shows what src/warehouse.ts lacks. node_modules/hawser/schema/README.md describes this language.
+# the compiler shows what src/warehouse.ts lacks. node_modules/hawser/docs/reference/schema.md describes this language.
 
 protocol: stock
 doc: A small warehouse.

@@ -5,10 +5,10 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { ask, authorization, serve, token } from "../support/admin-stage.ts";
 
-const text = readFileSync(join(import.meta.dirname, "../../docs/monitoring.md"), "utf8");
+const text = readFileSync(join(import.meta.dirname, "../../docs/operating/monitoring.md"), "utf8");
 const [pod, scrape] = [...text.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, yaml = ""]) => parse(yaml));
 
-test("the probes that docs/monitoring.md shows are answered", async () => {
+test("the probes that docs/operating/monitoring.md shows are answered", async () => {
   const { admin } = await serve({ token });
   const [container] = pod.containers;
   for (const probe of ["startupProbe", "livenessProbe", "readinessProbe"]) {

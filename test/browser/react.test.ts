@@ -18,7 +18,7 @@ import { root } from "../support/run-program.ts";
 async function bundleProgram(address: string): Promise<string> {
   const folder = await installPackages(["react@19.3.1", "react-dom@19.3.1"]);
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const manual = readFileSync(join(root, "docs/browsers.md"), "utf8");
+  const manual = readFileSync(join(root, "docs/services/browsers.md"), "utf8");
   const [program = "", live = ""] = [...manual.matchAll(/```tsx\n([\s\S]*?)```/g)].map(([, text]) => text);
   const contents = `${program.replace("wss://example.com/hawser", address)}
     ${live.replace(/^import .*$/gm, "")}

@@ -83,8 +83,8 @@ test.each(own)("%s is laid out as hawser fmt does it", (file) => {
   expect(formatted(read(file))).toBe(read(file));
 });
 
-test("the schema of schema/README.md is laid out as hawser fmt does it", () => {
-  const [, text = ""] = /```yaml\n(# yaml-language-server[\s\S]*?)```/.exec(read("schema/README.md")) ?? [];
+test("the schema of docs/reference/schema.md is laid out as hawser fmt does it", () => {
+  const [, text = ""] = /```yaml\n(# yaml-language-server[\s\S]*?)```/.exec(read("docs/reference/schema.md")) ?? [];
   expect(formatted(text)).toBe(text);
 });
 

@@ -46,11 +46,11 @@ test.each([
   expect(packageNameFor(directory, ["hawser", "lmdb"])).toBe(name);
 });
 
-test("the service that docs/server.md teaches is that of the template", () => {
+test("the service that docs/services/server.md teaches is that of the template", () => {
   const read = (path: string) => readFileSync(join(root, path), "utf8");
   const files = ["schema.yaml", "src/warehouse.ts", "src/server.ts"];
   const template = files.map((file) => read(`templates/typescript/${file}`)).join("\n");
-  const blocks = [...read("docs/server.md").matchAll(/```(?:yaml|typescript)\n([\s\S]*?)\n```/g)];
+  const blocks = [...read("docs/services/server.md").matchAll(/```(?:yaml|typescript)\n([\s\S]*?)\n```/g)];
   expect(blocks).toHaveLength(files.length);
   for (const part of blocks.flatMap(([, block = ""]) => block.split("\n\n"))) expect(template).toContain(part);
 });

@@ -15,11 +15,11 @@ import { rules } from "../../codegen/schema/rules.ts";
 import type { OwnType } from "../../runtime/wire/own-type.ts";
 import { buildCodec } from "../support/build-codec.ts";
 
-const reference = readFileSync(new URL("../../schema/README.md", import.meta.url), "utf8");
+const reference = readFileSync(new URL("../../docs/reference/schema.md", import.meta.url), "utf8");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe("schema/README.md", () => {
+describe("docs/reference/schema.md", () => {
   test("lists every rule, as the generator words it", () => {
     const rows = [...reference.matchAll(/^\| ([ABD-Z]\d{3}) \| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
     expect(rows).toEqual(Object.entries(rules).map(([id, { summary }]) => [id, summary]));

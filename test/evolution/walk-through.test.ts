@@ -7,10 +7,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runHawser } from "../support/run-hawser.ts";
 
 /**
- * Executes docs/evolution.md: writes its first schema to a file, applies its diffs, and runs its commands, in order.
+ * Executes docs/protocols/evolution.md: writes its first schema to a file, applies its diffs, and runs its commands, in order.
  * `npx vitest run test/evolution/walk-through.test.ts -u` updates the output in the page.
  */
-const page = fileURLToPath(new URL("../../docs/evolution.md", import.meta.url));
+const page = fileURLToPath(new URL("../../docs/protocols/evolution.md", import.meta.url));
 const home = process.cwd();
 let directory: string;
 
@@ -27,7 +27,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-test("docs/evolution.md shows what the commands print", async () => {
+test("docs/protocols/evolution.md shows what the commands print", async () => {
   const text = readFileSync(page, "utf8");
   const parts = text.split(/^(```\w+\n[\s\S]*?^```\n)/m);
   const shown: string[] = [];

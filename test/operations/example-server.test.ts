@@ -13,7 +13,7 @@ import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { eventually } from "../support/until.ts";
 
-/** Tests examples/key-value/server.ts as a system service, as docs/operations.md describes it. */
+/** Tests examples/key-value/server.ts as a system service, as docs/operating/cluster.md describes it. */
 const directory = mkdtempSync(join(tmpdir(), "hawser-service-"));
 const running: OwnedProcess[] = [];
 afterEach(() => Promise.all(running.splice(0).map((process) => process.kill())));

@@ -17,9 +17,9 @@ import { Machines } from "./machines.ts";
  * on loopback, and commands run in order, section by section. On the cluster a client works meanwhile, and none of its commands
  * may fail, be lost, or be applied twice.
  */
-const sections = ["one-machine", "operations"]
+const sections = ["one-machine", "cluster"]
   .flatMap((page) =>
-    readFileSync(join(root, `docs/${page}.md`), "utf8")
+    readFileSync(join(root, `docs/operating/${page}.md`), "utf8")
       .split(/^## /m)
       .slice(1),
   )

@@ -120,7 +120,7 @@ function showWhatIsPublic(folder: string): void {
 
 /**
  * Adapts the released declarations to today's programs. An object of one of the package's classes is made by today's
- * class, and a union may have new members, as docs/compatibility.md says. The original declarations remain as
+ * class, and a union may have new members, as docs/reference/compatibility.md says. The original declarations remain as
  * `Released…`.
  */
 function bringUpToDate(exported: readonly ReleasedExport[]): void {
@@ -147,7 +147,7 @@ function allowNewMembers(path: string, name: string, todayModule: string): void 
   writeFileSync(path, `${renamed}\nexport type ${name} = Released${name} | ${added};`);
 }
 
-/** `figures()` returns a map by the names of metrics. docs/compatibility.md allows new ones. */
+/** `figures()` returns a map by the names of metrics. docs/reference/compatibility.md allows new ones. */
 function allowNewMetrics(released: string, today: string): void {
   const path = join(released, "node_modules/hawser/dist/runtime/telemetry/prometheus.d.ts");
   const metrics = join(today, "node_modules/hawser/dist/runtime/telemetry/metrics.js");

@@ -77,4 +77,4 @@ function textOf(statement: Node): string {
 
 const HEADING = `# The public types of hawser
 
-\`npm run api:report\` writes this file, and the gate compares it. Check each changed line against docs/compatibility.md.`;
+\`npm run api:report\` writes this file, and the gate compares it. Check each changed line against docs/reference/compatibility.md.`;

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 
-/** A commit that docs/compatibility.md names as released. */
+/** A commit that docs/reference/compatibility.md names as released. */
 export interface Release {
   readonly commit: string;
   /** The source file of the command `hawser`. */
@@ -20,7 +20,7 @@ export interface Release {
 
 /** The tables of all limits and metrics. Programs read them, and change single limits. */
 const tables = ["Limits", "Catalogue"];
-/** docs/compatibility.md says what programs for e0564ad must do about these. */
+/** docs/reference/compatibility.md says what programs for e0564ad must do about these. */
 const contexts = ["ApplyContext", "CommandContext", "TypedApplyContext", "TypedCommandContext", "SessionInfo"];
 
 export const fcb8afe: Release = {

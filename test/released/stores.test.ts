@@ -6,7 +6,7 @@ import { copyKeys } from "./keys.ts";
 import { contentOf, expectEverything, unpack } from "./open-store.ts";
 import { serve } from "./programs/serving.ts";
 
-/** Data directories of the released code can be opened completely, as docs/compatibility.md promises. */
+/** Data directories of the released code can be opened completely, as docs/reference/compatibility.md promises. */
 test.each([
   ["fcb8afe/lmdb-stopped", "of a server that was stopped, with keys"],
   ["fcb8afe/lmdb-killed", "of a process that was killed in the middle of a snapshot"],

@@ -5,9 +5,9 @@ import { Project } from "ts-morph";
 
 const root = join(import.meta.dirname, "../..");
 
-/** docs/limits.md as it must be: its own text, and then a table of the comments and values in every `limits.ts`. */
+/** docs/reference/limits.md as it must be: its own text, and then a table of the comments and values in every `limits.ts`. */
 export function limitsPage(): { readonly path: string; readonly text: string } {
-  const path = join(root, "docs/limits.md");
+  const path = join(root, "docs/reference/limits.md");
   const [introduction] = readFileSync(path, "utf8").split(MARK);
   const rows = Object.entries(PARTS).flatMap(([folder, part]) =>
     limitsIn(folder).map(({ name, meaning }) => `| \`${name}\` | ${valueText(name)} | ${part} | ${meaning} |\n`),

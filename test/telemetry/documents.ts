@@ -14,10 +14,10 @@ export interface MadeDocument {
 }
 
 /**
- * The documents that are generated from the catalogue of metrics: the tables in docs/monitoring.md, and whole files.
+ * The documents that are generated from the catalogue of metrics: the tables in docs/operating/monitoring.md, and whole files.
  */
 export function madeDocuments(): readonly MadeDocument[] {
-  const page = join(docs, "monitoring.md");
+  const page = join(docs, "operating/monitoring.md");
   return [
     { path: page, text: withTables(readFileSync(page, "utf8")) },
     { path: join(docs, "grafana-dashboard.json"), text: dashboardFile() },

@@ -14,10 +14,10 @@ import { nginxPath, nginxProblem, startNginx } from "../support/nginx.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { useRegistry } from "../support/registry.ts";
 
-/** Runs the programs for frameworks and the configuration of nginx that docs/websocket.md shows. */
+/** Runs the programs for frameworks and the configuration of nginx that docs/services/websocket.md shows. */
 const stage = new Stage();
 afterEach(() => stage.clear());
-const page = readFileSync(join(import.meta.dirname, "../../docs/websocket.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../docs/services/websocket.md"), "utf8");
 
 function blocksOf(language: string): readonly string[] {
   return [...page.matchAll(new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``, "g"))].map(([, block = ""]) => block);

@@ -9,8 +9,8 @@ import { root, runProgram } from "../../support/run-program.ts";
 import { shippedSchema } from "../../support/shipped-codecs.ts";
 import { lacks, run, startMosquitto } from "./programs.ts";
 
-/** Follows docs/protocols-that-exist.md. */
-const page = readFileSync(join(root, "docs/protocols-that-exist.md"), "utf8");
+/** Follows docs/protocols/existing.md. */
+const page = readFileSync(join(root, "docs/protocols/existing.md"), "utf8");
 const folder = mkdtempSync(join(root, "test/tmp-page-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 for (const name of ["mqtt", "mqtt5"]) cpSync(shippedSchema(name), join(folder, `${name}.yaml`));

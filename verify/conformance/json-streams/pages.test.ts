@@ -8,7 +8,7 @@ import { plain } from "../../../codegen/paint.ts";
 import { sourceFlags } from "../../../test/support/node-flags.ts";
 import { root } from "../codecs/schemas.ts";
 
-/** Runs the programs and examples of docs/streams.md and docs/json.md. */
+/** Runs the programs and examples of docs/protocols/streams.md and docs/protocols/json.md. */
 const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -27,7 +27,7 @@ async function generated(out: string, emit: string): Promise<readonly string[]> 
 }
 
 function blockOf(page: string, language: string): string {
-  const blocks = readFileSync(join(root, "docs", page), "utf8").matchAll(/^```(\w*)\n([\s\S]*?)^```/gm);
+  const blocks = readFileSync(join(root, "docs/protocols", page), "utf8").matchAll(/^```(\w*)\n([\s\S]*?)^```/gm);
   return [...blocks].find(([, name]) => name === language)?.[2] ?? "";
 }
 

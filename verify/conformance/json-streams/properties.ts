@@ -34,7 +34,7 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
   }
 }
 
-/** The refusals that docs/json.md lists as beyond JSON Schema. */
+/** The refusals that docs/protocols/json.md lists as beyond JSON Schema. */
 const beyondJsonSchema =
   /has a length of|its prefix can say|others need|has no place for it|would be read|does not begin with|appears twice/;
 

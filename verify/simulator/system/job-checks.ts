@@ -16,7 +16,7 @@ interface Job {
   mayHaveFailed: boolean;
 }
 
-/** The jobs that have not ended, as docs/services.md describes them. */
+/** The jobs that have not ended, as docs/services/tables.md describes them. */
 export class JobChecks {
   /** In the order in which they were added. */
   readonly #jobs = new Map<number, Job>();

@@ -15,7 +15,7 @@ interface Timer {
   notBefore: number;
 }
 
-/** The calls that the service owes for its timers and sessions, as docs/services.md describes them. */
+/** The calls that the service owes for its timers and sessions, as docs/services/tables.md describes them. */
 export class TimerChecks {
   /** The zone as the log has it. */
   periods: readonly Period[] | undefined;
