@@ -2,51 +2,57 @@ import { readdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { reasonOf } from "../codegen/output.ts";
 import { type Command, CommandError, parseOptions } from "./command.ts";
-import { type ClientLanguageName, clientLanguages, clientScripts } from "./init/client-languages.ts";
 import { NewFiles } from "./init/new-files.ts";
+import { type OtherLanguage, otherLanguages } from "./init/other-languages.ts";
 import { pack, packageRoot } from "./init/own-package.ts";
-import { packageNameFor } from "./init/package-name.ts";
-import { clientFiles, packagesOf, serviceFiles } from "./init/service-files.ts";
+import { type Project, projectFiles } from "./init/project-files.ts";
 
 export const initCommand: Command = {
   name: "init",
-  summary: "create a small service of your own, ready to run",
+  summary: "create a small service or protocol of your own, ready to run",
   usage: `Creates a small service that runs at once, in TypeScript: a schema with tables, its handlers, a server with its data on
 disk and an HTTP API, a client, a worker, tests, a unit for systemd and a Dockerfile. DIR is a new directory or an
 empty one. Its last part becomes the name of the package.
 
 Usage:
-  hawser init DIR [--with LANGUAGE[,LANGUAGE]]
+  hawser init DIR [--protocol] [--with LANGUAGE[,LANGUAGE]]
 
-  --with  also write a client and a worker in go or python, or in both. They call the HTTP API, and need no package.
+  --protocol  create a protocol alone, without a service: a schema, its generated code and a test
+  --with      add go or python, or both. A service gets a client and a worker that call its HTTP API, and a protocol
+              gets its generated package and a test. They need no other package.
 
-The service contains hawser: this copy is packed into DIR/vendor, so the service can be installed on any machine.
+The project contains hawser: this copy is packed into DIR/vendor, so the project can be installed on any machine.
 
 Exit codes: 0 written; 2 DIR is not empty, or cannot be written.
 
 Example:
   hawser init warehouse && cd warehouse && npm install && npm start
-  hawser init warehouse --with python,go`,
+  hawser init warehouse --with python,go
+  hawser init sensors --protocol && cd sensors && npm install && npm test`,
 
   async run(args, output) {
-    const { positionals, values } = parseOptions("init", args, { with: { type: "string" } });
+    const options = { with: { type: "string" }, protocol: { type: "boolean" } } as const;
+    const { positionals, values } = parseOptions("init", args, options);
     const [directory, ...more] = positionals;
     if (!directory) throw new CommandError("init needs a directory (see hawser init --help)");
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
-    const clients = parseClients(values.with);
+    const kind = values.protocol ? "protocol" : "service";
+    const languages = parseLanguages(values.with, kind === "protocol" ? "a package" : "a client");
     await requireEmpty(directory);
-    const archive = await writeService(directory, clients, output.print);
-    output.print(report(directory, archive, clients));
+    const archive = await writeProject(directory, { kind, languages }, output.print);
+    output.print((kind === "protocol" ? protocolReport : serviceReport)(directory, archive, languages));
     return 0;
   },
 };
 
-function parseClients(text: string | undefined): readonly ClientLanguageName[] {
+type Choice = Pick<Project, "kind" | "languages">;
+
+function parseLanguages(text: string | undefined, what: string): readonly OtherLanguage[] {
   const names = text === undefined ? [] : text.split(",").map((word) => word.trim());
   return [...new Set(names)].map((name) => {
-    const found = clientLanguages.find((candidate) => candidate === name);
+    const found = otherLanguages.find((candidate) => candidate === name);
     if (found === undefined)
-      throw new CommandError(`init takes a client in ${clientLanguages.join(" or ")}, not in "${name}"`);
+      throw new CommandError(`init takes ${what} in ${otherLanguages.join(" or ")}, not in "${name}"`);
     return found;
   });
 }
@@ -65,12 +71,8 @@ async function requireEmpty(directory: string): Promise<void> {
   throw new CommandError(`${directory} is not empty, it has ${first}: name a new directory, or an empty one`);
 }
 
-/** Writes all files of the service or none. Returns the path of the packed hawser within the service. */
-async function writeService(
-  directory: string,
-  clients: readonly ClientLanguageName[],
-  tell: (line: string) => void,
-): Promise<string> {
+/** Writes all files of the project or none. Returns the path of the packed hawser within the project. */
+async function writeProject(directory: string, choice: Choice, tell: (line: string) => void): Promise<string> {
   const root = packageRoot();
   const files = new NewFiles();
   try {
@@ -78,11 +80,8 @@ async function writeService(
     const hawser = await pack(root, tell);
     const archive = `vendor/${hawser.name}`;
     await files.file(join(directory, archive), hawser.content);
-    const name = packageNameFor(basename(resolve(directory)), await packagesOf(root, "typescript"));
-    const scripts = Object.assign({}, ...clients.map(clientScripts));
-    const service = await serviceFiles(root, "typescript", { name, hawser: `file:${archive}`, scripts });
-    const others = await Promise.all(clients.map((client) => clientFiles(root, client)));
-    for (const { path, content } of [...service, ...others.flat()]) await files.file(join(directory, path), content);
+    const project = { ...choice, directoryName: basename(resolve(directory)), hawser: `file:${archive}` };
+    for (const { path, content } of await projectFiles(root, project)) await files.file(join(directory, path), content);
     return archive;
   } catch (error) {
     await files.takeBack();
@@ -90,20 +89,32 @@ async function writeService(
   }
 }
 
-function report(directory: string, archive: string, clients: readonly ClientLanguageName[]): string {
-  const change = resolve(directory) === process.cwd() ? [] : [`cd ${forShell(directory)}`];
-  // The PowerShell that comes with Windows has no `&&`.
-  const commands = [...change, "npm install", "npm start"].join(isWindows ? "\n  " : " && ");
+function serviceReport(directory: string, archive: string, languages: readonly OtherLanguage[]): string {
   return `${directory} has a server, a client and a test, and this copy of hawser in ${archive}.
 
 Install it and start the server:
-  ${commands}
+  ${installAnd(directory, "npm start")}
 
 In a second terminal, there:
-  npm run client -- apples 5${clients.map((client) => `\n  npm run client:${client} -- apples 5`).join("")}
+  npm run client -- apples 5${languages.map((language) => `\n  npm run client:${language} -- apples 5`).join("")}
   npm test
 
 README.md says how to make it your own.`;
+}
+
+function protocolReport(directory: string, archive: string, languages: readonly OtherLanguage[]): string {
+  return `${directory} has a schema, its generated code and a test, and this copy of hawser in ${archive}.
+
+Install it and run the tests:
+  ${installAnd(directory, "npm test")}${languages.map((language) => `\n  npm run test:${language}`).join("")}
+
+README.md says how to make it your own.`;
+}
+
+function installAnd(directory: string, command: string): string {
+  const change = resolve(directory) === process.cwd() ? [] : [`cd ${forShell(directory)}`];
+  // The PowerShell that comes with Windows has no `&&`.
+  return [...change, "npm install", command].join(isWindows ? "\n  " : " && ");
 }
 
 /** Quotes a path for a shell. */

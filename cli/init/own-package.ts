@@ -34,7 +34,7 @@ export interface PackedPackage {
 export async function pack(root: string, tell: (line: string) => void): Promise<PackedPackage> {
   const isCompiled = import.meta.url.endsWith(".js");
   tell(
-    `${isCompiled ? "Packing" : "Compiling and packing"} this copy of hawser for the service. That can take a minute.`,
+    `${isCompiled ? "Packing" : "Compiling and packing"} this copy of hawser for the project. That can take a minute.`,
   );
   const folder = await mkdtemp(join(tmpdir(), "hawser-init-"));
   try {
@@ -46,7 +46,7 @@ export async function pack(root: string, tell: (line: string) => void): Promise<
     return { name, content: await readFile(join(folder, name)) };
   } catch (error) {
     const reason = error instanceof Error ? error.message.trim() : String(error);
-    throw new CommandError(`cannot pack ${root} for the service: ${reason}`, { cause: error });
+    throw new CommandError(`cannot pack ${root} for the project: ${reason}`, { cause: error });
   } finally {
     await rm(folder, { recursive: true });
   }

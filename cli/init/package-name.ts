@@ -1,8 +1,8 @@
 /**
- * Derives the name in a service's package.json from the name of its directory, by npm's rules. `taken` lists the
- * packages that the service needs: npm refuses a package that depends on its own name.
+ * Derives the name in a project's package.json from the name of its directory, by npm's rules. `taken` lists the
+ * packages that the project needs: npm refuses a package that depends on its own name.
  */
-export function packageNameFor(directoryName: string, taken: readonly string[]): string {
+export function packageNameFor(directoryName: string, taken: readonly string[], fallback: string): string {
   const name = directoryName
     .normalize("NFKD")
     .replace(/\p{Mark}/gu, "")
@@ -14,7 +14,6 @@ export function packageNameFor(directoryName: string, taken: readonly string[]):
   return taken.includes(name) || forbidden.includes(name) ? `${name}-${fallback}` : name;
 }
 
-const fallback = "service";
 /** npm allows 214 characters. This leaves room for a suffix. */
 const lengthMax = 200;
 const forbidden = ["node_modules", "favicon.ico"];

@@ -34,7 +34,7 @@ let environment: NodeJS.ProcessEnv;
 beforeAll(async () => {
   copyClone(clone);
   made = npm(clone, "run", "--silent", "hawser", "--", "init", service, "--with", "python,go");
-  install();
+  install(service);
   const [address, admin] = [`tcp://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
   const http = `http://127.0.0.1:${await freePort()}`;
   environment = { ...process.env, ADDRESS: address, ADMIN_ADDRESS: admin, HTTP_ADDRESS: http, URLS: http };
@@ -47,10 +47,10 @@ function npm(cwd: string, ...args: readonly string[]): SpawnSyncReturns<string> 
 }
 
 /** Does the same as `npm install`, with the packages of this project. */
-function install(): void {
-  const target = join(service, "node_modules");
-  const manifest = JSON.parse(readFileSync(join(service, "package.json"), "utf8"));
-  const archive = join(service, manifest.dependencies.hawser.replace("file:", ""));
+function install(project: string): void {
+  const target = join(project, "node_modules");
+  const manifest = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
+  const archive = join(project, manifest.dependencies.hawser.replace("file:", ""));
   mkdirSync(join(target, "hawser"), { recursive: true });
   mkdirSync(join(target, ".bin"));
   for (const scope of ["@grpc", "@types"]) mkdirSync(join(target, scope));
@@ -95,6 +95,34 @@ test("its copy of hawser has the files of the package, and no script that npm wo
   const entries = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   expect(entries.map((entry) => join(entry.parentPath, entry.name)).sort()).toEqual(expected.sort());
   expect(JSON.parse(readFileSync(join(installed, "package.json"), "utf8"))).not.toHaveProperty("scripts");
+});
+
+test("its copy of hawser begins a protocol alone, which passes its tests in each language and guards its frozen bytes", () => {
+  const protocol = join(folder, "sensors");
+  const run = (line: string, cwd = protocol) => spawnSync(line, { cwd, shell: true, encoding: "utf8" });
+  const begun = run("npx hawser init ../sensors --protocol --with python,go", service);
+  expect(begun).toMatchObject({ status: 0, stderr: "" });
+  expect(begun.stdout).toContain("npm install && npm test\n  npm run test:python\n  npm run test:go\n");
+  expect(readdirSync(protocol).sort().join(" ")).toBe(
+    ".gitignore README.md go package.json python schema.yaml src tsconfig.json vendor",
+  );
+  install(protocol);
+  // Generating again reports no file, so init has written the code that the schema gives.
+  const [typescript, python, go] = ["test", "test:python", "test:go"].map((one) => run(`npm run --silent ${one}`));
+  for (const tests of [typescript, python, go])
+    expect(tests).toMatchObject({ status: 0, stdout: expect.not.stringMatching(/^(created|updated|removed) /m) });
+  expect(typescript?.stdout).toMatch(/\bpass 3\n/);
+  expect(python?.stderr).toContain("Ran 2 tests");
+  expect(go?.stdout).toMatch(/^ok/);
+  expect(run("gofmt -l go").stdout).toBe("");
+
+  const [explain = "", freeze = ""] =
+    readFileSync(join(protocol, "README.md"), "utf8").match(/npx hawser [^`\n]*/g) ?? [];
+  expect(run(explain)).toMatchObject({ status: 0, stdout: expect.stringMatching(/Reading\.celsius +21\.5/) });
+  expect(run(freeze).status).toBe(0);
+  const schema = join(protocol, "schema.yaml");
+  writeFileSync(schema, readFileSync(schema, "utf8").replace("type: i16", "type: i32"));
+  expect(run("npm run generate")).toMatchObject({ status: 1, stderr: expect.stringContaining("Reading.celsius") });
 });
 
 test("its server runs, its client is served, and SIGTERM ends it in good order", async () => {

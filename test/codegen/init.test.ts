@@ -20,6 +20,8 @@ describe("it writes nothing", () => {
     [[""], "init needs a directory (see hawser init --help)"],
     [["a", "b"], "init takes one directory, got a b"],
     [["new", "--with", "cobol"], 'init takes a client in go or python, not in "cobol"'],
+    [["new", "--protocol", "--with", "cobol"], 'init takes a package in go or python, not in "cobol"'],
+    [["full", "--protocol"], "full is not empty, it has notes.txt: name a new directory, or an empty one"],
     [["full"], "full is not empty, it has notes.txt: name a new directory, or an empty one"],
     [["full/notes.txt"], "cannot write full/notes.txt: not a directory"],
     [["full/notes.txt/service"], "cannot write full/notes.txt/service: not a directory"],
@@ -43,7 +45,7 @@ test.each([
   ["node_modules", "node_modules-service"],
   ["a".repeat(250), "a".repeat(200)],
 ])("a directory %j makes a package %j", (directory, name) => {
-  expect(packageNameFor(directory, ["hawser", "lmdb"])).toBe(name);
+  expect(packageNameFor(directory, ["hawser", "lmdb"], "service")).toBe(name);
 });
 
 test("the service that docs/services/server.md teaches is that of the template", () => {

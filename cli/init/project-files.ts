@@ -1,0 +1,94 @@
+import { readdir, readFile } from "node:fs/promises";
+import { join, relative, sep } from "node:path";
+import { requirePeers } from "../schema-file.ts";
+import { languageScripts, type OtherLanguage } from "./other-languages.ts";
+import { type Manifest, readManifest } from "./own-package.ts";
+import { packageNameFor } from "./package-name.ts";
+
+/** A file of a new project. */
+export interface ProjectFile {
+  /** Path within the project, with `/` as separator. */
+  readonly path: string;
+  readonly content: string;
+}
+
+export type ProjectKind = "service" | "protocol";
+
+/** What the templates leave open. */
+export interface Project {
+  readonly kind: ProjectKind;
+  /** The languages beside TypeScript. */
+  readonly languages: readonly OtherLanguage[];
+  /** The name of the project's directory, from which its package gets its name. */
+  readonly directoryName: string;
+  /** The source of the hawser dependency. */
+  readonly hawser: string;
+}
+
+/** Returns every file of a new project, from the templates of the package at `root`. Each other language has a folder in it. */
+export async function projectFiles(root: string, project: Project): Promise<readonly ProjectFile[]> {
+  const templates = join(root, "templates", project.kind === "protocol" ? "protocol" : "");
+  const own = await readManifest(root);
+  const files = (await templateFiles(join(templates, "typescript"))).map(({ path, content }) => ({
+    path,
+    content: path === "package.json" ? packageText(JSON.parse(content), own, project) : content,
+  }));
+  for (const language of project.languages) {
+    const written = await templateFiles(join(templates, language));
+    const generated = project.kind === "protocol" ? await generatedFiles(templates, language) : [];
+    for (const { path, content } of [...written, ...generated]) files.push({ path: `${language}/${path}`, content });
+  }
+  return files;
+}
+
+/** The templates contain only the generated TypeScript, because the packages of other languages have their whole runtime. */
+async function generatedFiles(templates: string, language: OtherLanguage): Promise<readonly ProjectFile[]> {
+  const { loadSchema } = await requirePeers(() => import("../../codegen/schema/load.ts"));
+  const { generate } = await requirePeers(() => import("../../codegen/generate.ts"));
+  const sourceName = "schema.yaml";
+  const schema = join(templates, "typescript", sourceName);
+  const loaded = loadSchema(await readFile(schema, "utf8"), schema);
+  if (!loaded.ok) throw new Error(`${schema} has errors`);
+  const options = { emit: [language], sourceName, wireImport: "hawser/wire", importExtension: ".ts" } as const;
+  return generate(loaded.document, options).map(({ name, text }) => ({ path: `generated/${name}`, content: text }));
+}
+
+/**
+ * A file that would have an effect in `templates` has the suffix `.template` there: a package.json would make its folder another
+ * package, and npm does not pack .gitignore.
+ */
+async function templateFiles(template: string): Promise<readonly ProjectFile[]> {
+  const entries = await readdir(template, { withFileTypes: true, recursive: true });
+  const paths = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+  return Promise.all(
+    paths.map(async (path) => ({
+      path: relative(template, path)
+        .split(sep)
+        .join("/")
+        .replace(/\.template$/, ""),
+      content: await readFile(path, "utf8"),
+    })),
+  );
+}
+
+/** Other packages get the versions that this hawser is built and tested with. */
+function packageText(template: Manifest, own: Manifest, { kind, languages, directoryName, hawser }: Project): string {
+  const versionOf = (dependency: string): string => {
+    if (dependency === "hawser") return hawser;
+    const version =
+      own.dependencies?.[dependency] ?? own.peerDependencies?.[dependency] ?? `^${own.devDependencies?.[dependency]}`;
+    if (version === "^undefined") throw new Error(`hawser does not say which version of ${dependency} it needs`);
+    return version;
+  };
+  const withVersions = (dependencies: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
+    Object.fromEntries(Object.keys(dependencies).map((dependency) => [dependency, versionOf(dependency)]));
+  const { dependencies, devDependencies } = template;
+  const filled = {
+    ...template,
+    name: packageNameFor(directoryName, Object.keys({ ...dependencies, ...devDependencies }), kind),
+    scripts: Object.assign({}, template.scripts, ...languages.map((language) => languageScripts(language)[kind])),
+    dependencies: withVersions(dependencies),
+    devDependencies: withVersions(devDependencies),
+  };
+  return `${JSON.stringify(filled, undefined, 2)}\n`;
+}

@@ -1,0 +1,34 @@
+package protocol
+
+import (
+	"bytes"
+	"errors"
+	"reflect"
+	"testing"
+
+	"example.com/protocol/generated/sensors"
+)
+
+var reading = &sensors.Reading{Sequence: 7, Room: "lab", Celsius: 21.5}
+
+// Version 1, tag 1, sequence 7, the three bytes of "lab", and 215 tenths of a degree.
+var frame = []byte{0x01, 0x01, 0x00, 0x07, 0x03, 0x6c, 0x61, 0x62, 0x00, 0xd7}
+
+func TestReadingBecomesItsBytesAndBack(t *testing.T) {
+	encoded, err := sensors.AppendSensorMessage(nil, reading, sensors.V1)
+	if err != nil || !bytes.Equal(encoded, frame) {
+		t.Errorf("encoded %x, error %v", encoded, err)
+	}
+	decoded, version, err := sensors.DecodeSensorMessage(frame)
+	if err != nil || version != sensors.V1 || !reflect.DeepEqual(decoded, reading) {
+		t.Errorf("decoded %+v in version %v, error %v", decoded, version, err)
+	}
+}
+
+func TestFrameThatEndsEarlyIsRefused(t *testing.T) {
+	_, _, err := sensors.DecodeSensorMessage(frame[:len(frame)-1])
+	var refused *sensors.WireError
+	if !errors.As(err, &refused) || refused.Code != sensors.CodeTruncated || refused.Path != "Reading.celsius" {
+		t.Errorf("got the error %v", err)
+	}
+}

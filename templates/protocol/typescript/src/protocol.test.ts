@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { decodeSensorMessage, encodeSensorMessage } from "./generated/codec.ts";
+import type { SensorMessage } from "./generated/messages.ts";
+import { sensorMessageStream } from "./generated/stream.ts";
+
+const reading: SensorMessage = { type: "Reading", sequence: 7, room: "lab", celsius: 21.5 };
+// Version 1, tag 1, sequence 7, the three bytes of "lab", and 215 tenths of a degree.
+const frame = Uint8Array.of(0x01, 0x01, 0x00, 0x07, 0x03, 0x6c, 0x61, 0x62, 0x00, 0xd7);
+
+test("a reading becomes its bytes, and the bytes become the reading", () => {
+  assert.deepEqual([...encodeSensorMessage(reading, 1)], [...frame]);
+  assert.deepEqual(decodeSensorMessage(frame), { message: reading, version: 1 });
+});
+
+test("a frame that ends early is refused, and the error names the field", () => {
+  assert.throws(() => decodeSensorMessage(frame.subarray(0, -1)), {
+    code: "ERR_WIRE_TRUNCATED",
+    path: "Reading.celsius",
+  });
+});
+
+test("a stream gives whole messages, wherever its chunks end", async () => {
+  const messages = [];
+  const chunks = [frame.subarray(0, 3), frame.subarray(3), frame];
+  for await (const { message } of sensorMessageStream.read(chunks)) messages.push(message);
+  assert.deepEqual(messages, [reading, reading]);
+});
