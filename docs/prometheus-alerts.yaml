@@ -41,7 +41,7 @@ groups:
         expr: max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or increase(hawser_server_divergences_total[1h]) > 0 or (hawser_server_divergences_total > 0 unless hawser_server_divergences_total offset 1h)))
         for: 0s
         annotations:
-          description: This member (self), or a follower of this leader (other), has decided an entry otherwise than clients were told. Start that member again, so that it gets the leader's state, and mend the cause. The entry is {{ $value | printf "%.0f" }}.
+          description: "This member (self), or a follower of this leader (other), has diverged: its outcome of an entry differs from the one that clients got. Start that member again, so that it gets the leader's state, and mend the cause. The entry is {{ $value | printf \"%.0f\" }}."
       - alert: OutcomesAreUnchecked
         expr: min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1
         for: 6h
@@ -146,7 +146,7 @@ groups:
         expr: max by (job) (increase(hawser_server_work_attempts_total{outcome="failed"}[15m]) > 0 or (hawser_server_work_attempts_total{outcome="failed"} > 0 unless hawser_server_work_attempts_total{outcome="failed"} offset 15m))
         for: 0s
         annotations:
-          description: The last attempt at a piece of work has failed. The leader's admin page shows the piece and its problem.
+          description: The last attempt at a job has failed. The leader's admin page shows the job and its problem.
       - alert: TimersHaveFailed
         expr: max by (job) (hawser_server_system_tables_rows{table="failed_timers"}) > 0
         for: 5m

@@ -56,7 +56,7 @@ types:
     doc: "What a client can do: name to version or setting."
 
   Capability: { type: string<u16>, example: resize, doc: "The name of something that a client can do." }
-  WorkId: { type: u53, example: 12, doc: "Numbers the pieces of work of a cluster." }
+  WorkId: { type: u53, example: 12, doc: "Numbers the jobs of a cluster." }
   LogIndex: { type: u53, example: 7, doc: "A position in the replicated log, from 1; 0 is before the first entry." }
   Term: { type: u53, example: 3, doc: "Numbers the leaderships. Each one is greater than the last." }
 
@@ -133,7 +133,7 @@ types:
       KeysFull: { tag: 2, doc: "There was no room for another idempotency key." }
       AttemptOver: { tag: 3, doc: "The attempt had already ended, or was another worker's." }
 
-  Attempt: { type: u32, since: 2, example: 2, doc: "Numbers the attempts at one piece of work, from 1." }
+  Attempt: { type: u32, since: 2, example: 2, doc: "Numbers the attempts at one job, from 1." }
 
   WorkOutcome:
     since: 2
@@ -146,32 +146,32 @@ types:
         doc: The attempt has failed.
         fields:
           problem: { type: string<u16>, example: "the provider is down", doc: "What the worker says about it." }
-      Returned: { tag: 3, doc: "The worker has not begun the piece, so the attempt does not count." }
+      Returned: { tag: 3, doc: "The worker has not begun the job, so the attempt does not count." }
 
   WorkPolicy:
     since: 2
-    doc: The rules for the attempts at a piece of work. They are fixed when the piece is added.
+    doc: The rules for the attempts at a job. They are fixed when the job is added.
     struct:
-      attemptsMax: { type: Attempt, doc: "The piece has failed when this attempt fails." }
+      attemptsMax: { type: Attempt, doc: "The job has failed when this attempt fails." }
       timeoutMs: { type: Millis, doc: "An attempt fails when it has run for this long." }
       retryAfterMs: { type: Millis, doc: "The pause after the first attempt. Each later pause is twice as long." }
       retryAfterMaxMs: { type: Millis, doc: "The longest pause." }
 
   Attempts:
     since: 2
-    doc: The progress of a piece of work whose attempts are counted.
+    doc: The progress of a job whose attempts are counted.
     struct:
       policy: WorkPolicy
       begun: { type: Attempt, doc: "How many attempts have begun." }
       lost: { type: Attempt, doc: "How many of the latest ones ended without a word from the worker." }
       stage:
         type: WorkStage
-        doc: What the piece is doing.
-      until: { type: Timestamp?, doc: "The end of the delay or of the attempt. Absent while the piece waits." }
+        doc: What the job is doing.
+      until: { type: Timestamp?, doc: "The end of the delay or of the attempt. Absent while the job waits." }
 
   WorkStage:
     since: 2
-    doc: What a piece of work is doing.
+    doc: What a job is doing.
     enum: u8
     unknown: reject
     values:
@@ -273,7 +273,7 @@ types:
           workId: WorkId
           attempt: Attempt
           outcome: WorkOutcome
-          isGateway: { type: bool, doc: "Whether the session may finish pieces that gateways have taken." }
+          isGateway: { type: bool, doc: "Whether the session may finish jobs that gateways have taken." }
           caller: Caller?
       TakeWork:
         tag: 8
@@ -284,7 +284,7 @@ types:
           requestId: RequestId
           lowestPendingRequestId: RequestId
           capability: Capability
-          count: { type: u16, example: 2, doc: "How many more pieces the session wants. It replaces the last count." }
+          count: { type: u16, example: 2, doc: "How many more jobs the session wants. It replaces the last count." }
     reserved: [2] # was a single command; a reader that finds one must refuse it
 
   SnapshotRecord:
@@ -363,7 +363,7 @@ types:
         fields:
           capability: Capability
           sessionId: SessionId
-          wanted: { type: u16?, since: 2, example: 2, doc: "Present for a gateway: how many more pieces it wants." }
+          wanted: { type: u16?, since: 2, example: 2, doc: "Present for a gateway: how many more jobs it wants." }
       Route:
         tag: 14
         since: 2
@@ -373,24 +373,24 @@ types:
       SilentWorker:
         tag: 11
         since: 2
-        doc: A session that gets no work until its next record, because it let an attempt run out or returned a piece.
+        doc: A session that gets no work until its next record, because it let an attempt run out or returned a job.
         fields:
           sessionId: SessionId
       Work:
         tag: 8
-        doc: A piece of work that is not done.
+        doc: A job that is not done.
         fields:
           workId: WorkId
           capability: Capability
           payload: Payload
           holder: { type: SessionId?, doc: "The session that has the work. Absent while the work waits for a session." }
-          attempts: { type: Attempts?, since: 2, doc: "Present if the piece was added with options." }
+          attempts: { type: Attempts?, since: 2, doc: "Present if the job was added with options." }
       WorkEnd:
         tag: 9
-        doc: Follows the last piece of work.
+        doc: Follows the last job.
         fields:
-          lastWorkId: { type: WorkId, doc: "The last id given to a piece of work; 0 before the first." }
-          failedCount: { type: u53?, since: 2, example: 3, doc: "How many pieces have failed. Absent if none has." }
+          lastWorkId: { type: WorkId, doc: "The last id given to a job; 0 before the first." }
+          failedCount: { type: u53?, since: 2, example: 3, doc: "How many jobs have failed. Absent if none has." }
       Timer:
         tag: 12
         since: 2

@@ -21,7 +21,7 @@
 #
 #   zraft-versions             first and last version that the client speaks, as `1..2`
 #   zraft-session-timeout-ms   the session timeout that it asks for: version 1 has no CreateSession.sessionTimeout
-#   zraft-work-max             how many pieces of work it takes at once; with it, counted attempts come as WorkRequest
+#   zraft-work-max             how many jobs it takes at once; with it, counted attempts come as WorkRequest
 #
 # A server cannot look up the versions of a session that it does not have. So a ContinueSession whose nonce begins with the
 # bytes 7a 72 00 03 says that its client speaks version 3, and such a session is refused in that version.
@@ -174,17 +174,17 @@ types:
   WatchId: { type: u32, since: 3, example: 3, doc: "Names a watch within its connection. The client chooses it." }
   Credit: { type: u16, since: 3, range: 1.., example: 8, doc: "A number of answers that the server may send." }
   Capability: { type: string<u16>, since: 3, example: resize, doc: "The name of something that a client can do." }
-  WorkId: { type: u53, since: 3, example: 12, doc: "Numbers the pieces of work of a cluster." }
-  Attempt: { type: u32, since: 3, range: 1.., example: 2, doc: "Numbers the attempts at one piece of work, from 1." }
+  WorkId: { type: u53, since: 3, example: 12, doc: "Numbers the jobs of a cluster." }
+  Attempt: { type: u32, since: 3, range: 1.., example: 2, doc: "Numbers the attempts at one job, from 1." }
 
   WorkOutcome:
     since: 3
-    doc: How an attempt at a piece of work has ended.
+    doc: How an attempt at a job has ended.
     union: u8
     cases:
       Done: { tag: 1, doc: "The work is done.", fields: { result: Payload } }
       Failed: { tag: 2, doc: "The attempt has failed.", fields: { problem: Detail } }
-      Returned: { tag: 3, doc: "The worker has not begun the piece, so the attempt does not count." }
+      Returned: { tag: 3, doc: "The worker has not begun the job, so the attempt does not count." }
 
   RejectionReason:
     doc: Why a session was not created or continued.
@@ -414,7 +414,7 @@ messages:
       tag: 14
       since: 3
       doc: >-
-        End an attempt at a piece of work. It is numbered, ordered and repeated like a ClientRequest. If it counts, the
+        End an attempt at a job. It is numbered, ordered and repeated like a ClientRequest. If it counts, the
         answer is a ClientResponse with an empty result.
       fields:
         requestId: RequestId
@@ -429,13 +429,13 @@ messages:
       since: 3
       doc: >-
         Ask for work on demand; only a gateway may. It is numbered, ordered and repeated like a ClientRequest, and the
-        answer is a ClientResponse with an empty result. Each piece comes as a WorkRequest. It outlives the session
+        answer is a ClientResponse with an empty result. Each job comes as a WorkRequest. It outlives the session
         until its time limit, and any gateway may finish it.
       fields:
         requestId: RequestId
         lowestPendingRequestId: RequestId
         capability: Capability
-        count: { type: u16, example: 2, doc: "How many more pieces the session wants. It replaces the last count." }
+        count: { type: u16, example: 2, doc: "How many more jobs the session wants. It replaces the last count." }
 
   server:
     SessionCreated:
@@ -611,7 +611,7 @@ messages:
       tag: 16
       since: 3
       doc: >-
-        An attempt at a piece of work, which the worker ends by FinishWork. It needs no acknowledgement: the server
+        An attempt at a job, which the worker ends by FinishWork. It needs no acknowledgement: the server
         sends it again after each handshake for as long as the attempt runs, and the client drops repetitions.
       fields:
         workId: WorkId
@@ -622,7 +622,7 @@ messages:
           type: Millis?
           doc: >-
             The time that is left, if the attempt has a time limit. A gateway gets 0 and no payload for an attempt that
-            was over before it was sent, so that it can count the pieces that it has asked for.
+            was over before it was sent, so that it can count the jobs that it has asked for.
         logIndex: { type: LogIndex, doc: "The last entry that the server had applied." }
 
 # ----------------------------------------------------------------- conversation

@@ -23,7 +23,7 @@ messages:
       tag: 1
       doc: Move the time limit of a running attempt, unless it is later already.
       fields:
-        workId: { type: u53, example: 12, doc: "The piece of work." }
+        workId: { type: u53, example: 12, doc: "The job." }
         attempt: { type: u32, range: 1.., example: 2, doc: "The number of the attempt." }
         timeout:
           type: u32

@@ -36,7 +36,7 @@ export function orders(): Service<Types> {
     },
     work: {
       Export: {
-        combine: (pieces) => ({ type: "Export", changes: pieces.flatMap(({ changes }) => changes) }),
+        combine: (jobs) => ({ type: "Export", changes: jobs.flatMap(({ changes }) => changes) }),
         timeoutMs: 30_000,
         retryAfterMaxMs: 60_000,
         attemptsMax: 1_000,

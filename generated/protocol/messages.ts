@@ -141,19 +141,19 @@ export type Credit = number;
 export type Capability = string;
 
 /**
- * Numbers the pieces of work of a cluster.
+ * Numbers the jobs of a cluster.
  * Wire: u53.
  */
 export type WorkId = number;
 
 /**
- * Numbers the attempts at one piece of work, from 1.
+ * Numbers the attempts at one job, from 1.
  * Wire: u32, range at least 1.
  */
 export type Attempt = number;
 
 /**
- * How an attempt at a piece of work has ended.
+ * How an attempt at a job has ended.
  * Wire: u8 tag, then the fields of the case.
  */
 export type WorkOutcome =
@@ -180,7 +180,7 @@ export interface WorkOutcomeFailed {
 }
 
 /**
- * The worker has not begun the piece, so the attempt does not count.
+ * The worker has not begun the job, so the attempt does not count.
  * Wire: tag 3, since version 3.
  */
 export interface WorkOutcomeReturned {
@@ -585,8 +585,8 @@ export interface Unwatch {
 }
 
 /**
- * End an attempt at a piece of work. It is numbered, ordered and repeated like a ClientRequest. If it counts,
- * the answer is a ClientResponse with an empty result.
+ * End an attempt at a job. It is numbered, ordered and repeated like a ClientRequest. If it counts, the answer
+ * is a ClientResponse with an empty result.
  * Wire: tag 14 (0xe), since version 3.
  */
 export interface FinishWork {
@@ -601,7 +601,7 @@ export interface FinishWork {
 
 /**
  * Ask for work on demand; only a gateway may. It is numbered, ordered and repeated like a ClientRequest, and the
- * answer is a ClientResponse with an empty result. Each piece comes as a WorkRequest. It outlives the session
+ * answer is a ClientResponse with an empty result. Each job comes as a WorkRequest. It outlives the session
  * until its time limit, and any gateway may finish it.
  * Wire: tag 15 (0xf), since version 3.
  */
@@ -611,7 +611,7 @@ export interface TakeWork {
   readonly lowestPendingRequestId: RequestId;
   readonly capability: Capability;
   /**
-   * How many more pieces the session wants. It replaces the last count.
+   * How many more jobs the session wants. It replaces the last count.
    * Wire: u16.
    */
   readonly count: number;
@@ -879,8 +879,8 @@ export interface WatchError {
 }
 
 /**
- * An attempt at a piece of work, which the worker ends by FinishWork. It needs no acknowledgement: the server
- * sends it again after each handshake for as long as the attempt runs, and the client drops repetitions.
+ * An attempt at a job, which the worker ends by FinishWork. It needs no acknowledgement: the server sends it
+ * again after each handshake for as long as the attempt runs, and the client drops repetitions.
  * Wire: tag 16 (0x10), since version 3.
  */
 export interface WorkRequest {
@@ -891,7 +891,7 @@ export interface WorkRequest {
   readonly payload: Payload;
   /**
    * The time that is left, if the attempt has a time limit. A gateway gets 0 and no payload for an attempt that
-   * was over before it was sent, so that it can count the pieces that it has asked for.
+   * was over before it was sent, so that it can count the jobs that it has asked for.
    */
   readonly timeout?: Millis | undefined;
   /** The last entry that the server had applied. */

@@ -45,9 +45,9 @@ export interface ServiceAnswer {
   readonly nextDeadlineUnixMs: number | null;
   readonly keys: number;
   readonly watches: number;
-  /** The capabilities with the most unfinished pieces, by name. */
+  /** The capabilities with the most unfinished jobs, by name. */
   readonly work: readonly WorkRow[];
-  /** Number of all capabilities with unfinished pieces. */
+  /** Number of all capabilities with unfinished jobs. */
   readonly workKinds: number;
   readonly workUnfinished: number;
   readonly workFailed: number;
@@ -120,7 +120,7 @@ export interface WorkRow {
   readonly running: number;
 }
 
-/** One failed attempt at a piece of work. */
+/** One failed attempt at a job. */
 export interface FailureRow {
   readonly atUnixMs: number;
   readonly capability: string;

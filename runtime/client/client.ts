@@ -160,7 +160,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * The messages and pieces of work that the state machine sends to this session, in order, each item once. The stream
+   * The messages and jobs that the state machine sends to this session, in order, each item once. The stream
    * ends with the client, and yields no item of a session that is over. With `acknowledge: "explicit"`, call `ack()` on
    * each item when you are done with it, in any order.
    */
@@ -296,7 +296,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Closes a worker gently: it starts no more pieces, lets the running handlers end, reports their outcomes, and then
+   * Closes a worker gently: it starts no more jobs, lets the running handlers end, reports their outcomes, and then
    * closes. That takes until their time limits at most. `close()` cuts it short.
    */
   drain(): Promise<void> {

@@ -26,17 +26,17 @@ export interface ClientCodec {
   readonly queryResult?: PayloadDecoder<unknown> | undefined;
   /** Decodes the payloads of `serverRequests`. */
   readonly serverRequest?: PayloadDecoder<unknown> | undefined;
-  /** Decodes the pieces that the handlers of the option `work` take. `versions`: those of the schema that it reads. */
+  /** Decodes the jobs that the handlers of the option `work` take. `versions`: those of the schema that it reads. */
   readonly work?:
     | (PayloadDecoder<unknown> & {
         readonly versions?: readonly number[] | undefined;
         /**
-         * Writes a result in the version of its piece, if that is older. `readBack` is `frame` in the result's version again,
-         * so it differs from the result if fields were dropped. Throws if the piece's version cannot say the result.
+         * Writes a result in the version of its job, if that is older. `readBack` is `frame` in the result's version again,
+         * so it differs from the result if fields were dropped. Throws if the job's version cannot say the result.
          */
         readonly answerInVersionOf?:
           | ((
-              piece: Uint8Array,
+              job: Uint8Array,
               result: Uint8Array,
             ) => { readonly frame: Uint8Array; readonly readBack: Uint8Array } | undefined)
           | undefined;

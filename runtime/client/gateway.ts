@@ -23,7 +23,7 @@ import { problemOf } from "./worker.ts";
  * Connects a client that acts for many callers. Servers accept its requests only if they know it as their gateway.
  * `onWork` gets each attempt once that the cluster assigns after `takeWork`. One that is over has the `timeout` 0.
  */
-export async function connectGateway(options: ConnectOptions, onWork: (piece: TakenPiece) => void): Promise<Gateway> {
+export async function connectGateway(options: ConnectOptions, onWork: (job: TakenJob) => void): Promise<Gateway> {
   const taken = new TakenAttempts();
   const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
     if (request.timeout !== 0 && !taken.add(request, isNew, performance.now())) return;
@@ -44,8 +44,8 @@ export async function connectGateway(options: ConnectOptions, onWork: (piece: Ta
 }
 
 /** An attempt that a gateway has got. */
-export interface TakenPiece extends WorkRequest {
-  /** The piece's key for other services; `undefined` if the leader has not named its store. */
+export interface TakenJob extends WorkRequest {
+  /** The job's key for other services; `undefined` if the leader has not named its store. */
   readonly workKey: string | undefined;
   /** Whether the leader follows the notices about work. */
   readonly hasNotices: boolean;
@@ -74,7 +74,7 @@ export class Gateway {
     return { result, isRepeated };
   }
 
-  /** Sets how many more pieces of a capability the session wants. A renewed session begins with 0. */
+  /** Sets how many more jobs of a capability the session wants. A renewed session begins with 0. */
   async takeWork(capability: string, count: number, options: CallOptions = {}): Promise<void> {
     const request = { type: "TakeWork", capability, count: Math.min(count, COUNT_MAX) } as const;
     await this.client.request(new Uint8Array(0), options, { request });
@@ -107,7 +107,7 @@ export class Gateway {
     let outcome = given;
     if (given.type === "Done") outcome = { type: "Done", result };
     else if (given.type === "Failed") outcome = { type: "Failed", problem: problemOf(given.problem) };
-    // A returned piece comes again with the same number of its attempt.
+    // A returned job comes again with the same number of its attempt.
     else this.#taken.delete(workId);
     let answer: Uint8Array;
     try {
@@ -144,7 +144,7 @@ class TakenAttempts {
     return true;
   }
 
-  /** Forgets a piece, unless its newest attempt is a later one. */
+  /** Forgets a job, unless its newest attempt is a later one. */
   delete(workId: WorkId, attempt: number = Number.POSITIVE_INFINITY): void {
     if ((this.#attempts.get(workId) ?? 0) > attempt) return;
     this.#attempts.delete(workId);

@@ -6,7 +6,7 @@ export class ClientLimits {
   readonly connectTimeoutMs: number = 30_000;
   /** Default of `sessionTimeoutMs` in a web page, which browsers may stop for minutes while nobody looks at it. */
   readonly pageSessionTimeoutMs: number = 300_000;
-  /** Greatest `workConcurrency`. The reports of so many pieces still fit among a client's calls. */
+  /** Greatest `workConcurrency`. The reports of so many jobs still fit among a client's calls. */
   readonly workConcurrencyMax: number = 9_999;
   /**
    * Number of statuses kept for a slow reader. The oldest are dropped, so that the newest one still tells the present

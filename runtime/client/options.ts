@@ -157,7 +157,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
   readonly handlers: CheckedHandlers;
   readonly workMax: number | undefined;
   readonly workVersions?: readonly number[] | undefined;
-  /** Gets the pieces of work of a gateway, with their repetitions. */
+  /** Gets the jobs of a gateway, with their repetitions. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;
   readonly acknowledge: "taken" | "explicit";

@@ -7,7 +7,7 @@ import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import type { CheckedConnectOptions } from "./options.ts";
 import { Stream } from "./stream.ts";
 
-/** One message or piece of work that the state machine sent to this client's session. */
+/** One message or job that the state machine sent to this client's session. */
 export interface ReceivedServerRequest<Payload = Uint8Array> {
   /** The request's number in the session: 1, 2, 3, … */
   readonly requestId: number;

@@ -18,7 +18,7 @@ export interface WorkerOptions<Codec extends ClientCodec = BytesCodec> {
    * gets what a handler returns; a throw fails the attempt.
    */
   readonly work?: WorkHandlers<Codec> | undefined;
-  /** How many pieces the worker takes at once, of all kinds together. Default: 1. */
+  /** How many jobs the worker takes at once, of all kinds together. Default: 1. */
   readonly workConcurrency?: number | undefined;
 }
 
@@ -34,9 +34,9 @@ export type WorkHandlers<Codec extends ClientCodec = BytesCodec> = [Decoded<Code
     }
   : Readonly<Record<string, WorkHandler<Decoded<Codec["work"]>, Encoded<Codec["workResult"]>>>>;
 
-/** Does one attempt at a piece of work. A handler whose result is bytes may also return nothing. */
-export type WorkHandler<Piece = Uint8Array, Result = Uint8Array> = (
-  piece: Piece,
+/** Does one attempt at a job. A handler whose result is bytes may also return nothing. */
+export type WorkHandler<Job = Uint8Array, Result = Uint8Array> = (
+  job: Job,
   attempt: WorkAttempt,
 ) => [Result] extends [Uint8Array] ? BytesResult<Result> | Promise<BytesResult<Result>> : Result | Promise<Result>;
 
@@ -53,18 +53,18 @@ export type KeptLiterals = { readonly [field: string]: Literal } & { readonly im
 /** A literal, or a structure of literals. */
 export type Literal = "" | 0 | 0n | false | readonly Literal[] | { readonly [field: string]: Literal };
 
-/** One attempt at a piece of work. */
+/** One attempt at a job. */
 export interface WorkAttempt {
-  /** The piece's number within its store. It is the same in all attempts. */
+  /** The job's number within its store. It is the same in all attempts. */
   readonly workId: number;
   /**
-   * The idempotency key for other services: the same in all attempts at the piece, and different in every store. It is
+   * The idempotency key for other services: the same in all attempts at the job, and different in every store. It is
    * `undefined` only if the server is of a release whose stores have no identity.
    */
   readonly workKey?: string | undefined;
   /** The number of the attempt, from 1. The cluster counts the attempts of all workers. */
   readonly attempt: number;
-  /** Fires at the time limit, when the piece is cancelled, and when the client or its session ends. A later result is ignored. */
+  /** Fires at the time limit, when the job is cancelled, and when the client or its session ends. A later result is ignored. */
   readonly signal: AbortSignal;
 }
 
@@ -109,14 +109,14 @@ export function checkWorkerOptions(
   return { handlers, workMax };
 }
 
-/** Runs the application's handlers for the pieces that the session starts, and tells the session their outcomes. */
+/** Runs the application's handlers for the jobs that the session starts, and tells the session their outcomes. */
 export class Worker {
   readonly #handlers: CheckedHandlers;
   readonly #codec: ClientCodec;
   readonly #step: (event: ClientEvent) => void;
   readonly #running = new Map<WorkRequest, AbortController>();
   readonly #workMax: number;
-  /** The newest results by piece, oldest first. The leader asks again for one whose version it cannot read. */
+  /** The newest results by job, oldest first. The leader asks again for one whose version it cannot read. */
   readonly #results = new Map<number, { readonly attempt: number; readonly result: Uint8Array }>();
   /** Lets handlers run. They wait until `connect` has resolved, because they may use its result. */
   open!: () => void;
@@ -149,7 +149,7 @@ export class Worker {
     this.#step({ type: "workEnded", request, outcome });
   }
 
-  /** Forgets the results of a session. In the next one, the same numbers may mean other pieces. */
+  /** Forgets the results of a session. In the next one, the same numbers may mean other jobs. */
   forget(): void {
     this.#results.clear();
   }
@@ -169,17 +169,17 @@ export class Worker {
   #keep({ workId, attempt }: WorkRequest, result: Uint8Array): void {
     this.#results.delete(workId);
     this.#results.set(workId, { attempt, result });
-    // A returned piece may come after those that have taken the free places.
+    // A returned job may come after those that have taken the free places.
     for (const oldest of this.#results.keys()) {
       if (this.#results.size <= 2 * this.#workMax) break;
       this.#results.delete(oldest);
     }
   }
 
-  /** The result in the version of its piece, if that says it. Ignorable fields are dropped only if the leader has asked again. */
-  #answer(piece: Uint8Array, result: Uint8Array, isAgain: boolean): Uint8Array {
+  /** The result in the version of its job, if that says it. Ignorable fields are dropped only if the leader has asked again. */
+  #answer(job: Uint8Array, result: Uint8Array, isAgain: boolean): Uint8Array {
     try {
-      const { frame, readBack } = this.#codec.work?.answerInVersionOf?.(piece, result) ?? {};
+      const { frame, readBack } = this.#codec.work?.answerInVersionOf?.(job, result) ?? {};
       const isWhole = readBack?.length === result.length && readBack.every((byte, at) => byte === result[at]);
       return frame !== undefined && (isWhole || isAgain) ? encoded(undefined, frame, "workResult") : result;
     } catch {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { connectGateway, type Gateway, type TakenPiece } from "../client/gateway.ts";
+import { connectGateway, type Gateway, type TakenJob } from "../client/gateway.ts";
 import { isSessionError } from "../protocol/shared/errors.ts";
 import { type GatewayRoute, gatewayClient } from "../server/gateway-door.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
@@ -8,7 +8,7 @@ import { noLeader, stopping } from "./problem.ts";
 
 /** What a link tells the parts that keep something in the cluster. */
 export interface LinkHandlers {
-  work(piece: TakenPiece): void;
+  work(job: TakenJob): void;
   /** The link has a new connection, perhaps with a new session. */
   connected(): void;
 }
@@ -68,7 +68,7 @@ export class ClusterLink {
       this.#timer ??= setInterval(() => this.#noteLink(), NOTE_EVERY_MS).unref();
       const options = { ...SESSION, members: this.#route.members(), transport: this.#route.transport, signal };
       try {
-        const gateway = await connectGateway(options, (piece) => this.#handlers.work(piece));
+        const gateway = await connectGateway(options, (job) => this.#handlers.work(job));
         this.#gateway = gateway;
         void this.#follow(gateway);
         return gateway;

@@ -1,7 +1,7 @@
 import type { FlowDefinition } from "../service/definition.ts";
 import { Problem } from "./problem.ts";
 
-/** One try of a worker at a piece of work. */
+/** One try of a worker at a job. */
 export interface Attempt {
   readonly workId: number;
   readonly attempt: number;

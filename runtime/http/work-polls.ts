@@ -1,9 +1,9 @@
-import type { Gateway, TakenPiece } from "../client/gateway.ts";
+import type { Gateway, TakenJob } from "../client/gateway.ts";
 import type { CallOptions } from "../client/options.ts";
 import { readsIn, readsNotice } from "../protocol/shared/work-notices.ts";
 import type { ClusterLink } from "./cluster-link.ts";
 
-/** Writes a piece in the best of these versions of the schema; `undefined` if none says it without loss. */
+/** Writes a job in the best of these versions of the schema; `undefined` if none says it without loss. */
 export type Reword = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
 
 interface Poll {
@@ -11,12 +11,12 @@ interface Poll {
   readonly versions: readonly number[] | undefined;
   /** Starts the poll's own time. Until the cluster knows of a poll, "no work" would not be true. */
   known(): void;
-  end(piece: TakenPiece | undefined): void;
+  end(job: TakenJob | undefined): void;
   fail(error: unknown): void;
 }
 
 /**
- * The workers that wait for one kind of work. The cluster is asked for as many pieces as there are polls. Each change of that
+ * The workers that wait for one kind of work. The cluster is asked for as many jobs as there are polls. Each change of that
  * number is an entry of the log, so a worker that polls again at once changes nothing, and an idle service writes nothing.
  */
 export class WorkPolls {
@@ -27,12 +27,12 @@ export class WorkPolls {
   readonly #polls = new Set<Poll>();
   /** The polls that have named the versions which their workers read. */
   readonly #named = new Set<Poll>();
-  /** How many more pieces the cluster will send; `undefined` if that is not known. */
+  /** How many more jobs the cluster will send; `undefined` if that is not known. */
   #asked: number | undefined = 0;
   /** What the leader knows about the versions that the polls read; `undefined` if that is not known. */
   #declared: string | undefined;
-  /** The pieces that are kept from a leader of an earlier release for a while. */
-  readonly #kept = new Set<TakenPiece>();
+  /** The jobs that are kept from a leader of an earlier release for a while. */
+  readonly #kept = new Set<TakenJob>();
   #isAsking = false;
   #withdrawal: NodeJS.Timeout | undefined;
 
@@ -44,7 +44,7 @@ export class WorkPolls {
   }
 
   /** Resolves with `undefined` after `waitMs` without work, and when `signal` fires. Rejects if the cluster cannot be asked. */
-  take(versions: Poll["versions"], waitMs: number, signal: AbortSignal): Promise<TakenPiece | undefined> {
+  take(versions: Poll["versions"], waitMs: number, signal: AbortSignal): Promise<TakenJob | undefined> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return resolve(undefined);
       let timer: NodeJS.Timeout | undefined;
@@ -61,9 +61,9 @@ export class WorkPolls {
         known: () => {
           if (this.#polls.has(poll)) timer ??= setTimeout(giveUp, Math.max(waitMs, ARRIVAL_MS));
         },
-        end(piece) {
+        end(job) {
           leave();
-          resolve(piece);
+          resolve(job);
         },
         fail(error) {
           leave();
@@ -78,30 +78,30 @@ export class WorkPolls {
     });
   }
 
-  /** Gives a piece to the oldest poll that reads it, or hands it back, which does not count as an attempt. */
-  arrived(piece: TakenPiece): void {
+  /** Gives a job to the oldest poll that reads it, or hands it back, which does not count as an attempt. */
+  arrived(job: TakenJob): void {
     // An attempt that is over has used up a part of the number all the same.
-    if (piece.timeout === 0) {
+    if (job.timeout === 0) {
       this.askAgain();
       return;
     }
-    const isGiven = this.#give(piece);
+    const isGiven = this.#give(job);
     this.#asked = !isGiven || !this.#asked ? undefined : this.#asked - 1;
     if (isGiven) return;
-    if (piece.hasNotices || this.#polls.size === 0) {
-      void this.#handBack(piece);
+    if (job.hasNotices || this.#polls.size === 0) {
+      void this.#handBack(job);
       return;
     }
-    // A leader of an earlier release would send the piece straight back. Meanwhile it sends those behind it.
-    this.#kept.add(piece);
+    // A leader of an earlier release would send the job straight back. Meanwhile it sends those behind it.
+    this.#kept.add(job);
     setTimeout(
-      () => this.#kept.delete(piece) && this.#handBack(piece),
-      Math.min(UNREAD_KEPT_MS, (piece.timeout ?? 0) / 2),
+      () => this.#kept.delete(job) && this.#handBack(job),
+      Math.min(UNREAD_KEPT_MS, (job.timeout ?? 0) / 2),
     ).unref();
     void this.#ask();
   }
 
-  /** Asks again, because the cluster may have forgotten the number, or have sent pieces that were lost. */
+  /** Asks again, because the cluster may have forgotten the number, or have sent jobs that were lost. */
   askAgain(): void {
     this.#asked = undefined;
     void this.#ask();
@@ -113,29 +113,29 @@ export class WorkPolls {
     this.askAgain();
   }
 
-  /** Call this after the last poll has ended. Resolves when the cluster sends no more pieces, and has got back those without a poll. */
+  /** Call this after the last poll has ended. Resolves when the cluster sends no more jobs, and has got back those without a poll. */
   async stop(gateway: Gateway): Promise<void> {
-    for (const piece of this.#kept) void this.#handBack(piece);
+    for (const job of this.#kept) void this.#handBack(job);
     this.#kept.clear();
-    // The pieces that were on their way arrive before the first answer, and are handed back before the second.
+    // The jobs that were on their way arrive before the first answer, and are handed back before the second.
     await this.#tell(gateway);
     await this.#tell(gateway);
   }
 
-  /** A poll that has named its versions comes first, because another may be unable to decode the piece. */
-  #give(piece: TakenPiece): boolean {
+  /** A poll that has named its versions comes first, because another may be unable to decode the job. */
+  #give(job: TakenJob): boolean {
     const frames = new Map<string, Uint8Array | undefined>();
     for (const poll of this.#named) {
       const versions = poll.versions ?? [];
-      if (!frames.has(`${versions}`)) frames.set(`${versions}`, this.#reword(piece.payload, versions));
+      if (!frames.has(`${versions}`)) frames.set(`${versions}`, this.#reword(job.payload, versions));
       const payload = frames.get(`${versions}`);
       if (payload === undefined) continue;
-      poll.end({ ...piece, payload });
+      poll.end({ ...job, payload });
       return true;
     }
     for (const poll of this.#polls) {
       if (poll.versions !== undefined) continue;
-      poll.end(piece);
+      poll.end(job);
       return true;
     }
     return false;
@@ -158,7 +158,7 @@ export class WorkPolls {
     return versions === undefined ? !known.hasUnnamed : versions.some((version) => !known.named.includes(version));
   }
 
-  /** Tells the leader how many pieces the polls want, and in which versions. */
+  /** Tells the leader how many jobs the polls want, and in which versions. */
   async #tell(gateway: Gateway, options: CallOptions = {}): Promise<void> {
     const notice = this.#polls.size === 0 ? this.#declared : this.#notice;
     const isNews = notice !== undefined && notice !== this.#declared;
@@ -179,13 +179,13 @@ export class WorkPolls {
     void this.#ask();
   }
 
-  async #handBack(piece: TakenPiece): Promise<void> {
+  async #handBack(job: TakenJob): Promise<void> {
     try {
       const gateway = await this.#link.gateway();
-      // Requests of a session keep their order, so the piece does not come straight back.
-      await Promise.all([this.#tell(gateway), gateway.finishWork(piece, { type: "Returned" })]);
+      // Requests of a session keep their order, so the job does not come straight back.
+      await Promise.all([this.#tell(gateway), gateway.finishWork(job, { type: "Returned" })]);
     } catch {
-      // The piece comes again after its time limit.
+      // The job comes again after its time limit.
     }
   }
 
@@ -211,9 +211,9 @@ export class WorkPolls {
   }
 }
 
-/** A worker that has got no piece, or a quick one, polls again within this time. */
+/** A worker that has got no job, or a quick one, polls again within this time. */
 const WITHDRAW_AFTER_MS = 1_000;
-/** How long a piece that no poll reads stays here, if the leader cannot keep it. */
+/** How long a job that no poll reads stays here, if the leader cannot keep it. */
 const UNREAD_KEPT_MS = 1_000;
-/** A piece that waits follows the cluster's answer within this time. */
+/** A job that waits follows the cluster's answer within this time. */
 const ARRIVAL_MS = 20;

@@ -17,7 +17,7 @@ export function helpText(names: readonly SettingName[], defaults: SettingDefault
 const OPENING = `Runs one server of this service. Each setting is a flag or an environment variable, and the flag wins.
 Lists have commas between their items.`;
 
-const CLOSING = `SIGTERM and Ctrl+C stop the server in good order. SIGHUP reads the clients' keys, the users, the claims, the keys for
+const CLOSING = `SIGTERM and Ctrl+C shut the server down cleanly. SIGHUP reads the clients' keys, the users, the claims, the keys for
 JWTs and the certificate for HTTP again.
 The log goes to standard output, as a line of JSON for each event unless that is a terminal.
 The exit code is 0 after a stop, 1 after a failure, and 2 if the server did not start.`;

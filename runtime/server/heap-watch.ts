@@ -80,8 +80,8 @@ export class HeapWatch {
     const liveBytes = collection === this.#collection ? undefined : collection?.liveBytes;
     this.#collection = collection;
     const tables = typeof this.#machine.tableSizes === "function" ? this.#machine.tableSizes() : undefined;
-    const { timerBytes, timerHeapBytes, workCount: pieces, keys } = this.#replicated.usage;
-    this.budget.update({ tables, timerBytes, timerHeapBytes, pieces, keys }, liveBytes);
+    const { timerBytes, timerHeapBytes, workCount: jobs, keys } = this.#replicated.usage;
+    this.budget.update({ tables, timerBytes, timerHeapBytes, jobs, keys }, liveBytes);
   }
 }
 

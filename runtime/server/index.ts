@@ -22,6 +22,7 @@ export {
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
 export type { MemberLimits } from "../protocol/member/limits.ts";
+export { type Jobs, jobsOf } from "../protocol/replicated/jobs-of.ts";
 export type {
   ApplyContext,
   CommandContext,
@@ -40,7 +41,6 @@ export type {
 } from "../protocol/replicated/state-machine.ts";
 export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
 export type { SystemFigures } from "../protocol/replicated/system-port.ts";
-export { type Jobs, jobsOf } from "../protocol/replicated/work-jobs.ts";
 export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";

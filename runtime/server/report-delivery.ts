@@ -64,9 +64,9 @@ function troubleOf(report: ServerReport): string | undefined {
     case "stateMachineError":
       return `the state machine has a mistake${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
     case "diverged":
-      return `the state machine decides entry ${report.index} otherwise than clients were told`;
+      return `the state machine diverges at entry ${report.index}: clients got other outcomes`;
     case "memberDiverged":
-      return `the member ${report.memberId} decides entry ${report.index} otherwise than clients were told`;
+      return `the member ${report.memberId} diverges at entry ${report.index}: clients got other outcomes`;
     case "divergenceAccepted":
       return `entry ${report.index} and later ones are decided again, and all sessions end`;
     case "entriesUnchecked":

@@ -47,7 +47,7 @@ export interface ServerStatus {
   readonly isCutOff?: boolean;
   /** The format of the log. Outcomes are checked from format 2 on. Left out if the server does not know. */
   readonly logFormat?: number;
-  /** The first entry that this process has decided otherwise than clients were told. Left out if there is none. */
+  /** The first entry at which this member's outcome differed from the leader's. Left out if there is none. */
   readonly divergedIndex?: number;
   /** Whether the service has moved to another store, so that it serves no client. Left out otherwise. */
   readonly isRetired?: boolean;

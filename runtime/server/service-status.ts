@@ -36,18 +36,18 @@ export interface ServiceStatus extends WatchLoad {
   readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** The unfinished work of each capability that has some. */
   readonly work: readonly UnfinishedWork[];
-  /** Number of pieces whose last attempt has failed, since the store began. */
+  /** Number of jobs whose last attempt has failed, since the store began. */
   readonly workFailed: number;
   /** The latest failed attempts that this process has seen as the leader, newest first. */
   readonly failedAttempts: readonly FailedAttempt[];
 }
 
-/** The unfinished pieces of work of one capability. */
+/** The unfinished jobs of one capability. */
 export interface UnfinishedWork extends WorkCounts {
   readonly capability: string;
 }
 
-/** An attempt at a piece of work that has failed. */
+/** An attempt at a job that has failed. */
 export interface FailedAttempt {
   readonly atUnixMs: number;
   readonly workId: number;

@@ -39,7 +39,7 @@ export interface StateMachineCodec {
   readonly queryResult?: PayloadEncoder<never> | undefined;
   /** Encodes the payloads of `send`, and those of `work.add`. */
   readonly serverRequest?: PayloadEncoder<never> | undefined;
-  /** Encodes the pieces of jobs, and decodes them for `workDone` and `workFailed`. */
+  /** Encodes jobs, and decodes them for `workDone` and `workFailed`. */
   readonly work?: (PayloadEncoder<never> & PayloadDecoder<unknown>) | undefined;
   /** Decodes the results that workers report. */
   readonly workResult?: PayloadDecoder<unknown> | undefined;
@@ -74,13 +74,13 @@ export interface TypedStateMachine<Codec extends StateMachineCodec>
   timerFired?(name: string, context: TypedApplyContext<Codec>): void;
   /** Like `StateMachine.workDone`. A result that cannot be decoded fails the attempt before this call. */
   workDone?(
-    piece: Decoded<Codec["work"]>,
+    job: Decoded<Codec["work"]>,
     result: Decoded<Codec["workResult"]>,
     context: TypedApplyContext<Codec> & Omit<WorkDoneContext, "send" | "work">,
   ): void;
   /** Like `StateMachine.workFailed`. */
   workFailed?(
-    piece: Decoded<Codec["work"]>,
+    job: Decoded<Codec["work"]>,
     problem: string,
     context: TypedApplyContext<Codec> & Omit<WorkContext, "send" | "work">,
   ): void;
@@ -104,11 +104,7 @@ export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "
   /** Like `Work.add`. Throws every error of the encoder. */
   add(capability: string, requestOf: (workId: WorkId) => Encoded<Codec["serverRequest"]>): WorkId | undefined;
   /** @deprecated Use `jobsOf(context).add`, which this call equals. */
-  add(
-    capability: string,
-    pieceOf: (workId: WorkId) => Encoded<Codec["work"]>,
-    options: WorkOptions,
-  ): WorkId | undefined;
+  add(capability: string, jobOf: (workId: WorkId) => Encoded<Codec["work"]>, options: WorkOptions): WorkId | undefined;
 }
 
 /**

@@ -41,7 +41,7 @@ export function keptProblems(
     if (problem === undefined || (capability !== undefined && trial?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
-    const subject = `${PARTS[family]}piece ${workId}${name ? ` of the work ${name}` : ""}`;
+    const subject = `${PARTS[family]}job ${workId}${name ? ` of the work ${name}` : ""}`;
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
@@ -67,7 +67,7 @@ export function keptProblems(
   return [...findings.texts, ...keyProblems(definition, messages, kept, trial?.wayBack)];
 }
 
-/** `capability`: the name under which the replicated state has the piece, if it has it. */
+/** `capability`: the name under which the replicated state has the job, if it has it. */
 function pieceProblem(
   messages: ServiceMessages,
   catalog: StoredCatalog | undefined,
@@ -76,7 +76,7 @@ function pieceProblem(
   capability: string | undefined,
   wayBack: WayBack | undefined,
 ): string | undefined {
-  const untilEnded = "until such pieces have ended";
+  const untilEnded = "until such jobs have ended";
   try {
     const { message, version } = messages.codec(family).decode(frame);
     const { type } = message;

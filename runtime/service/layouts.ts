@@ -7,7 +7,7 @@ export interface ServiceCatalog {
   readonly layouts: readonly Layout[];
 }
 
-/** How a row, a piece of work, a result of work or the key of a timer is stored. */
+/** How a row, a job, a result of work or the key of a timer is stored. */
 export interface Layout {
   readonly kind: "row" | "work" | "workResult" | "timer";
   /**

@@ -1,5 +1,5 @@
+import { jobsOf } from "../protocol/replicated/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
-import { jobsOf } from "../protocol/replicated/work-jobs.ts";
 import type { Message, TimerDefinition } from "./definition.ts";
 import type { Context } from "./service-code.ts";
 import { tooMuchWork } from "./system/kept-jobs.ts";
@@ -23,11 +23,11 @@ export class ServiceActions implements Actions {
     this.#rules = rules;
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     this.work = {
-      add: (piece, options) => this.#addWork(piece, options),
+      add: (job, options) => this.#addWork(job, options),
       cancel: (workId) => this.#rules?.jobs.cancel(workId) ?? calls.context.work.cancel(workId),
-      inOrder: (line, piece, ...options: readonly unknown[]) => {
+      inOrder: (line, job, ...options: readonly unknown[]) => {
         if (options.length > 0) throw new TypeError("work.inOrder takes no options: write them beside the handler");
-        return this.#system("work.inOrder").jobs.inOrder(line, piece);
+        return this.#system("work.inOrder").jobs.inOrder(line, job);
       },
       retry: (workId, options) => this.#system("work.retry").jobs.retry(workId, options),
     };
@@ -65,19 +65,19 @@ export class ServiceActions implements Actions {
     return timerName(timer, key);
   }
 
-  #addWork(piece: Message, options: WorkOptions | undefined): WorkId {
+  #addWork(job: Message, options: WorkOptions | undefined): WorkId {
     const { context, code, schemaVersion } = this.#calls;
-    const payload = code.messages.codec("work").encode(piece, schemaVersion);
-    const usual = code.workOptions.get(piece.type) ?? {};
+    const payload = code.messages.codec("work").encode(job, schemaVersion);
+    const usual = code.workOptions.get(job.type) ?? {};
     this.#rules?.jobs.checkFailures();
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
-    // The queue asks for the payload only if it has room for one more piece.
+    // The queue asks for the payload only if it has room for one more job.
     const payloadOf = () => {
       limit = "workPendingBytesMax";
       return payload;
     };
     const given = options === undefined ? usual : overridden(usual, options);
-    const workId = jobsOf(context).add(piece.type, payloadOf, given);
+    const workId = jobsOf(context).add(job.type, payloadOf, given);
     if (workId === undefined) throw tooMuchWork(context, limit);
     return workId;
   }

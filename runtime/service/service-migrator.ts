@@ -126,9 +126,9 @@ export class ServiceMigrator implements Migrator {
     const messages = this.#messages;
     if (from === to) return undefined;
     // Results stay on the way forwards, because the clients of the older version may still repeat their commands.
-    if (from < to) return { piece: (payload) => messages.reworded("work", payload, to) ?? payload, result: undefined };
+    if (from < to) return { job: (payload) => messages.reworded("work", payload, to) ?? payload, result: undefined };
     return {
-      piece: (payload) => messages.atMost("work", payload, to) ?? payload,
+      job: (payload) => messages.atMost("work", payload, to) ?? payload,
       result: (result) => this.#resultIn(to, result),
     };
   }

@@ -42,9 +42,9 @@ export interface WithDueTime {
   readonly dueAtUnixMs: number;
 }
 
-export interface OrderedWork<Piece> {
+export interface OrderedWork<Job> {
   /** Like `add`, for a job that begins when all earlier ones of this line have ended. A failed one holds up only its line. */
-  inOrder(line: string, piece: Piece): WorkId;
+  inOrder(line: string, job: Job): WorkId;
   /** Gives a failed job one more attempt, or ends the pause before the next one. Returns false for any other job. */
   retry(workId: WorkId, options?: { readonly delayMs?: number | undefined }): boolean;
 }

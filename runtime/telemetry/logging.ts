@@ -156,7 +156,7 @@ interface Line<Event> {
   readonly identity?: (event: Event) => Readonly<Record<string, unknown>>;
   /** Set for events that others can cause as often as they like. */
   readonly isFrequent?: true;
-  /** Set if a frequent event is about one timer or piece of work, so that more of them pass. */
+  /** Set if a frequent event is about one timer or job, so that more of them pass. */
   readonly subject?: (event: Event) => Subject | undefined;
 }
 
@@ -272,12 +272,12 @@ const serverLines: Lines<ServerReport> = {
   },
   diverged: {
     level: "error",
-    message: "the state machine decides an entry otherwise than clients were told",
+    message: "this member has diverged: its outcome of an entry differs from the one that clients got",
     fields: ({ index }) => ({ index }),
   },
   memberDiverged: {
     level: "error",
-    message: "another member decides an entry otherwise than clients were told",
+    message: "another member has diverged: its outcome of an entry differs from the one that clients got",
     fields: ({ memberId, index }) => ({ diverged: memberId, index }),
   },
   divergenceAccepted: {
@@ -296,7 +296,7 @@ const serverLines: Lines<ServerReport> = {
     message: ({ isKept }) =>
       isKept
         ? "the last attempt at a job has failed; the job is kept, and hawser work --failed shows it"
-        : "an attempt at a piece of work has failed",
+        : "an attempt at a job has failed",
     fields: ({ workId, capability, attempt, isLast, problem }) => {
       return { workId, capability, attempt, isLast, problem: loggedText(problem) };
     },
@@ -305,7 +305,7 @@ const serverLines: Lines<ServerReport> = {
   },
   workUnreadable: {
     level: "warn",
-    message: "a piece of work waits for a worker that reads its version of the schema",
+    message: "a job waits for a worker that reads its version of the schema",
     fields: ({ workId, capability, versions }) => ({ workId, capability, versions: versions.join(", ") }),
     isFrequent: true,
   },
@@ -466,7 +466,7 @@ const clientLines: Lines<ClientStatus> = {
   },
   members: { level: "info", message: "the cluster reported its members", fields: ({ members }) => ({ members }) },
   disconnected: {
-    // If the server stays away after an orderly stop, the next attempt warns.
+    // If the server stays away after a clean shutdown, the next attempt warns.
     level: ({ reason, retryInMs }) => (retryInMs === undefined || reason === retryReasons.Shutdown ? "info" : "warn"),
     message: "the client has no connection",
     fields: ({ reason, retryInMs }) => ({ reason, retryInMs }),

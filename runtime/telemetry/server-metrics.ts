@@ -232,7 +232,7 @@ export const serverMetrics = {
     kind: "counter",
     unit: "{report}",
     description:
-      "Reports that a member has decided an entry otherwise than clients were told. self: this member; other: a follower of this leader, which may have stopped.",
+      "Reports that a member has diverged: its outcome of an entry differs from the one that clients got. self: this member; other: a follower of this leader, which may have stopped.",
     attributes: { subject: ["self", "other"] },
   },
   "hawser.server.divergence.entry": {

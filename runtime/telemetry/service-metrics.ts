@@ -59,7 +59,7 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "{piece}",
     description:
-      "Unfinished pieces of work. delayed: before their first or next attempt; waiting: no worker has room for them; running: a worker has them.",
+      "Unfinished jobs. delayed: before their first or next attempt; waiting: no worker has room for them; running: a worker has them.",
     attributes: { state: ["delayed", "waiting", "running"] },
   },
   "hawser.server.work.attempts": {
@@ -72,7 +72,7 @@ export const serviceMetrics = {
   "hawser.server.work.failed": {
     kind: "gauge",
     unit: "{piece}",
-    description: "Pieces of work whose last attempt has failed, since the store began.",
+    description: "Jobs whose last attempt has failed, since the store began.",
     attributes: {},
   },
   "hawser.server.timers": {

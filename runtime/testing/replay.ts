@@ -130,7 +130,7 @@ function load(log: TestLog, entry: AppliedEntry, directory: string): void {
     if (index !== undefined) {
       throw new EngineError(
         "ERR_DIVERGED",
-        `this code decides entry ${index} otherwise than clients were told: give the new behaviour a new version. ` +
+        `this code diverges at entry ${index}, where clients got other outcomes: give the new behaviour a new version. ` +
           `To see the entry, run: hawser log ${directory} --from ${index} --to ${index}`,
       );
     }

@@ -3,14 +3,14 @@ import { type ClientCodec, type Decoded, encoded } from "../client/codec.ts";
 import { EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 
-/** The pieces of work of a capability. If the codec's part `work` decodes messages, the capabilities are their types. */
+/** The jobs of a capability. If the codec's part `work` decodes messages, the capabilities are their types. */
 export type PieceOf<Codec extends ClientCodec, Capability> =
   Decoded<Codec["work"]> extends { readonly type: string }
     ? Extract<Decoded<Codec["work"]>, { readonly type: Capability }>
     : Decoded<Codec["work"]>;
 
 /**
- * An attempt at a piece of work, which the test ends.
+ * An attempt at a job, which the test ends.
  * To play a worker that hangs or dies, move the clock instead. `extendAttempt` of `hawser/client` gives it more time.
  */
 export interface TestAttempt<Piece, Result> {

@@ -65,7 +65,7 @@ describeWithBrowser("the page", () => {
       work: { job: () => Promise.reject<Uint8Array>(new Error("<b>down</b>")) },
     });
     cleanup(() => worker.close());
-    await page.getByText("The last attempt at a piece of work has failed.").waitFor();
+    await page.getByText("The last attempt at a job has failed.").waitFor();
     expect(await page.locator(".failures li").allTextContents()).toEqual([
       expect.stringMatching(/job 1 · attempt 2, the last.*<b>down<\/b>$/),
       expect.stringMatching(/job 1 · attempt 1, will be repeated.*<b>down<\/b>$/),

@@ -125,7 +125,7 @@ test("its copy of hawser begins a protocol alone, which passes its tests in each
   expect(run("npm run generate")).toMatchObject({ status: 1, stderr: expect.stringContaining("Reading.celsius") });
 });
 
-test("its server runs, its client is served, and SIGTERM ends it in good order", async () => {
+test("its server runs, its client is served, and SIGTERM ends it cleanly", async () => {
   const stop = await start();
   expect(npm(service, "run", "--silent", "client", "--", "apples", "5")).toMatchObject({
     stdout: "apples: 5\n",

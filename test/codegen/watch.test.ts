@@ -147,7 +147,7 @@ test("a schema that is wrong at the start is waited for", async () => {
   await watching.printed(isCurrent);
 });
 
-test.each(["SIGINT", "SIGTERM"] as const)("%s ends it in good order", async (signal) => {
+test.each(["SIGINT", "SIGTERM"] as const)("%s ends it cleanly", async (signal) => {
   write("isUrgent: { type: bool, doc: Whether to hurry. }");
   watching = new Watching("small.yaml", "--out", "out");
   await watching.printed("watching small.yaml");

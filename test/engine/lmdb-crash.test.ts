@@ -54,7 +54,7 @@ describe("kill -9 under load", () => {
   });
 });
 
-describe("an orderly restart after a crash", () => {
+describe("a clean restart after a crash", () => {
   test("is not blocked by what the dead process left", async () => {
     const directory = await makeDirectory();
     for (let term = 1; term <= 2; term++) {

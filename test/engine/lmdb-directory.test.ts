@@ -123,7 +123,7 @@ describe("a directory without a store", () => {
     expect((await startEngine(directory)).application.reports).toEqual([]);
   });
 
-  test("is refused at every start, and stays as it is, if it has lost its data file after a good stop", async () => {
+  test("is refused at every start, and stays as it is, if it has lost its data file after a clean shutdown", async () => {
     const directory = await makeDirectory();
     const { engine } = await startEngine(directory);
     await engine.propose(bytes("a"));

@@ -18,7 +18,7 @@ import {
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
 describe("the write-ahead files of a killed process", () => {
-  test("have what the store lacks; a good stop puts everything into the store, in the released format", async () => {
+  test("have what the store lacks; a clean shutdown puts everything into the store, in the released format", async () => {
     const directory = await killedStore();
     expect(await formatOf(directory)).toBe(2);
     const { engine, application } = await startEngine(directory);

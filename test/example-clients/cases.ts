@@ -16,7 +16,7 @@ import { slowed } from "../support/slowed-engine.ts";
  *
  * - `count`: submits NUMBER commands.
  * - `wait`: submits one command, with a time limit of NUMBER ms.
- * - `work`: answers each piece of work with a command.
+ * - `work`: answers each job with a command.
  * - `idle`: waits for work, and bears a silence of NUMBER ms.
  */
 export type StartClient = (context: TestContext, args: readonly string[]) => ChildProcessWithoutNullStreams;
@@ -46,10 +46,10 @@ export function testExampleClient(start: StartClient, afterSilence: "ends" | "co
   test("is a worker, which submits while it handles a server request", async (context) => {
     const { server, port, commands } = await serve();
     await using customer = await connect({ members: { a: server.address } });
-    const pieces = Array.from({ length: 40 }, (_, number) => `piece ${number + 1}`);
-    await Promise.all(pieces.map((piece) => customer.submit(Buffer.from(piece))));
+    const jobs = Array.from({ length: 40 }, (_, number) => `piece ${number + 1}`);
+    await Promise.all(jobs.map((job) => customer.submit(Buffer.from(job))));
     run(context, port, "work");
-    await expect.poll(() => commands.slice(40)).toEqual(pieces.map((_, number) => `done ${number + 1}`));
+    await expect.poll(() => commands.slice(40)).toEqual(jobs.map((_, number) => `done ${number + 1}`));
     await expect
       .poll(() => server.sessions().map(({ serverRequestsPending }) => serverRequestsPending))
       .toEqual([0, 0]);

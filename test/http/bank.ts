@@ -49,7 +49,7 @@ export function bank({
           timeoutMs: letterTimeoutMs,
           retryAfterMs: 1,
           done: (_, { postage }, context) => add(context, "postage", postage),
-          failed: (_piece, _problem, context) => add(context, "lost", 1),
+          failed: (_job, _problem, context) => add(context, "lost", 1),
         },
       },
     },

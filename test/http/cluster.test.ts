@@ -68,7 +68,7 @@ describeWithEtcd("the HTTP API of three members", () => {
     for (const url of urls) expect((await post(`${url}/commands/Sign`, {}, ann)).body).toMatchObject({ user: "ann" });
     const { next } = await watch(`${follower}/watch/GetMine`, ann);
     await post(`${other}/commands/Post`, { account: "ann" }, ann);
-    const piece = await post(`${leader?.url}/work/Letter`, undefined, mailer);
+    const job = await post(`${leader?.url}/work/Letter`, undefined, mailer);
     const waiting = repeated([other], "work/Letter?waitMs=300000", undefined, mailer);
 
     const balances = new Map<number, unknown>();
@@ -84,7 +84,7 @@ describeWithEtcd("the HTTP API of three members", () => {
     expect(new Set(balances.values())).toEqual(new Set(Array.from({ length: 200 }, (_, at) => at + 1)));
     for (const [key, balance] of balances) expect((await deposit(key, 1 + (key % 2))).body).toMatchObject({ balance });
     await expect.poll(next, { interval: 1 }).toEqual({ type: "Funds", balance: 200 });
-    const attempt = `${piece.headers.get("work-id")}/${piece.headers.get("work-attempt")}`;
+    const attempt = `${job.headers.get("work-id")}/${job.headers.get("work-attempt")}`;
     expect((await post(`${follower}/work/Letter/${attempt}/done`, { postage: 2 }, mailer)).status).toBe(204);
     await post(`${follower}/commands/Post`, { account: "later" }, ann);
     expect((await waiting).body).toEqual({ type: "Letter", account: "later" });
@@ -124,9 +124,9 @@ describeWithEtcd("the HTTP API of three members", () => {
     await polls[1];
     victim?.process.signal(signal);
     await repeated(urls, "commands/Post", { account: "ann" }, { ...ann, "idempotency-key": "letter" });
-    const piece = await repeated(urls, "work/Letter?waitMs=300000", undefined, mailer);
+    const job = await repeated(urls, "work/Letter?waitMs=300000", undefined, mailer);
     victim?.process.signal("SIGKILL");
-    expect(piece.headers.get("work-attempt")).toBe("1");
+    expect(job.headers.get("work-attempt")).toBe("1");
   });
 
   test.each(["SIGKILL", "SIGSTOP"] as const)(
@@ -136,10 +136,10 @@ describeWithEtcd("the HTTP API of three members", () => {
       const leader = members.find(({ process }) => process.leads);
       const urls = members.filter((member) => member !== leader).map(({ url }) => url);
       await post(`${urls[0]}/commands/Post`, { account: "ann" }, ann);
-      const piece = await post(`${urls[0]}/work/Letter`, undefined, mailer);
+      const job = await post(`${urls[0]}/work/Letter`, undefined, mailer);
       leader?.process.signal(signal);
       await eventually(() => expect(members.some((member) => member !== leader && member.process.leads)).toBe(true));
-      await repeated(urls, `work/Letter/${piece.headers.get("work-id")}/1/done`, { postage: 2 }, mailer);
+      await repeated(urls, `work/Letter/${job.headers.get("work-id")}/1/done`, { postage: 2 }, mailer);
       leader?.process.signal("SIGKILL");
       expect((await repeated(urls, "queries/GetBalance", { account: "postage" }, ann)).body).toMatchObject({
         balance: 2,

@@ -92,8 +92,8 @@ for _ in range(2):
 print(submit_withdraw.sync(client=client, body=Withdraw(account="a", amount=6)).refusal.type_)
 print(submit_deposit.sync(client=client, body=Deposit(account="", amount=5)).field)
 submit_post.sync(client=client, body=Post(account="a"))
-piece = take_letter.sync_detailed(client=client)
-ids = int(piece.headers["work-id"]), int(piece.headers["work-attempt"])
+job = take_letter.sync_detailed(client=client)
+ids = int(job.headers["work-id"]), int(job.headers["work-attempt"])
 finish_letter.sync(*ids, client=client, body=Sent(postage=2))
 print([(one.name, one.balance) for one in query_list.sync(client=client, body=List(order=Order.UP, limit=9)).accounts])
 `;

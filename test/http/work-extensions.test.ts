@@ -27,7 +27,7 @@ function shop(ends: string[] = []) {
     done: () => void ends.push("done"),
     failed: (_: AnyMessage, problem: string) => void ends.push(problem),
   };
-  const Add = ({ timeoutMs }: AnyMessage, { work }: { work: { add(piece: object, options: object): unknown } }) => {
+  const Add = ({ timeoutMs }: AnyMessage, { work }: { work: { add(job: object, options: object): unknown } }) => {
     work.add({ type: "Charge", name: "a", currency: "EUR" }, { timeoutMs });
     return { type: "Added" };
   };

@@ -15,7 +15,7 @@ import { type AnyMessage, type Release, release } from "./work-releases.ts";
 
 const [first, second] = [await release(1), await release(2)];
 
-/** Starts a release of the shop, in which each piece has one attempt. `ends` says how the pieces have ended. */
+/** Starts a release of the shop, in which each job has one attempt. `ends` says how the jobs have ended. */
 async function startShop({ api }: Release, { directory = "", address = "tcp://127.0.0.1:0" } = {}) {
   const ends: string[] = [];
   const reports: ServerReport[] = [];
@@ -24,7 +24,7 @@ async function startShop({ api }: Release, { directory = "", address = "tcp://12
     done: ({ name }: AnyMessage, { tracking }: AnyMessage) => void ends.push(`${name} ${tracking ?? "done"}`),
     failed: ({ name }: AnyMessage, problem: string) => void ends.push(`${name} failed: ${problem}`),
   };
-  type Adding = { work: { add(piece: AnyMessage, options: object): unknown } };
+  type Adding = { work: { add(job: AnyMessage, options: object): unknown } };
   const Add = ({ kind, name, currency, timeoutMs, count }: AnyMessage, { work }: Adding) => {
     for (let rest = Number(count ?? 1); rest > 0; rest--) {
       work.add({ type: String(kind), name, currency: currency ?? "EUR" }, { timeoutMs: timeoutMs ?? 1e9 });
@@ -57,7 +57,7 @@ function newDirectory(): string {
   return directory;
 }
 
-/** Starts a worker of a release. `seen` has the name and the attempt of each piece that its handlers have got. */
+/** Starts a worker of a release. `seen` has the name and the attempt of each job that its handlers have got. */
 type StartWorker = (shop: Shop, code: Release, kind?: string) => Promise<{ readonly seen: readonly string[] }>;
 
 function answerOf({ api }: Release, { type }: AnyMessage): AnyMessage {
@@ -70,9 +70,9 @@ function withClient(namesVersions: boolean): StartWorker {
     const seen: string[] = [];
     const own = code.clientCodec(code.api.definition.versions.length);
     const codec = namesVersions ? own : { ...own, work: { decode: own.work.decode } };
-    const handler = (piece: AnyMessage, { attempt }: WorkAttempt) => {
-      seen.push(`${piece["name"]} ${attempt}`);
-      return answerOf(code, piece);
+    const handler = (job: AnyMessage, { attempt }: WorkAttempt) => {
+      seen.push(`${job["name"]} ${attempt}`);
+      return answerOf(code, job);
     };
     const worker = await connect({ members: { a: server.address }, codec, work: { [kind]: handler } });
     onTestFinished(() => worker.close());
@@ -80,7 +80,7 @@ function withClient(namesVersions: boolean): StartWorker {
   };
 }
 
-/** Works as the workers of `hawser init` do: it answers in the version of the piece, and reports what a decoder throws. */
+/** Works as the workers of `hawser init` do: it answers in the version of the job, and reports what a decoder throws. */
 function overHttp(namesVersions: boolean): StartWorker {
   return async ({ url }, code, kind = "Charge") => {
     const seen: string[] = [];
@@ -91,12 +91,12 @@ function overHttp(namesVersions: boolean): StartWorker {
     const headers = { ...bytes, ...(namesVersions && { "work-versions": versions.join(", ") }) };
     const work = async () => {
       const { signal } = stopping;
-      const piece = await fetch(`${url}/work/${kind}?waitMs=300000`, { method: "POST", headers, signal });
-      if (piece.status !== 200) return stopping.abort();
-      const attempt = piece.headers.get("work-attempt");
-      const path = `${url}/work/${kind}/${piece.headers.get("work-id")}/${attempt}`;
+      const job = await fetch(`${url}/work/${kind}?waitMs=300000`, { method: "POST", headers, signal });
+      if (job.status !== 200) return stopping.abort();
+      const attempt = job.headers.get("work-attempt");
+      const path = `${url}/work/${kind}/${job.headers.get("work-id")}/${attempt}`;
       try {
-        const { version = 0, message } = codecs.work?.decode(new Uint8Array(await piece.arrayBuffer())) ?? {};
+        const { version = 0, message } = codecs.work?.decode(new Uint8Array(await job.arrayBuffer())) ?? {};
         seen.push(`${(message as AnyMessage)["name"]} ${attempt}`);
         const body = codecs.workResult?.encode(answerOf(code, message as AnyMessage), version).slice() ?? null;
         await fetch(`${path}/done`, { method: "POST", headers: bytes, body });
@@ -141,7 +141,7 @@ describe.each([
     expect(olds.flatMap((old) => old.seen).toSorted()).toEqual(["a 1", "b 1"]);
   });
 
-  test("gets a piece behind a long backlog that it cannot read, in few entries", async () => {
+  test("gets a job behind a long backlog that it cannot read, in few entries", async () => {
     const shop = await startShop(second);
     await shop.add("x", { currency: "USD", count: 1_500 });
     await shop.add("a");
@@ -194,7 +194,7 @@ test("an old HTTP worker without a name takes no backlog away from a new one", a
 });
 
 describe("a worker that is newer than the server's code", () => {
-  /** `runs` has the name of the piece for each call of a handler. */
+  /** `runs` has the name of the job for each call of a handler. */
   async function startWorker(address: string, answer: () => unknown, codec = second.clientCodec(2)) {
     const runs: unknown[] = [];
     const handler = async ({ name }: AnyMessage) => {
@@ -206,7 +206,7 @@ describe("a worker that is newer than the server's code", () => {
     return runs;
   }
 
-  test.each([{}, { note: "ignorable" }])("does its piece once, with the result %j", async (fields) => {
+  test.each([{}, { note: "ignorable" }])("does its job once, with the result %j", async (fields) => {
     const shop = await startShop(first);
     await shop.add("a");
     const runs = await startWorker(shop.server.address, () => ({ type: "Charged", ...fields }));
@@ -214,7 +214,7 @@ describe("a worker that is newer than the server's code", () => {
     expect([shop.ends, runs]).toEqual([["a done"], ["a"]]);
   });
 
-  test("does its piece once, although the old code has come back meanwhile", async () => {
+  test("does its job once, although the old code has come back meanwhile", async () => {
     const directory = newDirectory();
     const before = await startShop(second, { directory });
     const { address } = before.server;
@@ -234,7 +234,7 @@ describe("a worker that is newer than the server's code", () => {
   test.each([
     ["the old version cannot say its result", own, "tracked"],
     ["its codec writes only the new version", { ...own, work: { decode: own.work.decode } }, undefined],
-  ])("leaves the piece to another worker if %s", async (_, codec, tracking) => {
+  ])("leaves the job to another worker if %s", async (_, codec, tracking) => {
     const shop = await startShop(first);
     await shop.add("a", { kind: "Letter", timeoutMs: 500 });
     const runs = await startWorker(shop.server.address, () => ({ type: "Sent", postage: 1, tracking }), codec);
@@ -247,7 +247,7 @@ describe("a worker that is newer than the server's code", () => {
   });
 });
 
-test("an orderly stop takes back the pieces that were on their way to a poll", async () => {
+test("a clean shutdown takes back the jobs that were on their way to a poll", async () => {
   for (let turns = 0; turns < 6; turns++) {
     const directory = newDirectory();
     const before = await startShop(first, { directory });
@@ -267,14 +267,14 @@ test("an orderly stop takes back the pieces that were on their way to a poll", a
   }
 });
 
-test("a poll for JSON that names its versions gets no piece that they cannot say", async () => {
+test("a poll for JSON that names its versions gets no job that they cannot say", async () => {
   const { url, add } = await startShop(second);
   await add("x", { currency: "USD" });
   await add("a");
   const poll = (versions: string) => post(`${url}/work/Charge?waitMs=300000`, undefined, { "work-versions": versions });
   expect((await poll("1")).body).toMatchObject({ name: "a" });
-  const piece = await poll("1, 2");
-  expect([piece.body?.["currency"], piece.headers.get("work-attempt")]).toEqual(["USD", "1"]);
+  const job = await poll("1, 2");
+  expect([job.body?.["currency"], job.headers.get("work-attempt")]).toEqual(["USD", "1"]);
   expect((await poll("1..2")).body).toMatchObject({ status: 400, code: "ERR_BAD_REQUEST" });
 });
 
@@ -284,8 +284,8 @@ test("the error of a decoder, as a worker in Python reports it, costs no attempt
   await post(`${url}/work/Charge`);
   const problem = "WireError('ERR_WIRE_UNSUPPORTED_VERSION', 'frame.version', 0, 'is 2, expected 1')";
   expect((await post(`${url}/work/Charge/1/1/failed`, { problem })).status).toBe(204);
-  const piece = await post(`${url}/work/Charge`, undefined, { "work-versions": "2" });
-  expect([ends, piece.headers.get("work-attempt")]).toEqual([[], "1"]);
+  const job = await post(`${url}/work/Charge`, undefined, { "work-versions": "2" });
+  expect([ends, job.headers.get("work-attempt")]).toEqual([[], "1"]);
 });
 
 test("a handler that fails to decode something else has had its attempt", async () => {
@@ -296,7 +296,7 @@ test("a handler that fails to decode something else has had its attempt", async 
   expect(ends).toEqual(["a failed: frame.version is 77, expected 5"]);
 });
 
-test("a piece that waits for a new worker outlives its time limit and a restart", async () => {
+test("a job that waits for a new worker outlives its time limit and a restart", async () => {
   const directory = newDirectory();
   const before = await startShop(second, { directory });
   await before.add("x", { currency: "USD", timeoutMs: 300 });
@@ -310,7 +310,7 @@ test("a piece that waits for a new worker outlives its time limit and a restart"
   await expect.poll(() => [...before.ends, ...after.ends]).toEqual(["x done"]);
 });
 
-test("the key of a piece differs between stores, and is the same at both doors and after a restart", async () => {
+test("the key of a job differs between stores, and is the same at both doors and after a restart", async () => {
   const keyOverHttp = async ({ url }: Shop) => (await post(`${url}/work/Charge`)).headers.get("work-key");
   const directory = newDirectory();
   const [one, other] = [await startShop(first, { directory }), await startShop(first)];
@@ -328,7 +328,7 @@ test("the key of a piece differs between stores, and is the same at both doors a
   expect(await keyOverHttp(again)).toBe(String(keys[0]).replace(/1$/, "2"));
 });
 
-test("results that were ready during an outage count, and a piece that was never sent keeps its attempt", async () => {
+test("results that were ready during an outage count, and a job that was never sent keeps its attempt", async () => {
   const directory = newDirectory();
   const timeoutMs = 2_000;
   const before = await startShop(first, { directory });

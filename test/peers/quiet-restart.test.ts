@@ -14,7 +14,7 @@ import { Journal } from "../support/journal.ts";
 import { until } from "../support/until.ts";
 import { ConnectedClient } from "./connected-client.ts";
 
-test("an orderly restart, clients that connect again and probes of the ports raise no alarm", async () => {
+test("a clean restart, clients that connect again and probes of the ports raise no alarm", async () => {
   const directory = mkdtempSync(join(tmpdir(), "hawser-quiet-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const alarms: object[] = [];

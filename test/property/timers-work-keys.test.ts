@@ -9,7 +9,7 @@ import { seededRandom } from "../support/seeded-random.ts";
 const LIMITS = { workHeldMax: 2, serverRequestsPendingMax: 4 };
 const CAPABILITIES = ["a", "b"];
 
-interface ModelPiece {
+interface ModelJob {
   readonly options: Record<"attemptsMax" | "retryAfterMs" | "delayMs", number>;
   readonly capability: string;
   /** The attempts that have failed. */
@@ -25,7 +25,7 @@ class World {
   readonly #random: () => number;
   #timers = new Map<string, number>();
   readonly #keys = new Map<string, { command: string; result: string; until: number }>();
-  readonly #pieces = new Map<number, ModelPiece>();
+  readonly #jobs = new Map<number, ModelJob>();
   #view: { records: ReturnType<ScriptedTable["replicated"]["snapshot"]>; bytes: Uint8Array } | undefined;
 
   constructor(seed: number) {
@@ -127,20 +127,20 @@ class World {
     for (const [name] of due) this.#timers.delete(name);
   }
 
-  /** Attempts end in the order of their numbers, and a piece ends in exactly one call of the state machine. */
+  /** Attempts end in the order of their numbers, and a job ends in exactly one call of the state machine. */
   #checkEnds(effects: readonly StateEffect[], news: readonly string[]): void {
     const ends: string[] = [];
     for (const effect of effects) {
       if (effect.type !== "attemptEnded") continue;
       const { workId, attempt, outcome, problem } = effect;
-      const piece = this.#pieces.get(workId) as ModelPiece;
+      const job = this.#jobs.get(workId) as ModelJob;
       this.seen.add(`${outcome} ${problem?.slice(0, 12)}`);
-      expect(attempt).toBe(piece.failures + 1);
-      if (outcome !== "done") expect(outcome).toBe(attempt === piece.options.attemptsMax ? "failed" : "retried");
-      piece.failures += 1;
-      piece.notBefore = this.stage.now + piece.options.retryAfterMs * 2 ** (attempt - 1);
+      expect(attempt).toBe(job.failures + 1);
+      if (outcome !== "done") expect(outcome).toBe(attempt === job.options.attemptsMax ? "failed" : "retried");
+      job.failures += 1;
+      job.notBefore = this.stage.now + job.options.retryAfterMs * 2 ** (attempt - 1);
       if (outcome === "retried") continue;
-      this.#pieces.delete(workId);
+      this.#jobs.delete(workId);
       ends.push(outcome === "done" ? `done ${workId}` : `failed ${workId}: ${problem}`);
     }
     expect(news.filter((line) => !line.startsWith("fired"))).toEqual(ends);
@@ -166,10 +166,10 @@ class World {
       const [step, value] = [steps[position] as Step, returned[position]];
       if (step[0] === "set") this.#timers.set(step[1], now + Math.max(1, step[2]));
       else if (step[0] === "cancel") expect(value).toBe(this.#timers.delete(step[1]));
-      else if ((step[0] === "end" || step[0] === "complete") && value === true) this.#pieces.delete(step[1]);
+      else if ((step[0] === "end" || step[0] === "complete") && value === true) this.#jobs.delete(step[1]);
       else if (step[0] === "add" && step[2] !== undefined) {
-        const options = step[2] as ModelPiece["options"];
-        this.#pieces.set(value as number, {
+        const options = step[2] as ModelJob["options"];
+        this.#jobs.set(value as number, {
           options,
           capability: step[1],
           failures: 0,
@@ -182,29 +182,29 @@ class World {
   #checkWork(effects: readonly StateEffect[]): void {
     const { replicated, now } = this.stage;
     const records = [...replicated.snapshot()];
-    const pieces = records.filter((record) => record.type === "Work");
-    expect(pieces.filter(({ attempts }) => attempts).map(({ workId }) => workId)).toEqual([...this.#pieces.keys()]);
+    const jobs = records.filter((record) => record.type === "Work");
+    expect(jobs.filter(({ attempts }) => attempts).map(({ workId }) => workId)).toEqual([...this.#jobs.keys()]);
     expect(replicated.figures.timers).toBe(this.#timers.size);
     const counted = [...replicated.figures.work.values()].reduce(
       (sum, each) => sum + each.delayed + each.waiting + each.running,
       0,
     );
-    expect(counted).toBe(pieces.length);
-    const untils = [...pieces.flatMap(({ attempts }) => attempts?.until ?? []), ...this.#timers.values()];
+    expect(counted).toBe(jobs.length);
+    const untils = [...jobs.flatMap(({ attempts }) => attempts?.until ?? []), ...this.#timers.values()];
     expect(replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY).toBe(Math.min(...untils));
-    for (const [workId, { failures, notBefore }] of this.#pieces) {
+    for (const [workId, { failures, notBefore }] of this.#jobs) {
       const running = replicated.attempt(workId);
       if (running !== undefined) expect([running.attempt, now >= notBefore]).toEqual([failures + 1, true]);
     }
     for (const { sessionId, capabilities } of replicated.sessions.values()) {
       const workMax = Number(capabilities["zraft-work-max"] ?? Number.NaN);
       if (Number.isNaN(workMax)) continue;
-      const held = pieces.filter(({ holder, attempts }) => holder === sessionId && attempts?.stage !== "Taken");
+      const held = jobs.filter(({ holder, attempts }) => holder === sessionId && attempts?.stage !== "Taken");
       expect(held.length).toBeLessThanOrEqual(workMax);
       if (held.length === workMax || replicated.isSilentWorker(sessionId)) continue;
       // A worker with room leaves only suspects waiting, and only while it holds one.
       const hasSuspect = held.some(({ attempts }) => attempts?.lost);
-      const left = pieces.filter(
+      const left = jobs.filter(
         ({ capability, attempts }) => capability in capabilities && attempts?.stage === "Waiting",
       );
       expect(left.filter(({ attempts }) => !(hasSuspect && attempts?.lost))).toEqual([]);
@@ -214,7 +214,7 @@ class World {
   }
 
   #workId(): number {
-    return this.#pick([0, ...this.#pieces.keys()]) + this.#pick([0, 0, 1]);
+    return this.#pick([0, ...this.#jobs.keys()]) + this.#pick([0, 0, 1]);
   }
 
   #below(count: number): number {

@@ -6,7 +6,7 @@ import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-st
 import type { CommandContext, StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 import { tries } from "../support/effort.ts";
 
-/** Outboxes are full after a few pieces of work. */
+/** Outboxes are full after a few jobs. */
 const lowered = { ...limits, serverRequestsPendingMax: limits.workHeldMax + 2 };
 
 /**

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { describeWithReleasedSources, fcb8afe, runReleased } from "./released-code.ts";
 
 describeWithReleasedSources(fcb8afe, "fcb8afe, with a data directory of this one", (sources) => {
-  test("has every entry after a good stop, and refuses the directory after a crash", async () => {
+  test("has every entry after a clean shutdown, and refuses the directory after a crash", async () => {
     const place = mkdtempSync(join(tmpdir(), "hawser-older-"));
     onTestFinished(() => rmSync(place, { recursive: true }));
     const [stopped, crashed] = [join(place, "stopped"), join(place, "crashed")];

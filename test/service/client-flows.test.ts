@@ -86,14 +86,14 @@ test("code for any codec can pass on commands, results and options", () => {
   ).toBeFunction();
 });
 
-test("each handler of work has the types of its piece and its result", () => {
+test("each handler of work has the types of its job and its result", () => {
   expectTypeOf(async (members: Record<string, string>, codec: Shop) => {
     await connect({
       members,
       codec,
       work: {
-        async Charge(piece, { signal }) {
-          expectTypeOf(piece).toEqualTypeOf<Charge>();
+        async Charge(job, { signal }) {
+          expectTypeOf(job).toEqualTypeOf<Charge>();
           expectTypeOf(signal).toEqualTypeOf<AbortSignal>();
           return { type: "Charged" };
         },
@@ -109,7 +109,7 @@ test("each handler of work has the types of its piece and its result", () => {
     await connect({ members, codec, work: { Refund: async () => ({ type: "Charged" }) } });
     // @ts-expect-error -- the result is missing
     await connect({ members, codec, work: { Charge: async () => {} } });
-    await connect({ members, work: { resize: async (piece) => piece.slice(1), mail: async () => {} } });
+    await connect({ members, work: { resize: async (job) => job.slice(1), mail: async () => {} } });
     await connect({ members, work: { mail: () => Promise.reject(new Error("down")) } });
   }).toBeFunction();
 });

@@ -32,7 +32,7 @@ function tokenStore() {
   return { tokens, saveSession: (token: Uint8Array) => void tokens.push(token) };
 }
 
-/** Adds pieces of work for the client, and resolves when they wait in it. */
+/** Adds jobs for the client, and resolves when they wait in it. */
 async function giveWork(client: Client, texts: readonly string[]): Promise<void> {
   for (const text of texts) await submit(client, `work job ${text}`);
   await client.query(Buffer.from("count"));

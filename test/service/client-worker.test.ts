@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { until } from "../support/until.ts";
 import { bytesOf, openWorkshop, textOf } from "./workshop.ts";
 
-/** Adds a piece whose time limit is beyond the test's own, unless the options set one. */
+/** Adds a job whose time limit is beyond the test's own, unless the options set one. */
 function addWork(client: Client, text: string, options: WorkOptions = {}): Promise<Uint8Array> {
   return client.submit(bytesOf(`work job ${text} ${JSON.stringify({ timeoutMs: 1e9, retryAfterMs: 0, ...options })}`));
 }
@@ -61,7 +61,7 @@ test.each([undefined, 3, 1_000])(
   },
 );
 
-test("the successor of a cancelled piece waits for its handler", async () => {
+test("the successor of a cancelled job waits for its handler", async () => {
   const { open } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const worker = await open({ work });
@@ -74,7 +74,7 @@ test("the successor of a cancelled piece waits for its handler", async () => {
   await expect.poll(texts).toEqual(["a", "b"]);
 });
 
-test("a cancel fires the signal, and the next piece goes to a worker with a free place in its first attempt", async () => {
+test("a cancel fires the signal, and the next job goes to a worker with a free place in its first attempt", async () => {
   const { open, machine } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const busy = await open({ work });
@@ -100,7 +100,7 @@ test("the signal fires at the time limit, and a handler that hangs blocks no oth
     .toEqual([expect.stringContaining("hangs failed in attempt 1"), "good done in attempt 1: "]);
 });
 
-test("a piece runs once over lost connections, and its outcome waits for the next one", async () => {
+test("a job runs once over lost connections, and its outcome waits for the next one", async () => {
   const { open, openBehindProxy, proxy, machine } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const worker = await openBehindProxy({ work });
@@ -129,7 +129,7 @@ test("close() stops the handlers, and their attempts count", async () => {
   await expect.poll(() => machine.ends).toEqual(["a failed in attempt 1: the worker was closed"]);
 });
 
-test("drain() lets the handlers end, and leaves the other pieces their attempts", async () => {
+test("drain() lets the handlers end, and leaves the other jobs their attempts", async () => {
   const { open, machine, sessionCount } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const [worker, client] = [await open({ work, workConcurrency: 2 }), await open()];

@@ -69,7 +69,7 @@ test.each([
 
   await using other = await connect({ members, work: { job: () => {} } });
   expect(await other.submit(Buffer.from("buy"), { idempotencyKey: "k" })).toEqual(first);
-  // After a move the first worker still holds the piece. After a restore the other one gets it.
+  // After a move the first worker still holds the job. After a restore the other one gets it.
   if (keepSessions) {
     expect(events).toEqual(["fired near"]);
     finishers[0]?.();

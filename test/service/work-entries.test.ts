@@ -93,7 +93,7 @@ test("a server that stops writes the acknowledgements that wait", async () => {
   expect(server.sessions()[0]?.serverRequestsPending).toBe(0);
 });
 
-/** Also has work without options: `enqueue` adds a piece, whose payload is the command that completes it. */
+/** Also has work without options: `enqueue` adds a job, whose payload is the command that completes it. */
 class JobShop extends Workshop {
   override apply(command: Uint8Array, context: CommandContext): Uint8Array {
     const [verb, workId] = textOf(command).split(" ");

@@ -18,7 +18,7 @@ import { TcpProxy } from "../support/proxy.ts";
  */
 export class Workshop implements StateMachine {
   count = 0;
-  /** How each piece of work has ended. */
+  /** How each job has ended. */
   readonly ends: string[] = [];
 
   apply(command: Uint8Array, { work, changed }: CommandContext): Uint8Array {

@@ -49,7 +49,7 @@ export function club(runs: unknown[] = [], onRow?: (id: unknown, index: number) 
       },
     },
     queries: { Read: ({ table }, { tables }) => ({ type: "Seen", n: tables[table as "users"].size }) },
-    work: { Mail: { done: (_piece, _result, { tables }) => tables.people.put({ id: 9, mail: "mailed" }) } },
+    work: { Mail: { done: (_job, _result, { tables }) => tables.people.put({ id: 9, mail: "mailed" }) } },
     migrations: {
       2: {
         up: {

@@ -13,7 +13,7 @@ import type {
  *     timer KEY MS            sets KEY to "fired" after that time
  *     cancel KEY
  *     job KEY [BYTES]         work for the capability `job`: two attempts of 5 s, 1 s apart. KEY gets its result or problem
- *     drop ID                 cancels that piece of work
+ *     drop ID                 cancels that job
  *     who                     the result is the session's owner
  *
  *     get KEY                 the value. The value "broken" refuses the query, and "mine" gives the asker's owner

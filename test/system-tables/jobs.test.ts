@@ -88,7 +88,7 @@ describe("a handler that throws", () => {
     expect([rows("counts")[0]?.["mail"], states(jobs())]).toEqual([text, [...left, "2 waiting"]]);
   });
 
-  test("keeps a piece and a result that no chunk of a snapshot can hold together", async () => {
+  test("keeps a job and a result that no chunk of a snapshot can hold together", async () => {
     const long = "x".repeat(limits.payloadBytesMax - 100);
     const { run, take, jobs } = await begin(built, withMail({ done: () => JSON.parse("{") }));
     await run(({ work }) => work.add(mail(long)));

@@ -103,7 +103,7 @@ export interface Release {
   readonly stateMachine: StateMachine;
 }
 
-/** A piece of work that is done leaves an invoice with its number. `done` of a number above 1,000 adds the next piece. */
+/** A job that is done leaves an invoice with its number. `done` of a number above 1,000 adds the next job. */
 export function release(
   built: BuiltService<Types>,
   options: ServiceOptions = {},
@@ -166,7 +166,7 @@ interface Running {
   post(path: string, body?: object, key?: string): Promise<Answer>;
   submit(command: AnyMessage): Promise<Row>;
   counts(): Promise<Row>;
-  /** Does the next piece of a kind, and returns it. */
+  /** Does the next job of a kind, and returns it. */
   work(kind: string): Promise<Row>;
   stop(): Promise<void>;
 }

@@ -172,7 +172,7 @@ describe("over HTTP", () => {
 });
 
 describe("a full queue", () => {
-  test("drains although each piece adds the next step, and commands compete for its places", async () => {
+  test("drains although each job adds the next step, and commands compete for its places", async () => {
     withLimits({ workPendingMax: 20 });
     const running = await newStore()(release(first));
     await using client = await running.clientOf(1);
@@ -185,8 +185,8 @@ describe("a full queue", () => {
         () => {},
       );
     for (let round = 0; round < 6; round++) {
-      const pieces = Array.from({ length: 10 }, () => running.work("Charge"));
-      await Promise.all([...pieces, ...pieces.map((_, at) => order(100 + 10 * round + at))]);
+      const jobs = Array.from({ length: 10 }, () => running.work("Charge"));
+      await Promise.all([...jobs, ...jobs.map((_, at) => order(100 + 10 * round + at))]);
     }
     expect(accepted).toBe(0);
     while ((await running.work("Charge"))["n"] !== undefined);

@@ -118,7 +118,7 @@ test("a full store starts after a kill, takes rows after a deletion, and is refu
   ]);
 }, 180_000);
 
-test("a queue that fills the heap drains, though each piece adds a next step or a row", async () => {
+test("a queue that fills the heap drains, though each job adds a next step or a row", async () => {
   const { fill, add, members, client } = await start(newStore(), 36);
   let { count } = await fill("work", 500);
   while (await add("work", count, 10).then(Boolean, () => false)) count += 10;

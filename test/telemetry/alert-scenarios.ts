@@ -90,7 +90,7 @@ export const alertScenarios: readonly AlertScenario[] = [
   },
   {
     alert: "WorkFails",
-    title: "one piece fails for good, among many retries",
+    title: "one job fails for good, among many retries",
     series: {
       'hawser_server_work_attempts_total{job="kv",member="a",outcome="failed"}': growth([20, 0], [1, 1], [30, 0]),
       'hawser_server_work_attempts_total{job="kv",member="a",outcome="retried"}': growth([51, 100]),

@@ -80,7 +80,7 @@ export const alerts: readonly Alert[] = [
     expression: `max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or ${counted("hawser_server_divergences_total", "1h")}))`,
     for: "0s",
     meaning:
-      "This member (self), or a follower of this leader (other), has decided an entry otherwise than clients were told. Start that member again, so that it gets the leader's state, and mend the cause.",
+      "This member (self), or a follower of this leader (other), has diverged: its outcome of an entry differs from the one that clients got. Start that member again, so that it gets the leader's state, and mend the cause.",
     detail: 'The entry is {{ $value | printf "%.0f" }}.',
   },
   {
@@ -238,7 +238,7 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.work.attempts",
     expression: `max by (job) (${counted('hawser_server_work_attempts_total{outcome="failed"}', "15m")})`,
     for: "0s",
-    meaning: "The last attempt at a piece of work has failed. The leader's admin page shows the piece and its problem.",
+    meaning: "The last attempt at a job has failed. The leader's admin page shows the job and its problem.",
   },
   {
     name: "TimersHaveFailed",

@@ -76,7 +76,7 @@ test("with logSessionIds it tells sessions and clients apart, and still has no p
   expect(log).toContain(JSON.stringify(strangersKeys.publicKey).slice(1, -1));
 });
 
-test("a log names each timer and piece of work that has failed, and counts what it has left out by the stop", async () => {
+test("a log names each timer and job that has failed, and counts what it has left out by the stop", async () => {
   class Failing extends Pinboard {
     override timerFired(name: string): void {
       throw new Error(`no hold for ${name}`);

@@ -66,7 +66,7 @@ test.each(["directory", "backup", "final backup", "restored store"])(
   },
 );
 
-test("it names the entry that new code decides otherwise", async () => {
+test("it names the entry at which new code diverges", async () => {
   const { directory, held } = await busyShop();
   const stricter = (): StateMachine => {
     const machine = shop();
@@ -77,7 +77,7 @@ test("it names the entry that new code decides otherwise", async () => {
   };
   await expect(replay(stricter, { directory })).rejects.toMatchObject({
     code: "ERR_DIVERGED",
-    message: expect.stringContaining(`decides entry ${held.index} otherwise`),
+    message: expect.stringContaining(`diverges at entry ${held.index}`),
   });
 });
 

@@ -35,7 +35,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     watch ID PAYLOAD              it begins a watch
  *     next ID                       it waits for an answer of that watch
  *     unwatch ID                    it ends the watch
- *     done WORK RESULT              the handler of a piece of work returns; workMax=N makes the client a worker
+ *     done WORK RESULT              the handler of a job returns; workMax=N makes the client a worker
  *     throw WORK PROBLEM            it throws
  *     extend WORK 10s               it asks for more time
  *     drain                         the application wants no more work
@@ -80,7 +80,7 @@ export function clientConversation(): (command: string) => readonly string[] {
   let isObserved = false;
   /** The newest version of each server request that the application got. */
   const delivered = new Map<number, ClientEffect & { type: "deliver" }>();
-  /** The newest attempt at each piece of work whose handler was started. */
+  /** The newest attempt at each job whose handler was started. */
   const started = new Map<number, WorkRequest>();
   /** The answers that handlers have got in the present step. */
   const told: string[] = [];

@@ -22,8 +22,8 @@ import { arrow, formatClientMessage, formatServerMessage, formatValue, words } f
  *     lead a, lead nobody           the others follow, once they know it
  *     submit PAYLOAD                the application submits a command
  *     close                         it closes its client, which is hawser's
- *     stop a, kill a, start a       a server is stopped in good order, dies, or is started again; the others lead on as before
- *     hand over a b                 a is stopped in good order, and knows by then that b leads
+ *     stop a, kill a, start a       a server is stopped cleanly, dies, or is started again; the others lead on as before
+ *     hand over a b                 a is stopped cleanly, and knows by then that b leads
  *     stall, go on                  what is proposed waits, until it goes on
  *     advance 10s                   time passes
  *     quietly advance 10s           the same, without the attempts to connect

@@ -90,9 +90,9 @@ from members import Members, ServiceError, current_attempt
 
 members = Members.from_environment()
 class Supplier:
-    def fetch(self, piece):
+    def fetch(self, job):
         print(members.extend(current_attempt(), 7200))
-        return stock.Fetched(piece.count)
+        return stock.Fetched(job.count)
 service.Client(members.send).submit(stock.Order("slow", 1))
 members.work(service, "Fetch", Supplier())
 try:
@@ -116,11 +116,11 @@ var attempt context.Context
 
 type supplier struct{}
 
-func (supplier) Fetch(ctx context.Context, piece *stock.Fetch) (*stock.Fetched, error) {
+func (supplier) Fetch(ctx context.Context, job *stock.Fetch) (*stock.Fetched, error) {
 	left, err := service.Extend(ctx, 2*time.Hour)
 	fmt.Printf("%.1f\\n", left.Seconds())
 	attempt = ctx
-	return &stock.Fetched{Count: piece.Count}, err
+	return &stock.Fetched{Count: job.Count}, err
 }
 
 func main() {

@@ -170,7 +170,7 @@ export class Arena implements AsyncDisposable {
 const SERVERS: readonly string[] = ["a", "b", "c"];
 /** A small number, so that returning members load a snapshot as often as the log. */
 const SNAPSHOT_ENTRIES = 500;
-/** Two, so that a key and a piece of work can pass from one session to another. */
+/** Two, so that a key and a job can pass from one session to another. */
 const CHORE_CLIENTS = 2;
 const REST_TIMEOUT_MS = 15_000;
 const POLL_MS = 100;

@@ -38,7 +38,7 @@ export function checkChores({ events, answers, attempts, watched }: ChoreHistory
     broken("no timer fires early, and no command sees one that is overdue", ({ planned, timer }) =>
       timer.some(({ kind, value }) => (kind === "Fired") !== value >= (planned[0]?.value ?? 0)),
     ),
-    broken("a piece of work ends once", ({ work }) => work.length !== 1),
+    broken("a job ends once", ({ work }) => work.length !== 1),
     broken("work is done by a worker's result, or fails in its last attempt", ({ work }) =>
       work.some(({ serial, kind, value }) =>
         kind === "Done" ? !good.has(`${serial}/${value}`) : value !== attemptsMax,

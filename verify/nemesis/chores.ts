@@ -12,7 +12,7 @@ import type {
 /** What an event needs of its context. */
 export type EventContext = Pick<ApplyContext, "index" | "version" | "atUnixMs" | "changed">;
 
-/** The options of every piece of work. The time limit is shorter than most faults. */
+/** The options of every job. The time limit is shorter than most faults. */
 export const WORK_OPTIONS = { attemptsMax: 4, timeoutMs: 1_000, retryAfterMs: 100 } as const;
 
 /**

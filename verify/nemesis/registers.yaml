@@ -77,7 +77,7 @@ messages:
 
     Plan:
       tag: 0x50 # P
-      doc: Begin a chore, which has a timer and a piece of work. The result is Planned.
+      doc: Begin a chore, which has a timer and a job. The result is Planned.
       fields:
         serial: Serial
         afterMs: { type: u32, unit: ms, example: 500, doc: "When the timer fires." }

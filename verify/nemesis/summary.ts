@@ -53,7 +53,7 @@ export function failOverLine(strikes: readonly Strike[], history: readonly Opera
 export function choresLine({ events, answers, attempts, watched }: ChoreHistory): string {
   const of = (wanted: string) => number(events.filter(({ kind }) => kind === wanted).length);
   const timers = `${of("Fired")} timers fired, ${of("Cancelled")} cancelled`;
-  const work = `${of("Done")} pieces done, ${of("Failed")} failed, in ${number(attempts.length)} attempts`;
+  const work = `${of("Done")} jobs done, ${of("Failed")} failed, in ${number(attempts.length)} attempts`;
   return `${of("Planned")} chores with ${number(answers.length)} answers; ${timers}; ${work}; ${number(watched.flat().length)} answers of watches`;
 }
 

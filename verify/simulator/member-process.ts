@@ -129,7 +129,7 @@ export class MemberProcess extends SimulatedProcess {
     this.world.consensus.crashed(this);
   }
 
-  /** Stops in good order, and starts again soon. */
+  /** Shuts down cleanly, and starts again soon. */
   stop(): void {
     this.arrives(() => this.step({ type: "stop" }));
   }
@@ -374,7 +374,7 @@ export class MemberProcess extends SimulatedProcess {
     for (const { settle } of this.#barriers.splice(0)) settle({ error: new NotLeaderError() });
   }
 
-  /** Writes a snapshot piece by piece, as the real server does, while later entries are applied. */
+  /** Writes a snapshot job by job, as the real server does, while later entries are applied. */
   #save(settle: Settle): void {
     const { appliedIndex: index } = this.replicated;
     const { format } = this.replicated.service;
@@ -443,7 +443,7 @@ export class MemberProcess extends SimulatedProcess {
       case "propose":
         this.leases.proposed(effect.record);
         this.#hasRecords = true;
-        check(effect.record.type !== "Commands" || this.core.phase !== "draining", "orderly stop", () => {
+        check(effect.record.type !== "Commands" || this.core.phase !== "draining", "clean shutdown", () => {
           return `${this.memberId} accepts a command while it stops`;
         });
         return;

@@ -42,7 +42,7 @@ export type PromiseName =
   | "tried first"
   | "ready first"
   | "wrong state kept apart"
-  | "orderly stop"
+  | "clean shutdown"
   | "short log"
   | "sessions end"
   | "retired"

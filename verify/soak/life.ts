@@ -299,7 +299,7 @@ export class Life {
     }
   }
 
-  /** Does a piece of work, and reports it until there is an answer. */
+  /** Does a job, and reports it until there is an answer. */
   async #work(workId: number): Promise<void> {
     const { chance, watch } = this.surroundings;
     await delay(chance.below(WORK_MS_MAX));

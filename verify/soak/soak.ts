@@ -223,7 +223,7 @@ export class Soak {
     for (const problem of this.#book.held(sample.sessionIds, this.nowMs)) this.#trouble(problem);
     const { offered, finished, open, sessions } = sample.totals;
     if (offered !== finished + open) {
-      this.#trouble(`${offered} pieces of work were offered, ${finished} are done and ${open} are not`);
+      this.#trouble(`${offered} jobs were offered, ${finished} are done and ${open} are not`);
     }
     if (sessions !== sample.sessionIds.length) {
       this.#trouble(`the server has ${sample.sessionIds.length} sessions, and its state machine ${sessions}`);
@@ -246,7 +246,7 @@ export class Soak {
     for (const [index, isIdle] of idle.entries()) {
       if (!isIdle) this.#trouble(`clients ${CLIENTS[index]} have not ended their calls`);
     }
-    const before = await this.#totalsWhen(({ open }) => open === 0, WORK_MS, "pieces of work are not done");
+    const before = await this.#totalsWhen(({ open }) => open === 0, WORK_MS, "jobs are not done");
     if (this.#options.engine === "lmdb") {
       await this.#restart("SIGKILL");
       const after = (await this.#sampleServer())?.totals;

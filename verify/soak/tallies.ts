@@ -26,9 +26,9 @@ export function isRefusal(text: string): boolean {
 }
 
 const REFUSAL = "refused, as was asked for";
-const TOO_MUCH_WORK = "pieces of work are open";
+const TOO_MUCH_WORK = "jobs are open";
 
-/** The greatest number of waiting pieces of work. Further ones are refused. */
+/** The greatest number of waiting jobs. Further ones are refused. */
 const OPEN_WORK_MAX = 2_000;
 
 /** A tally for each session, which ends with it. The state does not grow with time, so any growth is a leak. */
@@ -138,7 +138,7 @@ export class Tallies implements TypedStateMachine<typeof serverCodec> {
 
   #finish(workId: number, { work }: TypedApplyContext<typeof serverCodec>): boolean {
     if (!work.complete(workId)) return false;
-    if (!this.#open.delete(workId)) this.#fault(`piece of work ${workId} was done twice`);
+    if (!this.#open.delete(workId)) this.#fault(`job ${workId} was done twice`);
     this.#finished += 1;
     return true;
   }

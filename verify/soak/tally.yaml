@@ -20,7 +20,7 @@ types:
     doc: "The number of a command, which is also the amount that it adds. It is unique in the session."
 
   Count: { type: i53, example: 17, doc: "A number of things." }
-  WorkId: { type: u53, range: 1.., example: 7, doc: "Names a piece of work: 1, 2, 3, …" }
+  WorkId: { type: u53, range: 1.., example: 7, doc: "Names a job: 1, 2, 3, …" }
   Filling: { type: bytes<u32>, length: ..2000000, example: hello, doc: "Makes a message long." }
   # lint: allow L020, the text that sessions have: see schema/log.yaml
   SessionId: { type: string<u8>, example: 0b9e2c64-5d0f-4c1a-9a37-6a5f1f0d7e21, doc: "Names a session." }
@@ -48,11 +48,11 @@ messages:
       tag: 4
       doc: Add work for any session that can do it. The result is Done.
       fields:
-        times: { type: u16, example: 3, doc: "How many pieces." }
+        times: { type: u16, example: 3, doc: "How many jobs." }
 
     Finish:
       tag: 5
-      doc: Say that a piece of work is done. The result is Done, with a count of one if the session had the work.
+      doc: Say that a job is done. The result is Done, with a count of one if the session had the work.
       fields:
         workId: WorkId
 
@@ -66,7 +66,7 @@ messages:
 
     Done:
       tag: 2
-      doc: The number of sent notices, or of added or finished pieces of work.
+      doc: The number of sent notices, or of added or finished jobs.
       fields:
         count: Count
 
@@ -107,7 +107,7 @@ messages:
 
     Work:
       tag: 2
-      doc: A piece of work for this session.
+      doc: A job for this session.
       fields:
         workId: WorkId
 
@@ -123,7 +123,7 @@ messages:
 
     OpenWork:
       tag: 2
-      doc: A piece of work that is not done.
+      doc: A job that is not done.
       fields:
         workId: WorkId
 
@@ -132,5 +132,5 @@ messages:
       doc: The totals of all sessions. This is the last record of a snapshot.
       fields:
         added: { type: Count, doc: "Commands that were counted." }
-        offered: { type: Count, doc: "Pieces of work that were added." }
-        finished: { type: Count, doc: "Pieces of work that were done." }
+        offered: { type: Count, doc: "Jobs that were added." }
+        finished: { type: Count, doc: "Jobs that were done." }

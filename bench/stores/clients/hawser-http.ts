@@ -38,11 +38,11 @@ export async function httpQueue(place: Place, { handle, completed }: JobHandlers
   let enqueued = 0;
   async function work(client: Client): Promise<void> {
     for (;;) {
-      const piece = await post(client, "/work/Job", undefined);
-      if (piece.status === 204) continue;
-      const { key, text } = fieldsOf(piece);
+      const job = await post(client, "/work/Job", undefined);
+      if (job.status === 204) continue;
+      const { key, text } = fieldsOf(job);
       handle(key, text);
-      const { "work-id": id, "work-attempt": attempt } = piece.headers;
+      const { "work-id": id, "work-attempt": attempt } = job.headers;
       assertSuccess(await post(client, `/work/Job/${id}/${attempt}/done`, {}));
       completed(key);
     }

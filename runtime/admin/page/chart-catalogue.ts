@@ -114,7 +114,7 @@ export const chartGroups: readonly ChartGroup[] = [
     heading: "Work and timers",
     charts: [
       {
-        title: "Pieces of work",
+        title: "Jobs",
         unit: "count",
         lines: [
           ["workWaiting", "waiting"],

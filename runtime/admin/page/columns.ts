@@ -59,7 +59,7 @@ export const COLUMNS: readonly Column[] = [
   },
   {
     title: "Work",
-    meaning: "Pieces of work that the session holds and has not completed.",
+    meaning: "Jobs that the session holds and has not completed.",
     sort: "workHeld",
     text: ({ workHeld }) => formatNumber(workHeld),
     isNumber: true,

@@ -90,7 +90,7 @@ const SIGNS: readonly Sign[] = [
     above: 0,
     text: "The state machine has a mistake. The server's log says where.",
   },
-  { series: "attemptsFailed", above: 0, text: "The last attempt at a piece of work has failed." },
+  { series: "attemptsFailed", above: 0, text: "The last attempt at a job has failed." },
   { series: "deadlinesOverdue", above: 10, text: "A timer or a deadline of work is more than 10 s late." },
   { series: "logLag", above: 1_000, text: "More than 1,000 log entries wait to be applied." },
   { series: "eventLoopP99", above: 0.1, text: "The process repeatedly stood still for more than 100 ms." },

@@ -34,7 +34,7 @@ export async function* readSnapshot(chunks: AsyncIterable<Uint8Array>, index: nu
   for await (const chunk of chunks) yield* readSnapshotChunk(chunk, index).records;
 }
 
-/** Other entries carry only checks and limits. They can follow the snapshot of a good stop. */
+/** Other entries carry only checks and limits. They can follow the snapshot of a clean shutdown. */
 export function mayChangeState({ records, service = [] }: AppliedEntry): boolean {
   return (
     records.length > 0 || service.some(({ type }) => type === "Wake" || type === "Version" || type === "EndSessions")

@@ -29,7 +29,7 @@ export interface LmdbEngineOptions {
  * Each entry is flushed to the disk before its proposal resolves. If the process is killed or the power fails, the next start
  * finds every acknowledged entry, once and in the same order. Every start begins a new term.
  *
- * New entries are in write-ahead files first, up to 12 MiB. A good stop moves them into LMDB, so that released versions of
+ * New entries are in write-ahead files first, up to 12 MiB. A clean shutdown moves them into LMDB, so that released versions of
  * hawser can use the directory.
  *
  * If the disk is full except for `limits.diskReserveBytes`, proposals fail with `UnavailableError` until there is space

@@ -34,7 +34,7 @@ import { WriteAheadContent } from "./write-ahead-content.ts";
  * and answers nobody.
  *
  * The store can always do without the files: it then gets all their entries, names none, and the files are removed. This
- * happens at a start, at a good stop, when somebody has removed or replaced a file, and when no new file can be made. In
+ * happens at a start, at a clean shutdown, when somebody has removed or replaced a file, and when no new file can be made. In
  * the last case new entries go straight into the store, which needs no further descriptor and no new name.
  *
  * A process removes only files that it knew before its last transaction, which is fenced. Others may be a successor's.

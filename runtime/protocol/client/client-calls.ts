@@ -313,7 +313,7 @@ export class ClientCalls {
   renew(error: SessionError): void {
     for (const call of this.#pending.all()) {
       const isUnsafe = call.type === "submit" ? call.extras?.idempotencyKey === undefined : call.isCarriedOver;
-      // A worker's report is about a piece of the old session.
+      // A worker's report is about a job of the old session.
       if ((call.inDoubt > 0 && isUnsafe) || call.callId === ownCallId) this.#endWithSession(call, error);
       call.isCarriedOver = true;
     }

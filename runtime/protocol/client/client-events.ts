@@ -64,13 +64,13 @@ export interface ClientSessionOptions {
   /** Whether the client begins a new session when the cluster has ended its session. */
   readonly renewSession?: boolean;
   /**
-   * How many pieces of work the application handles at once. Without it the client is no worker, and `startWork` passes
-   * on every piece that arrives, as a gateway needs it.
+   * How many jobs the application handles at once. Without it the client is no worker, and `startWork` passes
+   * on every job that arrives, as a gateway needs it.
    */
   readonly workMax?: number | undefined;
-  /** The versions of the application's schema in which a worker reads its pieces. */
+  /** The versions of the application's schema in which a worker reads its jobs. */
   readonly workVersions?: readonly number[] | undefined;
-  /** Whether the client is a gateway that follows the notices about work. It confirms each piece by a keep-alive. */
+  /** Whether the client is a gateway that follows the notices about work. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
   /** Whether the shell performs the effects `ask` and `stopAsking`. Without them a silent leader costs half a minute. */
   readonly asksForLeader?: boolean;
@@ -112,7 +112,7 @@ export type ClientEvent =
   | { readonly type: "nextAnswer"; readonly watchId: WatchId }
   /** The application ends a watch. */
   | { readonly type: "unwatch"; readonly watchId: WatchId }
-  /** The handler of a piece from `startWork` has ended. */
+  /** The handler of a job from `startWork` has ended. */
   | { readonly type: "workEnded"; readonly request: WorkRequest; readonly outcome: WorkOutcome }
   /** That handler asks for more time. `settle` gets the milliseconds that are left, or an error. It must not call the session. */
   | {
@@ -121,7 +121,7 @@ export type ClientEvent =
       readonly extension: Extension;
       readonly settle: (answer: number | Error) => void;
     }
-  /** The application wants no more work: close the client when the running pieces are reported. */
+  /** The application wants no more work: close the client when the running jobs are reported. */
   | { readonly type: "drain" }
   /** A message from the server has arrived. */
   | { readonly type: "received"; readonly version: ProtocolVersion; readonly message: ServerMessage }
@@ -182,18 +182,18 @@ export type ClientEffect =
   | { readonly type: "staleWatch"; readonly watchId: WatchId; readonly staleness: Staleness }
   /** End a watch. There is no error if the application has closed the client. */
   | { readonly type: "endWatch"; readonly watchId: WatchId; readonly error: RequestError | SessionError | undefined }
-  /** Run the handler of a piece of work, and report `workEnded` with the same `request`. */
+  /** Run the handler of a job, and report `workEnded` with the same `request`. */
   | {
       readonly type: "startWork";
       readonly request: WorkRequest;
-      /** The store that the piece belongs to, if the server has named it. */
+      /** The store that the job belongs to, if the server has named it. */
       readonly storeId?: string | undefined;
       /** For a gateway: the server has shown that this is no repetition after a handshake. */
       readonly isNew?: boolean | undefined;
     }
-  /** Tell the handler of a piece that the piece was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
+  /** Tell the handler of a job that the job was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
   | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }
-  /** Tell the handler of a piece that its attempt is over. */
+  /** Tell the handler of a job that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
   /** Report a change of the connection or the session. */
   | { readonly type: "report"; readonly status: ClientStatus };

@@ -53,7 +53,7 @@ import { ServerRequestInbox } from "./server-request-inbox.ts";
  * answer. The cluster applies a repeated command only once. The session ends when the application closes it or the
  * cluster ends it; until then the client replaces every lost connection. `LeaderSearch` looks for another leader while
  * the present one is silent. With `renewSession` a new session follows one that the cluster has ended.
- * `ClientWatches` has the application's watches, and `ClientWork` the pieces of work of a worker.
+ * `ClientWatches` has the application's watches, and `ClientWork` the jobs of a worker.
  *
  * From version 3 on the client remembers the newest entry of the log that it has seen, and continues its session only in
  * a store that has this entry (see `history.ts`).
@@ -83,7 +83,7 @@ export class ClientSession {
   #storeId: string | undefined;
   /** The last entry before the present connection, and whether its server sends notices about work. */
   #welcome = { index: 0, hasNotices: false };
-  /** Whether the present frame has brought a gateway a piece. */
+  /** Whether the present frame has brought a gateway a job. */
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
   #isGranted = false;
@@ -255,7 +255,7 @@ export class ClientSession {
     this.#save();
   }
 
-  /** Lets a worker start pieces and report outcomes. Its reports need request ids, like commands. */
+  /** Lets a worker start jobs and report outcomes. Its reports need request ids, like commands. */
   #proceed(work: ClientWork): void {
     const { size } = this.#calls;
     work.proceed(this.#now, this.#state.name === "connected");
@@ -501,7 +501,7 @@ export class ClientSession {
     this.#save();
   }
 
-  /** Ends a worker whose server cannot give it work. The session ends too, because it would collect pieces. */
+  /** Ends a worker whose server cannot give it work. The session ends too, because it would collect jobs. */
   #leaveOldServer(version: ProtocolVersion, continued: boolean): void {
     this.#output.speak(version);
     this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });

@@ -8,8 +8,8 @@ import type { ClientEvent } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 
-/** An attempt at a piece of work that the session holds. */
-interface Piece {
+/** An attempt at a job that the session holds. */
+interface Job {
   readonly request: WorkRequest;
   /** The end of its time limit. The cluster's own limit ends a little earlier. */
   endsAt: number;
@@ -20,15 +20,15 @@ interface Piece {
   awaited?: Set<Call>;
   readonly storeId: string | undefined;
   /** The newest repetition. If the report hands the attempt back, this may be the next attempt, which has the same number. */
-  again?: Piece;
+  again?: Job;
 }
 
 /**
- * The pieces of work of a worker, from their arrival until the cluster has confirmed their outcome.
+ * The jobs of a worker, from their arrival until the cluster has confirmed their outcome.
  *
- * A piece runs and is reported. A handler stops counting at its time limit, because one that hangs must not block the worker.
- * The handler of a cancelled piece counts until then, although the cluster has freed its place. A piece that finds `workMax`
- * handlers running is returned, so that its time does not pass here. Servers repeat pieces on every connection, so a piece is remembered until its report is answered.
+ * A job runs and is reported. A handler stops counting at its time limit, because one that hangs must not block the worker.
+ * The handler of a cancelled job counts until then, although the cluster has freed its place. A job that finds `workMax`
+ * handlers running is returned, so that its time does not pass here. Servers repeat jobs on every connection, so a job is remembered until its report is answered.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -37,13 +37,13 @@ export class ClientWork {
   readonly #calls: ClientCalls;
   readonly #output: ClientOutput;
   readonly #limits: ClientSessionLimits;
-  readonly #pieces = new Map<WorkId, Piece>();
-  readonly #waiting = new Set<Piece>();
-  readonly #running = new Set<Piece>();
+  readonly #jobs = new Map<WorkId, Job>();
+  readonly #waiting = new Set<Job>();
+  readonly #running = new Set<Job>();
   /** Outcomes that wait for a connection, or for room among the calls. */
-  readonly #unreported = new Map<Piece, WorkOutcome>();
+  readonly #unreported = new Map<Job, WorkOutcome>();
   /** The answers to extensions that the present event has brought: the milliseconds that are left, or an error. */
-  readonly #answers: (readonly [Piece, number | Error])[] = [];
+  readonly #answers: (readonly [Job, number | Error])[] = [];
   /** No time limit ends before this instant. */
   #dueFrom = Number.POSITIVE_INFINITY;
   #isDraining = false;
@@ -59,12 +59,12 @@ export class ClientWork {
 
   /** When a time limit may end; `undefined` if there is none. */
   get nextDeadline(): number | undefined {
-    return this.#pieces.size > 0 && Number.isFinite(this.#dueFrom) ? this.#dueFrom : undefined;
+    return this.#jobs.size > 0 && Number.isFinite(this.#dueFrom) ? this.#dueFrom : undefined;
   }
 
   /** Whether the worker was told to drain, and has nothing left to do. */
   get isDrained(): boolean {
-    return this.#isDraining && this.#pieces.size === 0;
+    return this.#isDraining && this.#jobs.size === 0;
   }
 
   /** Whether the cluster waits for an outcome, or may take one that is late. */
@@ -72,18 +72,18 @@ export class ClientWork {
     return this.#running.size > 0 || this.#unreported.size > 0;
   }
 
-  /** Takes a piece, unless it is a repetition. */
+  /** Takes a job, unless it is a repetition. */
   arrived(request: WorkRequest, storeId: string | undefined, now: number): void {
     const { workId, attempt, capability, timeout = Number.POSITIVE_INFINITY } = request;
-    const known = this.#pieces.get(workId);
+    const known = this.#jobs.get(workId);
     if (capability === cancelNotice && known !== undefined) this.#cancelled(known);
     if (timeout === 0) return;
-    const piece = { request, storeId, endsAt: now + timeout };
+    const job = { request, storeId, endsAt: now + timeout };
     if (known === undefined || known.request.attempt < attempt) {
       if (known !== undefined) this.#timedOut(known);
-      this.#take(piece);
+      this.#take(job);
     } else if (known.request.attempt === attempt) {
-      known.again = piece;
+      known.again = job;
     }
   }
 
@@ -94,28 +94,28 @@ export class ClientWork {
 
   /** Takes the outcome of a handler, unless the handler was stopped before. */
   ended(request: WorkRequest, outcome: WorkOutcome): void {
-    const piece = this.#pieces.get(request.workId);
-    if (piece?.request !== request || !this.#running.delete(piece)) return;
+    const job = this.#jobs.get(request.workId);
+    if (job?.request !== request || !this.#running.delete(job)) return;
     const error = outcome.type === "Done" ? tooLargeError(outcome.result) : undefined;
-    this.#unreported.set(piece, error === undefined ? outcome : failure(error));
+    this.#unreported.set(job, error === undefined ? outcome : failure(error));
   }
 
   /** The calls that a handler's request for more time needs: one, or none if its attempt is over. */
   extension({ request, extension, settle }: ClientEvent & { type: "extendWork" }, now: number): readonly Call[] {
-    const piece = this.#pieces.get(request.workId);
-    if (piece?.request !== request || !this.#running.has(piece)) {
+    const job = this.#jobs.get(request.workId);
+    if (job?.request !== request || !this.#running.has(job)) {
       settle(extension.timeLeftIn(undefined));
       return [];
     }
     const call: Call = new Call("submit", ownCallId, new Uint8Array(0), this.#limits.workReportTimeoutMs, (answer) => {
       const left = extension.timeLeftIn(answer as Uint8Array | Error);
-      piece.awaited?.delete(call);
-      this.#answers.push([piece, left]);
+      job.awaited?.delete(call);
+      this.#answers.push([job, left]);
       settle(left);
     });
     call.extras = { request: extension.report };
     // Otherwise a handler that keeps asking would never be stopped while it reaches no server.
-    if (now < piece.endsAt) piece.awaited = (piece.awaited ?? new Set()).add(call);
+    if (now < job.endsAt) job.awaited = (job.awaited ?? new Set()).add(call);
     return [call];
   }
 
@@ -124,103 +124,103 @@ export class ClientWork {
     this.#isDraining = true;
   }
 
-  /** Starts the pieces and sends the reports for which there is room. Call this after each event. */
+  /** Starts the jobs and sends the reports for which there is room. Call this after each event. */
   proceed(now: number, isConnected: boolean): void {
-    if (this.#answers.length > 0) for (const [piece, left] of this.#answers.splice(0)) this.#extended(piece, left, now);
-    for (const piece of this.#waiting) {
-      this.#waiting.delete(piece);
-      if (this.#isDraining || this.#running.size >= this.#workMax || piece.request.capability === recallNotice) {
-        this.#unreported.set(piece, { type: "Returned" });
+    if (this.#answers.length > 0) for (const [job, left] of this.#answers.splice(0)) this.#extended(job, left, now);
+    for (const job of this.#waiting) {
+      this.#waiting.delete(job);
+      if (this.#isDraining || this.#running.size >= this.#workMax || job.request.capability === recallNotice) {
+        this.#unreported.set(job, { type: "Returned" });
       } else {
-        this.#running.add(piece);
-        this.#output.add({ type: "startWork", request: piece.request, storeId: piece.storeId });
+        this.#running.add(job);
+        this.#output.add({ type: "startWork", request: job.request, storeId: job.storeId });
       }
     }
-    for (const [piece, outcome] of this.#unreported) {
+    for (const [job, outcome] of this.#unreported) {
       if (!isConnected || this.#calls.roomBeside(0, 0) === 0) break;
-      this.#report(piece, outcome, now);
+      this.#report(job, outcome, now);
     }
   }
 
   deadline(now: number): void {
     if (now < this.#dueFrom) return;
     let dueFrom = Number.POSITIVE_INFINITY;
-    for (const piece of this.#pieces.values()) {
-      if (piece.awaited?.size) continue;
-      if (piece.endsAt <= now) this.#timedOut(piece);
-      else dueFrom = Math.min(dueFrom, piece.endsAt);
+    for (const job of this.#jobs.values()) {
+      if (job.awaited?.size) continue;
+      if (job.endsAt <= now) this.#timedOut(job);
+      else dueFrom = Math.min(dueFrom, job.endsAt);
     }
     this.#dueFrom = Math.max(dueFrom, now + this.#limits.callScanMs);
   }
 
   /**
-   * Stops the handlers, and reports their attempts as failed. The end of the session returns the other pieces uncounted.
+   * Stops the handlers, and reports their attempts as failed. The end of the session returns the other jobs uncounted.
    */
   close(now: number, isConnected: boolean): void {
     const error = new RequestError("ERR_CLOSED", "unknown", "the worker was closed");
     this.#waiting.clear();
-    for (const piece of this.#running) this.#stop(piece, error);
+    for (const job of this.#running) this.#stop(job, error);
     this.proceed(now, isConnected);
     this.end(error);
   }
 
-  /** Stops the handlers and forgets all pieces, because the cluster gives them to others. */
+  /** Stops the handlers and forgets all jobs, because the cluster gives them to others. */
   end(error: RequestError | SessionError): void {
-    for (const piece of this.#running) this.#stop(piece, error);
-    for (const all of [this.#pieces, this.#waiting, this.#unreported]) all.clear();
+    for (const job of this.#running) this.#stop(job, error);
+    for (const all of [this.#jobs, this.#waiting, this.#unreported]) all.clear();
   }
 
-  #take(piece: Piece): void {
-    this.#pieces.set(piece.request.workId, piece);
-    this.#waiting.add(piece);
-    this.#dueFrom = Math.min(this.#dueFrom, piece.endsAt);
+  #take(job: Job): void {
+    this.#jobs.set(job.request.workId, job);
+    this.#waiting.add(job);
+    this.#dueFrom = Math.min(this.#dueFrom, job.endsAt);
   }
 
-  #extended(piece: Piece, left: number | Error, now: number): void {
-    if (typeof left === "number") piece.endsAt = Math.max(piece.endsAt, now + left);
-    this.#dueFrom = Math.min(this.#dueFrom, Math.max(piece.endsAt, now));
-    if (!isRequestError(left) || left.code !== "ERR_ATTEMPT_OVER" || !this.#running.has(piece)) return;
-    this.#output.add({ type: "cancelWork", request: piece.request, error: left });
+  #extended(job: Job, left: number | Error, now: number): void {
+    if (typeof left === "number") job.endsAt = Math.max(job.endsAt, now + left);
+    this.#dueFrom = Math.min(this.#dueFrom, Math.max(job.endsAt, now));
+    if (!isRequestError(left) || left.code !== "ERR_ATTEMPT_OVER" || !this.#running.has(job)) return;
+    this.#output.add({ type: "cancelWork", request: job.request, error: left });
   }
 
-  /** The piece is reported all the same, because the report shows the cluster that its place is free. */
-  #cancelled(piece: Piece): void {
-    if (this.#waiting.delete(piece)) this.#unreported.set(piece, { type: "Returned" });
-    if (!this.#running.has(piece)) return;
+  /** The job is reported all the same, because the report shows the cluster that its place is free. */
+  #cancelled(job: Job): void {
+    if (this.#waiting.delete(job)) this.#unreported.set(job, { type: "Returned" });
+    if (!this.#running.has(job)) return;
     const error = new RequestError("ERR_ABORTED", "unknown", "the work was cancelled");
-    this.#output.add({ type: "cancelWork", request: piece.request, error });
+    this.#output.add({ type: "cancelWork", request: job.request, error });
   }
 
   /** The report comes too late to count, but shows the cluster that this worker lives and can take more. */
-  #timedOut(piece: Piece): void {
-    this.#pieces.delete(piece.request.workId);
-    if (this.#waiting.delete(piece)) this.#unreported.set(piece, { type: "Returned" });
-    if (!this.#running.has(piece)) return;
-    this.#stop(piece, new RequestError("ERR_TIMEOUT", "unknown", "the attempt has reached its time limit"));
+  #timedOut(job: Job): void {
+    this.#jobs.delete(job.request.workId);
+    if (this.#waiting.delete(job)) this.#unreported.set(job, { type: "Returned" });
+    if (!this.#running.has(job)) return;
+    this.#stop(job, new RequestError("ERR_TIMEOUT", "unknown", "the attempt has reached its time limit"));
   }
 
-  #stop(piece: Piece, error: RequestError | SessionError): void {
-    this.#running.delete(piece);
-    this.#unreported.set(piece, failure(error));
-    this.#output.add({ type: "stopWork", request: piece.request, error });
+  #stop(job: Job, error: RequestError | SessionError): void {
+    this.#running.delete(job);
+    this.#unreported.set(job, failure(error));
+    this.#output.add({ type: "stopWork", request: job.request, error });
   }
 
-  #report(piece: Piece, outcome: WorkOutcome, now: number): void {
-    const { workId, attempt } = piece.request;
+  #report(job: Job, outcome: WorkOutcome, now: number): void {
+    const { workId, attempt } = job.request;
     const payload = outcome.type === "Done" ? outcome.result : new Uint8Array(0);
     const call = new Call("submit", ownCallId, payload, this.#limits.workReportTimeoutMs, (answer) => {
-      const isHeld = this.#pieces.get(workId) === piece;
+      const isHeld = this.#jobs.get(workId) === job;
       const isLost = isRequestError(answer) && (answer.code === "ERR_TIMEOUT" || answer.code === "ERR_DISCONNECTED");
       // A repetition is safe, because the cluster counts one report for each attempt. After an outage a late result counts too.
-      if (isLost && (isHeld || outcome.type === "Done")) this.#unreported.set(piece, outcome);
+      if (isLost && (isHeld || outcome.type === "Done")) this.#unreported.set(job, outcome);
       if (isLost || !isHeld) return;
-      this.#pieces.delete(workId);
-      const { again } = piece;
+      this.#jobs.delete(workId);
+      const { again } = job;
       const isApplied = !(answer instanceof Error) && this.#answerIndex > 0;
       if (isApplied && again !== undefined && again.request.logIndex >= this.#answerIndex) this.#take(again);
     });
     call.extras = { request: { type: "FinishWork", workId, attempt, outcome } };
-    this.#unreported.delete(piece);
+    this.#unreported.delete(job);
     this.#calls.add(call, now);
   }
 }

@@ -33,7 +33,7 @@ export function extensionOf(
 function timeLeftIn(answer: Uint8Array | Error | undefined): number | Error {
   if (answer === undefined) return attemptOver();
   if (answer instanceof Error) {
-    // A member that cannot extend takes the request for a report on a piece that does not exist.
+    // A member that cannot extend takes the request for a report on a job that does not exist.
     return answer.cause === "AttemptOver" ? new RequestError("ERR_UNSUPPORTED", "not-applied", UNSUPPORTED) : answer;
   }
   try {

@@ -110,7 +110,7 @@ export class EntryGuard {
 function divergedError(index: number): EngineError {
   return new EngineError(
     "ERR_DIVERGED",
-    `the state machine decides entry ${index} otherwise than clients were told. In a cluster with a leader, start ` +
+    `the state machine diverges at entry ${index}: clients got other outcomes. In a cluster with a leader, start ` +
       "this member again, and it gets the leader's state. Otherwise start the code that answered, and stop it " +
       `cleanly. To go on with this code's decisions and end all sessions, set acceptDivergence: ${index}`,
   );

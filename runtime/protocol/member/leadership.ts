@@ -160,7 +160,7 @@ export class Leadership {
     const idGap = member.replicated.service.owedGap ?? (guard.hasAccepted ? ACCEPTED_ID_GAP : undefined);
     if (idGap === undefined) return;
     const index = yield* commits.commit({ type: "EndSessions", idGap });
-    // The snapshot replaces the entries that this code decides otherwise, so no member needs the option again.
+    // The snapshot replaces the entries at which this code diverges, so no member needs the option again.
     if (guard.hasAccepted) yield* snapshots.saveAnswered(index);
     guard.hasAccepted = false;
   }

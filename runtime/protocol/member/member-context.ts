@@ -47,7 +47,7 @@ export class MemberContext {
     if (this.role.role !== "leader") throw new NotLeaderError(this.role.leader);
   }
 
-  /** Stops the member because of an error. A stop in good order goes on, because each of its waits has a limit. */
+  /** Stops the member because of an error. A clean shutdown goes on, because each of its waits has a limit. */
   fail(error: Error): void {
     if (this.phase === "stopped") return;
     this.failure = error;

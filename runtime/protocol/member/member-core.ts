@@ -1,6 +1,7 @@
 import { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
+import { type StoppingParts, shutDownCleanly } from "./clean-shutdown.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { EntryGuard } from "./entry-guard.ts";
@@ -10,7 +11,6 @@ import { Leadership } from "./leadership.ts";
 import { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
 import { NoteBoard } from "./note-board.ts";
-import { type StoppingParts, stopInOrder } from "./orderly-stop.ts";
 import { Orders } from "./orders.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import { ServiceTime } from "./service-time.ts";
@@ -27,7 +27,7 @@ import { VersionChanges } from "./version-changes.ts";
  *
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version that this
  * code can run, and no sessions from before a restore. `VersionChanges` puts a version in force when all members can run it and
- * its trial has passed. `Orders` proposes what operators want. `Snapshots` decides when the state is stored, and `stopInOrder` how a member leaves.
+ * its trial has passed. `Orders` proposes what operators want. `Snapshots` decides when the state is stored, and `shutDownCleanly` how a member leaves.
  *
  * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
  *
@@ -152,7 +152,7 @@ export class MemberCore {
         member.procedures.run(this.#answer(event.callId, event.call));
         return;
       case "stop":
-        if (member.phase === "serving") member.procedures.run(stopInOrder(this.#parts));
+        if (member.phase === "serving") member.procedures.run(shutDownCleanly(this.#parts));
         else if (member.phase === "starting") member.stop();
         return;
       case "failed":

@@ -90,7 +90,7 @@ export type MemberEvent =
   | { readonly type: "settled"; readonly requestId: number; readonly outcome: Outcome }
   /** The shell or an operator wants something. The effect `answer` follows, once. */
   | { readonly type: "call"; readonly callId: number; readonly call: MemberCall }
-  /** The member must stop, in good order if it serves. */
+  /** The member must stop, cleanly if it serves. */
   | { readonly type: "stop" }
   /** The engine or a listener has failed for good. */
   | { readonly type: "failed"; readonly error: Error };

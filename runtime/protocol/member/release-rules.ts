@@ -59,7 +59,7 @@ export function inability(
   return canRun ? undefined : { type: "version", version: inForce };
 }
 
-/** Says which earlier entry this member has decided otherwise than the leader, by the check of `entry`. */
+/** Says at which earlier entry this member has diverged from the leader, by the check of `entry`. */
 export function divergence(replicated: ReplicatedState, { check }: AppliedEntry): number | undefined {
   return check && replicated.service.checks.firstDifference(check);
 }

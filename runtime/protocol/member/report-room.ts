@@ -7,7 +7,7 @@ import { limits as sharedLimits } from "../shared/limits.ts";
 
 /**
  * Keeps room for what follows a worker's report. If a limit stopped `workDone`, the worker would have to repeat its effect,
- * and a full queue whose pieces each add a next step could never drain. So close to a limit, reports get entries of their own,
+ * and a full queue whose jobs each add a next step could never drain. So close to a limit, reports get entries of their own,
  * in which that limit is higher. Commands never get this room.
  */
 export class ReportRoom {
@@ -34,13 +34,13 @@ export class ReportRoom {
     const bytesMin = sharedLimits.payloadBytesMax;
     let raised: LoggedValues | undefined;
     for (const [name, used, reserve] of [
-      ["workPendingMax", workCount, Math.max(limits.workPendingMax / 2, PIECES_MIN)],
+      ["workPendingMax", workCount, Math.max(limits.workPendingMax / 2, JOBS_MIN)],
       ["workPendingBytesMax", workBytes, Math.max(limits.workPendingBytesMax / 2, bytesMin)],
       ["timersBytesMax", timerBytes, Math.max(limits.timersBytesMax / 16, bytesMin)],
       ["tablesBytesMax", this.#migrator?.rowBytes ?? 0, Math.max(limits.tablesBytesMax / 16, bytesMin)],
     ] as const) {
       if (used + reserve / 8 < limits[name]) continue;
-      // The piece that ends is still counted during its call. Even with the reserve used up, it can add one piece.
+      // The job that ends is still counted during its call. Even with the reserve used up, it can add one job.
       const least = name === "workPendingMax" ? used + 1 : 0;
       raised = { ...(raised ?? limits), [name]: Math.max(limits[name] + reserve, least) };
     }
@@ -72,4 +72,4 @@ function isCommand({ type }: LogRecord): boolean {
   return type === "Commands";
 }
 
-const PIECES_MIN = 1_000;
+const JOBS_MIN = 1_000;

@@ -15,7 +15,7 @@ export interface KeepingParts {
 
 export function keptMessages({ work, timers, keys }: KeepingParts, nowUnixMs: number): KeptMessages {
   return {
-    work: () => work.pieces(),
+    work: () => work.jobs(),
     *timerNames() {
       for (const record of timers.view()) if (record.type === "Timer") yield record.name;
     },
@@ -27,8 +27,8 @@ export function keptMessages({ work, timers, keys }: KeepingParts, nowUnixMs: nu
  * Writes waiting work and kept results in the version that has just begun, so that code without the other version can
  * read them. No digest has these bytes, so a member of an earlier release, which leaves them as they are, still agrees.
  */
-export function reword({ work, keys, service }: KeepingParts, { piece, result }: Rewording, nowUnixMs: number): void {
-  work.reword(piece);
+export function reword({ work, keys, service }: KeepingParts, { job, result }: Rewording, nowUnixMs: number): void {
+  work.reword(job);
   if (result === undefined) return;
   let marks: KeyMarks | undefined;
   for (const key of liveKeys(keys, nowUnixMs)) {

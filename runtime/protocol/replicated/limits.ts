@@ -11,14 +11,14 @@ export class ReplicatedLimits {
    */
   readonly serverRequestsPendingMax: number = 10_000;
   /**
-   * Number of unfinished pieces of work of all sessions. Beyond this limit `add` returns undefined to the state
+   * Number of unfinished jobs of all sessions. Beyond this limit `add` returns undefined to the state
    * machine.
    */
   readonly workPendingMax: number = 100_000;
   /** Bytes of the payloads of that work, which every member holds in memory. */
   readonly workPendingBytesMax: number = 256 * MiB;
   /**
-   * Number of pieces of work with one capability that a session holds at a time. This is enough to keep a client busy
+   * Number of jobs with one capability that a session holds at a time. This is enough to keep a client busy
    * over a slow network. It is also low enough that a slow client delays little, and that new clients get work.
    */
   readonly workHeldMax: number = 16;

@@ -3,13 +3,13 @@ import { isBytes } from "../shared/own-bytes.ts";
 import { legible } from "../shared/refusal.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { ChangeCollector } from "./entry-changes.ts";
+import { planOf } from "./job.ts";
 import type { WithLimits } from "./limits-in-force.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import { type ChangedParts, StagedChanges } from "./staged-changes.ts";
 import type { ApplyContext, CommandContext, SessionInfo, StateMachine, Timers, Work } from "./state-machine.ts";
 import type { SystemCalls, WithSystemCalls } from "./system-calls.ts";
-import { planOf } from "./work-piece.ts";
 
 /** What `MachineCalls` needs from the replicated state. */
 export interface CallParts extends ChangedParts {

@@ -2,12 +2,12 @@ import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { givenBytes } from "../shared/own-bytes.ts";
 import { legible, refusalOf } from "../shared/refusal.ts";
 import { refusePromise } from "./application-bytes.ts";
+import type { Job } from "./job.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkContext } from "./state-machine.ts";
 import { isMistake } from "./state-machine-report.ts";
 import type { ErrorPlace } from "./system-calls.ts";
-import type { Piece } from "./work-piece.ts";
 
 /**
  * Tells the state machine of everything that is not a command. An error that it throws is reported and does not stop the
@@ -47,15 +47,15 @@ export class MachineEvents {
   }
 
   /** Returns the reason if the state machine refuses the result. */
-  workDone(piece: Piece, result: Uint8Array, session: SessionInfo): string | undefined {
-    const context = Object.assign(withPiece(this.#calls.beginEvent(), piece), { session });
+  workDone(job: Job, result: Uint8Array, session: SessionInfo): string | undefined {
+    const context = Object.assign(withJob(this.#calls.beginEvent(), job), { session });
     try {
-      refusePromise(this.#machine.workDone?.(givenBytes(piece.payload), result, context), "workDone");
+      refusePromise(this.#machine.workDone?.(givenBytes(job.payload), result, context), "workDone");
     } catch (thrown) {
       this.#calls.drop();
       const error = legible(thrown);
       if (!isMistake(error)) return refusalOf(error);
-      this.#report({ event: "workDone", workId: piece.workId, capability: piece.capability }, session.sessionId, error);
+      this.#report({ event: "workDone", workId: job.workId, capability: job.capability }, session.sessionId, error);
       // `workFailed` may store the reason, and the texts of such errors differ between versions of Node.
       return `workDone has failed with a ${(error as Error).constructor.name}, which the server has reported`;
     }
@@ -63,9 +63,9 @@ export class MachineEvents {
     return undefined;
   }
 
-  workFailed(piece: Piece, problem: string): void {
-    this.#notify({ event: "workFailed", workId: piece.workId, capability: piece.capability }, undefined, (context) =>
-      this.#machine.workFailed?.(givenBytes(piece.payload), problem, withPiece(context, piece)),
+  workFailed(job: Job, problem: string): void {
+    this.#notify({ event: "workFailed", workId: job.workId, capability: job.capability }, undefined, (context) =>
+      this.#machine.workFailed?.(givenBytes(job.payload), problem, withJob(context, job)),
     );
   }
 
@@ -85,6 +85,6 @@ export class MachineEvents {
 }
 
 /** Extends the context, because spreading it into another object takes ten times as long. */
-function withPiece(context: ApplyContext, { workId, capability, begun, policy }: Piece): WorkContext {
+function withJob(context: ApplyContext, { workId, capability, begun, policy }: Job): WorkContext {
   return Object.assign(context, { workId, capability, attempt: begun, policy });
 }

@@ -82,7 +82,7 @@ export interface KeptMessages {
 }
 
 export interface Rewording {
-  piece(payload: Uint8Array): Uint8Array;
+  job(payload: Uint8Array): Uint8Array;
   /** Only a way back has it. Returns `undefined` for a result that stays as it is. */
   readonly result: ((result: Uint8Array) => RewordedResult | undefined) | undefined;
 }

@@ -33,7 +33,7 @@ export class OutcomeChecks {
     return { index: left === undefined ? appliedIndex : left.index - 1, outcomes };
   }
 
-  /** The first entry that this member has decided otherwise than the leader who wrote the check. */
+  /** The first entry at which this member has diverged from the leader who wrote the check. */
   firstDifference(check: OutcomeCheck): number | undefined {
     let position = 0;
     for (const theirs of check.outcomes) {

@@ -1,9 +1,9 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { continuedCrc32 } from "../../wire/index.ts";
+import type { WorkPlan } from "./job.ts";
 import type { AttemptEnded } from "./state-effect.ts";
 import type { WorkId } from "./state-machine.ts";
-import type { WorkPlan } from "./work-piece.ts";
 
 /** Continues a CRC-32 with more bytes. It is never called with none. */
 export type Crc32 = (bytes: Uint8Array, soFar: number) => number;

@@ -278,12 +278,12 @@ export class ReplicatedState {
     return guardOf(this.#stateMachine);
   }
 
-  /** @internal The kind of a piece of work that is not done. */
+  /** @internal The kind of a job that is not done. */
   capabilityOf(workId: WorkId): string | undefined {
     return this.#work.get(workId)?.capability;
   }
 
-  /** Number of pieces of work that a session holds. */
+  /** Number of jobs that a session holds. */
   workHeldBy({ sessionId }: Pick<SessionInfo, "sessionId">): number {
     const load = this.#work.routes.loadOf(sessionId);
     return load === undefined ? 0 : load.held.size + load.taken.size;
@@ -294,7 +294,7 @@ export class ReplicatedState {
     return this.#work.attempt(workId);
   }
 
-  /** The running attempts that a session gets as `WorkRequest`, oldest piece first. */
+  /** The running attempts that a session gets as `WorkRequest`, oldest job first. */
   attemptsOf(sessionId: SessionId): readonly RunningAttempt[] {
     return this.#work.attemptsOf(sessionId);
   }
@@ -331,7 +331,7 @@ export class ReplicatedState {
   }
 
   /**
-   * @internal Like `restore`, for records that arrive one by one. Millions of keys or pieces of work take several times their memory
+   * @internal Like `restore`, for records that arrive one by one. Millions of keys or jobs take several times their memory
    * as records, so a member must not collect them first.
    */
   restoring(appliedIndex: number): Restoring<SnapshotRecord> {
@@ -562,7 +562,7 @@ export interface StateFigures {
   readonly keyBytes: number;
   /** The unfinished work of each capability that has some. Later entries change the map. */
   readonly work: ReadonlyMap<string, WorkCounts>;
-  /** Number of pieces whose last attempt has failed, since the store began. */
+  /** Number of jobs whose last attempt has failed, since the store began. */
   readonly workFailed: number;
 }
 

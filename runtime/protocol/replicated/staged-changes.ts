@@ -1,5 +1,6 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOfPayload } from "./application-bytes.ts";
+import { checkStorableCapability, type WorkPlan } from "./job.ts";
 import { limitError, moreRoom, type ReplicatedLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
@@ -7,7 +8,6 @@ import type { Session } from "./session.ts";
 import type { WorkId } from "./state-machine.ts";
 import type { ResumedJob } from "./system-calls.ts";
 import { checkTimerName, firingTime, type TimerTable, timerBytes } from "./timer-table.ts";
-import { checkStorableCapability, type WorkPlan } from "./work-piece.ts";
 import type { SendWork, WorkQueue } from "./work-queue.ts";
 
 /** The parts of the replicated state that a call of the state machine changes. */
@@ -45,7 +45,7 @@ export class StagedChanges {
   /** The places in outboxes that are promised to staged sends, and that work must not take. */
   readonly #promised = new Map<Session, number>();
   readonly #ended = new Set<WorkId>();
-  /** The length of each added piece. */
+  /** The length of each added job. */
   readonly #addedBytes = new Map<WorkId, number>();
   #idsTaken = 0;
   #bytesChange = 0;
@@ -73,7 +73,7 @@ export class StagedChanges {
     const { work, limits } = this.#parts;
     checkStorableCapability(capability);
     const taken = this.#idsTaken;
-    if (this.#pieceCount >= limits.workPendingMax) return undefined;
+    if (this.#jobCount >= limits.workPendingMax) return undefined;
     const workId = work.lastWorkId + taken + 1;
     const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
     if (this.#idsTaken !== taken) throw new TypeError("the function that creates a payload must not add work");
@@ -88,7 +88,7 @@ export class StagedChanges {
   hasRoomForJob(byteLength: number): boolean {
     const { work, limits } = this.#parts;
     return (
-      this.#pieceCount < limits.workPendingMax &&
+      this.#jobCount < limits.workPendingMax &&
       work.bytes + this.#bytesChange + byteLength <= limits.workPendingBytesMax
     );
   }
@@ -112,7 +112,7 @@ export class StagedChanges {
     return true;
   }
 
-  /** Ends a piece. With `holder`, only if that session held it when the call began. */
+  /** Ends a job. With `holder`, only if that session held it when the call began. */
   end(workId: WorkId, holder?: SessionId): boolean {
     const { work } = this.#parts;
     const bytes = this.#addedBytes.get(workId) ?? work.get(workId)?.payload.length;
@@ -192,7 +192,7 @@ export class StagedChanges {
     this.#timerBytesChange = 0;
   }
 
-  get #pieceCount(): number {
+  get #jobCount(): number {
     return this.#parts.work.size + this.#addedBytes.size - this.#ended.size;
   }
 

@@ -26,7 +26,7 @@ export type StateMachineReport =
       readonly event?: "versionChanged" | "timerFired" | "workDone" | "workFailed";
       /** The name of the timer that has fired. In a service it is the kind and the parts of the key, as an array in JSON. */
       readonly timer?: string;
-      /** The piece of work that has ended. */
+      /** The job that has ended. */
       readonly workId?: number;
       readonly capability?: string;
       /** Set if the service keeps the event, and calls its handler again. */

@@ -1,11 +1,11 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import type { Job } from "./job.ts";
 import type { ReplicatedLimits } from "./limits.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { SessionInfo, WorkId } from "./state-machine.ts";
 import { type Line, lineOf, WaitingWork } from "./work-lines.ts";
-import type { Piece } from "./work-piece.ts";
 import { WorkTurns } from "./work-turns.ts";
 import { GatewayWorker, SessionWorker, type Worker, Workload } from "./workers.ts";
 
@@ -34,31 +34,31 @@ export interface Withdrawal {
 export type RouteRecord = SnapshotRecord & { readonly type: "Worker" | "Route" | "SilentWorker" };
 
 /**
- * Decides which session gets which piece of work.
+ * Decides which session gets which job.
  *
- * The oldest waiting piece goes to the next session in turn that has the capability and room for it. Turns begin in the
- * order in which the sessions were created; a session that receives a piece moves to the end. A session that has no room
- * in its outbox, or that must not get this piece, is skipped and keeps its place.
+ * The oldest waiting job goes to the next session in turn that has the capability and room for it. Turns begin in the
+ * order in which the sessions were created; a session that receives a job moves to the end. A session that has no room
+ * in its outbox, or that must not get this job, is skipped and keeps its place.
  *
- * Invariant: while a piece waits, no session can take it.
+ * Invariant: while a job waits, no session can take it.
  */
 export class WorkRoutes {
   readonly #parts: RouteParts;
-  readonly #give: (piece: Piece, worker: Worker) => boolean;
+  readonly #give: (job: Job, worker: Worker) => boolean;
   readonly #routes = new Map<string, Route>();
   /** The sessions with each capability, oldest first. So a new route does not look at every session. */
   readonly #capable = new Map<string, Set<SessionId>>();
   readonly #loads = new Map<SessionId, Workload>();
   /**
    * The sessions that get no work until their next record. A dead worker keeps its session until the lease ends, and
-   * would use up the attempts of one piece after the other meanwhile.
+   * would use up the attempts of one job after the other meanwhile.
    */
   readonly #silent = new Set<SessionId>();
   /** The withdrawals of the last entry that had any. They are no state; only the leader reads them. */
   #withdrawn: { readonly index: number; readonly all: Withdrawal[] } = { index: 0, all: [] };
 
-  /** `give`: hands a piece to a worker, and sets its stage and holder. Returns false if the session has no room. */
-  constructor(parts: RouteParts, give: (piece: Piece, worker: Worker) => boolean) {
+  /** `give`: hands a job to a worker, and sets its stage and holder. Returns false if the session has no room. */
+  constructor(parts: RouteParts, give: (job: Job, worker: Worker) => boolean) {
     this.#parts = parts;
     this.#give = give;
   }
@@ -71,7 +71,7 @@ export class WorkRoutes {
     return this.#silent.size > 0 && this.#silent.has(sessionId);
   }
 
-  /** The workers and gateways that can take another piece of a capability. */
+  /** The workers and gateways that can take another job of a capability. */
   takersOf(capability: string): Iterable<Worker> {
     return this.#routes.get(capability)?.turns ?? [];
   }
@@ -81,46 +81,46 @@ export class WorkRoutes {
     return this.#withdrawn.index === index ? this.#withdrawn.all : [];
   }
 
-  /** Lets a piece wait. It is given out by `assign`. */
-  enqueue(piece: Piece): void {
-    this.#route(piece.capability).waiting.add(piece);
+  /** Lets a job wait. It is given out by `assign`. */
+  enqueue(job: Job): void {
+    this.#route(job.capability).waiting.add(job);
   }
 
-  /** Takes a piece out of its line or away from its holder. Call this before the piece changes, and `refill` after. */
-  withdraw(piece: Piece): Workload | undefined {
-    const route = this.#routes.get(piece.capability);
-    route?.waiting.delete(piece);
-    const load = piece.holder === undefined ? undefined : this.#loads.get(piece.holder);
-    if (piece.policy !== undefined) this.#noteWithdrawal(piece, load);
-    if (load === undefined || load.taken.delete(piece) || !load.held.delete(piece)) return undefined;
-    load.suspects.delete(piece);
+  /** Takes a job out of its line or away from its holder. Call this before the job changes, and `refill` after. */
+  withdraw(job: Job): Workload | undefined {
+    const route = this.#routes.get(job.capability);
+    route?.waiting.delete(job);
+    const load = job.holder === undefined ? undefined : this.#loads.get(job.holder);
+    if (job.policy !== undefined) this.#noteWithdrawal(job, load);
+    if (load === undefined || load.taken.delete(job) || !load.held.delete(job)) return undefined;
+    load.suspects.delete(job);
     const worker = route?.workers.get(load.sessionId);
     if (worker !== undefined) worker.heldCount -= 1;
     return load;
   }
 
-  /** Gives out work after a piece was withdrawn. `load`: the session that has room now. */
-  refill(piece: Piece, load: Workload | undefined): void {
+  /** Gives out work after a job was withdrawn. `load`: the session that has room now. */
+  refill(job: Job, load: Workload | undefined): void {
     if (load !== undefined) {
       this.#updateTurns(load);
-      if (piece.policy !== undefined || this.#heldMaxOf(load) !== undefined) this.offerTo(load.sessionId);
+      if (job.policy !== undefined || this.#heldMaxOf(load) !== undefined) this.offerTo(load.sessionId);
     }
-    this.assign(piece.capability);
+    this.assign(job.capability);
   }
 
-  /** Notes that a piece has not killed its worker. */
-  clearOfSuspicion(piece: Piece): void {
-    const load = piece.holder === undefined ? undefined : this.#loads.get(piece.holder);
-    if (load?.suspects.delete(piece)) this.offerTo(load.sessionId);
+  /** Notes that a job has not killed its worker. */
+  clearOfSuspicion(job: Job): void {
+    const load = job.holder === undefined ? undefined : this.#loads.get(job.holder);
+    if (load?.suspects.delete(job)) this.offerTo(load.sessionId);
   }
 
-  /** Gives out waiting pieces for as long as a session can take them. */
+  /** Gives out waiting jobs for as long as a session can take them. */
   assign(capability: string): void {
     const route = this.#routes.get(capability);
     if (route === undefined) return;
     let stuck: Line[] | undefined;
-    for (let piece = route.waiting.oldest(); piece !== undefined; piece = route.waiting.oldest(stuck)) {
-      if (!this.#assignPiece(route, piece)) stuck = [...(stuck ?? []), lineOf(piece)];
+    for (let job = route.waiting.oldest(); job !== undefined; job = route.waiting.oldest(stuck)) {
+      if (!this.#assignJob(route, job)) stuck = [...(stuck ?? []), lineOf(job)];
     }
     // Applications choose the names and could add ever more.
     if (route.workers.size + route.demands.size + route.waiting.size === 0) this.#routes.delete(capability);
@@ -138,7 +138,7 @@ export class WorkRoutes {
     for (const capability of capabilities) this.assign(capability);
   }
 
-  /** Sets how many more pieces a gateway wants. */
+  /** Sets how many more jobs a gateway wants. */
   demand(session: SessionInfo, capability: string, count: number): void {
     const route = count > 0 ? this.#route(capability) : this.#routes.get(capability);
     if (route === undefined) return;
@@ -220,10 +220,10 @@ export class WorkRoutes {
   }
 
   /** Replaces the routes by those of a snapshot. The sessions must already be restored. */
-  restore(records: readonly RouteRecord[], pieces: readonly Piece[]): void {
+  restore(records: readonly RouteRecord[], jobs: readonly Job[]): void {
     this.clear();
     const { sessions } = this.#parts;
-    const routed = pieces.filter(({ stage }) => stage === "Waiting" || stage === "Held");
+    const routed = jobs.filter(({ stage }) => stage === "Waiting" || stage === "Held");
     for (const named of [...records, ...routed]) {
       if ("capability" in named && !this.#routes.has(named.capability)) this.#routes.set(named.capability, newRoute());
     }
@@ -234,15 +234,15 @@ export class WorkRoutes {
       if (record.type === "Worker") this.#restoreTurn(record, session);
       else this.#silent.add(session.sessionId);
     }
-    for (const piece of pieces) {
-      const holder = piece.holder === undefined ? undefined : sessions.get(piece.holder);
-      if (piece.stage === "Waiting") this.enqueue(piece);
-      else if (holder !== undefined && piece.stage === "Taken") this.#load(holder).taken.add(piece);
-      else if (holder !== undefined) hold(this.#workerOf(holder, piece.capability), piece);
+    for (const job of jobs) {
+      const holder = job.holder === undefined ? undefined : sessions.get(job.holder);
+      if (job.stage === "Waiting") this.enqueue(job);
+      else if (holder !== undefined && job.stage === "Taken") this.#load(holder).taken.add(job);
+      else if (holder !== undefined) hold(this.#workerOf(holder, job.capability), job);
     }
   }
 
-  #noteWithdrawal({ workId, begun, stage }: Piece, load: Workload | undefined): void {
+  #noteWithdrawal({ workId, begun, stage }: Job, load: Workload | undefined): void {
     const { index } = this.#parts.entry;
     if (this.#withdrawn.index !== index) this.#withdrawn = { index, all: [] };
     const heldBy = stage === "Held" && load?.way === "pushed" ? load.sessionId : undefined;
@@ -259,17 +259,17 @@ export class WorkRoutes {
     return this.#route(capability).workers.get(sessionId) as SessionWorker;
   }
 
-  #assignPiece(route: Route, piece: Piece): boolean {
-    const line = lineOf(piece);
+  #assignJob(route: Route, job: Job): boolean {
+    const line = lineOf(job);
     for (const worker of route.turns) {
-      if (!worker.accepts(line) || !this.#give(piece, worker)) continue;
-      route.waiting.delete(piece);
+      if (!worker.accepts(line) || !this.#give(job, worker)) continue;
+      route.waiting.delete(job);
       route.turns.remove(worker);
       if (worker.way !== "pulled") {
-        hold(worker, piece);
+        hold(worker, job);
         this.#updateTurns(worker.load);
       } else {
-        worker.load.taken.add(piece);
+        worker.load.taken.add(job);
         worker.wanted -= 1;
         if (worker.wanted > 0) route.turns.add(worker);
         else dropDemand(route, worker);
@@ -349,9 +349,9 @@ export class WorkRoutes {
 interface Route {
   /** Every session with the capability. */
   readonly workers: Map<SessionId, SessionWorker>;
-  /** The gateways that want pieces. */
+  /** The gateways that want jobs. */
   readonly demands: Map<SessionId, GatewayWorker>;
-  /** The workers and gateways that can take another piece. */
+  /** The workers and gateways that can take another job. */
   readonly turns: WorkTurns;
   readonly waiting: WaitingWork;
 }
@@ -360,10 +360,10 @@ function newRoute(): Route {
   return { workers: new Map(), demands: new Map(), turns: new WorkTurns(), waiting: new WaitingWork() };
 }
 
-function hold(worker: SessionWorker, piece: Piece): void {
+function hold(worker: SessionWorker, job: Job): void {
   worker.heldCount += 1;
-  worker.load.held.add(piece);
-  if (piece.lost > 0) worker.load.suspects.add(piece);
+  worker.load.held.add(job);
+  if (job.lost > 0) worker.load.suspects.add(job);
 }
 
 function dropDemand(route: Route, worker: GatewayWorker): void {

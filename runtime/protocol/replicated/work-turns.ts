@@ -2,7 +2,7 @@ import type { Worker } from "./workers.ts";
 
 /**
  * The workers that can take work, in the order of their turns. This is a linked list because workers leave and return
- * after every few pieces. A `Set` used like that becomes slow, since a search from its front passes the deleted
+ * after every few jobs. A `Set` used like that becomes slow, since a search from its front passes the deleted
  * entries.
  */
 export class WorkTurns {

@@ -1,13 +1,13 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { askedWorkMax } from "../shared/negotiation.ts";
+import type { Job } from "./job.ts";
 import type { SessionInfo } from "./state-machine.ts";
 import { type Line, lineOf } from "./work-lines.ts";
-import type { Piece } from "./work-piece.ts";
 
 /**
  * A taker of the work of one capability. Its `way` says how a job reaches it:
  *
- * - `request`: as a server request in the session's outbox. A command ends the piece. Work without counted attempts
+ * - `request`: as a server request in the session's outbox. A command ends the job. Work without counted attempts
  *   takes this way to every session, and never goes to a gateway.
  * - `pushed`: the leader sends it from the queue for as long as the attempt runs. `FinishWork` ends the attempt.
  * - `pulled`: like `pushed`, but a gateway has asked for it by `TakeWork`, and the attempt outlives the gateway's session.
@@ -17,18 +17,18 @@ export type Worker = SessionWorker | GatewayWorker;
 /** The work of one session, over all capabilities. */
 export class Workload {
   readonly sessionId: SessionId;
-  /** How many pieces the session takes at once, if it has said so. Jobs are pushed to such a session. */
+  /** How many jobs the session takes at once, if it has said so. Jobs with counted attempts are pushed to such a session. */
   readonly heldMax: number | undefined;
   readonly way: "request" | "pushed";
   /** The session's place in the work of each capability that it has. */
   readonly workers: Set<SessionWorker> = new Set();
-  /** The pieces that end with the session. */
-  readonly held: Set<Piece> = new Set();
-  /** Held pieces that may have killed a worker. */
-  readonly suspects: Set<Piece> = new Set();
-  /** The capabilities of which the session wants work as a gateway, and the pieces that it has taken so. */
+  /** The jobs that end with the session. */
+  readonly held: Set<Job> = new Set();
+  /** Held jobs that may have killed a worker. */
+  readonly suspects: Set<Job> = new Set();
+  /** The capabilities of which the session wants work as a gateway, and the jobs that it has taken so. */
   readonly demands: Set<GatewayWorker> = new Set();
-  readonly taken: Set<Piece> = new Set();
+  readonly taken: Set<Job> = new Set();
 
   constructor({ sessionId, capabilities }: SessionInfo) {
     this.sessionId = sessionId;
@@ -55,7 +55,7 @@ class Turn {
 /** A session that has the capability. */
 export class SessionWorker extends Turn {
   readonly way: Workload["way"] = this.load.way;
-  /** Number of pieces of this capability that the session holds. */
+  /** Number of jobs of this capability that the session holds. */
   heldCount = 0;
 
   accepts(line: Line): boolean {
@@ -65,13 +65,13 @@ export class SessionWorker extends Turn {
   }
 }
 
-/** A gateway that wants pieces of the capability. */
+/** A gateway that wants jobs of the capability. */
 export class GatewayWorker extends Turn {
   readonly way = "pulled";
-  /** How many more pieces the gateway wants. */
+  /** How many more jobs the gateway wants. */
   wanted = 0;
 
-  /** Only a time limit could get a piece back from a gateway, so it takes no piece without one. */
+  /** Only a time limit could get a job back from a gateway, so it takes no job without one. */
   accepts(line: Line): boolean {
     return line !== "uncounted";
   }

@@ -8,7 +8,7 @@ export interface StateSizes {
   readonly tables: TableSizes | undefined;
   readonly timerBytes: number;
   readonly timerHeapBytes: number;
-  readonly pieces: number;
+  readonly jobs: number;
   readonly keys: number;
 }
 
@@ -115,7 +115,7 @@ export class HeapBudget {
     return limits;
   };
 
-  /** A queue must be able to drain when the heap is full, and the handler of a piece needs room before the piece leaves it. */
+  /** A queue must be able to drain when the heap is full, and the handler of a job needs room before the job leaves it. */
   #roomForReports({ records }: NextEntry): number {
     const has = (type: LogRecord["type"]) => records.some((record) => record.type === type);
     if (!has("FinishWork") || has("Commands")) return 0;
@@ -159,15 +159,15 @@ interface Part {
 
 /** Work comes first. A part passes the room that it does not want on to the later ones, and tables want most. */
 function partsOf(sizes: StateSizes): readonly Part[] {
-  const { tables, timerBytes, timerHeapBytes, pieces } = sizes;
+  const { tables, timerBytes, timerHeapBytes, jobs } = sizes;
   const extra = tables?.failureHeapBytes === undefined ? 0 : FAILED_TIMER_RATIO;
   const parts: Part[] = [
     {
       limit: "workPendingMax",
-      size: pieces,
-      heapBytes: pieces * PIECE_BYTES,
-      firstRatio: PIECE_BYTES,
-      worstRatio: PIECE_BYTES,
+      size: jobs,
+      heapBytes: jobs * JOB_BYTES,
+      firstRatio: JOB_BYTES,
+      worstRatio: JOB_BYTES,
     },
     {
       limit: "timersBytesMax",
@@ -224,8 +224,8 @@ const PART_FACTOR = 31;
 
 /** The code and the objects of a server without state. */
 const PROCESS_BYTES = 16 * 2 ** 20;
-/** A piece with a payload of up to 64 bytes, and its record during a snapshot. V8 keeps longer payloads outside the heap. */
-const PIECE_BYTES = 850;
+/** A job with a payload of up to 64 bytes, and its record during a snapshot. V8 keeps longer payloads outside the heap. */
+const JOB_BYTES = 850;
 /** The row of a failed timer has its name twice. */
 const FAILED_TIMER_RATIO = 2;
 /** A session with its lease and a few answers, without its connection. */

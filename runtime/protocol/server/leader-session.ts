@@ -6,7 +6,7 @@ import { reservedPrefix } from "../shared/negotiation.ts";
 import type { ServerOutput } from "./server-output.ts";
 
 /**
- * A session in which the leader itself acts as a gateway. The log has no record by which a leader hands a piece of work back,
+ * A session in which the leader itself acts as a gateway. The log has no record by which a leader hands a job back,
  * but any gateway may. The request ids of another session belong to its client, so the leader needs a session of its own.
  *
  * It begins with its first request. One that a leader leaves behind expires like any other.
@@ -40,14 +40,14 @@ export class LeaderSession {
     this.#output.propose({ type: "FinishWork", ...this.#next(), workId, attempt, outcome, isGateway: true });
   }
 
-  /** Asks for more pieces of a capability. */
+  /** Asks for more jobs of a capability. */
   take(capability: string, more: number): void {
     const load = this.#sessionId === undefined ? undefined : this.#replicated.work.routes.loadOf(this.#sessionId);
     const wanted = [...(load?.demands ?? [])].find((demand) => demand.capability === capability)?.wanted ?? 0;
     this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: Math.min(wanted + more, COUNT_MAX) });
   }
 
-  /** Takes the oldest pieces that wait at that point of the log, up to this number, and leaves no demand behind. */
+  /** Takes the oldest jobs that wait at that point of the log, up to this number, and leaves no demand behind. */
   sweep(capability: string, count: number): void {
     for (let rest = count; rest > 0; rest -= COUNT_MAX) {
       this.#output.propose({ type: "TakeWork", ...this.#next(), capability, count: Math.min(rest, COUNT_MAX) });

@@ -1,9 +1,9 @@
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated/protocol/messages.ts";
+import type { Job } from "../replicated/job.ts";
 import { askingOf } from "../replicated/session.ts";
 import type { RunningAttempt, StateEffect } from "../replicated/state-effect.ts";
 import { allowsExtensions, extensionIn } from "../replicated/work-extensions.ts";
 import { lineOf } from "../replicated/work-lines.ts";
-import type { Piece } from "../replicated/work-piece.ts";
 import { askedWorkVersions, takesNotices } from "../shared/negotiation.ts";
 import { cancelNotice, readsIn, recallNotice } from "../shared/work-notices.ts";
 import { LeaderSession, leaderOwner } from "./leader-session.ts";
@@ -19,7 +19,7 @@ export interface WorkParts extends DeliveryParts {
   readonly options: Pick<ServerEndpointOptions, "newSessionId" | "stateMachine">;
   readonly entryUnixMs: () => number;
   readonly sessionOf: (sessionId: SessionId) => LiveSession | undefined;
-  /** Lets a worker that has returned a piece get work again. */
+  /** Lets a worker that has returned a job get work again. */
   readonly heard: (session: LiveSession) => void;
 }
 
@@ -30,10 +30,10 @@ export interface WorkParts extends DeliveryParts {
  * attempt that is not returned. The leader knows these things, and acts with the records that any member applies:
  *
  * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose place the
- *   handler of a cancelled piece still has (`recallNotice`).
+ *   handler of a cancelled job still has (`recallNotice`).
  * - What a gateway has taken and has not got, the leader returns itself (`LeaderSession`).
- * - A piece that came back unread is taken out of the queue until a worker can read it (`ParkedWork`). So is one whose
- *   result has a version that the service cannot read. The pieces behind it are taken in growing numbers (`Backlog`), because
+ * - A job that came back unread is taken out of the queue until a worker can read it (`ParkedWork`). So is one whose
+ *   result has a version that the service cannot read. The jobs behind it are taken in growing numbers (`Backlog`), because
  *   each one that passes the worker costs two entries.
  * - No time limit passes while one of these records is on its way, or while a worker may be returning from an outage
  *   (`WorkGrace`), unless a command meets a due timer.
@@ -55,7 +55,7 @@ export class LeaderWork {
   readonly #untold = new Map<SessionId, WorkContent[]>();
   /** The cancelled attempts whose handlers may still run, with their time limits, for each worker. */
   readonly #lingering = new Map<SessionId, Map<WorkId, number>>();
-  /** How many pieces of each capability have come back unread, and are not asked for yet. */
+  /** How many jobs of each capability have come back unread, and are not asked for yet. */
   readonly #unread = new Map<string, number>();
   readonly #backlogs = new Map<string, Backlog>();
   /** When the leader's session ends if it has nothing to do, or is replaced after a failure. */
@@ -87,7 +87,7 @@ export class LeaderWork {
     return sessionId === this.#own.sessionId;
   }
 
-  /** Begins a leadership. The pieces that earlier leaders have parked return to the queue. */
+  /** Begins a leadership. The jobs that earlier leaders have parked return to the queue. */
   start(now: number): void {
     const { replicated, entryUnixMs } = this.#parts;
     this.#grace.began(now, entryUnixMs());
@@ -171,7 +171,7 @@ export class LeaderWork {
 
   // ---------------------------------------------------------------- entries
 
-  /** Notes the attempts that an entry has ended. Call this before `assigned`, because a cancel frees the place for the next piece. */
+  /** Notes the attempts that an entry has ended. Call this before `assigned`, because a cancel frees the place for the next job. */
   applying(effects: readonly StateEffect[], now: number): void {
     const { replicated, sessionOf, heard } = this.#parts;
     this.#grace.applied();
@@ -197,10 +197,10 @@ export class LeaderWork {
   assigned(session: LiveSession, attempt: RunningAttempt, now: number): void {
     const { replicated } = this.#parts;
     const { workId, endsAtUnixMs } = attempt;
-    const piece = replicated.work.get(workId);
+    const job = replicated.work.get(workId);
     const running = replicated.attempt(workId);
     const isRunning = running?.attempt === attempt.attempt && running.endsAtUnixMs === endsAtUnixMs;
-    const isOwn = piece?.holder === session.sessionId || piece?.holder === undefined;
+    const isOwn = job?.holder === session.sessionId || job?.holder === undefined;
     if (!isRunning || !isOwn || this.#attempts.has(workId)) {
       if (session.isGateway) this.#delivery.add(session, () => overNotice(attempt), now);
       return;
@@ -210,9 +210,9 @@ export class LeaderWork {
       this.#park(followed, this.#troubleOf(workId), now);
       return;
     }
-    if (piece?.stage === "Taken") this.#awaitConfirmation(followed);
+    if (job?.stage === "Taken") this.#awaitConfirmation(followed);
     const isQueued = this.#delivery.add(session, (at) => this.#contentOf(session, followed, true, at), now);
-    if (!isQueued && piece?.stage === "Taken") this.#handBack(followed, now);
+    if (!isQueued && job?.stage === "Taken") this.#handBack(followed, now);
   }
 
   /** Notes the new time limit of an attempt. */
@@ -223,7 +223,7 @@ export class LeaderWork {
     if (followed.isReported !== true && followed.state !== "returning") followed.excusedUntil = undefined;
   }
 
-  /** Returns parked pieces to the queue as far as workers that read them have room. Call this after each entry. */
+  /** Returns parked jobs to the queue as far as workers that read them have room. Call this after each entry. */
   applied(now: number): void {
     this.#isApplying = false;
     if (this.#parked.size === 0 || !this.#own.isSettled) return;
@@ -240,7 +240,7 @@ export class LeaderWork {
 
   /** Sends every running attempt of a session that has a new connection. */
   redeliver(session: LiveSession, now: number): void {
-    // A session that the present entry has created gets its pieces by `assigned`.
+    // A session that the present entry has created gets its jobs by `assigned`.
     if (this.#isApplying && this.#isNew(session)) return;
     const { sessionId } = session;
     const untold = this.#untold.get(sessionId) ?? [];
@@ -275,7 +275,7 @@ export class LeaderWork {
     return attempts.length > 0 && attempts.every(isUnsent);
   }
 
-  /** Notes a keep-alive, by which a gateway confirms the pieces that it has got. */
+  /** Notes a keep-alive, by which a gateway confirms the jobs that it has got. */
   keptAlive({ sessionId }: LiveSession): void {
     for (const followed of this.#unconfirmed.get(sessionId) ?? []) {
       if (followed.state !== "unconfirmed") continue;
@@ -289,7 +289,7 @@ export class LeaderWork {
     const logged = request.type === "FinishWork" ? this.#reported(session, request, now) : request;
     const reads = request.type === "TakeWork" ? readsIn(request.capability) : undefined;
     if (reads !== undefined) this.#wording.declare(session.sessionId, reads.capability, reads);
-    // After any other record the worker gets work again, and the unread pieces would be first.
+    // After any other record the worker gets work again, and the unread jobs would be first.
     if (logged.type === "TakeWork" || logged.outcome.type !== "Returned") this.#takeUnread(now);
     return logged;
   }
@@ -307,7 +307,7 @@ export class LeaderWork {
     const { attempt, sessionId, state, excusedUntil } = followed;
     if (state === "parked" || this.#isUnconfirmed(followed)) return true;
     if (excusedUntil !== undefined) return now < excusedUntil;
-    // The piece waits behind long frames, and will be recalled when they have left.
+    // The job waits behind long frames, and will be recalled when they have left.
     const isQueued = state === "unsent" && this.#parts.sessionOf(sessionId)?.connection !== undefined;
     return isQueued && unixMs < attempt.endsAtUnixMs + this.#parts.limits.workGraceMinMs;
   }
@@ -349,8 +349,8 @@ export class LeaderWork {
   #heardOf(session: LiveSession, named: Pick<FinishWork, "workId" | "attempt">, now: number): Followed | undefined {
     const { replicated, limits } = this.#parts;
     const attempt = replicated.attempt(named.workId);
-    const piece = replicated.work.get(named.workId);
-    const mayEnd = piece?.stage === "Taken" ? session.isGateway : piece?.holder === session.sessionId;
+    const job = replicated.work.get(named.workId);
+    const mayEnd = job?.stage === "Taken" ? session.isGateway : job?.holder === session.sessionId;
     if (attempt?.attempt !== named.attempt || !mayEnd) return undefined;
     const followed = this.#attempts.get(named.workId) ?? this.#follow(attempt, session.sessionId, "inherited");
     followed.excusedUntil = now + limits.workGraceMinMs;
@@ -358,12 +358,12 @@ export class LeaderWork {
     return followed;
   }
 
-  /** Notes a result in a version that the service cannot read. The worker is not to do the piece again and again. */
+  /** Notes a result in a version that the service cannot read. The worker is not to do the job again and again. */
   #couldNotAnswer({ sessionId, isGateway }: LiveSession, followed: Followed): void {
     const { sessions, service } = this.#parts.replicated;
     const trouble = this.#troubleOf(followed.attempt.workId);
     followed.isRecalled = true;
-    // Such a worker answers in the version of its piece, and may have got it before a way back.
+    // Such a worker answers in the version of its job, and may have got it before a way back.
     const mayAdapt = isGateway || askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
     if (mayAdapt && trouble.isAskedAgain !== true) {
       trouble.isAskedAgain = true;
@@ -379,7 +379,7 @@ export class LeaderWork {
     return unanswered?.version === this.#parts.replicated.service.version && unanswered.by.includes(sessionId);
   }
 
-  /** Learns from a failure what its worker reads. Returns false if the worker has decoded the piece. */
+  /** Learns from a failure what its worker reads. Returns false if the worker has decoded the job. */
   #couldNotDecode(session: LiveSession, followed: Followed, problem: string): boolean {
     const { attempt } = followed;
     const wording = followed.wording ?? this.#wordingFor(session, attempt);
@@ -419,7 +419,7 @@ export class LeaderWork {
     const { attempt, state } = followed;
     const { workId, capability } = attempt;
     if (this.#attempts.get(workId) !== followed || state === "returning") {
-      // A gateway counts the pieces that it has asked for, and would wait for this one for ever.
+      // A gateway counts the jobs that it has asked for, and would wait for this one for ever.
       return session.isGateway ? overNotice(attempt) : undefined;
     }
     if (this.#isDismissed(session, capability)) return undefined;
@@ -472,7 +472,7 @@ export class LeaderWork {
     this.#lingering.set(sessionId, all.set(attempt.workId, endsAtUnixMs));
   }
 
-  /** Whether the handlers of cancelled pieces leave a worker no place for another piece. */
+  /** Whether the handlers of cancelled jobs leave a worker no place for another job. */
   #isFull({ sessionId }: LiveSession): boolean {
     const lingering = this.#lingering.get(sessionId);
     if (lingering === undefined || lingering.size === 0) return false;
@@ -489,7 +489,7 @@ export class LeaderWork {
   #isLate({ attempt, state }: Followed, restMs: number, isNew: boolean, now: number): boolean {
     const timeoutMs = this.#parts.replicated.work.get(attempt.workId)?.policy?.timeoutMs ?? 0;
     if (restMs > 0 && timeoutMs - restMs <= Math.max(timeoutMs * LATE_PART, LATE_MIN_MS)) return false;
-    // A piece that kills its worker must reach its time limit, although the worker continues its session each time.
+    // A job that kills its worker must reach its time limit, although the worker continues its session each time.
     if (state === "sent") return this.#grace.covers(attempt, false, now);
     if (!isNew) return true;
     // If every commit or the worker's link takes this long, no later try would be better.
@@ -521,7 +521,7 @@ export class LeaderWork {
     this.#unread.set(capability, (this.#unread.get(capability) ?? 0) + 1);
     const read = this.#troubles.get(workId)?.unnamedRead;
     const { parkedCount = 0, isMixed = false } = this.#backlogs.get(capability) ?? {};
-    // A worker that has refused a field of JSON has said nothing about other pieces.
+    // A worker that has refused a field of JSON has said nothing about other jobs.
     const unnamedRead = read?.length === 0 ? undefined : read;
     this.#backlogs.set(capability, { sessionId, unnamedRead, parkedCount, isMixed });
   }
@@ -532,7 +532,7 @@ export class LeaderWork {
     if (backlog?.unnamedRead !== undefined) backlog.isMixed ||= this.#wouldComeBack(attempt, backlog.unnamedRead);
   }
 
-  /** Whether a piece that the leader has taken has come back unread, or would. */
+  /** Whether a job that the leader has taken has come back unread, or would. */
   #isUnread(attempt: RunningAttempt): boolean {
     if (this.#troubles.get(attempt.workId)?.isUnread === true) return true;
     const backlog = this.#backlogs.get(attempt.capability);
@@ -542,7 +542,7 @@ export class LeaderWork {
     return true;
   }
 
-  /** Whether the worker that was the last to return a piece of this capability unread would return this one. */
+  /** Whether the worker that was the last to return a job of this capability unread would return this one. */
   #wouldComeBack(attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): boolean {
     const backlog = this.#backlogs.get(attempt.capability);
     const session = backlog && this.#parts.sessionOf(backlog.sessionId);
@@ -551,7 +551,7 @@ export class LeaderWork {
     return this.#wording.for(session, attempt, unnamedRead) === undefined;
   }
 
-  /** Returns the parked pieces whose time has come, and takes those again that would only pass the same worker. */
+  /** Returns the parked jobs whose time has come, and takes those again that would only pass the same worker. */
   #releaseDue(now: number): void {
     let again: Map<string, number> | undefined;
     for (let workId = this.#parked.takeDue(now); workId !== undefined; workId = this.#parked.takeDue(now)) {
@@ -575,7 +575,7 @@ export class LeaderWork {
       const backlog = this.#backlogs.get(capability) as Backlog;
       const more = Math.min(SWEEP_GROWTH * backlog.parkedCount, SWEEP_MAX);
       backlog.parkedCount = 0;
-      // Without a queue, the piece may have to pass idle workers first, so the demand must last.
+      // Without a queue, the job may have to pass idle workers first, so the demand must last.
       if ((work.get(capability)?.waiting ?? 0) === 0) this.#own.take(capability, count);
       else this.#own.sweep(capability, count + more);
     }
@@ -604,17 +604,17 @@ export class LeaderWork {
     trouble.otherPolls = 0;
     trouble.isUnread = false;
     followed.state = "parked";
-    // Pieces that return at the same moment share their entries.
+    // Jobs that return at the same moment share their entries.
     const stepMs = 2 ** Math.floor(Math.log2(Math.max(restMs / 8, 1)));
     const renewAt = Math.floor((now + restMs) / stepMs) * stepMs;
     this.#parked.add(attempt, { versions, unanswered }, Math.min(now + retryMs, renewAt));
   }
 
-  /** How many of these pieces would reach a worker that reads them. */
+  /** How many of these jobs would reach a worker that reads them. */
   #roomFor({ capability, versions, unanswered, attempts }: ParkedGroup): number {
     const { replicated, sessionOf } = this.#parts;
     const [workId = 0] = attempts.keys();
-    const line = lineOf(replicated.work.get(workId) as Piece);
+    const line = lineOf(replicated.work.get(workId) as Job);
     let room = 0;
     for (const worker of replicated.work.routes.takersOf(capability)) {
       const { sessionId, heldMax, held } = worker.load;
@@ -624,7 +624,7 @@ export class LeaderWork {
       if (this.#cannotAnswer(sessionId, unanswered)) continue;
       const reads =
         versions.length === 0 || (known?.some((version) => versions.includes(version)) ?? !session.isGateway);
-      // Only one poll of a gateway is known to read the piece.
+      // Only one poll of a gateway is known to read the job.
       if (reads) room += session.isGateway ? 1 : (heldMax ?? held.size) - held.size;
     }
     return room;
@@ -698,14 +698,14 @@ interface Followed {
   state: "unsent" | "inherited" | "unconfirmed" | "sent" | "parked" | "returning";
   /** Until then a record that ends or extends the attempt may be on its way, in monotonic milliseconds. */
   excusedUntil: number | undefined;
-  /** The piece as it was sent. */
+  /** The job as it was sent. */
   wording: Wording | undefined;
   isRecalled?: boolean;
   /** Whether its worker has reported on it. */
   isReported?: boolean;
 }
 
-/** What the leader remembers about a piece that has come back without an attempt. */
+/** What the leader remembers about a job that has come back without an attempt. */
 interface Trouble {
   /** Whether its last worker can read no version that says it. */
   isUnread: boolean;
@@ -721,14 +721,14 @@ interface Trouble {
   late?: { readonly attempt: number; readonly count: number };
 }
 
-/** What the leader expects of the queue of a capability, after a piece has come back unread. */
+/** What the leader expects of the queue of a capability, after a job has come back unread. */
 interface Backlog {
   /** The worker or gateway that has returned it. */
   readonly sessionId: SessionId;
   unnamedRead: readonly number[] | undefined;
-  /** Whether another worker of the gateway has done a piece that `unnamedRead` cannot say. */
+  /** Whether another worker of the gateway has done a job that `unnamedRead` cannot say. */
   isMixed: boolean;
-  /** How many pieces were parked since the leader last asked for some. */
+  /** How many jobs were parked since the leader last asked for some. */
   parkedCount: number;
 }
 
@@ -736,7 +736,7 @@ function overNotice({ workId, attempt, capability }: RunningAttempt): WorkConten
   return { workId, attempt, capability, payload: NOTHING, timeout: 0 };
 }
 
-/** The pieces whose attempts an entry has begun, or has ended otherwise than by a cancel. */
+/** The jobs whose attempts an entry has begun, or has ended otherwise than by a cancel. */
 function mentionedIn(effects: readonly StateEffect[]): ReadonlySet<WorkId> {
   const workIds = new Set<WorkId>();
   for (const effect of effects) {
@@ -753,14 +753,14 @@ const TIMEOUT_MAX_MS = 2 ** 32 - 1;
 const LATE_PART = 0.1;
 const LATE_MIN_MS = 250;
 const LATE_TRIES_MAX = 3;
-/** A parked piece is an attempt too. It returns to the queue after this part of its time, so that no deadline waits for that. */
+/** A parked job is an attempt too. It returns to the queue after this part of its time, so that no deadline waits for that. */
 const PARKED_PART = 0.9;
-/** How soon, and to how many polls at a time, a piece is offered again that a worker without a name could not decode. */
+/** How soon, and to how many polls at a time, a job is offered again that a worker without a name could not decode. */
 const FIRST_RETRY_MS = 1_000;
 const RETRY_MAX_MS = 300_000;
 const OTHER_POLLS_MAX = 8;
-/** The leader takes this many pieces from the queue for each that it has just parked, and returns those that can be read. */
+/** The leader takes this many jobs from the queue for each that it has just parked, and returns those that can be read. */
 const SWEEP_GROWTH = 4;
 const SWEEP_MAX = 4_096;
-/** The leader's session outlasts its last request by this time, in which a piece that it has asked for passes the idle workers. */
+/** The leader's session outlasts its last request by this time, in which a job that it has asked for passes the idle workers. */
 const OWN_IDLE_MS = 1_000;

@@ -2,23 +2,23 @@ import type { SessionId, WorkId } from "../../../generated/protocol/messages.ts"
 import { Deadlines } from "../collections/deadlines.ts";
 import type { RunningAttempt } from "../replicated/state-effect.ts";
 
-/** Parked pieces that the same workers can read, oldest first. */
+/** Parked jobs that the same workers can read, oldest first. */
 export interface ParkedGroup {
   readonly capability: string;
-  /** The versions of the schema that say these pieces. */
+  /** The versions of the schema that say these jobs. */
   readonly versions: readonly number[];
   readonly unanswered: Unanswered | undefined;
   readonly attempts: Map<WorkId, RunningAttempt>;
 }
 
-/** The workers that have done a piece, and whose results the service could not read while `version` was in force. */
+/** The workers that have done a job, and whose results the service could not read while `version` was in force. */
 export interface Unanswered {
   readonly version: number;
   readonly by: readonly SessionId[];
 }
 
 /**
- * The pieces that the leader's own session holds, because the workers could not read them. In the queue such a piece would
+ * The jobs that the leader's own session holds, because the workers could not read them. In the queue such a job would
  * be the oldest, so it would go to the same workers again and again, and none behind it would get its turn.
  */
 export class ParkedWork {
@@ -38,7 +38,7 @@ export class ParkedWork {
     return this.#releases.next;
   }
 
-  /** `releaseAt`: when the piece returns to the queue at the latest, in monotonic milliseconds. */
+  /** `releaseAt`: when the job returns to the queue at the latest, in monotonic milliseconds. */
   add(
     attempt: RunningAttempt,
     { versions, unanswered }: Pick<ParkedGroup, "versions" | "unanswered">,
@@ -63,7 +63,7 @@ export class ParkedWork {
     if (attempts.size === 0) this.#groups.delete(name);
   }
 
-  /** A piece whose time has come. The caller must delete it. */
+  /** A job whose time has come. The caller must delete it. */
   takeDue(now: number): WorkId | undefined {
     return this.#releases.takeDue(now);
   }

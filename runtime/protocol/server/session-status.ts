@@ -33,7 +33,7 @@ export interface SessionStatus {
   readonly requestsPending: number;
   /** Number of server requests that the client has not acknowledged. */
   readonly serverRequestsPending: number;
-  /** Number of unfinished pieces of work that the session holds. */
+  /** Number of unfinished jobs that the session holds. */
   readonly workHeld: number;
 }
 

@@ -7,10 +7,10 @@ export function effectOfMove(
   figures: Pick<StateFigures, "timers" | "keys" | "work">,
 ): string | undefined {
   const { timers, keys, work } = figures;
-  let pieces = 0;
-  for (const { delayed, running } of work.values()) pieces += delayed + running;
-  if (timers + pieces + keys === 0) return undefined;
-  const counts = `timers: ${timers}, delayed or running pieces of work: ${pieces}, idempotency keys: ${keys}`;
+  let jobs = 0;
+  for (const { delayed, running } of work.values()) jobs += delayed + running;
+  if (timers + jobs + keys === 0) return undefined;
+  const counts = `timers: ${timers}, delayed or running jobs: ${jobs}, idempotency keys: ${keys}`;
   const span = roughDuration(movedMs);
   return movedMs > 0
     ? `the time would go forward by ${span}, and each deadline within that span would pass at once (${counts})`

@@ -27,7 +27,7 @@ export type WorkToSend = (now: number) => WorkContent | undefined;
 /**
  * Sends work to the connections of workers, in order. An attempt needs no acknowledgement: a connection delivers it or ends.
  *
- * A worker may hold more bytes than can wait on a connection. So long pieces wait here until the frames before them
+ * A worker may hold more bytes than can wait on a connection. So long jobs wait here until the frames before them
  * have left.
  */
 export class WorkDelivery {
@@ -111,7 +111,7 @@ interface Line {
   /** Each request names the entry after which it came here, so a client can tell a repetition from a new attempt. */
   readonly waiting: Fifo<{ readonly work: WorkToSend; readonly logIndex: number }>;
   pauseMs: number;
-  /** Bytes of the pieces of the present step. The transport does not know of them yet. */
+  /** Bytes of the jobs of the present step. The transport does not know of them yet. */
   stepBytes: number;
   /** The store that the connection was told of. */
   storeId?: string;

@@ -6,7 +6,7 @@ import { askedWorkVersions } from "../shared/negotiation.ts";
 import type { PollVersions } from "../shared/work-notices.ts";
 import type { LiveSession } from "./live-session.ts";
 
-/** A piece as a worker gets it. `version`: that of the schema; `undefined` if the state machine has none. */
+/** A job as a worker gets it. `version`: that of the schema; `undefined` if the state machine has none. */
 export interface Wording {
   readonly payload: Uint8Array;
   readonly version: number | undefined;
@@ -29,9 +29,9 @@ interface Schema {
 }
 
 /**
- * Chooses the version of the schema in which a worker gets a piece, and writes its result in a version that is in force.
+ * Chooses the version of the schema in which a worker gets a job, and writes its result in a version that is in force.
  *
- * A worker that names its versions gets the newest of them that says the piece without loss. One that names none gets the
+ * A worker that names its versions gets the newest of them that says the job without loss. One that names none gets the
  * oldest, and the leader learns from its report if it could not decode that.
  */
 export class WorkWording {
@@ -41,7 +41,7 @@ export class WorkWording {
   readonly #schema: Schema | undefined;
   /** What workers read whose reports have shown it. */
   readonly #learned = new Map<SessionId, readonly number[]>();
-  /** Whether each version says a piece that has come back. A parked piece is looked at before each of its time limits. */
+  /** Whether each version says a job that has come back. A parked job is looked at before each of its time limits. */
   readonly #tried = new WeakMap<Uint8Array, boolean[]>();
   /** What each gateway has said about its polls, by capability. */
   readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
@@ -54,8 +54,8 @@ export class WorkWording {
   }
 
   /**
-   * The piece for this session; `undefined` if it can read no version that says the piece. `unnamedRead`: what has become known
-   * of the workers without names that have got this piece from a gateway.
+   * The job for this session; `undefined` if it can read no version that says the job. `unnamedRead`: what has become known
+   * of the workers without names that have got this job from a gateway.
    */
   for(session: LiveSession, attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): Wording | undefined {
     if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
@@ -66,7 +66,7 @@ export class WorkWording {
     if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
       return this.#first(attempt, named);
     }
-    // Workers over HTTP answer in the version of their piece. A new one must not get a version that lacks a part of its answer.
+    // Workers over HTTP answer in the version of their job. A new one must not get a version that lacks a part of its answer.
     const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);
     const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, inForce.at(-1) ?? 1);
     const read = inForce.filter((version) => unnamedRead?.includes(version) ?? true);
@@ -82,13 +82,13 @@ export class WorkWording {
     );
   }
 
-  /** The versions up to the one in force that say a piece without loss. */
+  /** The versions up to the one in force that say a job without loss. */
   versionsOf({ payload }: RunningAttempt): readonly number[] {
     return this.#inForce.filter((version) => this.#says(payload, version));
   }
 
   /**
-   * The versions that a worker may read whose problem is that it could not decode its piece; `undefined` for other problems.
+   * The versions that a worker may read whose problem is that it could not decode its job; `undefined` for other problems.
    * Workers of earlier releases have no other way to say so than the words of their generated decoders.
    */
   readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
@@ -162,7 +162,7 @@ export class WorkWording {
       const payload = this.#schema?.reworded("work", attempt.payload, version);
       if (payload !== undefined) return { payload, version };
     }
-    // No worker would ever get a piece that the service itself cannot read, so its attempts must count.
+    // No worker would ever get a job that the service itself cannot read, so its attempts must count.
     return this.versionsOf(attempt).length === 0 ? { payload: attempt.payload, version: undefined } : undefined;
   }
 }

@@ -2,7 +2,7 @@ import { decodeTablesMessage, encodeTablesMessage } from "../../../generated/tab
 import { WireError } from "../../wire/index.ts";
 import { limits } from "./limits.ts";
 
-/** Divides a chunk of tables if a snapshot would not take it whole. A failed job alone may have a piece and a result of that size. */
+/** Divides a chunk of tables if a snapshot would not take it whole. A failed job alone may have a payload and a result of that size. */
 export function* partsOf(chunk: Uint8Array): Generator<Uint8Array> {
   if (chunk.length <= limits.payloadBytesMax) {
     yield chunk;

@@ -22,7 +22,7 @@ export class SharedLimits {
   readonly capabilitiesMax: number = 256;
   /** Bytes of the names and values in a client's capabilities. */
   readonly capabilityBytesMax: number = 16 * KiB;
-  /** Longest time that one extension gives an attempt at work, so that the piece of a dead worker comes again within a day. */
+  /** Longest time that one extension gives an attempt at work, so that the job of a dead worker comes again within a day. */
   readonly workExtensionMaxMs: number = 86_400_000;
 
   /** Default of the server's `sessionTimeoutMs`. Deployed peers expect 90 s, which is three keep-alives. */

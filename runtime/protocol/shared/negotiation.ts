@@ -24,11 +24,11 @@ export interface ClientOffer {
   readonly protocolVersionMax: number;
   /** The session timeout that the client asks for. */
   readonly sessionTimeoutMs: number | undefined;
-  /** How many pieces of work the client takes at once. Only a client with handlers for work says so. */
+  /** How many jobs the client takes at once. Only a client with handlers for work says so. */
   readonly workMax?: number | undefined;
-  /** The versions of the application's schema in which a worker reads its pieces. */
+  /** The versions of the application's schema in which a worker reads its jobs. */
   readonly workVersions?: readonly number[] | undefined;
-  /** Whether the client is a gateway that follows the notices about work, and confirms its pieces. */
+  /** Whether the client is a gateway that follows the notices about work, and confirms its jobs. */
   readonly takesNotices?: boolean | undefined;
 }
 
@@ -49,7 +49,7 @@ export function askedTimeoutMs(capabilities: Capabilities): number | undefined {
   return TIMEOUT_FORM.test(text) ? Number(text) : undefined;
 }
 
-/** How many pieces of work a client takes at once; `undefined` for a client without handlers for work. */
+/** How many jobs a client takes at once; `undefined` for a client without handlers for work. */
 export function askedWorkMax(capabilities: Capabilities): number | undefined {
   const text = capabilities[WORK_NAME] ?? "";
   return WORK_FORM.test(text) ? Number(text) : undefined;

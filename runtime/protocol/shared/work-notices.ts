@@ -11,10 +11,10 @@ import { reservedPrefix, versionsIn } from "./negotiation.ts";
  */
 export const recallNotice: string = `${reservedPrefix}recall`;
 
-/** Says that a piece was cancelled. Its `timeout` is 0, so other workers take it for a past attempt. */
+/** Says that a job was cancelled. Its `timeout` is 0, so other workers take it for a past attempt. */
 export const cancelNotice: string = `${reservedPrefix}cancel`;
 
-/** Names the store, before the first piece on a connection. Its `timeout` is 0 too. */
+/** Names the store, before the first job on a connection. Its `timeout` is 0 too. */
 export function storeNotice(storeId: string): string {
   return STORE + storeId;
 }
@@ -24,12 +24,12 @@ export function storeIn(capability: string): string | undefined {
   return capability.startsWith(STORE) ? capability.slice(STORE.length) : undefined;
 }
 
-/** The key of a piece for other services. Programs store it, so its form never changes. */
+/** The key of a job for other services. Programs store it, so its form never changes. */
 export function workKeyOf(storeId: string, workId: number): string {
   return `${storeId}-${workId}`;
 }
 
-/** No piece has this id. A report on it asks for more time, which a member that does not know extensions refuses. */
+/** No job has this id. A report on it asks for more time, which a member that does not know extensions refuses. */
 export const extensionWorkId = 0;
 
 /** The versions of the schema that the waiting polls of a gateway read. */
@@ -40,7 +40,7 @@ export interface PollVersions {
   readonly hasUnnamed: boolean;
 }
 
-/** Tells the leader what the polls for a capability read. A gateway asks for 0 pieces of it, which changes no state. */
+/** Tells the leader what the polls for a capability read. A gateway asks for 0 jobs of it, which changes no state. */
 export function readsNotice(capability: string, { named, hasUnnamed }: PollVersions): string {
   return `${READS}${named.join(",")}${hasUnnamed ? "?" : ""} ${capability}`;
 }

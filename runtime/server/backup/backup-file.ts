@@ -23,7 +23,7 @@ export interface BackupInfo {
   /** Whether it was taken after `retire`, so that its store has answered nothing after it. */
   readonly isFinal: boolean;
   readonly sessionCount: number;
-  /** Number of pieces of work that are not done. */
+  /** Number of jobs that are not done. */
   readonly workCount: number;
   readonly byteLength: number;
   /** Whose data it is. Left out if it is from a release that did not record that. */

@@ -1,7 +1,7 @@
 import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
+import { planOf } from "../../protocol/replicated/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
-import { planOf } from "../../protocol/replicated/work-piece.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import type { Message } from "../definition.ts";
 import type { Transactor } from "../transactor.ts";

@@ -1,10 +1,10 @@
 import type { Action, JobEnd, Policy } from "../../../generated/tables/messages.ts";
 import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { pauseAfter, planOf } from "../../protocol/replicated/job.ts";
 import { limitError, moreRoom } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, Asking, WorkContext, WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
-import { pauseAfter, planOf } from "../../protocol/replicated/work-piece.ts";
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { Message } from "../definition.ts";
@@ -237,7 +237,7 @@ export function tooMuchWork(context: ApplyContext, limit: "workPendingMax" | "wo
   const advice = moreRoom(limitsOf(context), "workPendingMax");
   return limitError(
     limit,
-    `too much work is waiting: start workers, or ${advice}; long pieces need workPendingBytesMax too`,
+    `too much work is waiting: start workers, or ${advice}; long jobs need workPendingBytesMax too`,
   );
 }
 

@@ -204,34 +204,34 @@ export function billing(): Service<Types> {
           for (const { serial } of changes) context.tables.changes.delete(serial);
           exportNext(context);
         },
-        failed: (_piece, _problem, context) => exportNext(context, 60_000),
+        failed: (_job, _problem, context) => exportNext(context, 60_000),
       },
       Charge: {
         attemptsMax: 4,
         timeoutMs: 15_000,
         retryAfterMs: 250,
-        done: (piece, result, context) =>
+        done: (job, result, context) =>
           result.type === "Accepted"
-            ? advance(context, piece, "Shipping")
-            : advance(context, piece, "Cancelled", result.reason),
+            ? advance(context, job, "Shipping")
+            : advance(context, job, "Cancelled", result.reason),
         // The provider may have charged the card without saying so.
-        failed: (piece, problem, context) => advance(context, piece, "Refunding", problem),
+        failed: (job, problem, context) => advance(context, job, "Refunding", problem),
       },
       Ship: {
         attemptsMax: 4,
         timeoutMs: 15_000,
         retryAfterMs: 250,
-        done: (piece, result, context) =>
+        done: (job, result, context) =>
           result.type === "Accepted"
-            ? advance(context, piece, "Complete")
-            : advance(context, piece, "Refunding", result.reason),
-        failed: (piece, problem, context) => advance(context, piece, "Refunding", problem),
+            ? advance(context, job, "Complete")
+            : advance(context, job, "Refunding", result.reason),
+        failed: (job, problem, context) => advance(context, job, "Refunding", problem),
       },
       Refund: {
         timeoutMs: 15_000,
         retryAfterMs: 250,
-        done: (piece, _, context) => advance(context, piece, "Cancelled"),
-        failed: (piece, problem, context) => advance(context, piece, "Stuck", problem),
+        done: (job, _, context) => advance(context, job, "Cancelled"),
+        failed: (job, problem, context) => advance(context, job, "Stuck", problem),
       },
     },
     queries: {

@@ -1,4 +1,4 @@
-/** Two queues that keep their order: the events of each tenant, and all changes. Only the head of a queue is a piece of work. */
+/** Two queues that keep their order: the events of each tenant, and all changes. Only the head of a queue is a job. */
 import type { ServiceContext } from "hawser/service";
 import type { Customer, Invoice, Order } from "./generated/messages.ts";
 import type { Types } from "./generated/service.ts";
@@ -28,7 +28,7 @@ export function deliverNext({ tables: { tenants, events }, work }: Context, tena
 }
 
 export function exportNext({ tables: { changes }, work }: Context, delayMs = 0): void {
-  // A piece has at most 1 MiB, and a character takes up to three bytes.
+  // A job has at most 1 MiB, and a character takes up to three bytes.
   let size = 0;
   const batch = changes.range({ limit: 400 }).filter(({ key, row = "" }) => {
     size += key.length + row.length;

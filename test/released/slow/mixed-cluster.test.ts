@@ -10,7 +10,7 @@ import { commit8c7fee1, describeWithReleasedSources } from "../released-code.ts"
 
 /**
  * Runs a service on a member of 8c7fee1 and one of today. The service declares a version, so the follower ends with
- * `ERR_DIVERGED` if it decides one entry otherwise than the leader.
+ * `ERR_DIVERGED` if one of its outcomes differs from the leader's.
  */
 describeWithReleasedSources(commit8c7fee1, "a member of 8c7fee1 and one of today", (sources) => {
   describeWithEtcd("in one cluster", () => {

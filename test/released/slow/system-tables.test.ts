@@ -9,7 +9,7 @@ import { ServiceProcess } from "../../support/running-service.ts";
 import { busyDay, clientOf, rowsOf } from "../programs/stock/busy-day.ts";
 import { commit8c7fee1, describeWithReleasedSources, runReleased } from "../released-code.ts";
 
-/** The service declares a version, so a member ends with `ERR_DIVERGED` if it decides one entry otherwise than the leader. */
+/** The service declares a version, so a member ends with `ERR_DIVERGED` if one of its outcomes differs from the leader's. */
 describeWithReleasedSources(commit8c7fee1, "a service of 8c7fee1", (sources) => {
   describeWithEtcd("in a cluster", () => {
     test("switches to system tables, and back", async () => {

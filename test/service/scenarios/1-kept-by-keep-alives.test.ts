@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { until } from "../../support/until.ts";
 import { open, relayTo, StatusLog, serve, submit } from "./stage.ts";
 
-test("a session is created, kept by keep-alives beyond its timeout, and closed in good order", async () => {
+test("a session is created, kept by keep-alives beyond its timeout, and closed cleanly", async () => {
   const sessionTimeoutMs = 300;
   const server = await serve({ sessionTimeoutMs, sessionTimeoutMinMs: sessionTimeoutMs });
   const relay = await relayTo(server);

@@ -5,7 +5,7 @@ import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
 import { open, relayTo, serve, submit } from "./stage.ts";
 
-/** The next piece of work of a client: `ID TEXT`. */
+/** The next job of a client: `ID TEXT`. */
 async function nextWork(client: Client): Promise<{ readonly workId: string; readonly text: string }> {
   for await (const { payload } of client.serverRequests) {
     const [workId = "", ...text] = Buffer.from(payload).toString().split(" ");

@@ -9,7 +9,7 @@ import { limits as endpointLimits } from "../../../runtime/protocol/server/limit
 import { tries } from "../../support/effort.ts";
 
 const MiB = 2 ** 20;
-const PIECE_BYTES = 850;
+const JOB_BYTES = 850;
 const PLAIN: NextEntry = { records: [], service: undefined };
 const REPORT: NextEntry = { records: [{ type: "FinishWork" } as LogRecord], service: undefined };
 
@@ -19,19 +19,19 @@ class Stage {
   readonly tables = { bytes: 0, heapBytes: 0, usualRatio: 5, worstRatio: 17 };
   readonly own: LoggedValues = { ...limits, workPendingMax: 1e9 };
   timerBytes = 0;
-  pieces = 0;
+  jobs = 0;
 
   constructor(heapMiB: number) {
     this.budget = new HeapBudget(heapMiB * MiB);
   }
 
   get heapBytes(): number {
-    return this.tables.heapBytes + 2 * this.timerBytes + this.pieces * PIECE_BYTES;
+    return this.tables.heapBytes + 2 * this.timerBytes + this.jobs * JOB_BYTES;
   }
 
   limits(entry = PLAIN, liveBytes?: number): LoggedValues {
-    const { budget, tables, timerBytes, pieces } = this;
-    budget.update({ tables, timerBytes, timerHeapBytes: 2 * timerBytes, pieces, keys: 0 }, liveBytes);
+    const { budget, tables, timerBytes, jobs } = this;
+    budget.update({ tables, timerBytes, timerHeapBytes: 2 * timerBytes, jobs, keys: 0 }, liveBytes);
     return budget.cap(budget.share(this.own, entry), entry);
   }
 
@@ -46,23 +46,23 @@ class Stage {
 
 test("no entries fill more than 80 % of the heap, whatever they add, and no limit is below its size", () => {
   const share = fc.constantFrom(0, 0.1, 1);
-  const entry = fc.record({ rows: share, ratio: fc.constantFrom(0.8, 2, 17), timers: share, pieces: share });
+  const entry = fc.record({ rows: share, ratio: fc.constantFrom(0.8, 2, 17), timers: share, jobs: share });
   const property = fc.property(
     fc.constantFrom(64, 256, 4096),
     fc.array(entry, { minLength: 60 }),
     (heapMiB, entries) => {
       const stage = new Stage(heapMiB);
-      for (const { rows, ratio, timers, pieces } of entries) {
+      for (const { rows, ratio, timers, jobs } of entries) {
         const given = stage.limits();
         const rooms = [
           given.tablesBytesMax - stage.tables.bytes,
           given.timersBytesMax - stage.timerBytes,
-          given.workPendingMax - stage.pieces,
+          given.workPendingMax - stage.jobs,
         ] as const;
         expect(Math.min(...rooms)).toBeGreaterThanOrEqual(0);
         stage.put(Math.floor(rows * rooms[0]), ratio, given);
         stage.timerBytes += Math.floor(timers * rooms[1]);
-        stage.pieces += Math.floor(pieces * rooms[2]);
+        stage.jobs += Math.floor(jobs * rooms[2]);
         expect(stage.heapBytes + 16 * MiB).toBeLessThan(0.805 * heapMiB * MiB);
       }
     },
@@ -91,7 +91,7 @@ test("rows fill two thirds of the heap, and the limits change in few entries, al
 
 test("Node's largest default heap leaves the default limits of a state machine without tables as they are", () => {
   const budget = new HeapBudget(3_952 * MiB);
-  budget.update({ tables: undefined, timerBytes: 0, timerHeapBytes: 0, pieces: 0, keys: 0 });
+  budget.update({ tables: undefined, timerBytes: 0, timerHeapBytes: 0, jobs: 0, keys: 0 });
   expect(budget.cap(budget.share(limits, PLAIN), PLAIN)).toEqual(limits);
 });
 
@@ -108,14 +108,14 @@ test("full tables leave the default room for sessions and watches in a large hea
 test("a queue that fills the heap leaves room for rows, and one from a larger heap can drain", () => {
   const stage = new Stage(256);
   stage.put(10 * MiB, 2, stage.own);
-  for (let round = 0; round < 50; round++) stage.pieces = stage.limits().workPendingMax;
+  for (let round = 0; round < 50; round++) stage.jobs = stage.limits().workPendingMax;
   expect(stage.put(MiB / 4, 2)).toBe(true);
-  stage.pieces += Math.floor((34 * MiB) / PIECE_BYTES);
+  stage.jobs += Math.floor((34 * MiB) / JOB_BYTES);
   // Another rule gives entries with reports more room, and the last word must leave it to them.
   const roomOf = (entry: NextEntry) => {
     stage.limits();
     const { workPendingMax, tablesBytesMax } = stage.budget.cap(stage.own, entry);
-    return Math.min(workPendingMax - stage.pieces, tablesBytesMax - stage.tables.bytes);
+    return Math.min(workPendingMax - stage.jobs, tablesBytesMax - stage.tables.bytes);
   };
   expect(roomOf(PLAIN)).toBe(0);
   expect(roomOf(REPORT)).toBeGreaterThan(1_000);
@@ -138,7 +138,7 @@ test("failures leave small tables their room, and all timers can fail within the
   const limitsWith = (timerBytes: number, failureHeapBytes: number) => {
     const budget = new HeapBudget(256 * MiB);
     const tables = { bytes: 200, heapBytes: 200, usualRatio: 2, worstRatio: 4, failureHeapBytes };
-    budget.update({ tables, timerBytes, timerHeapBytes: 1.3 * timerBytes, pieces: 0, keys: 0 });
+    budget.update({ tables, timerBytes, timerHeapBytes: 1.3 * timerBytes, jobs: 0, keys: 0 });
     return budget.cap(budget.share(limits, PLAIN), PLAIN);
   };
   expect(limitsWith(0, 50 * MiB).tablesBytesMax).toBeGreaterThan(MiB);

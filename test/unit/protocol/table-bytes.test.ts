@@ -70,7 +70,7 @@ describe.each(lengths)("a state machine that uses one buffer of %i bytes again a
     expect(numbersOf(answers.results, length)).toEqual([3, 6, 9, 12, 15]);
   });
 
-  test("has each server request and piece of work delivered as it was", () => {
+  test("has each server request and job delivered as it was", () => {
     const machine = new Thrifty(length);
     const replicated = tableOf(machine);
     append(replicated, 2, commands(1, 3));

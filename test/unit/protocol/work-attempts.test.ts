@@ -30,7 +30,7 @@ function withWorker(workMax = 1, ...options: ConstructorParameters<typeof Script
   return stage;
 }
 
-test("a piece waits for its delay, pauses ever longer up to a limit, and fails once", () => {
+test("a job waits for its delay, pauses ever longer up to a limit, and fails once", () => {
   const stage = withWorker();
   stage.add(1, { ...POLICY, attemptsMax: 5, delayMs: 7, retryAfterMaxMs: 50 });
   const pauses = [1, 2, 3, 4, 5].map((attempt) => {
@@ -103,7 +103,7 @@ test("a throw in workDone fails the attempt, and drops what the call has done", 
     1,
     {},
     {
-      workDone: (_piece, _result, { timers }) => {
+      workDone: (_job, _result, { timers }) => {
         timers.set("a", 5);
         throw new Error("wrong amount");
       },
@@ -114,7 +114,7 @@ test("a throw in workDone fails the attempt, and drops what the call has done", 
   expect([stage.news(), stage.replicated.figures.timers]).toEqual([["failed 1: wrong amount"], 0]);
 });
 
-test("a worker's number of pieces covers all its capabilities, oldest piece first", () => {
+test("a worker's number of jobs covers all its capabilities, oldest job first", () => {
   const stage = withWorker(2);
   for (const capability of ["a", "a", "b", "a"]) stage.add(1, POLICY, capability);
   expect(stage.attemptsOf("w")).toEqual(["1/1", "2/1"]);
@@ -136,7 +136,7 @@ test("a worker may take more than the default, and its number also holds for wor
   expect(small.replicated.sessions.get("w")?.outbox).toHaveLength(1);
 });
 
-test("a worker of an older version gets server requests, and ends a piece by a command", () => {
+test("a worker of an older version gets server requests, and ends a job by a command", () => {
   const stage = new Stage();
   stage.entry(session("old", ["a"]));
   stage.add();
@@ -146,7 +146,7 @@ test("a worker of an older version gets server requests, and ends a piece by a c
 });
 
 describe("a worker that dies", () => {
-  test.each([2, 3, 5, 10])("of a piece with %i attempts takes no good piece with it", (attemptsMax) => {
+  test.each([2, 3, 5, 10])("of a job with %i attempts takes no good job with it", (attemptsMax) => {
     const stage = new Stage();
     stage.add(40, { ...POLICY, attemptsMax });
     for (let life = 0; life < 100 && stage.replicated.figures.work.size > 0; life++) {
@@ -169,7 +169,7 @@ describe("a worker that dies", () => {
     ]);
   });
 
-  test("once does not slow its pieces down", () => {
+  test("once does not slow its jobs down", () => {
     const stage = withWorker(16);
     stage.add(16);
     stage.end("w");
@@ -201,7 +201,7 @@ test("pieces whose worker reports too late are not taken for killers", () => {
   expect(stage.attemptsOf("w")).toEqual(["1/2", "2/2", "3/2"]);
 });
 
-test("a late report on a piece that runs again lets the next suspect begin", () => {
+test("a late report on a job that runs again lets the next suspect begin", () => {
   const stage = withWorker(2);
   stage.add(2, { ...POLICY, attemptsMax: 2 });
   stage.wake(100);
@@ -223,7 +223,7 @@ test("work that the end of a session adds does not go to that session", () => {
   expect([stage.news(), stage.replicated.figures.work.get("a")]).toEqual([[], { delayed: 0, waiting: 1, running: 0 }]);
 });
 
-test("neither a returned piece nor a worker that closes costs an attempt", () => {
+test("neither a returned job nor a worker that closes costs an attempt", () => {
   const stage = withWorker();
   stage.add(1, { attemptsMax: 1 });
   stage.finish("w", 1, 1, { type: "Returned" });
@@ -234,7 +234,7 @@ test("neither a returned piece nor a worker that closes costs an attempt", () =>
 });
 
 describe("a gateway", () => {
-  test("gets as many pieces as it has asked for, and none without options", () => {
+  test("gets as many jobs as it has asked for, and none without options", () => {
     const stage = new Stage();
     stage.entry(session("g"), stage.command("g", [["add", "a"]]), stage.take("g", "a", 2));
     stage.restart();
@@ -245,7 +245,7 @@ describe("a gateway", () => {
     expect(answersOf(stage.entry(stage.command("g", [["complete", 2]])))[0]).toMatch(/false]$/);
   });
 
-  test("leaves its pieces to any gateway until their time limit", () => {
+  test("leaves its jobs to any gateway until their time limit", () => {
     const stage = new Stage();
     stage.add(2, { ...POLICY, attemptsMax: 1 });
     stage.entry(session("g"), session("h"), stage.take("g", "a", 2));
@@ -257,7 +257,7 @@ describe("a gateway", () => {
   });
 });
 
-test("a restore gives running pieces out again without counting their attempts, and keeps delays", () => {
+test("a restore gives running jobs out again without counting their attempts, and keeps delays", () => {
   const stage = withWorker();
   stage.add(1, { attemptsMax: 1 });
   stage.add(1, { delayMs: 500 });

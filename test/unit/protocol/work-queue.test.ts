@@ -87,7 +87,7 @@ describe("turns", () => {
     expect(site.news()).toEqual(["y 1", "z 2", "x 3"]);
   });
 
-  test("are taken by at most so many pieces for each session", () => {
+  test("are taken by at most so many jobs for each session", () => {
     const site = siteOf("slow", "fast");
     for (let count = 0; count < 3 * limits.workHeldMax; count++) site.add();
     expect(site.news()).toHaveLength(2 * limits.workHeldMax);
@@ -174,7 +174,7 @@ describe("limits", () => {
   });
 });
 
-test("a piece of work costs as much with 10,000 sessions as with 1,000", async () => {
+test("a job costs as much with 10,000 sessions as with 1,000", async () => {
   const workWith = (count: number) =>
     countWork(() => {
       const site = siteOf();

@@ -63,7 +63,7 @@ def send(request: service.Request) -> bytes:
     return bytes([1, 4]) if request.kind == "command" else bytes([1, 1, 0])
 
 class Payments:
-    def charge(self, piece: tickets.Charge) -> tickets.Charged:
+    def charge(self, job: tickets.Charge) -> tickets.Charged:
         return tickets.Charged(f"r{piece.order_id}")
 
 client = service.Client(send)
@@ -113,8 +113,8 @@ import (
 
 type payments struct{}
 
-func (payments) Charge(_ context.Context, piece *tickets.Charge) (*tickets.Charged, error) {
-	return &tickets.Charged{Receipt: fmt.Sprint("r", piece.OrderID)}, nil
+func (payments) Charge(_ context.Context, job *tickets.Charge) (*tickets.Charged, error) {
+	return &tickets.Charged{Receipt: fmt.Sprint("r", job.OrderID)}, nil
 }
 
 var _ awkward.ClientAnswer2 = &awkward.ServiceClient{}
@@ -129,8 +129,8 @@ func main() {
 	fmt.Printf("%T %v\\n", held, err)
 	_, err = client.Buy(ctx, &tickets.Buy{Seat: "C7"})
 	fmt.Println(err)
-	piece, _ := tickets.AppendWorkMessage(nil, &tickets.Charge{OrderID: 7}, tickets.V1)
-	result, err := tickets.DoWork(ctx, payments{}, piece)
+	job, _ := tickets.AppendWorkMessage(nil, &tickets.Charge{OrderID: 7}, tickets.V1)
+	result, err := tickets.DoWork(ctx, payments{}, job)
 	fmt.Printf("%v %x %v\\n", tickets.WorkKinds(), result, err)
 }
 `,

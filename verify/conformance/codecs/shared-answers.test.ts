@@ -60,7 +60,7 @@ from billing import service
 client = service.Client(lambda request: bytes([1, 2] if request.kind == "command" else [1, 3, 7]))
 print(client.submit(billing.Open(1, billing.Plan.SMALL)), client.query(billing.QueryBalance(7)))
 class Worker:
-    def charge(self, piece): return billing.WorkResultDone()
+    def charge(self, job): return billing.WorkResultDone()
 print(service.do_work(Worker(), bytes([1, 1])).hex())`;
   expect(execFileSync("python3", ["-B", "-c", program], { cwd: folder, encoding: "utf8" })).toBe(
     "ResultForbidden() QueryResultForbidden(account=7)\n0104\n",

@@ -79,10 +79,10 @@ public class Main {
 
   static void work() throws ApiException {
     commands.submitOrder(null, null);
-    ApiResponse<Weigh> piece = work.takeWeighWithHttpInfo(null, null);
-    System.out.println("work: " + piece.getData().getCount());
-    Long id = Long.valueOf(piece.getHeaders().get("work-id").get(0));
-    Long attempt = Long.valueOf(piece.getHeaders().get("work-attempt").get(0));
+    ApiResponse<Weigh> job = work.takeWeighWithHttpInfo(null, null);
+    System.out.println("work: " + job.getData().getCount());
+    Long id = Long.valueOf(job.getHeaders().get("work-id").get(0));
+    Long attempt = Long.valueOf(job.getHeaders().get("work-attempt").get(0));
     work.finishWeigh(id, attempt, new FinishWeighRequest(new Weighed().grams(SAFE)));
   }
 

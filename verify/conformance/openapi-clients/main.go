@@ -102,10 +102,10 @@ func watch(fields WatchFindParams) {
 
 func work() {
 	must(client.SubmitOrderWithResponse(ctx, nil, Order{}))
-	piece := must(client.TakeWeighWithResponse(ctx, nil))
-	fmt.Println("work:", piece.JSON200.Count)
+	job := must(client.TakeWeighWithResponse(ctx, nil))
+	fmt.Println("work:", job.JSON200.Count)
 	number := func(header string) int64 {
-		return must(strconv.ParseInt(piece.HTTPResponse.Header.Get(header), 10, 64))
+		return must(strconv.ParseInt(job.HTTPResponse.Header.Get(header), 10, 64))
 	}
 	var result FinishWeighJSONBody
 	check(result.FromWeighed(Weighed{Grams: safe}))

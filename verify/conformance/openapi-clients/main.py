@@ -82,10 +82,10 @@ def watch(**fields: Any) -> None:
 
 def work() -> None:
     submit_order.sync(client=client)
-    piece = take_weigh.sync_detailed(client=client)
-    assert isinstance(piece.parsed, m.Weigh), piece
-    print("work:", piece.parsed.count)
-    ids = int(piece.headers["work-id"]), int(piece.headers["work-attempt"])
+    job = take_weigh.sync_detailed(client=client)
+    assert isinstance(job.parsed, m.Weigh), job
+    print("work:", job.parsed.count)
+    ids = int(job.headers["work-id"]), int(job.headers["work-attempt"])
     finish_weigh.sync(*ids, client=client, body=m.Weighed(grams=SAFE))
 
 

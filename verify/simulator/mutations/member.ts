@@ -89,14 +89,14 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: "stop-without-check",
     doc: "a leader stops without a check of its last outcomes",
-    file: "member/orderly-stop.ts",
+    file: "member/clean-shutdown.ts",
     original: "if (member.isLeader) yield* leadership.checkAll();",
     mutated: "",
   },
   {
     name: "stop-without-snapshot",
     doc: "a stop leaves entries that the next release must apply",
-    file: "member/orderly-stop.ts",
+    file: "member/clean-shutdown.ts",
     original: "if (snapshotAtStop && savesLast)",
     mutated: "if (false)",
   },

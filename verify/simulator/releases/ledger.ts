@@ -6,7 +6,7 @@ import type { Facts } from "./store.ts";
 
 /** One release of the application. */
 export interface Code extends MachineVersions {
-  /** How this release decides some commands otherwise than all others, without a new version. */
+  /** How this release diverges from all others for some commands, without a new version. */
   readonly flaw: Flaw | undefined;
   /** The reason of its refusals. Texts of errors differ between versions of Node. */
   readonly refusal: string;

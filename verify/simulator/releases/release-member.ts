@@ -134,7 +134,7 @@ export class ReleaseMember {
     while (this.isUp && this.#requests.length > 0) this.#requests.shift()?.();
   }
 
-  /** Stops in good order. The engine of this world never fails, so the stop must leave nothing for the next start to decide. */
+  /** Shuts down cleanly. The engine of this world never fails, so the stop must leave nothing for the next start to decide. */
   stop(): void {
     const { store, keepsOwnSnapshots } = this.#world;
     this.work();
@@ -145,12 +145,12 @@ export class ReleaseMember {
     if (!isWhole || !(wasServing || keepsOwnSnapshots)) return;
     check(
       this.#unsaved === 0,
-      "orderly stop",
+      "clean shutdown",
       () => `${this.memberId} leaves ${this.#unsaved} entries without a snapshot`,
     );
     const last = this.outcomes.at(-1);
     const isChecked = !wasServing || last?.format !== 2 || last.index <= store.facts.checkedIndex;
-    check(isChecked, "orderly stop", () => `${this.memberId} leaves entry ${last?.index} without a check`);
+    check(isChecked, "clean shutdown", () => `${this.memberId} leaves entry ${last?.index} without a check`);
   }
 
   /** Applies entries up to this one, unless the member refuses one before. */

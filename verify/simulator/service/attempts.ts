@@ -4,10 +4,10 @@ import type { AttemptEnded } from "../../../runtime/protocol/replicated/state-ef
 import { askedWorkMax } from "../../../runtime/protocol/shared/negotiation.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
-import type { OpenPiece } from "./plain-state.ts";
+import type { OpenJob } from "./plain-state.ts";
 
 interface Progress {
-  readonly piece: OpenPiece;
+  readonly job: OpenJob;
   failures: number;
   notBeforeUnixMs: number;
   running: { readonly sessionId: string; readonly isTaken: boolean; readonly endsAtUnixMs: number } | undefined;
@@ -24,7 +24,7 @@ export class Attempts {
   readonly #replicated: ReplicatedState;
   readonly #world: World;
   readonly #progress = new Map<number, Progress>();
-  /** How many pieces each worker takes at once. Gateways are missing. */
+  /** How many jobs each worker takes at once. Gateways are missing. */
   readonly #workMax = new Map<string, number>();
 
   constructor(replicated: ReplicatedState, world: World) {
@@ -32,21 +32,21 @@ export class Attempts {
     this.#world = world;
   }
 
-  /** Notes the new pieces among these. */
-  added(pieces: ReadonlyMap<number, OpenPiece>): void {
-    for (const [workId, piece] of pieces) {
+  /** Notes the new jobs among these. */
+  added(jobs: ReadonlyMap<number, OpenJob>): void {
+    for (const [workId, job] of jobs) {
       if (this.#progress.has(workId)) continue;
-      const notBeforeUnixMs = piece.addedAtUnixMs + piece.delayMs;
-      this.#progress.set(workId, { piece, failures: 0, notBeforeUnixMs, running: undefined });
+      const notBeforeUnixMs = job.addedAtUnixMs + job.delayMs;
+      this.#progress.set(workId, { job, failures: 0, notBeforeUnixMs, running: undefined });
     }
   }
 
-  /** `open`: the pieces that are left after the entry. */
+  /** `open`: the jobs that are left after the entry. */
   committed(
     atUnixMs: number,
     records: readonly LogRecord[],
     effects: readonly StateEffect[],
-    open: ReadonlyMap<number, OpenPiece>,
+    open: ReadonlyMap<number, OpenJob>,
   ): void {
     const entry = { atUnixMs, records, effects };
     for (const record of records) {
@@ -73,34 +73,34 @@ export class Attempts {
 
   #assigned({ sessionId, attempt: { workId, attempt } }: StateEffect & { type: "assigned" }, entry: Entry): void {
     const progress = this.#progress.get(workId);
-    // One command may add a piece and cancel it.
+    // One command may add a job and cancel it.
     if (progress === undefined) return;
-    const { piece, failures, notBeforeUnixMs, running } = progress;
+    const { job, failures, notBeforeUnixMs, running } = progress;
     if (running !== undefined) this.#returned(workId, progress, entry);
     check(attempt === failures + 1 && entry.atUnixMs >= notBeforeUnixMs, "attempts", () => {
       return `attempt ${attempt} at work ${workId} begins at ${entry.atUnixMs}, after ${failures} failures and a pause until ${notBeforeUnixMs}`;
     });
     const isTaken = !this.#workMax.has(sessionId);
-    progress.running = { sessionId, isTaken, endsAtUnixMs: entry.atUnixMs + piece.timeoutMs };
+    progress.running = { sessionId, isTaken, endsAtUnixMs: entry.atUnixMs + job.timeoutMs };
   }
 
   #ended({ workId, attempt, outcome }: AttemptEnded, entry: Entry): void {
     const progress = this.#progress.get(workId);
     const told = () => `attempt ${attempt} at work ${workId} is ${outcome}: ${JSON.stringify(progress)}`;
     check(progress?.running !== undefined && attempt === progress.failures + 1, "attempts", told);
-    const { piece, running } = progress;
+    const { job, running } = progress;
     const reports = reportsOn(workId, progress, entry);
     const isOver = entry.atUnixMs >= running.endsAtUnixMs || (!running.isTaken && endOf(running, entry) !== undefined);
     const hasReason = reports.includes("Done") || (outcome !== "done" && (reports.includes("Failed") || isOver));
     check(
-      hasReason && (outcome === "done" || (outcome === "failed") === (attempt === piece.attemptsMax)),
+      hasReason && (outcome === "done" || (outcome === "failed") === (attempt === job.attemptsMax)),
       "attempts",
       told,
     );
     this.#world.count(`attempt ${outcome}`);
     progress.running = undefined;
     progress.failures += 1;
-    progress.notBeforeUnixMs = entry.atUnixMs + piece.retryAfterMs * 2 ** (attempt - 1);
+    progress.notBeforeUnixMs = entry.atUnixMs + job.retryAfterMs * 2 ** (attempt - 1);
   }
 
   #remains(workId: number, progress: Progress, entry: Entry): void {

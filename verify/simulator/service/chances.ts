@@ -14,7 +14,7 @@ interface Begun {
   readonly atUnixMs: number;
   readonly endsAtUnixMs: number;
   readonly isTaken: boolean;
-  /** Whether it is the only piece that its worker can hold. */
+  /** Whether it is the only job that its worker can hold. */
   readonly isAlone: boolean;
   /** Whether a leader has sent it, or has recalled it. */
   isTold: boolean;
@@ -38,7 +38,7 @@ export class Chances {
 
   said(message: ServerMessage): void {
     for (const item of message.type === "Batch" ? message.items : [message]) {
-      // A leader that is always slower than the time limit sends the piece in the end, without any time.
+      // A leader that is always slower than the time limit sends the job in the end, without any time.
       const isTold = item.type === "WorkRequest" && (item.timeout !== 0 || item.payload.length > 0);
       const begun = isTold ? this.#begun.get(item.workId) : undefined;
       if (begun !== undefined) begun.isTold = true;

@@ -7,8 +7,8 @@ import { handlers } from "./handlers.ts";
 /** What a handler can change. */
 export type Actions = Pick<ServiceContext<Types>, "tables" | "timers" | "work" | "send">;
 
-/** A piece of work that has not ended. */
-export interface OpenPiece extends Record<"delayMs" | "timeoutMs" | "retryAfterMs" | "attemptsMax", number> {
+/** A job that has not ended. */
+export interface OpenJob extends Record<"delayMs" | "timeoutMs" | "retryAfterMs" | "attemptsMax", number> {
   readonly addedAtUnixMs: number;
 }
 
@@ -16,14 +16,14 @@ export interface OpenPiece extends Record<"delayMs" | "timeoutMs" | "retryAfterM
 export class PlainState {
   items: Map<number, Item> = new Map();
   timers: Map<number, number> = new Map();
-  pieces: Map<number, OpenPiece> = new Map();
+  jobs: Map<number, OpenJob> = new Map();
   /** The number of server requests that were sent to each session. */
   sent: Map<string, number> = new Map();
   lastWorkId = 0;
 
   copy(): PlainState {
-    const { items, timers, pieces, sent, lastWorkId } = this;
-    const maps = { items: new Map(items), timers: new Map(timers), pieces: new Map(pieces), sent: new Map(sent) };
+    const { items, timers, jobs, sent, lastWorkId } = this;
+    const maps = { items: new Map(items), timers: new Map(timers), jobs: new Map(jobs), sent: new Map(sent) };
     return Object.assign(new PlainState(), maps, { lastWorkId });
   }
 
@@ -50,10 +50,10 @@ export class PlainState {
       },
       work: {
         add: (_, options?: WorkOptions) => {
-          this.pieces.set(++this.lastWorkId, { ...(options as OpenPiece), addedAtUnixMs: atUnixMs });
+          this.jobs.set(++this.lastWorkId, { ...(options as OpenJob), addedAtUnixMs: atUnixMs });
           return this.lastWorkId;
         },
-        cancel: (workId) => this.pieces.delete(workId),
+        cancel: (workId) => this.jobs.delete(workId),
       },
       send: (sessionId) => {
         const count = this.sent.get(sessionId) ?? 0;

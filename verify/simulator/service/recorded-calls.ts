@@ -45,15 +45,15 @@ export function recording(calls: RecordedCall[]): Handlers<Types> {
     },
     work: {
       Job: {
-        done(piece, result, context) {
+        done(job, result, context) {
           const { workId, attempt } = context;
-          const again = (actions: Actions) => work.Job.done(piece, result, { ...context, ...actions });
+          const again = (actions: Actions) => work.Job.done(job, result, { ...context, ...actions });
           calls.push({ type: "done", context, workId, attempt, reported: result.attempt, again });
           again(context);
         },
-        failed(piece, problem, context) {
+        failed(job, problem, context) {
           const { workId, attempt } = context;
-          const again = (actions: Actions) => work.Job.failed(piece, problem, { ...context, ...actions });
+          const again = (actions: Actions) => work.Job.failed(job, problem, { ...context, ...actions });
           calls.push({ type: "failed", context, workId, attempt, again });
           again(context);
         },

@@ -83,7 +83,7 @@ export class ServiceTruth implements SessionTruth {
     const expired = records.filter((record) => this.#record(record, entry)).map(({ sessionId }) => sessionId);
     this.#endWork();
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
-    if (passesDeadlines) this.#attempts.committed(atUnixMs, records, effects, this.#state.pieces);
+    if (passesDeadlines) this.#attempts.committed(atUnixMs, records, effects, this.#state.jobs);
     this.chances.committed(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);
@@ -193,7 +193,7 @@ export class ServiceTruth implements SessionTruth {
       result = Buffer.from(encodeResultMessage(answer, 1)).toString("hex");
       if (answer.type === "Refused") this.#state = before;
     });
-    if (this.#state !== before) this.#attempts.added(this.#state.pieces);
+    if (this.#state !== before) this.#attempts.added(this.#state.jobs);
     return isKept ? { result } : { code: "ERR_INVALID_REQUEST" };
   }
 
@@ -201,12 +201,12 @@ export class ServiceTruth implements SessionTruth {
   #endWork(): void {
     for (let call = this.#calls[0]; call?.type === "done" || call?.type === "failed"; call = this.#calls[0]) {
       const { type, workId, attempt, reported } = call;
-      const piece = this.#state.pieces.get(workId);
-      check(piece !== undefined, "attempts", () => `work ${workId} is ${type}, and has ended before`);
-      check(attempt === (reported ?? piece.attemptsMax), "attempts", () => {
-        return `work ${workId} is ${type} in attempt ${attempt} of ${piece.attemptsMax}, by a report of attempt ${reported}`;
+      const job = this.#state.jobs.get(workId);
+      check(job !== undefined, "attempts", () => `work ${workId} is ${type}, and has ended before`);
+      check(attempt === (reported ?? job.attemptsMax), "attempts", () => {
+        return `work ${workId} is ${type} in attempt ${attempt} of ${job.attemptsMax}, by a report of attempt ${reported}`;
       });
-      if (this.#run(call.again) || type === "failed") this.#state.pieces.delete(workId);
+      if (this.#run(call.again) || type === "failed") this.#state.jobs.delete(workId);
     }
   }
 
@@ -228,9 +228,9 @@ export class ServiceTruth implements SessionTruth {
     const sessions = [...this.replicated.sessions.values()];
     const real = [this.depot.digest, delayed + waiting + running, ...sessions.map((each) => each.lastServerRequestId)];
     const rows = JSON.stringify(state.answer({ type: "GetPage", from: 0, limit: SLOTS, reverse: false }, ""));
-    const plain = [rows, state.pieces.size, ...sessions.map(({ sessionId }) => state.sent.get(sessionId) ?? 0)];
+    const plain = [rows, state.jobs.size, ...sessions.map(({ sessionId }) => state.sent.get(sessionId) ?? 0)];
     check(real.join() === plain.join(), "handlers obeyed", () => {
-      return `after entry ${index} the rows, pieces and server requests are ${real}, and the handlers have made ${plain}`;
+      return `after entry ${index} the rows, jobs and server requests are ${real}, and the handlers have made ${plain}`;
     });
     const rewritingMax = this.replicated.service.version > 1 ? 1 : 0;
     check(timers >= state.timers.size && timers <= state.timers.size + rewritingMax, "timers", () => {

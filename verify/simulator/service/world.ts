@@ -73,9 +73,8 @@ export class ServiceWorld extends World {
       clients.every((client) => client.isSettled && truth.isLiving(client.sessionId ?? "")) &&
       members.every(({ isSettled }) => isSettled);
     const left = () =>
-      `${truth.present.pieces.size} pieces, ${truth.present.timers.size} timers and ${truth.replicated.sessions.size} sessions are left`;
-    const isDone = () =>
-      truth.replicated.nextDeadlineUnixMs === undefined && truth.present.pieces.size === 0 && isIdle();
+      `${truth.present.jobs.size} jobs, ${truth.present.timers.size} timers and ${truth.replicated.sessions.size} sessions are left`;
+    const isDone = () => truth.replicated.nextDeadlineUnixMs === undefined && truth.present.jobs.size === 0 && isIdle();
     await this.runUntil(isDone, undefined, left);
     await this.#watchesCatchUp();
     const steps = [{ type: "SetTimer", slot: this.chance.below(SLOTS), afterMs: LAST_TIMER_MS }] as const;

@@ -90,8 +90,8 @@ export class Office {
       timeoutMs: 3_000,
       retryAfterMs: 200,
       combineMax: COMBINE_MAX,
-      combine(pieces) {
-        const letters = pieces.flatMap((piece) => piece.letters);
+      combine(jobs) {
+        const letters = jobs.flatMap((job) => job.letters);
         if (staysAlone(letters[0] ?? "")) throw new Error("combine throws");
         return { type: "Mail", letters };
       },
@@ -150,8 +150,8 @@ export class Office {
   }
 
   #add(context: Context, letter: string, line: string | undefined): void {
-    const piece = { type: "Mail", letters: [letter] } as const;
-    const workId = line === undefined ? context.work.add(piece) : context.work.inOrder(line, piece);
+    const job = { type: "Mail", letters: [letter] } as const;
+    const workId = line === undefined ? context.work.add(job) : context.work.inOrder(line, job);
     this.#note(context, { type: "add", workId, letter, line });
   }
 

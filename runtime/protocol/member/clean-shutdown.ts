@@ -13,7 +13,7 @@ export interface StoppingParts extends LeadingParts {
  * Answers the proposed commands, hands the leadership over, directs clients to the successor, and stores a snapshot.
  * The member accepts no new commands meanwhile. Each wait has a time limit.
  */
-export function* stopInOrder(parts: StoppingParts): Procedure {
+export function* shutDownCleanly(parts: StoppingParts): Procedure {
   const { member } = parts;
   member.phase = "draining";
   member.tell({ type: "leaving" });

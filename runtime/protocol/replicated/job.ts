@@ -3,15 +3,15 @@ import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import type { WorkId, WorkOptions } from "./state-machine.ts";
 
-/** A piece of work that has not ended. */
-export interface Piece {
+/** A job that has not ended. */
+export interface Job {
   readonly workId: WorkId;
   readonly capability: string;
   readonly payload: Uint8Array;
   /** The rules for the attempts at a job; `undefined` for work whose attempts are not counted. */
   readonly policy: WorkPolicy | undefined;
   stage: WorkStage;
-  /** The session that has the piece. A piece that a gateway has taken may outlive it. */
+  /** The session that has the job. A job that a gateway has taken may outlive it. */
   holder: SessionId | undefined;
   /** Number of attempts that have begun. */
   begun: number;
