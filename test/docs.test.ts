@@ -11,6 +11,11 @@ const documents = execFileSync("git", ["ls-files", "--cached", "--others", "--ex
   .split("\n")
   .filter((file) => existsSync(join(root, file)) && !/(^|\/)generated\//.test(file));
 
+/** A tutorial works in a project of its own, and test/tutorials follows it there. */
+function isTutorial(file: string): boolean {
+  return file.startsWith("docs/tutorials/");
+}
+
 function read(file: string): string {
   return readFileSync(join(root, file), "utf8");
 }
@@ -19,8 +24,8 @@ test("programs in documents compile under this project's own rules", () => {
   const folder = mkdtempSync(join(import.meta.dirname, "tmp-programs-"));
   try {
     let count = 0;
-    // The programs of the README need generated code: readme.test.ts compiles and runs them.
-    for (const document of documents.filter((file) => file !== "README.md")) {
+    // The programs of the README and the tutorials need generated code: their own tests compile and run them.
+    for (const document of documents.filter((file) => file !== "README.md" && !isTutorial(file))) {
       for (const [index, [, program = ""]] of [...read(document).matchAll(/```ts\n([\s\S]*?)```/g)].entries()) {
         writeFileSync(join(folder, `${document.replaceAll("/", "-")}-${index + 1}.ts`), program);
         count += 1;
@@ -73,9 +78,9 @@ function withoutPrograms(text: string): string {
 
 test("commands in pages are scripts of the package", () => {
   const { scripts }: { readonly scripts: Readonly<Record<string, string>> } = JSON.parse(read("package.json"));
-  const named = documents.flatMap((file) =>
-    [...read(file).matchAll(/npm run ([a-z][a-z:-]*)/g)].map(([, name = ""]) => name),
-  );
+  const named = documents
+    .filter((file) => !isTutorial(file))
+    .flatMap((file) => [...read(file).matchAll(/npm run ([a-z][a-z:-]*)/g)].map(([, name = ""]) => name));
   expect(named.filter((name) => !(name in scripts))).toEqual([]);
 });
 
