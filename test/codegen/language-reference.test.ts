@@ -15,35 +15,38 @@ import { rules } from "../../codegen/schema/rules.ts";
 import type { OwnType } from "../../runtime/wire/own-type.ts";
 import { buildCodec } from "../support/build-codec.ts";
 
-const reference = readFileSync(new URL("../../docs/reference/schema.md", import.meta.url), "utf8");
+const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
+const reference = read("reference/schema.md");
+const rulesPage = read("reference/schema-rules.md");
+const guide = read("protocols/generating.md");
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe("docs/reference/schema.md", () => {
+describe("the manual of the schema language", () => {
   test("lists every rule, as the generator words it", () => {
-    const rows = [...reference.matchAll(/^\| ([ABD-Z]\d{3}) \| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
+    const rows = [...rulesPage.matchAll(/^\| ([ABD-Z]\d{3}) \| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
     expect(rows).toEqual(Object.entries(rules).map(([id, { summary }]) => [id, summary]));
   });
 
   test("lists every lint, as the generator words it", () => {
-    const rows = [...reference.matchAll(/^\| (L\d{3}) \| ([^|]+?) +\| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
+    const rows = [...rulesPage.matchAll(/^\| (L\d{3}) \| ([^|]+?) +\| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
     expect(rows).toEqual(Object.entries(lints).map(([id, { summary, reason }]) => [id, summary, reason]));
   });
 
   test("names every command", () => {
-    for (const { name } of allCommands) expect(reference).toContain(`| \`hawser ${name} `);
+    for (const { name } of allCommands) expect(read("reference/commands.md")).toContain(`| \`hawser ${name} `);
   });
 
   test("shows what bytes mean as it is", () => {
     const [, text = ""] = /```yaml\n(# yaml-language-server[\s\S]*?)```/.exec(reference) ?? [];
     const [, command = ""] =
-      /\nnpx hawser explain --schema orders\.yaml --family client \\\n([0-9a-f ]+)\n/.exec(reference) ?? [];
+      /\nnpx hawser explain --schema orders\.yaml --family client \\\n([0-9a-f ]+)\n/.exec(guide) ?? [];
     const loaded = loadSchema(text, "orders.yaml");
     if (!loaded.ok) throw new Error("the schema is fine");
     const model = lowerSchema(loaded.document);
     const frame = parseHex(command);
     const table = renderExplanation(readFrame(frame, model, "client"), frame, model);
-    expect(reference).toContain(`\`\`\`\n${table}\n\`\`\``);
+    expect(guide).toContain(`\`\`\`\n${table}\n\`\`\``);
   });
 
   test("shows a whole schema that is fine, and could not be better", () => {
@@ -60,7 +63,7 @@ describe("docs/reference/schema.md", () => {
     if (result.ok) throw new Error("the schema is bad");
     const [first] = result.diagnostics.filter(({ rule }) => rule === "T001");
     expect(first).toBeDefined();
-    expect(reference).toContain(renderDiagnostics(first === undefined ? [] : [first]));
+    expect(guide).toContain(renderDiagnostics(first === undefined ? [] : [first]));
   });
 
   test("shows a protocol that exists, with its bytes", async () => {

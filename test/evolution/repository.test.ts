@@ -58,8 +58,8 @@ describe("schemas of this repository", () => {
   });
 });
 
-test("docs/reference/schema.md lists every rule about changes, as check words it", () => {
-  const rows = [...read("docs/reference/schema.md").matchAll(/^\| (C\d{3}) \| (.+?) +\| (.+?) +\|$/gm)];
+test("docs/reference/schema-rules.md lists every rule about changes, as check words it", () => {
+  const rows = [...read("docs/reference/schema-rules.md").matchAll(/^\| (C\d{3}) \| (.+?) +\| (.+?) +\|$/gm)];
   expect(rows.map(([, id, summary, verdict]) => [id, summary, verdict])).toEqual(
     Object.entries(evolutionRules).map(([id, { summary, verdict }]) => [id, summary, verdict]),
   );

@@ -8,7 +8,7 @@ import { plain } from "../../../codegen/paint.ts";
 import { sourceFlags } from "../../../test/support/node-flags.ts";
 import { root } from "../codecs/schemas.ts";
 
-/** Runs the programs and examples of docs/protocols/streams.md and docs/protocols/json.md. */
+/** Runs the programs and examples of streams and JSON in docs/protocols. */
 const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -26,22 +26,23 @@ async function generated(out: string, emit: string): Promise<readonly string[]> 
   return warnings;
 }
 
-function blockOf(page: string, language: string): string {
-  const blocks = readFileSync(join(root, "docs/protocols", page), "utf8").matchAll(/^```(\w*)\n([\s\S]*?)^```/gm);
+function blockOf(page: string, language: string, section = ""): string {
+  const text = readFileSync(join(root, "docs/protocols", page), "utf8");
+  const blocks = text.slice(text.indexOf(section)).matchAll(/^```(\w*)\n([\s\S]*?)^```/gm);
   return [...blocks].find(([, name]) => name === language)?.[2] ?? "";
 }
 
 await generated(join(folder, "generated"), "typescript,python,go");
 writeFileSync(join(folder, "go.mod"), "module example.com/app\n\ngo 1.24\n");
 
-for (const [language, file, command, ...args] of [
-  ["js", "main.ts", process.execPath, ...sourceFlags],
-  ["python", "main.py", "python3"],
-  ["go", "main.go", "go", "run", "-trimpath"],
+for (const [language, page, section, file, command, ...args] of [
+  ["js", "typescript.md", "", "main.ts", process.execPath, ...sourceFlags],
+  ["python", "python.md", "## Streams", "main.py", "python3"],
+  ["go", "go.md", "## Streams", "main.go", "go", "run", "-trimpath"],
 ] as const) {
   const isThere = process.env["CI"] !== undefined || spawnSync(command, ["--version"]).error === undefined;
   test.runIf(isThere)(`the reader in ${language} prints what the page says`, () => {
-    writeFileSync(join(folder, file), blockOf("streams.md", language).replaceAll('.js"', '.ts"'));
+    writeFileSync(join(folder, file), blockOf(page, language, section).replaceAll('.js"', '.ts"'));
     const output = execFileSync(command, [...args, file], { cwd: folder, input: Buffer.from("c00040020007", "hex") });
     expect(output.toString()).toBe(blockOf("streams.md", ""));
   });
