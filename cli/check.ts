@@ -5,7 +5,7 @@ import type { Permissions } from "../codegen/evolution/permissions.ts";
 import type { Diagnostic } from "../codegen/schema/diagnostics.ts";
 import { isLibrary } from "../codegen/schema/document.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
-import { countText, printDiagnostics, readTextFile, requirePeers } from "./schema-file.ts";
+import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 import { type LoadedSchema, loadSchemaState, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
 
 export const checkCommand: Command = {
@@ -99,7 +99,7 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   const next = await withAllowances(loaded, lock, locked, permissions, output);
   if (next === undefined) return 1;
   if (next === lock) return 0;
-  const { lockText } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { lockText } = await import("../codegen/evolution/lock.ts");
   await writeTextFile(state.path, lockText(next));
   return 0;
 }
@@ -111,7 +111,7 @@ export async function printFindings(
   output: CommandOutput,
   further: readonly Diagnostic[] = [],
 ): Promise<ExitCode> {
-  const { findingDiagnostics } = await requirePeers(() => import("../codegen/evolution/finding-diagnostics.ts"));
+  const { findingDiagnostics } = await import("../codegen/evolution/finding-diagnostics.ts");
   const { renderDiagnostics } = await import("../codegen/schema/diagnostics.ts");
   const diagnostics = [...further, ...findingDiagnostics(findings, schema)];
   const isNote = ({ severity }: Diagnostic) => severity === "note";
@@ -157,8 +157,8 @@ async function findingsAgainstLock(
   lock: Lock | undefined,
   hasOther: boolean,
 ): Promise<readonly Finding[]> {
-  const { compareSchemas } = await requirePeers(() => import("../codegen/evolution/compare-schemas.ts"));
-  const { lockBaseline } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { compareSchemas } = await import("../codegen/evolution/compare-schemas.ts");
+  const { lockBaseline } = await import("../codegen/evolution/lock.ts");
   const { unlockedVersions } = await import("../codegen/evolution/unlocked-versions.ts");
   const compared = lock === undefined ? [] : compareSchemas(lockBaseline(lock), { document, source });
   const unlocked = unlockedVersions(document, lock, file);
@@ -172,11 +172,11 @@ async function findingsAgainst(
   lock: Lock | undefined,
   output: CommandOutput,
 ): Promise<readonly Finding[] | undefined> {
-  const { compareSchemas } = await requirePeers(() => import("../codegen/evolution/compare-schemas.ts"));
-  const { schemaBaseline } = await requirePeers(() => import("../codegen/evolution/baseline.ts"));
+  const { compareSchemas } = await import("../codegen/evolution/compare-schemas.ts");
+  const { schemaBaseline } = await import("../codegen/evolution/baseline.ts");
   const older = await loadSchemaState(operand, schema.file, output);
   if (older === undefined) return undefined;
-  const { withRetiredVersionsOf } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { withRetiredVersionsOf } = await import("../codegen/evolution/lock.ts");
   return compareSchemas(withRetiredVersionsOf(lock, schemaBaseline(older.document)), schema);
 }
 
@@ -191,7 +191,7 @@ async function withAllowances(
   permissions: Permissions,
   output: CommandOutput,
 ): Promise<Lock | undefined> {
-  const { withVersion } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { withVersion } = await import("../codegen/evolution/lock.ts");
   const { allowancesOf, settle } = await import("../codegen/evolution/permissions.ts");
   let next = lock;
   for (const number of Object.keys(lock.versions).map(Number)) {

@@ -9,7 +9,7 @@ export type ExitCode = 0 | 1 | 2;
  * One command of `hawser`. all-commands.ts lists them.
  *
  * A command's module is loaded even when another command runs. So it imports code that needs a package (`yaml`, `ajv`,
- * `ts-morph`) only when it runs: see `requirePeers` in schema-file.ts.
+ * `ts-morph`) only when it runs, so that the other commands start fast.
  */
 export interface Command {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { type Command, CommandError, parseOptions } from "./command.ts";
 import { inputFile } from "./input-file.ts";
-import { loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { loadSchemaFile } from "./schema-file.ts";
 import { parseTrafficOptions, trafficOptions, trafficOptionsHelp } from "./traffic-options.ts";
 
 export const decodeCommand: Command = {
@@ -47,7 +47,7 @@ Examples:
     const options = { ...parseTrafficOptions(values), isText: values.text === true };
     const document = await loadSchemaFile(values.schema, output);
     if (document === undefined) return 1;
-    const { FamilyCodecs } = await requirePeers(() => import("./family-codecs.ts"));
+    const { FamilyCodecs } = await import("./family-codecs.ts");
     const { printMessages } = await import("./decode-lines.ts");
     const codecs = await FamilyCodecs.load(document, values.schema);
     const file = inputFile(path, { endsAtInterrupt: true });

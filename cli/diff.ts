@@ -1,5 +1,4 @@
 import { type Command, CommandError, parseOptions } from "./command.ts";
-import { requirePeers } from "./schema-file.ts";
 import { loadSchemaState } from "./schema-state.ts";
 
 export const diffCommand: Command = {
@@ -30,7 +29,7 @@ Examples:
     const before = await loadSchemaState(old, fileOf(current), output);
     const after = await loadSchemaState(current, fileOf(old), output);
     if (before === undefined || after === undefined) return 1;
-    const { markdownReport } = await requirePeers(() => import("../codegen/evolution/markdown-report.ts"));
+    const { markdownReport } = await import("../codegen/evolution/markdown-report.ts");
     output.print(markdownReport(before, after));
     return 0;
   },

@@ -1,6 +1,6 @@
 import { type Command, CommandError, parseOptions } from "./command.ts";
 import { inputFile } from "./input-file.ts";
-import { loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { loadSchemaFile } from "./schema-file.ts";
 import { parsePrefix } from "./traffic-options.ts";
 
 export const encodeCommand: Command = {
@@ -46,7 +46,7 @@ Examples:
     const prefixBytes = parsePrefix(values["length-prefix"]);
     const document = await loadSchemaFile(values.schema, output);
     if (document === undefined) return 1;
-    const { FamilyCodecs } = await requirePeers(() => import("./family-codecs.ts"));
+    const { FamilyCodecs } = await import("./family-codecs.ts");
     const { writeFrames } = await import("./encode-lines.ts");
     const codecs = await FamilyCodecs.load(document, values.schema);
     const file = inputFile(path);

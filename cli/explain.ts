@@ -7,7 +7,7 @@ import { type Command, CommandError, type CommandOutput, type ExitCode, parseOpt
 import { lineDamageText, onLineText, openingText, piecesOfLine } from "./explain-line.ts";
 import { type GivenFrame, givenFrame } from "./given-frame.ts";
 import { ownFunctions } from "./own-functions.ts";
-import { loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { loadSchemaFile } from "./schema-file.ts";
 
 export const explainCommand: Command = {
   name: "explain",
@@ -42,7 +42,7 @@ Example:
     const schema = values.schema ?? ownSchema();
     const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
-    const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
+    const { lowerSchema } = await import("../codegen/model/lower.ts");
     const model = lowerSchema(document);
     const families = familiesNamed(model, values.family);
     return explainGiven(frame, model, families, await ownFunctions(schema, model.functions), output);

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { reasonOf } from "../codegen/output.ts";
 import { inStyleOf } from "../codegen/text-file.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, someSchemas } from "./command.ts";
-import { countText, printDiagnostics, readTextFile, requirePeers } from "./schema-file.ts";
+import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 
 export const fmtCommand: Command = {
   name: "fmt",
@@ -42,7 +42,7 @@ type Outcome = "formatted" | "unformatted" | "unreadable" | "written";
 
 async function format(path: string, isCheck: boolean, output: CommandOutput): Promise<Outcome> {
   const text = await readTextFile(path);
-  const { formatSchema, FormatError } = await requirePeers(() => import("../codegen/schema/format/format-schema.ts"));
+  const { formatSchema, FormatError } = await import("../codegen/schema/format/format-schema.ts");
   try {
     const result = formatSchema(text, path);
     if (!result.ok) {

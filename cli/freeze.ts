@@ -3,7 +3,7 @@ import type { Lock } from "../codegen/evolution/lock.ts";
 import { isLibrary } from "../codegen/schema/document.ts";
 import { printFindings } from "./check.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
-import { readTextFile, requirePeers } from "./schema-file.ts";
+import { readTextFile } from "./schema-file.ts";
 import { type LoadedSchema, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
 
 export const freezeCommand: Command = {
@@ -82,7 +82,7 @@ function withFrozenVersion(text: string, number: number, { source }: LoadedSchem
 }
 
 async function lockVersion(number: number, schema: LoadedSchema, output: CommandOutput): Promise<ExitCode> {
-  const { lockText, withVersion } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { lockText, withVersion } = await import("../codegen/evolution/lock.ts");
   const state = await readLockOf(schema, output);
   if (state.kind === "unusable") return 1;
   const { path, lock } = state;
@@ -108,8 +108,8 @@ async function lockVersion(number: number, schema: LoadedSchema, output: Command
 }
 
 async function findingsAgainst(lock: Lock, schema: LoadedSchema): Promise<readonly Finding[]> {
-  const { compareSchemas } = await requirePeers(() => import("../codegen/evolution/compare-schemas.ts"));
-  const { lockBaseline } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { compareSchemas } = await import("../codegen/evolution/compare-schemas.ts");
+  const { lockBaseline } = await import("../codegen/evolution/lock.ts");
   return compareSchemas(lockBaseline(lock), schema);
 }
 

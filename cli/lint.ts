@@ -1,6 +1,6 @@
 import { type LintId, lints } from "../codegen/schema/lint/lints.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, someSchemas } from "./command.ts";
-import { countText, printDiagnostics, readTextFile, requirePeers } from "./schema-file.ts";
+import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 
 export const lintCommand: Command = {
   name: "lint",
@@ -37,7 +37,7 @@ Example:
 /** Prints the lints of one schema, and returns their number. */
 async function lint(path: string, allowed: readonly LintId[], output: CommandOutput): Promise<number> {
   const text = await readTextFile(path);
-  const { lintSchema } = await requirePeers(() => import("../codegen/schema/lint/lint-schema.ts"));
+  const { lintSchema } = await import("../codegen/schema/lint/lint-schema.ts");
   const { isValid, diagnostics } = lintSchema(text, path, allowed);
   if (diagnostics.length === 0) return 0;
   await printDiagnostics(diagnostics, output);

@@ -16,7 +16,7 @@ import {
   textIn,
 } from "./log-lines.ts";
 import { ownFunctions } from "./own-functions.ts";
-import { loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { loadSchemaFile } from "./schema-file.ts";
 import { storedModel } from "./state/stored-schema.ts";
 import { type SelectedStore, selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 
@@ -114,7 +114,7 @@ function indexOf(option: string, text: string | undefined): number | undefined {
 async function schemaReader(schema: string, commands: string, output: CommandOutput) {
   const document = await loadSchemaFile(schema, output);
   if (document === undefined) return undefined;
-  const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
+  const { lowerSchema } = await import("../codegen/model/lower.ts");
   const model = lowerSchema(document);
   const families = model.all.families.map(({ name }) => name);
   if (!families.includes(commands)) {

@@ -9,7 +9,7 @@ import { CommandError, type CommandOutput } from "./command.ts";
 /** Reads and checks a schema. Prints its problems to standard error and then returns `undefined`. */
 export async function loadSchemaFile(path: string, output: CommandOutput): Promise<SchemaDocument | undefined> {
   const text = await readTextFile(path);
-  const { loadSchema } = await requirePeers(() => import("../codegen/schema/load.ts"));
+  const { loadSchema } = await import("../codegen/schema/load.ts");
   const result = loadSchema(text, path);
   if (result.ok && !isLibrary(result.document)) return result.document;
   if (result.ok) throw new CommandError(`${path} has only types, and no messages; name a schema that imports them`);
@@ -48,20 +48,3 @@ export async function readBinaryFile(path: string): Promise<Uint8Array> {
 export function countText(count: number, noun: string): string {
   return count === 1 ? `1 ${noun}` : `${count} ${noun}s`;
 }
-
-/** Loads a part of the generator. If a package is missing, the error says in one line how to install it. */
-export async function requirePeers<Module>(load: () => Promise<Module>): Promise<Module> {
-  try {
-    return await load();
-  } catch (error) {
-    const isMissing = error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND";
-    const name = isMissing ? /package '([^']+)'/.exec(error.message)?.[1] : undefined;
-    if (name === undefined || !peers.includes(name)) throw error;
-    throw new CommandError(`needs the package ${name}; install it with: npm install --save-dev ${peers.join(" ")}`, {
-      cause: error,
-    });
-  }
-}
-
-/** The generator's own dependencies. Users who only run a client or a server do not install them. */
-const peers: readonly string[] = ["yaml", "ajv", "ts-morph"];

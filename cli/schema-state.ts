@@ -7,7 +7,7 @@ import { reasonOf, replaceFile } from "../codegen/output.ts";
 import { realPath } from "../codegen/schema/imports/import-paths.ts";
 import type { ImportSource } from "../codegen/schema/imports/import-source.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
-import { countText, printDiagnostics, readTextFile, requirePeers } from "./schema-file.ts";
+import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 
 /** A schema without problems, and its text. */
 export type LoadedSchema = SchemaState & SchemaText;
@@ -19,7 +19,7 @@ export async function loadSchemaText(
   output: CommandOutput,
   imports?: ImportSource,
 ): Promise<LoadedSchema | undefined> {
-  const { loadSchema } = await requirePeers(() => import("../codegen/schema/load.ts"));
+  const { loadSchema } = await import("../codegen/schema/load.ts");
   const result = loadSchema(text, file, imports);
   if (result.ok) return { document: result.document, source: result.source, text, file };
   const { diagnostics } = result;
@@ -54,7 +54,7 @@ export async function loadSchemaState(
     if (!(error instanceof GitError)) throw error;
     throw new CommandError(error.message, { cause: error });
   }
-  const { readImportedFile } = await requirePeers(() => import("../codegen/schema/imports/import-source.ts"));
+  const { readImportedFile } = await import("../codegen/schema/imports/import-source.ts");
   // Git does not follow links, and has no installed packages. So both count as they are on the disk now.
   const read = (file: string) => {
     const [real, folder] = [realPath(file), directory ?? "."];
@@ -74,7 +74,7 @@ export type LockState =
 
 /** Reads the lock beside a schema, and prints its problems to standard error. */
 export async function readLockOf({ file, document }: LoadedSchema, output: CommandOutput): Promise<LockState> {
-  const { LockError, lockPathOf, parseLock } = await requirePeers(() => import("../codegen/evolution/lock.ts"));
+  const { LockError, lockPathOf, parseLock } = await import("../codegen/evolution/lock.ts");
   const path = lockPathOf(file);
   const text = await readIfThere(path);
   if (text === undefined) return { kind: "absent", path, lock: undefined };

@@ -7,7 +7,7 @@ import type { Trial } from "../codegen/trial/try-frame.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
 import { inputFile } from "./input-file.ts";
 import { ownFunctions } from "./own-functions.ts";
-import { countText, loadSchemaFile, requirePeers } from "./schema-file.ts";
+import { countText, loadSchemaFile } from "./schema-file.ts";
 import { parseTrafficOptions, trafficOptions, trafficOptionsHelp } from "./traffic-options.ts";
 
 export const tryCommand: Command = {
@@ -74,7 +74,7 @@ Examples:
           { document, schema, ...options },
           output,
         );
-      const { FamilyCodecs } = await requirePeers(() => import("./family-codecs.ts"));
+      const { FamilyCodecs } = await import("./family-codecs.ts");
       const { tryTraffic } = await import("./try-traffic.ts");
       return await tryTraffic(input, await FamilyCodecs.load(document, schema), options, output);
     } finally {
@@ -100,7 +100,7 @@ async function tryFrames(
 ): Promise<ExitCode> {
   for (const [key, where] of unknownKeys)
     output.printError(`${file}: the unknown key ${JSON.stringify(key)} has no effect (first in ${where})`);
-  const { lowerSchema } = await requirePeers(() => import("../codegen/model/lower.ts"));
+  const { lowerSchema } = await import("../codegen/model/lower.ts");
   const { tryFrame } = await import("../codegen/trial/try-frame.ts");
   const model = lowerSchema(document);
   const functions = await ownFunctions(schema, model.functions);

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { OutputError } from "../codegen/output.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, onlySchema, parseOptions } from "./command.ts";
 import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "./generate.ts";
-import { requirePeers } from "./schema-file.ts";
 
 export const watchCommand: Command = {
   name: "watch",
@@ -43,7 +42,7 @@ const endSignals = ["SIGINT", "SIGTERM"] as const;
  * printed.
  */
 async function watchSchema(task: GenerateTask, output: CommandOutput, end: AbortSignal): Promise<ExitCode> {
-  const { SchemaWatcher } = await requirePeers(() => import("./schema-watcher.ts"));
+  const { SchemaWatcher } = await import("./schema-watcher.ts");
   const watcher = new SchemaWatcher(task.schema, end);
   try {
     await watcher.hasChanged();

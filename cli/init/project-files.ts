@@ -1,6 +1,5 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
-import { requirePeers } from "../schema-file.ts";
 import { languageScripts, type OtherLanguage } from "./other-languages.ts";
 import { type Manifest, readManifest } from "./own-package.ts";
 import { packageNameFor } from "./package-name.ts";
@@ -43,8 +42,8 @@ export async function projectFiles(root: string, project: Project): Promise<read
 
 /** The templates contain only the generated TypeScript, because the packages of other languages have their whole runtime. */
 async function generatedFiles(templates: string, language: OtherLanguage): Promise<readonly ProjectFile[]> {
-  const { loadSchema } = await requirePeers(() => import("../../codegen/schema/load.ts"));
-  const { generate } = await requirePeers(() => import("../../codegen/generate.ts"));
+  const { loadSchema } = await import("../../codegen/schema/load.ts");
+  const { generate } = await import("../../codegen/generate.ts");
   const sourceName = "schema.yaml";
   const schema = join(templates, "typescript", sourceName);
   const loaded = loadSchema(await readFile(schema, "utf8"), schema);

@@ -4,7 +4,6 @@ import { forPeople } from "../backup-progress.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { escaped } from "../log-lines.ts";
 import { findLeader, type Leader } from "../operator.ts";
-import { requirePeers } from "../schema-file.ts";
 import type { Source, StateValues } from "./source.ts";
 
 export interface ListRequest {
@@ -53,7 +52,7 @@ async function* served(urls: readonly string[], request: ListRequest, output: Co
 
 /** These modules need generated code, and the other commands must run without it. */
 async function* stored(path: string, { values, name, parameters }: ListRequest, output: CommandOutput) {
-  const { storedState } = await requirePeers(() => import("./stored-state.ts"));
+  const { storedState } = await import("./stored-state.ts");
   const { linesOf, stateList } = await import("../../runtime/admin/state-lists.ts");
   try {
     const inspection = await storedState(path, values.functions, output);

@@ -8,7 +8,6 @@ import type { Layout } from "../../runtime/service/layouts.ts";
 import * as wire from "../../runtime/wire/index.ts";
 import { CommandError } from "../command.ts";
 import { ownFunctions } from "../own-functions.ts";
-import { requirePeers } from "../schema-file.ts";
 import { storedModel } from "./stored-schema.ts";
 
 /** As much of a service's definition as reading its state needs. A store never chooses a module, so `functions` is the user's path. */
@@ -16,7 +15,7 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
   const model = await storedModel(catalog);
   if (model.functions !== undefined && functions === undefined)
     throw new CommandError("the stored schema has functions of its own: name their module with --functions FILE");
-  const { loadCodec } = await requirePeers(() => import("../../codegen/trial/load-codec.ts"));
+  const { loadCodec } = await import("../../codegen/trial/load-codec.ts");
   const own = functions === undefined ? {} : await ownFunctions(functions, `./${basename(functions)}`);
   const generated = loadCodec(model, wire, own);
   const codecs = ["row", "work", "workResult"].flatMap((family) => {

@@ -4,7 +4,7 @@
  *
  *     npm run example examples/counter/demo.ts
  */
-import { connect, isRequestError } from "hawser/client";
+import { connect, isRequestError } from "hawser";
 import { startServer, typed } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { Counter } from "./counter.ts";

@@ -1,5 +1,5 @@
 /** A service that exports each change of its orders, and then keeps only the recent ones. docs/services/exporting.md explains it. */
-import { type Service, type ServiceContext, service } from "hawser/service";
+import { type Service, type ServiceContext, service } from "hawser";
 import type { Order } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 

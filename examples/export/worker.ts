@@ -3,7 +3,7 @@
  *
  *     npm run example -- examples/export/worker.ts SERVER_ADDRESS
  */
-import { connect } from "hawser/client";
+import { connect } from "hawser";
 import { PostgresClient } from "../postgresql/client.ts";
 import { clientCodec } from "./generated/codec.ts";
 

@@ -6,7 +6,7 @@
  *     npm run example -- examples/key-value/server.ts --etcd http://127.0.0.1:2379 --member a --members a=tcp://…,b=tcp://…
  */
 import { createHash } from "node:crypto";
-import { runService } from "hawser/run";
+import { runService } from "hawser";
 import { typed } from "hawser/server";
 import type { ServerStatus } from "./server-process.ts";
 import { KeyValueStore, storeCodec } from "./state-machine.ts";

@@ -3,7 +3,7 @@
  *
  *     npm run example -- examples/tickets/server.ts
  */
-import { runService } from "hawser/run";
+import { runService } from "hawser";
 import { api } from "./generated/http.ts";
 import type { Caller } from "./generated/messages.ts";
 import { pageServer } from "./page-server.ts";

@@ -1,5 +1,5 @@
 /** The ticket shop: who may do what, and one handler for each command, timer, kind of work and query of tickets.yaml. */
-import { type Service, service } from "hawser/service";
+import { type Service, service } from "hawser";
 import type { Caller } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 import { HELD_MAX, HOLD_MS, priceOf } from "./hall.ts";

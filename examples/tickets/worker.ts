@@ -3,7 +3,7 @@
  *
  *     npm run example -- examples/tickets/worker.ts SERVER_ADDRESS PROVIDER_URL
  */
-import { connect } from "hawser/client";
+import { connect } from "hawser";
 import { clientCodec } from "./generated/codec.ts";
 
 const [address = "tcp://127.0.0.1:7000", provider = "http://127.0.0.1:8081"] = process.argv.slice(2);

@@ -26,7 +26,7 @@ export interface RunOptions
     Pick<HttpApiOptions, "basePath" | "requestsPerSecond"> {
   /** The export `api` of the generated `http.ts`, to serve the service as an HTTP API. */
   readonly api?: HttpApiOptions["api"] | undefined;
-  /** Whether pages and programs can connect by WebSocket, at `/hawser` of the HTTP address. Needs the package `ws`. */
+  /** Whether pages and programs can connect by WebSocket, at `/hawser` of the HTTP address. */
   readonly webSocket?: boolean | undefined;
   /** Finds the user of a token, for HTTP and WebSocket. Default: the users of `--http-users` and of JWTs, if settings give them. */
   readonly user?: FindUser | undefined;

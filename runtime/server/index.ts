@@ -1,6 +1,6 @@
 /**
  * Entry point `hawser/server`: one member of a replicated service. Engines have entry points of their own, so that you
- * only install the store that you use: `hawser/server/lmdb`, `hawser/server/etcd`, `hawser/server/memory`.
+ * only load the store that you use: `hawser/server/lmdb`, `hawser/server/etcd`, `hawser/server/memory`.
  */
 export type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 export type { Member } from "../../generated/protocol/messages.ts";

@@ -1,22 +1,13 @@
-import type sortedBtree from "sorted-btree";
-import type { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
-import type diffAgainst from "sorted-btree/extended/diffAgainst.js";
-import type union from "sorted-btree/extended/union.js";
+import sortedBtree from "sorted-btree";
+import { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
+import diffModule from "sorted-btree/extended/diffAgainst.js";
+import unionModule from "sorted-btree/extended/union.js";
 import type { RuleReader } from "../protocol/replicated/state-machine.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
-import { optionalPackage } from "../shell/optional-package.ts";
 import type { KeyField } from "./definition.ts";
 import { KeyForm, keyText, type TreeKey } from "./keys.ts";
 import type { RowText } from "./row-text.ts";
 import type { Range } from "./table-types.ts";
-
-/** What is used of the package sorted-btree. */
-interface TreePackage {
-  readonly Tree: typeof sortedBtree.default;
-  readonly bulkLoad: typeof bulkLoad;
-  readonly diffAgainst: typeof diffAgainst.default;
-  readonly union: typeof union.default;
-}
 
 /** The rows of a table in one order: that of its key, or that of an index. All orders share the rows' texts. */
 export class RowOrder {
@@ -26,7 +17,6 @@ export class RowOrder {
   tree: sortedBtree.default<TreeKey, RowText>;
 
   constructor(name: string, fields: readonly KeyField[]) {
-    const { Tree } = treePackage();
     this.name = name;
     this.keys = new KeyForm(fields, name);
     this.tree = new Tree(undefined, compareKeys, NODE_KEYS);
@@ -39,7 +29,6 @@ export class RowOrder {
 
   /** Adds rows whose keys are sorted, and above all that the order has. */
   append(keys: TreeKey[], texts: RowText[]): void {
-    const { bulkLoad, union } = treePackage();
     const added = bulkLoad(keys, texts, NODE_KEYS, compareKeys);
     this.tree = union<typeof added, TreeKey, RowText>(this.tree, added, (_, text) => text);
   }
@@ -86,7 +75,7 @@ export class RowOrder {
   /** Visits the keys at which an earlier copy has other rows. The time grows with their number, not with that of all rows. */
   differences(earlier: RowOrder, visit: (key: TreeKey) => unknown): void {
     const each = (key: TreeKey) => void visit(key);
-    treePackage().diffAgainst(earlier.tree, this.tree, each, each, each);
+    diffAgainst(earlier.tree, this.tree, each, each, each);
   }
 
   #depend(query: RuleReader | undefined, low: TreeKey | undefined, high: TreeKey | undefined): void {
@@ -137,17 +126,14 @@ function compareKeys(a: TreeKey, b: TreeKey): number {
   return a < b ? -1 : a === b ? 0 : 1;
 }
 
-function treePackage(): TreePackage {
-  loaded ??= optionalPackage<TreePackage>("sorted-btree", "a service with tables", () => ({
-    Tree: require("sorted-btree").default,
-    bulkLoad: require("sorted-btree/extended/bulkLoad.js").bulkLoad,
-    diffAgainst: require("sorted-btree/extended/diffAgainst.js").default,
-    union: require("sorted-btree/extended/union.js").default,
-  }));
-  return loaded;
+/** The default export of a CommonJS module. Node gives an importer the whole module, and some bundlers only that export. */
+function defaultOf<Export>(imported: { readonly default: Export }): Export {
+  return imported.default ?? (imported as Export);
 }
 
-let loaded: TreePackage | undefined;
+const Tree = defaultOf(sortedBtree);
+const diffAgainst = defaultOf(diffModule);
+const union = defaultOf(unionModule);
 
 const RANGE_KEYS: readonly (keyof Range<unknown[]>)[] = ["prefix", "from", "to", "after", "before", "limit", "reverse"];
 

@@ -17,14 +17,22 @@ export function optionalPackage<Package>(
   load: () => unknown,
   alongside: readonly string[] = [],
 ): Package {
-  // ES modules have no `require`. Bundled packages need it too, for Node's own modules. `load` is synchronous, so the
-  // application never sees it.
+  try {
+    return withRequire(load) as Package;
+  } catch (cause) {
+    throw packageError(name, neededBy, cause, alongside);
+  }
+}
+
+/**
+ * Sets a global `require` while `load` runs, because ES modules and their bundles lack one. `load` is synchronous, so the
+ * application never sees the global.
+ */
+export function withRequire<Result>(load: () => Result): Result {
   const before = Object.getOwnPropertyDescriptor(globalThis, "require");
   Reflect.defineProperty(globalThis, "require", { value: ownRequire(), configurable: true });
   try {
-    return load() as Package;
-  } catch (cause) {
-    throw packageError(name, neededBy, cause, alongside);
+    return load();
   } finally {
     if (before === undefined) Reflect.deleteProperty(globalThis, "require");
     else Reflect.defineProperty(globalThis, "require", before);

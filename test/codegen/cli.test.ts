@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -111,17 +111,15 @@ describe("hawser", () => {
     expect(hawser(...args, "--check").stderr).toMatch(/^stale out\/codec\.ts\n/);
   });
 
-  test("says what to install when a package of the generator is missing", () => {
+  test("runs before anything is generated", () => {
     const bare = mkdtempSync(join(tmpdir(), "hawser-bare-"));
     try {
       // Copies the project without generated files, because the generator must run before they exist.
       for (const part of ["cli", "codegen", "runtime"]) cpSync(join(root, part), join(bare, part), { recursive: true });
       cpSync(join(root, "package.json"), join(bare, "package.json"));
+      symlinkSync(join(root, "node_modules"), join(bare, "node_modules"));
       const outcome = runProgram(join(bare, "cli/main.ts"), ["check", join(directory, "small.yaml")], bare);
-      expect(outcome).toMatchObject({ status: 2, stdout: "" });
-      expect(outcome.stderr).toMatch(
-        /^hawser: needs the package (yaml|ajv|ts-morph); install it with: npm install --save-dev yaml ajv ts-morph\n$/,
-      );
+      expect(outcome).toMatchObject({ status: 0, stderr: "" });
     } finally {
       rmSync(bare, { recursive: true });
     }

@@ -55,7 +55,8 @@ function install(project: string): void {
   mkdirSync(join(target, ".bin"));
   for (const scope of ["@grpc", "@types"]) mkdirSync(join(target, scope));
   execFileSync("tar", ["-xzf", archive, "--strip-components=1", "-C", join(target, "hawser")]);
-  for (const name of Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })) {
+  const hawser = JSON.parse(readFileSync(join(target, "hawser/package.json"), "utf8"));
+  for (const name of Object.keys({ ...hawser.dependencies, ...manifest.dependencies, ...manifest.devDependencies })) {
     if (name !== "hawser") symlinkSync(join(modules, name), join(target, name));
   }
   chmodSync(join(target, "hawser/dist/cli/main.js"), 0o755);

@@ -18,7 +18,16 @@ const tools = join(folder, "tools");
 const blocks = [...readFileSync(join(root, "docs/install.md"), "utf8").matchAll(/```sh\n([\s\S]*?)```/g)].map(
   ([, block = ""]) => block,
 );
-const [inClone = "", ...inProjects] = blocks;
+const [byNpm = "", byPnpm = "", byYarn = "", findUrl = "", fromGit = "", upgrade = "", ...untested] = blocks;
+const inProjects = [
+  byNpm,
+  byPnpm,
+  byYarn,
+  ...fromGit
+    .trim()
+    .split("\n")
+    .map((line) => findUrl + line),
+];
 const pack = "npm pack ../hawser";
 
 /** All packages come from a registry. */
@@ -34,7 +43,7 @@ beforeAll(() => {
   execFileSync("git", ["clone", "--quiet", repository, clone]);
   mkdirSync(tools);
   type(`npm install --prefix ${tools} pnpm@${PNPM} yarn@${YARN}`, tools);
-  type(inClone, clone);
+  type("npm ci", clone);
   type(pack, tools);
 }, minutes);
 
@@ -67,17 +76,33 @@ test("in a project, by a link to the clone", { timeout: minutes }, () => {
 
 test("the manual has a way for each package manager, by a file and from git", () => {
   const managers = ways.map(({ command = "" }) => /^(npm install|pnpm add|yarn add) /.exec(command)?.[1]);
+  expect(untested).toEqual([]);
   expect(managers).toEqual(["npm install", "pnpm add", "yarn add", "npm install", "pnpm add", "yarn add"]);
 });
 
-test("each way installs the packages that the README installs, but for the runner of TypeScript", () => {
-  const [, names = ""] = /^npm install \S+\.tgz (.*) tsx$/m.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
-  expect(names).toContain("lmdb");
-  for (const { command } of ways) expect(command).toContain(names);
+test("the README installs hawser in the same way", () => {
+  expect(readFileSync(join(root, "README.md"), "utf8")).toContain(byNpm.replace(pack, ""));
+});
+
+test("a project of an earlier hawser init is upgraded, and keeps the packages that it lists itself", {
+  timeout: minutes,
+}, () => {
+  const project = join(folder, "upgraded");
+  mkdirSync(join(project, "vendor"), { recursive: true });
+  type(`tar -xzf ${join(root, "test/released/fixtures/8c7fee1/project/project.tar.gz")}`, project);
+  // npm replaces the old package without running it, so its name and version are enough.
+  const old = join(folder, "old");
+  mkdirSync(old);
+  writeFileSync(join(old, "package.json"), JSON.stringify({ name: "hawser", version: "0.1.0" }));
+  type(`npm pack ${old} --pack-destination vendor && npm install`, project);
+  type(upgrade.replace(`${pack} --pack-destination`, `cp ${tools}/hawser-*.tgz`), project);
+  const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  expect(type("npx --no-install hawser --version", project)).toBe(`${version}\n`);
+  expect(type("npm ci && npm test", project)).toMatch(/ pass [1-9]/);
 });
 
 /** Runs commands like a terminal. A failed command is repeated once, because the registry may not have answered. */
-function type(commands: string, directory: string): void {
+function type(commands: string, directory: string): string {
   const PATH = [join(tools, "node_modules/.bin"), process.env["PATH"]].join(delimiter);
   // The checkout was installed from the same packages, so npm need not ask the registry about each of them again.
   const env = { ...process.env, PATH, npm_config_prefer_offline: "true" };
@@ -85,6 +110,7 @@ function type(commands: string, directory: string): void {
   const first = run();
   const { status, stdout, stderr } = first.status === 0 ? first : run();
   if (status !== 0) throw new Error(`${commands}\nended with ${status}:\n${stdout}\n${stderr}`);
+  return stdout;
 }
 
 const PNPM = "12.29.0";

@@ -24,3 +24,12 @@ test.each(["package-lock.json", "api/package-lock.json", "bench/package-lock.jso
     expect(missing).toEqual([]);
   },
 );
+
+test.each([
+  ["package-lock.json", ""],
+  ["bench/package-lock.json", ".."],
+])("%s has the package's version and dependencies", (file, path) => {
+  const read = (name: string) => JSON.parse(readFileSync(join(import.meta.dirname, "../..", name), "utf8"));
+  const { version, dependencies } = read("package.json");
+  expect(read(file).packages[path]).toMatchObject({ version, dependencies });
+});

@@ -10,8 +10,11 @@ useRegistry();
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "hawser-package-"));
 const consumer = join(folder, "consumer");
-const { exports: exported }: { readonly exports: Readonly<Record<string, string | { readonly default: string }>> } =
-  JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const { exports: exported, dependencies }: Manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+interface Manifest {
+  readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
+  readonly dependencies: Readonly<Record<string, string>>;
+}
 interface Packed {
   readonly filename: string;
   readonly unpackedSize: number;
@@ -101,7 +104,7 @@ test("types resolve for every consumer", () => {
 test("a program in strict TypeScript compiles against it and runs", () => {
   writeFileSync(
     join(consumer, "program.ts"),
-    `import { connect } from "hawser/client";
+    `import { connect } from "hawser";
 import { generateKeyPair } from "hawser/keys";
 import { encodeClientMessage, decodeClientMessage, type ClientMessage } from "hawser/protocol";
 import { startServer, type StateMachine } from "hawser/server";
@@ -177,7 +180,7 @@ test("hawser/prometheus needs no other package, and hawser/opentelemetry names t
 
 test("a server with JWTs names the package that it needs", () => {
   const program = `
-    import { startService } from "hawser/run";
+    import { startService } from "hawser";
     const stateMachine = { apply: (command) => command, query: (query) => query, snapshot: () => [], restore: async () => {} };
     const places = { address: "tcp://127.0.0.1:0", httpAddress: "http://127.0.0.1:0", adminAddress: "off" };
     const settings = { ...places, httpJwtSecret: "s".repeat(32), httpJwtIssuer: "a", httpJwtAudience: "b" };
@@ -311,7 +314,7 @@ function hawser(...args: readonly string[]): {
 /** Installs the package like npm, with the dependencies of this checkout. */
 function install(): void {
   unpackInto(consumer);
-  for (const name of ["@grpc", "lmdb", "yaml", "ajv", "ts-morph", "fast-check", "@types"]) {
+  for (const name of [...Object.keys(dependencies), "@grpc", "fast-check", "@types"]) {
     symlinkSync(join(root, "node_modules", name), join(consumer, "node_modules", name));
   }
   writeFileSync(join(consumer, "package.json"), JSON.stringify({ name: "consumer", type: "module", private: true }));

@@ -3,8 +3,16 @@ import { buildSync } from "esbuild";
 import { expect, test } from "vitest";
 
 test("a web page loads at most 29.5 KB of the client", () => {
+  expect(gzipSync(bundleOfConnect("hawser/client"), { level: 9 }).length).toBeLessThanOrEqual(29_500);
+});
+
+test("a web page loads no more if it imports connect from hawser", () => {
+  expect(bundleOfConnect("hawser").length).toBeLessThanOrEqual(bundleOfConnect("hawser/client").length);
+});
+
+function bundleOfConnect(entryPoint: string): Uint8Array {
   const { outputFiles } = buildSync({
-    stdin: { contents: 'export { connect } from "hawser/client";', resolveDir: import.meta.dirname },
+    stdin: { contents: `export { connect } from "${entryPoint}";`, resolveDir: import.meta.dirname },
     bundle: true,
     minify: true,
     format: "esm",
@@ -13,5 +21,5 @@ test("a web page loads at most 29.5 KB of the client", () => {
     conditions: ["hawser-source"],
     write: false,
   });
-  expect(gzipSync(outputFiles[0]!.contents, { level: 9 }).length).toBeLessThanOrEqual(29_500);
-});
+  return outputFiles[0]!.contents;
+}

@@ -21,7 +21,7 @@ messages:
         amount: { type: u16, doc: How much., example: 2 }
 `,
   // Two servers use the same directory, one after the other.
-  "service.mts": `import { connect } from "hawser/client";
+  "service.mts": `import { connect } from "hawser";
 import { startServer, type StateMachine } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { decodeCommandMessage, encodeCommandMessage } from "./generated/codec.ts";
@@ -61,7 +61,7 @@ async function addTwo(): Promise<string> {
 
 console.log(await addTwo(), await addTwo());
 `,
-  "required.cts": `import { connect } from "hawser/client";
+  "required.cts": `import { connect } from "hawser";
 
 console.log(typeof connect);
 `,

@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
 import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { root } from "../support/run-program.ts";
 import { brokenExports } from "./api-comparison.ts";
 import { copyKeys } from "./keys.ts";
 import { codecsWithVectors, compileOldPrograms, runBeside } from "./old-programs.ts";
@@ -17,6 +18,13 @@ import type { Packages, Release } from "./released-code.ts";
 /** Defines the tests that the programs, peers and stores of every release must pass with today's package. */
 export function packageTests(release: Release, packages: () => Packages): void {
   const startReleased = (service: Service) => startServerIn(packages().released, service);
+
+  test("today's package has a higher version, because npm keeps an installed file of the same version", () => {
+    const versionIn = (folder: string): string =>
+      JSON.parse(readFileSync(join(folder, "package.json"), "utf8")).version;
+    const [today, released] = [versionIn(root), versionIn(packages().sources)];
+    expect(today.localeCompare(released, "en", { numeric: true }), `${today} after ${released}`).toBeGreaterThan(0);
+  });
 
   test("every export of the package is there, and programs can use it as they did", () => {
     expect(brokenExports(packages(), release.grown)).toEqual([]);

@@ -44,7 +44,6 @@ describe.each(["cjs", "esm"] as const)("a bundle in the format %s", (format) => 
     );
     expect(await run(program, [])).toBe("hello");
     expect(await run(program, ["ws"], ["ws"])).toBe("hello");
-    await expect(run(program, [], ["ws"])).rejects.toMatchObject({ stderr: expect.stringContaining("npm install ws") });
   });
 
   test("finds lmdb, sodium-native and zeromq beside it", async () => {
@@ -56,6 +55,23 @@ describe.each(["cjs", "esm"] as const)("a bundle in the format %s", (format) => 
       `{ transport: "zeromq", curve: { keys, serverKey: keys.publicKey } }`,
     );
     expect(await run(program, ["lmdb", "sodium-native", "zeromq"])).toBe("hello");
+  });
+
+  test("of the entry point hawser contains the packages for tables and timers", async () => {
+    const program = `import { connect, startService } from "hawser";
+      import { clientCodec } from "./templates/typescript/src/generated/codec.ts";
+      import { warehouse } from "./templates/typescript/src/warehouse.ts";
+      async function main() {
+        const settings = { address: "tcp://127.0.0.1:0", adminAddress: "off", data: "data" };
+        const running = await startService({ stateMachine: warehouse(), settings });
+        const client = await connect({ members: { a: running.server.address }, codec: clientCodec(1) });
+        await client.submit({ type: "Add", item: "apples", count: 5 });
+        console.log((await client.query({ type: "Read", item: "apples" })).count, "apples");
+        await client.close();
+        await running.stop();
+      }
+      main();`;
+    expect(await run(program, ["lmdb"])).toMatch(/^5 apples$/m);
   });
 
   test("contains the API of OpenTelemetry", async () => {

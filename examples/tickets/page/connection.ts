@@ -1,5 +1,4 @@
-import { type Client, connect, tabSession } from "hawser/client";
-import { webSocket } from "hawser/transport/websocket";
+import { type Client, connect, tabSession, webSocket } from "hawser";
 import { clientCodec } from "../generated/codec.ts";
 
 const codec: ReturnType<typeof clientCodec> = clientCodec(1);

@@ -22,7 +22,7 @@ import {
 
 export type LmdbPackage = typeof import("lmdb");
 
-/** Loads the package `lmdb`. Throws `InvalidArgumentError` if it is not installed. */
+/** Loads the package `lmdb`. Throws `InvalidArgumentError` if it cannot be loaded, or is missing beside a bundle. */
 export async function loadLmdb(directory: string): Promise<LmdbPackage> {
   try {
     // The package has native code and must stay in node_modules. Bundlers do not follow a name in a variable.

@@ -1,6 +1,5 @@
-import type { Cron, CronPattern } from "croner";
+import { Cron, CronPattern } from "croner";
 import type { Period } from "../../../generated/tables/messages.ts";
-import { optionalPackage } from "../../shell/optional-package.ts";
 import { shown } from "../findings.ts";
 
 /**
@@ -35,11 +34,6 @@ export function nextOfCron(
   return undefined;
 }
 
-/** Throws `InvalidArgumentError` if the package is not installed. */
-export function cronPackage(): { readonly Cron: typeof Cron; readonly CronPattern: typeof CronPattern } {
-  return optionalPackage("croner", "a service with timers and systemTables", () => require("croner"));
-}
-
 interface Parsed {
   readonly cron: Cron;
   readonly isFixedTime: boolean;
@@ -48,7 +42,6 @@ interface Parsed {
 function parsed(expression: string): Parsed {
   const known = cache.get(expression);
   if (known !== undefined) return known;
-  const { Cron, CronPattern } = cronPackage();
   let made: Parsed;
   try {
     // `Cron` alone would also take a date.

@@ -1,13 +1,6 @@
-import { optionalPackage } from "../../shell/optional-package.ts";
+import { withRequire } from "../../shell/optional-package.ts";
 
-/** Loads the package `ws`. Throws `InvalidArgumentError` if it is not installed. */
-export function loadWs(neededBy: string): typeof import("ws") {
-  return optionalPackage("ws", neededBy, () => {
-    try {
-      return require("ws");
-    } catch (error) {
-      // biome-ignore lint/complexity/noUselessCatch: a bundler accepts a missing package only within `try`
-      throw error;
-    }
-  });
+/** Loads the package `ws` at its first use. It requires Node's modules, so an `import` of it would fail in a bundled ES module. */
+export function loadWs(): typeof import("ws") {
+  return withRequire(() => require("ws"));
 }

@@ -6,7 +6,7 @@ import { loadWs } from "./package.ts";
 /** The platform's own class of sockets. Node 20 has none, and gets that of the package `ws`. */
 export function platformWebSocket(): SocketClass {
   const own: SocketClass | undefined = globalThis.WebSocket;
-  return own === undefined ? corkedSocketOf(loadWs("WebSocket in Node 20")) : explained(own);
+  return own === undefined ? corkedSocketOf(loadWs()) : explained(own);
 }
 
 /**

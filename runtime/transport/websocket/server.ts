@@ -1,6 +1,6 @@
 /**
  * Entry point `hawser/transport/websocket/server`: the server's half of the transport over WebSocket, for browsers and
- * programs. It needs the package `ws`.
+ * programs.
  */
 
 import { createServer, type IncomingMessage, type Server } from "node:http";
@@ -72,7 +72,7 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
   checkOptions(options);
   const { user, origins, proxies } = checkAdmissionRules(options);
   const { tls, server, noServer = false, isLocalOnly = false } = options;
-  const ws = loadWs("webSocketServer");
+  const ws = loadWs();
   const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies, isLocalOnly };
   const routed = noServer ? new RoutedUpgrades(settings) : undefined;
   const isEncrypted = tls !== undefined || server instanceof TlsServer;

@@ -3,7 +3,7 @@
  * `npm run client -- apples 5 order` has a worker fetch them instead.
  * `npm run client -- apples watch` prints their number at each change, until Ctrl+C.
  */
-import { connect } from "hawser/client";
+import { connect } from "hawser";
 import { clientCodec } from "./generated/codec.ts";
 
 const { ADDRESS = "tcp://127.0.0.1:7000" } = process.env;

@@ -1,4 +1,4 @@
-import { type Service, service } from "hawser/service";
+import { type Service, service } from "hawser";
 import { definition, type Types } from "./generated/service.ts";
 
 /**

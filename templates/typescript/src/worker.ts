@@ -1,5 +1,5 @@
 /** `npm run worker` fetches ordered items until Ctrl+C. A piece can come more than once, but only one result counts. */
-import { connect } from "hawser/client";
+import { connect } from "hawser";
 import { clientCodec } from "./generated/codec.ts";
 
 const { ADDRESS = "tcp://127.0.0.1:7000" } = process.env;

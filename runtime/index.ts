@@ -1,0 +1,27 @@
+/**
+ * Entry point `hawser`: what most programs need to write a service, to run it and to call it. The entry points
+ * `hawser/service`, `hawser/run` and `hawser/client` have the same functions and all of their types.
+ *
+ * @module
+ */
+export * from "./browser.ts";
+export { EngineError, type EngineErrorCode } from "./engine/consensus.ts";
+export { ListenError, type ListenErrorCode } from "./protocol/shared/errors.ts";
+export {
+  type RunningService,
+  type RunOptions,
+  runService,
+  type StartedService,
+  type StartServiceOptions,
+  startService,
+} from "./run/index.ts";
+export {
+  DuplicateError,
+  type Handlers,
+  type Service,
+  type ServiceCommandContext,
+  type ServiceContext,
+  type ServiceOptions,
+  type ServiceQueryContext,
+  service,
+} from "./service/index.ts";
