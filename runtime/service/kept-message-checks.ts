@@ -41,7 +41,7 @@ export function keptProblems(
     if (problem === undefined || (capability !== undefined && trial?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
-    const subject = `${PARTS[family]}job ${workId}${name ? ` of the work ${name}` : ""}`;
+    const subject = `${PARTS[family]}job ${workId}${name ? ` of the kind ${name}` : ""}`;
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);

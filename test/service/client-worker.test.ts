@@ -47,7 +47,7 @@ test.each<[string, () => unknown, string | RegExp]>([
 });
 
 test.each([undefined, 3, 1_000])(
-  "a worker with a workConcurrency of %s runs that many pieces",
+  "a worker with a workConcurrency of %s runs that many jobs",
   async (workConcurrency) => {
     const { open, machine } = await openWorkshop();
     const count = workConcurrency ?? 1;
@@ -87,7 +87,7 @@ test("a cancel fires the signal, and the next job goes to a worker with a free p
   expect(texts()).toEqual(["a"]);
 });
 
-test("the signal fires at the time limit, and a handler that hangs blocks no other piece", async () => {
+test("the signal fires at the time limit, and a handler that hangs blocks no other job", async () => {
   const { open, machine } = await openWorkshop({ sessionTimeoutMs: 900_000 });
   const { started, work, texts } = heldHandler();
   const worker = await open({ work, keepAliveIntervalMs: 800_000 });

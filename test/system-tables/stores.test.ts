@@ -68,7 +68,7 @@ describe("a start with another schema", () => {
 
   test.each([
     ["paid: N, owed: N", "owed: N, paid: N", "misread the rows of counts (paid is stored where this code reads owed)"],
-    ["to: Text, from: Text?", "from: Text, to: Text?", "piece 1 of the work Mail would be misread"],
+    ["to: Text, from: Text?", "from: Text, to: Text?", "job 1 of the kind Mail would be misread"],
     ["timers: { tick: N }", "timers: { tick: Text }", 'the timer ["tick",1] would be misread'],
     ["fields: [mail], unique", "fields: [paid], unique", "counts.byMail is unique, and another row has the same paid"],
     ["systemTables: { since: 1 }", "", "keep systemTables in the schema"],
