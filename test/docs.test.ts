@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { sourceFlags } from "./support/node-flags.ts";
 
 /** Checks documents: their programs compile, and their links lead to existing places. */
 const root = join(import.meta.dirname, "..");
@@ -20,23 +21,32 @@ function read(file: string): string {
   return readFileSync(join(root, file), "utf8");
 }
 
-test("programs in documents compile under this project's own rules", () => {
+test("programs in documents and examples in comments compile under this project's own rules", async () => {
   const folder = mkdtempSync(join(import.meta.dirname, "tmp-programs-"));
   try {
-    let count = 0;
+    // The guides call the service of `hawser init`.
+    const generate = ["generate", join(root, "templates/typescript/schema.yaml"), "--out", join(folder, "generated")];
+    execFileSync(process.execPath, [
+      ...sourceFlags,
+      join(root, "cli/main.ts"),
+      ...generate,
+      "--import-extension",
+      ".ts",
+    ]);
     // The programs of the README and the tutorials need generated code: their own tests compile and run them.
-    for (const document of documents.filter((file) => file !== "README.md" && !isTutorial(file))) {
-      for (const [index, [, program = ""]] of [...read(document).matchAll(/```ts\n([\s\S]*?)```/g)].entries()) {
-        writeFileSync(join(folder, `${document.replaceAll("/", "-")}-${index + 1}.ts`), program);
-        count += 1;
-      }
+    const programs = documents
+      .filter((file) => file !== "README.md" && !isTutorial(file))
+      .flatMap((file) => programsIn(read(file)).map((program) => [file, program] as const));
+    expect(programs.length).toBeGreaterThan(10);
+    for (const [index, [file, program]] of programs.entries()) {
+      writeFileSync(join(folder, `${file.replaceAll("/", "-")}-${index + 1}.ts`), program);
     }
-    expect(count).toBeGreaterThan(10);
+    writeFileSync(join(folder, "examples.ts"), await examplesAsProgram());
     writeFileSync(
       join(folder, "tsconfig.json"),
       JSON.stringify({
         extends: "../../tsconfig.json",
-        compilerOptions: { isolatedDeclarations: false, declaration: false, incremental: false },
+        compilerOptions: { isolatedDeclarations: false, declaration: false, incremental: false, noUnusedLocals: false },
         include: ["."],
         exclude: [],
       }),
@@ -47,6 +57,42 @@ test("programs in documents compile under this project's own rules", () => {
     rmSync(folder, { recursive: true });
   }
 });
+
+function programsIn(text: string): readonly string[] {
+  return [...text.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, program = ""]) => program);
+}
+
+/** Fails if a function of a main entry point has no example. */
+async function examplesAsProgram(): Promise<string> {
+  const files = execFileSync("git", ["grep", "-l", "@example", "runtime"], { cwd: root }).toString().trim().split("\n");
+  const sources = files.map(read).join("\n");
+  const comments = new Map(
+    [...sources.matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*@example(?:(?!\*\/)[\s\S])*)\*\/\n[a-z ]*?(\w+)[<(]/g)].map(
+      ([, comment = "", name = ""]) => [name, comment.replace(/^ *\* ?/gm, "")],
+    ),
+  );
+  const imports = [];
+  for (const entry of ["", "/testing", "/http", "/server", "/server/lmdb", "/server/etcd", "/server/memory"]) {
+    const names = Object.entries(await import(`hawser${entry}`))
+      .filter(([name, value]) => typeof value === "function" && /^[a-z]/.test(name) && name !== "typedByVersion")
+      .map(([name]) => name);
+    expect(names.filter((name) => !comments.has(name))).toEqual([]);
+    imports.push(`import { ${names.join(", ")} } from "hawser${entry}";`);
+  }
+  const examples = [...comments.values()].flatMap(programsIn).map((example) => `{\n${example}}`);
+  return [...imports, KNOWN_TO_EXAMPLES, ...examples].join("\n");
+}
+
+const KNOWN_TO_EXAMPLES = `
+import { createReadStream } from "node:fs";
+import type { Client, Handlers } from "hawser";
+import type { CommandContext, Server, StateMachine } from "hawser/server";
+import { clientCodec, serverCodec } from "./generated/codec.ts";
+import { api } from "./generated/http.ts";
+import { definition, type Types } from "./generated/service.ts";
+declare const client: Client<ReturnType<typeof clientCodec>>, members: Record<string, string>, server: Server;
+declare const handlers: Handlers<Types>, stateMachine: StateMachine, Seats: new () => StateMachine, context: CommandContext;
+`;
 
 describe("links lead to files and their headings", () => {
   test.each(documents)("%s", (document) => {
@@ -76,12 +122,14 @@ function withoutPrograms(text: string): string {
   return text.replace(/^```[\s\S]*?^```/gm, "");
 }
 
-test("commands in pages are scripts of the package", () => {
-  const { scripts }: { readonly scripts: Readonly<Record<string, string>> } = JSON.parse(read("package.json"));
+test("commands in pages are scripts of the package, or of a project of hawser init", () => {
+  const scripts = ["package.json", "templates/typescript/package.json.template"].flatMap((file) =>
+    Object.keys(JSON.parse(read(file)).scripts),
+  );
   const named = documents
     .filter((file) => !isTutorial(file))
     .flatMap((file) => [...read(file).matchAll(/npm run ([a-z][a-z:-]*)/g)].map(([, name = ""]) => name));
-  expect(named.filter((name) => !(name in scripts))).toEqual([]);
+  expect(named.filter((name) => !scripts.includes(name))).toEqual([]);
 });
 
 test("pages name tests that are there", () => {

@@ -61,6 +61,13 @@ import { Worker, type WorkerOptions } from "./worker.ts";
  * when the cluster refused the session, `ERR_SESSION_EXPIRED` when the session to continue has ended,
  * `ERR_CONNECT_TIMEOUT` when no leader answered within `connectTimeoutMs`, `ERR_UNSUPPORTED` when the server is too old
  * for the option `work`.
+ *
+ * @example
+ * ```ts
+ * const client = await connect({ members: { "node-1": "tcp://127.0.0.1:7000" }, codec: clientCodec(1) });
+ * await client.submit({ type: "Add", item: "apples", count: 5 });
+ * await client.close();
+ * ```
  */
 export async function connect<Codec extends ClientCodec = BytesCodec>(
   options: ConnectOptions<Codec> & WorkerOptions<Codec>,
@@ -173,6 +180,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
    * leaders fail meanwhile. If the codec has flows, the result has the types that answer this command.
    *
    * Rejects with `RequestError` or `SessionError`, whose `outcome` says whether the command was applied.
+   *
+   * @example
+   * ```ts
+   * const answer = await client.submit({ type: "Reserve", item: "apples", count: 2 }, { idempotencyKey: "cart 17" });
+   * if (answer.type === "TooFew") console.log(`only ${answer.count} are left`);
+   * ```
    */
   submit<Type extends string = string>(
     command: Asking<CommandOf<Codec>, Codec["result"], Type>,
@@ -184,6 +197,11 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /**
    * Sends a query and resolves with the answer, which reflects every command that was answered before the query: reads
    * are linearizable. Rejects like `submit`, with the outcome `not-applied`.
+   *
+   * @example
+   * ```ts
+   * const { count } = await client.query({ type: "Read", item: "apples" });
+   * ```
    */
   query<Type extends string = string>(
     query: Asking<QueryOf<Codec>, Codec["queryResult"], Type>,
@@ -199,6 +217,11 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
    *
    * A loop throws `RequestError` if the query is refused or the server is too old, and `SessionError` when the session
    * ends. Needs version 3 of the protocol.
+   *
+   * @example
+   * ```ts
+   * for await (const { count } of client.watch({ type: "Read", item: "apples" })) console.log(count);
+   * ```
    */
   watch<Type extends string = string>(
     query: Asking<QueryOf<Codec>, Codec["queryResult"], Type>,

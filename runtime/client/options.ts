@@ -56,7 +56,7 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    * Stores a token with which another process can continue the session. The token replaces the previous one. The
    * returned promise must resolve when the token would survive a crash. The client calls it before `connect` resolves,
    * then about once in 5,000 commands; commands wait for it only if it takes long. After a failure the client calls it
-   * again a second later. docs/services/client.md explains its use.
+   * again a second later. docs/services/clients.md explains its use.
    */
   readonly saveSession?: ((token: Uint8Array) => Promise<void> | void) | undefined;
   /**

@@ -9,8 +9,8 @@ import { onAbort } from "./signals.ts";
 export type TabSession = Required<Pick<ConnectOptions, "session" | "saveSession">>;
 
 /**
- * Lets a web page keep its session when it connects again or is loaded again:
- * `connect({ ...(await tabSession()), members, transport })`. You may call it once, or before each `connect`. Each tab has
+ * Lets a web page keep its session when it connects again or is loaded again.
+ * You may call it once, or before each `connect`. Each tab has
  * a session of its own, and so has a copy of a tab. After `close()`, and for another user, a new session begins.
  *
  * The session belongs to the client that connected last; an earlier client ends. A page that needs several clients at a
@@ -18,6 +18,11 @@ export type TabSession = Required<Pick<ConnectOptions, "session" | "saveSession"
  *
  * Rejects with `InvalidArgumentError` outside a page with Web Locks, and with the browser's error if the page may not store
  * data.
+ *
+ * @example
+ * ```ts
+ * const client = await connect({ ...(await tabSession()), members, codec: clientCodec(1), renewSession: true });
+ * ```
  */
 export async function tabSession(name = "hawser"): Promise<TabSession> {
   if (page.sessionStorage === undefined) {

@@ -74,6 +74,20 @@ export interface WorkAttempt {
  * such method, because programs build attempts of their own, and those must still compile.
  *
  * Rejects with `ERR_ATTEMPT_OVER` if the attempt has ended, and with `ERR_UNSUPPORTED` if the service cannot extend time limits.
+ *
+ * @example
+ * ```ts
+ * await connect({
+ *   members,
+ *   codec: clientCodec(1),
+ *   work: {
+ *     async Fetch({ count }, attempt) {
+ *       await extendAttempt(attempt, 60_000);
+ *       return { type: "Fetched", count };
+ *     },
+ *   },
+ * });
+ * ```
  */
 export async function extendAttempt(
   attempt: Pick<WorkAttempt, "workId" | "attempt">,

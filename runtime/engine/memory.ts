@@ -9,6 +9,11 @@ import { SingleMemberEngine } from "./single-member-engine.ts";
  * process.
  *
  * A process never reads an entry a second time, so even the log is not kept, and memory does not grow.
+ *
+ * @example
+ * ```ts
+ * await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), stateMachine });
+ * ```
  */
 export function memoryEngine(): ConsensusEngine {
   return new SingleMemberEngine(new ForgetfulStore());

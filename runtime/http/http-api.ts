@@ -14,10 +14,13 @@ import { Responder } from "./responder.ts";
  * Serves a service as an HTTP API, from its schema alone. `runService` does this by its option `api`; call this function to put
  * the API into a server of your own.
  *
- *     const http = httpApi({ server, api });
- *     await http.listen({ address: "http://127.0.0.1:8080" });
- *
  * On a cluster every member needs it, and passes calls on to the leader. Throws `InvalidArgumentError`.
+ *
+ * @example
+ * ```ts
+ * const http = httpApi({ server, api });
+ * await http.listen({ address: "http://127.0.0.1:8080" });
+ * ```
  */
 export function httpApi(options: HttpApiOptions): HttpApi {
   return new HttpApi(checkHttpApiOptions(options));

@@ -11,10 +11,13 @@ import { prepareService, type RunningService } from "./start-service.ts";
  * Runs one server as the job of this process. It reads its settings from flags and environment variables, which `--help`
  * lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals and systemd.
  *
- *     await runService({ stateMachine: service(definition, handlers), api });
- *
  * Resolves when the server serves, and never rejects. It ends the process when the server ends: with the code 0 after a stop,
  * with 1 after a failure, and with 2 if the server did not start. The reason is the last line on standard error.
+ *
+ * @example
+ * ```ts
+ * await runService({ stateMachine: service(definition, handlers), api });
+ * ```
  */
 export async function runService(options: RunOptions): Promise<RunningService> {
   try {

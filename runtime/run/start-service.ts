@@ -36,10 +36,13 @@ export interface StartedService extends RunningService, AsyncDisposable {
  * Starts the same server as `runService`, but leaves the process to the program: it reads no flags or environment variables,
  * handles no signals, and never exits.
  *
- *     const started = await startService({ stateMachine, api, settings: { data: "shop-data" } });
- *     await started.stop();
- *
  * Resolves when the server serves. Rejects as `startServer` does, and nothing is left running then.
+ *
+ * @example
+ * ```ts
+ * const started = await startService({ stateMachine, api, settings: { data: "shop-data" } });
+ * await started.stop();
+ * ```
  */
 export async function startService(options: StartServiceOptions): Promise<StartedService> {
   checkOptions(options, "startService", "give it in settings");

@@ -12,6 +12,12 @@ export interface SnapshotSource {
  * same while commands are applied. `change` must apply commands that change every kind of value in the state.
  *
  * Rejects with an error that names the first wrong chunk, and with `InvalidArgumentError` if there is no view or no change.
+ *
+ * @example
+ * ```ts
+ * const seats = new Seats();
+ * await checkSnapshotView(seats, () => seats.apply(new TextEncoder().encode("A1"), context));
+ * ```
  */
 export async function checkSnapshotView(machine: SnapshotSource, change: () => unknown): Promise<void> {
   if (machine.snapshotView === undefined) throw new InvalidArgumentError("the state machine has no snapshotView()");

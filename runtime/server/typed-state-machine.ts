@@ -114,6 +114,16 @@ export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "
  * When a release writes results, server requests or snapshots in a new version of the schema, give a function that
  * returns the codec for each version of the state machine: `(version) => serverCodec(version < 3 ? 1 : 2)`. The bytes then
  * change at the same entry on every member, and a replay writes what was answered.
+ *
+ * @example
+ * ```ts
+ * const stateMachine = typed(serverCodec(1), {
+ *   apply: () => ({ type: "Ordered" }) as const,
+ *   query: () => ({ type: "Stock", count: 0 }) as const,
+ *   snapshot: () => [],
+ *   restore: async () => {},
+ * });
+ * ```
  */
 export function typed<const Codec extends StateMachineCodec, Snapshot = SnapshotOf<Codec>>(
   // The function leaves the union if `snapshot` is missing, so that the compiler names that mistake first.

@@ -502,7 +502,7 @@ const clientLines: Lines<ClientStatus> = {
 };
 
 const SYSTEM_TABLES_MISSING =
-  "this service loses timers and jobs that fail, because its schema has no systemTables; see docs/services/tables.md#switching-to-system-tables";
+  "this service loses timers and jobs that fail, because its schema has no systemTables; see docs/reference/old-peers.md#services-without-system-tables";
 
 function hasCaller({ call }: ServerReport & { readonly type: "stateMachineError" }): boolean {
   return call === "apply" || call === "query";

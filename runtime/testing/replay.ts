@@ -48,6 +48,12 @@ export interface Replay<Codec extends ClientCodec = BytesCodec> extends TestMach
  * Loads a store into new code, as the first start after a deployment would, and changes nothing. Rejects with the
  * `EngineError` that would stop that start, such as `ERR_DIVERGED` or `ERR_STATE_MACHINE_VERSION`, and with
  * `StateMachineFault`.
+ *
+ * @example
+ * ```ts
+ * const machine = await replay(() => stateMachine, { directory: "/var/lib/shop" });
+ * console.log(machine.replayed.entries);
+ * ```
  */
 export async function replay<const Codec extends ClientCodec = BytesCodec>(
   make: () => StateMachine,

@@ -67,6 +67,15 @@ export interface TestOperator<Types extends ServiceTypes> {
 /**
  * Like `testMachine`, for a function that returns `service(definition, handlers)`. Resolves when the service has begun: with its
  * `rows`, and after their migration if the code no longer has their version.
+ *
+ * @example
+ * ```ts
+ * const machine = await testService(() => service(definition, handlers), { codec: clientCodec(1) });
+ * const admin = await machine.session();
+ * await admin.submit({ type: "Add", item: "apples", count: 5 });
+ * await machine.advance(60_000);
+ * console.log(machine.tables.shelves.get("apples"));
+ * ```
  */
 export async function testService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
   make: () => Service<Types>,
@@ -77,7 +86,15 @@ export async function testService<Types extends ServiceTypes, const Codec extend
   return Object.assign(machine, servicePartsOf<Types>(log));
 }
 
-/** Like `replay`, with the tables, jobs, timers and operator of `testService`. */
+/**
+ * Like `replay`, with the tables, jobs, timers and operator of `testService`.
+ *
+ * @example
+ * ```ts
+ * const machine = await replayService(() => service(definition, handlers), { backup: "shop.backup" });
+ * console.log(machine.tables.shelves.size);
+ * ```
+ */
 export async function replayService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
   make: () => Service<Types>,
   options: ReplayOptions<Codec>,

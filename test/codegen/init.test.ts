@@ -48,11 +48,17 @@ test.each([
   expect(packageNameFor(directory, ["hawser", "lmdb"], "service")).toBe(name);
 });
 
-test("the service that docs/services/server.md teaches is that of the template", () => {
+test("the service that the guides teach is that of the template", () => {
   const read = (path: string) => readFileSync(join(root, path), "utf8");
   const files = ["schema.yaml", "src/warehouse.ts", "src/server.ts"];
   const template = files.map((file) => read(`templates/typescript/${file}`)).join("\n");
-  const blocks = [...read("docs/services/server.md").matchAll(/```(?:yaml|typescript)\n([\s\S]*?)\n```/g)];
-  expect(blocks).toHaveLength(files.length);
-  for (const part of blocks.flatMap(([, block = ""]) => block.split("\n\n"))) expect(template).toContain(part);
+  const guides = ["handlers", "timers", "jobs"].map((page) => read(`docs/services/${page}.md`)).join("\n");
+  const blocks = [...guides.matchAll(/```(?:yaml|typescript)\n([\s\S]*?)\n```/g)];
+  expect(blocks.length).toBeGreaterThan(5);
+  for (const part of blocks.flatMap(([, block = ""]) => block.split("\n\n")))
+    expect(unindented(template)).toContain(unindented(part));
 });
+
+function unindented(text: string): string {
+  return text.replace(/^ +/gm, "");
+}

@@ -23,6 +23,11 @@ export type { EtcdEngineOptions, EtcdEngineReport, EtcdSnapshotOptions } from ".
  * `ERR_STORE_DENIED`, `ERR_STORE_UNSUITABLE`, and with the option `snapshots` also `ERR_SNAPSHOT_MISSING`,
  * `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`. From `start` or by `onFatal`: `ERR_STORE_CORRUPT`, `ERR_STORE_VERSION`,
  * `ERR_STORE_REPLACED`, `ERR_STORE_FAILED`.
+ *
+ * @example
+ * ```ts
+ * const engine = etcdEngine({ memberId: "a", endpoints: ["http://127.0.0.1:2379"], prefix: "/shop/" });
+ * ```
  */
 export function etcdEngine(options: EtcdEngineOptions): ConsensusEngine {
   return new EtcdEngine(checkEtcdEngineOptions(options));

@@ -39,6 +39,11 @@ export interface LmdbEngineOptions {
  * Errors: `InvalidArgumentError` for invalid options, at once, and from `start` if the package is not installed.
  * `EngineError` from `start`: `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`, `ERR_STORE_CORRUPT`,
  * `ERR_STORE_VERSION`, `ERR_STORE_FAILED`, `ERR_STORE_REPLACED`.
+ *
+ * @example
+ * ```ts
+ * const engine = lmdbEngine({ directory: "data", mustExist: true });
+ * ```
  */
 export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
   const { directory, mustExist = false } = options;

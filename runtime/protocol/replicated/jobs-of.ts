@@ -10,8 +10,13 @@ export interface Jobs<Payload = Uint8Array> {
 }
 
 /**
- * The jobs of a state machine's context: `jobsOf(context).add("resize", () => payload)`. A context has no such member,
+ * The jobs of a state machine's context. A context has no such member,
  * because programs build contexts of their own, and those must still compile.
+ *
+ * @example
+ * ```ts
+ * const workId = jobsOf(context).add("resize", () => new Uint8Array([1]), { attemptsMax: 3 });
+ * ```
  */
 export function jobsOf<Payload>(context: {
   readonly work: {

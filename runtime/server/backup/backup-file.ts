@@ -60,6 +60,11 @@ export function failureFrame(reason: string): Uint8Array {
 /**
  * Reads a whole backup, and says what it contains. It needs neither a server nor the state machine. Rejects with an
  * `EngineError`: `ERR_BACKUP_DAMAGED`, or `ERR_STORE_VERSION` if a newer hawser has written the backup.
+ *
+ * @example
+ * ```ts
+ * const info = await verifyBackup(createReadStream("shop.backup"));
+ * ```
  */
 export async function verifyBackup(backup: BackupBytes): Promise<BackupInfo> {
   const parts = readBackup(backup);

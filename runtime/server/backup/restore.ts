@@ -30,6 +30,11 @@ export interface RestoredBackup extends BackupInfo {
  * a failure or a kill the store is as it was, or servers refuse it until this function has succeeded.
  *
  * Rejects with `ERR_STORE_NOT_EMPTY`, with the errors of `verifyBackup`, and with those of the engine.
+ *
+ * @example
+ * ```ts
+ * await restoreBackup(lmdbEngine({ directory: "restored-data" }), createReadStream("shop.backup"));
+ * ```
  */
 export async function restoreBackup(
   engine: ConsensusEngine,

@@ -25,7 +25,15 @@ export interface WebSocketOptions {
   readonly WebSocket?: SocketClass | undefined;
 }
 
-/** Creates a transport that connects to `ws://` and `wss://` addresses. Throws `InvalidArgumentError`. */
+/**
+ * Creates a transport that connects to `ws://` and `wss://` addresses. Throws `InvalidArgumentError`.
+ *
+ * @example
+ * ```ts
+ * const transport = webSocket({ token: async () => (await fetch("/token")).text() });
+ * const client = await connect({ members: { a: "wss://example.com/hawser" }, transport });
+ * ```
+ */
 export function webSocket(options: WebSocketOptions = {}): Transport {
   checkKeys(options, ["token", "WebSocket"], "the options of webSocket");
   const { token, WebSocket = platformWebSocket() } = options;
