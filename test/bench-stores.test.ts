@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { contestTable } from "../bench/show/contests.ts";
 import type { Cell } from "../bench/stores/figures.ts";
 import { type Load, transfers } from "../bench/stores/loads.ts";
 import { storesHeadline, storesResults } from "../bench/stores/tables.ts";
@@ -61,12 +62,21 @@ describe("the pages of the benchmark stores", () => {
 
   test("name a loss, and mark the winner", () => {
     const figures = figuresOf({ "hawser-tables": 100, valkey: 200, sqlite: 400 });
-    expect(storesHeadline(figures)).toContain("0.50 times as many transfers as Valkey");
-    expect(storesHeadline(figures)).toContain("another store is faster, at most 4.00 times (SQLite");
+    expect(contestTable(storesHeadline(figures)).split("\n").slice(2)).toEqual([
+      "| Transfers, one at a time | 100 | 400 (SQLite) | 4.0 times slower |",
+    ]);
     expect(storesResults(figures).match(/\*\*.*?\*\*/g)).toEqual(["**400**"]);
   });
 
   test("name no loss if there is none", () => {
-    expect(storesHeadline(figuresOf({ "hawser-tables": 300, valkey: 200 }))).toContain("In none of the");
+    expect(storesHeadline(figuresOf({ "hawser-tables": 300, valkey: 200 }))).toEqual([]);
+  });
+
+  test.each([
+    [300, "1.5 times faster"],
+    [204, "level"],
+    [100, "2.0 times slower"],
+  ])("call %i beside 200 %s", (ours, words) => {
+    expect(contestTable([{ task: "Jobs", ours, rival: "other", theirs: 200 }])).toContain(`| ${words} |`);
   });
 });

@@ -4,6 +4,7 @@ import { benchmarks, type Figures, type Name, names } from "../benchmarks.ts";
 import { drawBars } from "../charts/bar-chart.ts";
 import { table } from "../markdown.ts";
 import { codecHeadline } from "../show/codec.ts";
+import { contestTable } from "../show/contests.ts";
 import { storesChart, storesHeadline } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./figures.ts";
 
@@ -32,11 +33,8 @@ type Parts = Readonly<Record<string, string>>;
 function headline(recording: Recording): string {
   const { stores, codec } = recording.figures;
   if (stores === undefined || codec === undefined) return MISSING;
-  return [
-    `[Measured side by side](bench/README.md#results) on ${machineText(recording)}:`,
-    "",
-    ...[...storesHeadline(stores).split("\n"), codecHeadline(codec)].map((sentence) => `- ${sentence}`),
-  ].join("\n");
+  const method = `[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
+  return `${contestTable([...storesHeadline(stores), codecHeadline(codec)])}\n\n${method}`;
 }
 
 function benchParts(recording: Recording): Parts {

@@ -1,4 +1,5 @@
 import { count, factor, table } from "../markdown.ts";
+import type { Contest } from "./contests.ts";
 import type { Show } from "./show.ts";
 
 export interface CodecFigures {
@@ -49,11 +50,10 @@ export const codec: Show<CodecFigures> = {
     protocols.length === 0 ? casesTable(libraries) : `${casesTable(libraries)}\n\n${protocolsTable(protocols)}`,
 };
 
-/** The ratios for README.md. */
-export function codecHeadline({ libraries }: CodecFigures): string {
-  const ratios = (name: string): string =>
-    parts.map((part) => factor(factorOf(libraries, libraryOf(libraries, name), STREAM, part))).join(" and ");
-  return `The generated codec encodes and decodes at ${ratios("protobufjs")} times the rate of protobuf.js, and at ${ratios("json")} times that of JSON.`;
+/** The README's comparison. */
+export function codecHeadline({ libraries }: CodecFigures): Contest {
+  const rate = (library: string): number => 1e9 / caseOf(libraryOf(libraries, library), STREAM).decodeNs;
+  return { task: "Messages decoded", ours: rate("hawser"), rival: "protobuf.js", theirs: rate("protobufjs") };
 }
 
 function streamTable(libraries: readonly LibraryFigures[]): string {

@@ -1,24 +1,25 @@
 /** The recorded figures as Markdown, and as a chart. The words hold whichever stack is the faster one. */
 import type { BarChart } from "../charts/bar-chart.ts";
 import { factor, table } from "../markdown.ts";
+import type { Contest } from "../show/contests.ts";
 import type { Cell, StoresFigures } from "./figures.ts";
 import { type Stack, type WorkloadName, workloads } from "./plan.ts";
 
-/** Some sentences in ratios. They are about tables, which is the usual kind of service and the slower one. */
-export function storesHeadline(figures: StoresFigures): string {
-  const times = (workload: WorkloadName, rival: string, shape: string) =>
-    ratio(figures, "perSecond", [workload, shape], "hawser-tables", rival);
-  const [valkey, postgres] = ["valkey", "postgres"].map((rival) =>
-    ["1x1", "64x1", "1x1000"].map((shape) => times("transfers", rival, shape)),
-  ) as [string[], string[]];
-  const [lone, many] = ["1x1", "1x1000"].map((shape) => times("jobs", "bullmq", shape));
-  return [
-    `At the same durability, a service with tables does ${valkey[0]} times as many transfers as Valkey with one call at a time, ` +
-      `${valkey[1]} times with 64 connections, and ${valkey[2]} times with 1,000 calls in flight. ` +
-      `Beside PostgreSQL the ratios are ${listed(postgres)}.`,
-    `It does ${lone} times as many jobs as BullMQ with one open, and ${many} times with 1,000.`,
-    lossesSentence(figures),
-  ].join("\n");
+/**
+ * The README's comparisons. They are about tables, which is the usual kind of service and the slower one. The worst loss
+ * is always among them.
+ */
+export function storesHeadline(figures: StoresFigures): readonly Contest[] {
+  const chosen = [
+    ...contest(figures, ["transfers", "64x1"], "postgres"),
+    ...contest(figures, ["jobs", "1x1000"], "bullmq"),
+    ...contest(figures, ["transfers", "1x1000"], "valkey"),
+    ...contest(figures, ["transfers", "64x1"], "valkey"),
+  ];
+  const lead = ({ ours, theirs }: Contest) => theirs / ours;
+  const [worst] = allContests(figures).toSorted((a, b) => lead(b) - lead(a));
+  const isNew = worst !== undefined && lead(worst) > Math.max(1, ...chosen.map(lead));
+  return isNew ? [...chosen, worst] : chosen;
 }
 
 /** The rates of all stacks. */
@@ -140,22 +141,22 @@ function ratioTable(figures: StoresFigures): string {
 }
 
 /** Names the cell in which tables are furthest behind another stack. */
-function lossesSentence(figures: StoresFigures): string {
-  const contests = (["transfers", "jobs"] as const).flatMap((workload) => {
+function allContests(figures: StoresFigures): readonly Contest[] {
+  return (["transfers", "jobs"] as const).flatMap((workload) => {
     const { shapes, stacks } = workloads[workload];
     const rivals = stacks.filter((stack) => !isOurs(stack));
-    return shapes.flatMap((shape) => {
-      const ours = cellOf(figures, workload, "hawser-tables", shape.name);
-      const best = fastest(figures, workload, shape.name, rivals);
-      if (ours === undefined || best === undefined) return [];
-      const rival = rivals.find(({ name }) => name === best.stack)?.title;
-      return { where: `${rival}; ${workload}, ${shape.title}`, lead: best.perSecond / ours.perSecond };
-    });
+    return shapes.flatMap((shape) => rivals.flatMap((rival) => contest(figures, [workload, shape.name], rival.name)));
   });
-  const losses = contests.filter(({ lead }) => lead > 1).toSorted((a, b) => b.lead - a.lead);
-  if (losses[0] === undefined) return `In none of the ${contests.length} measured loads is another store faster.`;
-  const { lead, where } = losses[0];
-  return `In ${losses.length} of the ${contests.length} measured loads another store is faster, at most ${factor(lead)} times (${where}).`;
+}
+
+/** Empty if one of the two was not measured. */
+function contest(figures: StoresFigures, [workload, shape]: Place, rival: string): readonly Contest[] {
+  const [ours, theirs] = ["hawser-tables", rival].map((stack) => cellOf(figures, workload, stack, shape)?.perSecond);
+  if (ours === undefined || theirs === undefined) return [];
+  const [clients = 1, calls = 1] = shape.split("x").map(Number);
+  const load = clients > 1 ? ` by ${figure(clients)} clients` : `, ${calls > 1 ? figure(calls) : "one"} at a time`;
+  const title = workloads[workload].stacks.find(({ name }) => name === rival)?.title ?? rival;
+  return [{ task: `${TITLES[workload]}${load}`, ours, rival: title, theirs }];
 }
 
 type Field = "perSecond" | "p50Ms" | "p99Ms" | "serverUs";
@@ -185,10 +186,6 @@ function latency(cell: Cell | undefined): string {
 
 function figure(value: number | undefined): string {
   return value?.toLocaleString("en", { maximumSignificantDigits: 3 }) ?? NONE;
-}
-
-function listed(words: readonly string[]): string {
-  return `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
 }
 
 const NONE = "–";

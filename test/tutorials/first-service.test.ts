@@ -1,0 +1,39 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { freePort } from "../support/child-server.ts";
+import { copyClone } from "../support/copy-clone.ts";
+import { followPage } from "../support/follow-page.ts";
+import { useRegistry } from "../support/registry.ts";
+import { root } from "../support/run-program.ts";
+
+useRegistry();
+
+test("the tutorial for a first service works as printed, and its programs have no error of types", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "hawser-tutorial-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  copyClone(join(folder, "hawser"));
+  const [address, httpAddress] = [`tcp://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+  await followPage("docs/tutorials/first-service.md", {
+    folder,
+    env: { ADDRESS: address, HTTP_ADDRESS: httpAddress, ADMIN_ADDRESS: "http://127.0.0.1:0" },
+    replace: { "tcp://127.0.0.1:7000": address, "http://127.0.0.1:8080": httpAddress },
+  });
+
+  const project = join(folder, "seats");
+  const programs = readdirSync(project).filter((name) => name.endsWith(".ts"));
+  expect(programs).toHaveLength(4);
+  const types = ["--types", "node", "--typeRoots", join(root, "node_modules/@types")];
+  const args = [
+    join(root, "node_modules/typescript/bin/tsc"),
+    "--noEmit",
+    "--strict",
+    "--module",
+    "nodenext",
+    ...types,
+  ];
+  const tsc = spawnSync(process.execPath, [...args, ...programs], { cwd: project, encoding: "utf8" });
+  expect(tsc).toMatchObject({ stdout: "", status: 0 });
+});
