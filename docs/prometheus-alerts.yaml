@@ -31,17 +31,17 @@ groups:
         expr: sum by (job) (increase(hawser_server_leadership_changes_total[15m])) >= 3
         for: 15m
         annotations:
-          description: Slow disks below the log, a bad network, or a leader whose event loop stands still.
+          description: The leader changes often. Look for slow disks, a bad network, or a blocked event loop.
       - alert: StateMachineFails
         expr: max by (job, member) (increase(hawser_server_faults_total{source="state_machine"}[15m]) > 0 or (hawser_server_faults_total{source="state_machine"} > 0 unless hawser_server_faults_total{source="state_machine"} offset 15m))
         for: 0s
         annotations:
-          description: "Your state machine has a mistake, which is more than to refuse: the report stateMachineError, and the log of the server, say where."
+          description: A handler has a bug. The event stateMachineError in the server's log says where.
       - alert: MemberDiverged
         expr: max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or increase(hawser_server_divergences_total[1h]) > 0 or (hawser_server_divergences_total > 0 unless hawser_server_divergences_total offset 1h)))
         for: 0s
         annotations:
-          description: "This member (self), or a follower of this leader (other), has diverged: its outcome of an entry differs from the one that clients got. Start that member again, so that it gets the leader's state, and mend the cause. The entry is {{ $value | printf \"%.0f\" }}."
+          description: This member (self), or a follower of this leader (other), has diverged from what clients were told. Restart that member, and fix the cause. The entry is {{ $value | printf "%.0f" }}.
       - alert: OutcomesAreUnchecked
         expr: min by (job) (hawser_server_log_format and hawser_server_log_applied > 0) == 1
         for: 6h
@@ -66,42 +66,42 @@ groups:
         expr: histogram_quantile(0.99, sum by (job, member, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1
         for: 5m
         annotations:
-          description: "The disk, or etcd: its fsync and its network. The client's latency is never better than this."
+          description: Commits are slow, and every command waits for one. Check the disk, or etcd's disks and network.
       - alert: CommitsFail
         expr: sum by (job, member) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0
         for: 5m
         annotations:
-          description: "The store refuses: no majority, no space, or another leader."
+          description: The store refuses commits, because it has no majority, no space, or another leader.
       - alert: CallsAreSlow
         expr: histogram_quantile(0.99, sum by (job, le) (rate(hawser_client_call_duration_seconds_bucket[3m]))) > 1
         for: 5m
         annotations:
-          description: "Lay it beside proposal.duration, commit.duration and apply.duration: what is left is the network, or the client."
+          description: Clients wait long for answers. Time beyond proposal.duration and apply.duration is spent in the network or the client.
       - alert: CallsFail
         expr: sum by (job) (rate(hawser_client_calls_total{outcome!~"ok|ERR_INVALID_REQUEST|ERR_ABORTED|ERR_CLOSED"}[3m])) / sum by (job) (rate(hawser_client_calls_total[3m])) > 0.01
         for: 5m
         annotations:
-          description: "More than one call in a hundred: the code of the error says why."
+          description: More than one call in a hundred fails. The error's code says why.
       - alert: SessionsExpire
         expr: sum by (job) (rate(hawser_server_sessions_ended_total{reason="Expired"}[5m])) > 1
         for: 10m
         annotations:
-          description: Clients vanish without closing their sessions, or the network between is gone.
+          description: Clients vanish without closing their sessions, or their network has failed.
       - alert: Overloaded
         expr: sum by (job, member, limit) (rate(hawser_server_overloads_total[3m])) > 0
         for: 5m
         annotations:
-          description: "More comes in than can be committed, or applied. Clients obey and come again: they see latency."
+          description: More requests arrive than can be committed or applied. Clients wait and retry, so their calls get slower.
       - alert: SnapshotsFail
         expr: max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="stored"}[2m]) > 0)[6h:1m])) >= max by (job, member) (max_over_time(timestamp(increase(hawser_server_snapshot_duration_seconds_count{outcome="failed"}[2m]) > 0)[6h:1m])) unless on (job, member) hawser_server_snapshot_responsible == 0
         for: 5m
         annotations:
-          description: "This member could not store its last snapshot: the log grows, or the member has no recent copy of the state. The report snapshotFailed, and the log of the server, say why."
+          description: This member could not store its last snapshot, so the log may grow. The event snapshotFailed says why.
       - alert: StateNearsItsLimit
         expr: max by (job, member) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8
         for: 0s
         annotations:
-          description: "Above the limit no snapshot is stored, and the log grows until its store is full: make the state smaller, give the disk more room, or let the servers of a cluster keep the snapshots instead of etcd."
+          description: Snapshots will soon be too large, and the log then fills the store. Shrink the state, add disk space, or keep snapshots on the servers instead of in etcd.
       - alert: SnapshotIsMissing
         expr: max by (job, member) (hawser_server_problems{problem="snapshot_missing"}) == 1
         for: 1m
@@ -121,7 +121,7 @@ groups:
         expr: max by (job, member) (hawser_server_problems{problem="storage_full"}) == 1
         for: 30s
         annotations:
-          description: "Commands and new sessions are refused for lack of space. Make space first, and do not restart a server before: it may not start again."
+          description: Commands and new sessions are refused for lack of space. Free space before you restart a server, or it may not start again.
       - alert: StorageStalls
         expr: max by (job, member) (hawser_server_problems{problem="storage_stalls"}) == 1
         for: 0s
@@ -136,12 +136,12 @@ groups:
         expr: sum by (job, reason) (increase(hawser_server_authorizations_refused_total[5m])) > 10
         for: 0s
         annotations:
-          description: Somebody tries keys or sessions that are not his, or the authorize hook fails (undecided).
+          description: Clients try unknown keys or the sessions of others, or authorize fails (undecided).
       - alert: ServerRequestsPileUp
         expr: max by (job) (hawser_server_server_requests_pending) >= 10000
         for: 10m
         annotations:
-          description: "Clients do not acknowledge what they are sent: they are away, or too slow. At 10,000 for one session, send returns false, and that client misses what follows: the admin page marks the session."
+          description: Clients are away or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.
       - alert: WorkFails
         expr: max by (job) (increase(hawser_server_work_attempts_total{outcome="failed"}[15m]) > 0 or (hawser_server_work_attempts_total{outcome="failed"} > 0 unless hawser_server_work_attempts_total{outcome="failed"} offset 15m))
         for: 0s
@@ -151,7 +151,7 @@ groups:
         expr: max by (job) (hawser_server_system_tables_rows{table="failed_timers"}) > 0
         for: 5m
         annotations:
-          description: The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Mend the code or the rows, or drop the timers.
+          description: The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Fix the code or the rows, or drop the timers.
       - alert: JobsHaveFailed
         expr: max by (job) (hawser_server_system_tables_rows{table="failed_jobs"}) > 0
         for: 5m
@@ -166,12 +166,12 @@ groups:
         expr: max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1
         for: 1m
         annotations:
-          description: A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can mend the row.
+          description: A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can repair the row.
       - alert: WorkWaits
         expr: min by (job) (hawser_server_work{state="waiting"}) > 0
         for: 15m
         annotations:
-          description: "Work has been waiting all the time: workers are missing, or too few. The admin page names the capability."
+          description: Jobs keep waiting, because there are too few workers. The admin page names the capability.
       - alert: ClockDiffers
         expr: max by (job, member) (abs(hawser_server_time_ahead_seconds)) > 0
         for: 1m
@@ -191,7 +191,7 @@ groups:
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m
         annotations:
-          description: Clients that do not take their answers; the server reads nothing more from them.
+          description: Some clients do not read their answers, so the server has stopped reading from them.
       - alert: MembersArePassedOver
         expr: sum by (job) (hawser_client_circuits{state!="closed"}) > 0 and sum by (job) (rate(hawser_client_disconnections_total[3m])) > 0
         for: 5m
@@ -201,4 +201,4 @@ groups:
         expr: max by (job, instance) (hawser_process_event_loop_delay_seconds{statistic="p99"}) > 0.1
         for: 1m
         annotations:
-          description: "Something holds the process up: the state machine, a snapshot, or the application around it."
+          description: A handler, a snapshot or the surrounding program blocks the process.

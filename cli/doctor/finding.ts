@@ -1,4 +1,4 @@
-/** The codes of all findings. docs/reference/errors.md explains each. */
+/** The codes of all findings. docs/operating/connection-problems.md explains each. */
 export const findingCodes = [
   "name-not-resolved",
   "port-closed",

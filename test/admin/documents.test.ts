@@ -3,9 +3,11 @@ import { join } from "node:path";
 import { limits } from "hawser/server";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { settingOf } from "../../runtime/run/setting-table.ts";
 import { ask, authorization, serve, token } from "../support/admin-stage.ts";
 
-const text = readFileSync(join(import.meta.dirname, "../../docs/operating/monitoring.md"), "utf8");
+const read = (page: string) => readFileSync(join(import.meta.dirname, `../../docs/${page}.md`), "utf8");
+const text = read("operating/monitoring");
 const [pod, scrape] = [...text.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, yaml = ""]) => parse(yaml));
 
 test("the probes that docs/operating/monitoring.md shows are answered", async () => {
@@ -18,7 +20,13 @@ test("the probes that docs/operating/monitoring.md shows are answered", async ()
   }
 });
 
-test("so is what it has Prometheus ask", async () => {
+test("its pod has the variables that open the endpoint of runService", () => {
+  const [{ env }] = pod.containers;
+  const [address, secret] = [settingOf("adminAddress").variable, settingOf("adminToken").variable];
+  expect(env).toMatchObject([{ name: address, value: "http://0.0.0.0:7001" }, { name: secret }]);
+});
+
+test("the request of its Prometheus is answered", async () => {
   const { admin } = await serve({ token });
   const [job] = scrape.scrape_configs;
   // Without a type, `authorization` means Bearer.
@@ -26,8 +34,8 @@ test("so is what it has Prometheus ask", async () => {
   expect(await ask(admin, job.metrics_path, { headers: authorization })).toMatchObject({ status: 200 });
 });
 
-test("its numbers are those of the limits", () => {
-  const prose = text.replace(/\s+/g, " ");
+test("the pages on the endpoint have the numbers of the limits", () => {
+  const prose = [text, read("operating/security"), read("reference/admin-endpoint")].join(" ").replace(/\s+/g, " ");
   const { adminTokenCharactersMin, adminTokenCharactersMax } = limits;
   for (const said of [
     `all but \`limits.adminReadyLagEntriesMax\` (${limits.adminReadyLagEntriesMax}) of the committed entries`,
@@ -37,7 +45,7 @@ test("its numbers are those of the limits", () => {
     `${adminTokenCharactersMin} to ${adminTokenCharactersMax} characters`,
     `at most ${limits.adminConnectionsMax} connections`,
     `At ${limits.serverRequestsPendingMax.toLocaleString("en")} it shows \`full\``,
-    `Charts of the last ${limits.adminSamplesMax * limits.adminSampleIntervalMs === 600_000 ? "ten minutes" : "?"}`,
+    `charts of the last ${limits.adminSamplesMax * limits.adminSampleIntervalMs === 600_000 ? "ten minutes" : "?"}`,
   ]) {
     expect(prose).toContain(said);
   }

@@ -9,7 +9,7 @@ import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
 
 /**
- * Simulates the machines of docs/operating/one-machine.md and docs/operating/cluster.md on this machine. Their addresses become ports on
+ * Simulates the machines of the pages in docs/operating on this machine. Their addresses become ports on
  * loopback, and their files are in one directory. `ssh` and `systemctl` control processes of the test, which runs the
  * command and the settings of the installed unit. All belongs to one user, so the commands about users do nothing.
  */

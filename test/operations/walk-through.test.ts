@@ -17,14 +17,38 @@ import { Machines } from "./machines.ts";
  * on loopback, and commands run in order, section by section. On the cluster a client works meanwhile, and none of its commands
  * may fail, be lost, or be applied twice.
  */
-const sections = ["one-machine", "cluster"]
+const STORY = [
+  "one-machine: Deploy under systemd",
+  "backups: Back up",
+  "backups: Restore",
+  "cluster: Certificates",
+  "cluster: Start etcd",
+  "security: Keys",
+  "cluster: Start the servers",
+  "cluster: Restart the servers",
+  "etcd: Monitor etcd",
+  "etcd: Upgrade or restart etcd",
+  "etcd: Replace or add a member",
+  "cluster: Replace a server",
+  "backups: Back up etcd",
+  "backups: Restore etcd",
+  "etcd: When etcd is full",
+  "etcd: When a certificate is not valid",
+];
+
+const sections = ["one-machine", "backups", "security", "cluster", "etcd"]
   .flatMap((page) =>
     readFileSync(join(root, `docs/operating/${page}.md`), "utf8")
       .split(/^## /m)
-      .slice(1),
+      .slice(1)
+      .map((text) => ({ title: `${page}: ${text.slice(0, text.indexOf("\n"))}`, blocks: blocksOf(text) })),
   )
-  .map((text) => ({ title: text.slice(0, text.indexOf("\n")), blocks: blocksOf(text) }))
-  .filter(({ blocks }) => blocks.length > 0);
+  .filter(({ blocks }) => blocks.length > 0)
+  .sort((one, other) => STORY.indexOf(one.title) - STORY.indexOf(other.title));
+
+test("the story has every section with commands", () => {
+  expect(sections.map(({ title }) => title)).toEqual(STORY);
+});
 
 const programs = ["etcd", "etcdctl", "openssl", "curl", "bash"];
 const missing = programs.filter((program) => !isInstalled(program));
@@ -91,13 +115,14 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
 
   /** Conditions before the commands of a section. */
   const before: Readonly<Record<string, () => Promise<void>>> = {
-    Certificates: async () => expect(await overHttp("10.0.0.1", "commands/Add", 2)).toBe(7),
-    "Back up": async () => void (await overHttp("10.0.0.1", "commands/Add", 10)),
-    Restore: async () => {
+    "backups: Restore": async () => expect(await overHttp("10.0.0.1", "commands/Add", 1_000)).toBe(1_005),
+    "cluster: Certificates": async () => expect(await overHttp("10.0.0.1", "commands/Add", 2)).toBe(7),
+    "backups: Back up etcd": async () => void (await overHttp("10.0.0.1", "commands/Add", 10)),
+    "backups: Restore etcd": async () => {
       await ledger?.close();
       ledger = undefined;
     },
-    "When etcd's store is full": async () => {
+    "etcd: When etcd is full": async () => {
       const fill = 'for at in $(seq 200); do head -c 1000000 /dev/zero | tr "\\\\0" x | etcdctl put filler; done';
       await expect(machines.run(fill)).rejects.toThrow("database space exceeded");
       expect(await machines.run("etcdctl alarm list")).toContain("NOSPACE");
@@ -106,19 +131,19 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
 
   /** Conditions after the commands of a section. */
   const after: Readonly<Record<string, (printed: string) => Promise<void>>> = {
-    "Deploy under systemd": async (printed) => expect(printed).toContain(FIRST_ANSWER),
-    "Start the servers": async (printed) => {
+    "one-machine: Deploy under systemd": async (printed) => expect(printed).toContain(FIRST_ANSWER),
+    "cluster: Start the servers": async (printed) => {
       expect(printed).toContain(FIRST_ANSWER);
       for (const machine of ["10.0.0.1", "10.0.0.2", "10.0.0.3"])
         expect(await overHttp(machine, "queries/Read")).toBe(7);
       ledger = await startLedger();
     },
-    "Back up": async () => expect(await overHttp("10.0.0.2", "commands/Add", 100)).toBe(117),
-    Restore: async () => {
+    "backups: Back up etcd": async () => expect(await overHttp("10.0.0.2", "commands/Add", 100)).toBe(117),
+    "backups: Restore etcd": async () => {
       expect(await overHttp("10.0.0.4", "queries/Read")).toBe(17);
       ledger = await startLedger();
     },
-    "When etcd's store is full": async () => {
+    "etcd: When etcd is full": async () => {
       expect(await machines.run("etcdctl alarm list")).not.toContain("NOSPACE");
     },
   };

@@ -5,15 +5,17 @@ import { Project } from "ts-morph";
 
 const root = join(import.meta.dirname, "../..");
 
-/** docs/reference/limits.md as it must be: its own text, and then a table of the comments and values in every `limits.ts`. */
+/** docs/reference/limits.md as it must be: its own text, and then tables of the comments and values in every `limits.ts`. */
 export function limitsPage(): { readonly path: string; readonly text: string } {
   const path = join(root, "docs/reference/limits.md");
   const [introduction] = readFileSync(path, "utf8").split(MARK);
-  const rows = Object.entries(PARTS).flatMap(([folder, part]) =>
-    limitsIn(folder).map(({ name, meaning }) => `| \`${name}\` | ${valueText(name)} | ${part} | ${meaning} |\n`),
-  );
-  const head = "| Limit | Value | Part | Meaning |\n| --- | ---: | --- | --- |\n";
-  return { path, text: `${introduction}${MARK}\n\n${head}${rows.join("")}` };
+  const tables = Object.entries(PARTS).map(([part, folders]) => {
+    const rows = folders
+      .flatMap(limitsIn)
+      .map(({ name, meaning }) => `| \`${name}\` | ${valueText(name)} | ${meaning} |\n`);
+    return `\n### ${part}\n\n| Limit | Value | Meaning |\n| --- | ---: | --- |\n${rows.join("")}`;
+  });
+  return { path, text: `${introduction}${MARK}\n${tables.join("")}` };
 }
 
 function limitsIn(folder: string): readonly { readonly name: string; readonly meaning: string }[] {
@@ -24,38 +26,41 @@ function limitsIn(folder: string): readonly { readonly name: string; readonly me
     .map((property, index, all) => {
       // A limit without a comment shares that of the limit before it.
       const comment = property.getJsDocs()[0]?.getDescription() ?? `See \`${all[index - 1]?.getName()}\`.`;
-      return { name: property.getName(), meaning: comment.trim().replace(/\s+/g, " ").replaceAll("|", "\\|") };
+      return { name: property.getName(), meaning: summaryOf(comment).replaceAll("|", "\\|") };
     });
 }
 
-/** The number that programs see, and the same in a larger unit if that is whole. */
+/** The first sentence of a comment, and those that say what happens beyond the limit. The reasons for the value stay in the code. */
+function summaryOf(comment: string): string {
+  const sentences = comment
+    .trim()
+    .replace(/\s+/g, " ")
+    .split(/(?<=\.) /);
+  return sentences.filter((sentence, index) => index === 0 || /^(Beyond|Further) /.test(sentence)).join(" ");
+}
+
+/** The value in the largest unit in which it is whole. */
 function valueText(name: string): string {
   const value: number = Reflect.get(limits, name);
   const units = /Bytes/.test(name) ? BYTE_UNITS : /Ms$/.test(name) ? TIME_UNITS : [];
-  const [unit, size] = units.find(([, size]) => value >= size && value % size === 0) ?? [];
-  const number = value.toLocaleString("en-US");
-  return size === undefined ? number : `${number} (${(value / size).toLocaleString("en-US")} ${unit})`;
+  const [unit = "", size = 1] = units.find(([, size]) => value >= size && value % size === 0) ?? [];
+  return `${(value / size).toLocaleString("en-US")} ${unit}`.trim();
 }
 
 const MARK = "<!-- The rest of this page is written by `npm run docs`. -->";
 
-/** The folders of `runtime` that have limits, in the order of the table. */
-const PARTS: Readonly<Record<string, string>> = {
-  "protocol/shared": "both sides",
-  "protocol/client": "client",
-  client: "client",
-  "protocol/replicated": "replicated state",
-  "protocol/server": "member",
-  "protocol/member": "member",
-  server: "server",
-  engine: "engines",
-  "engine/lmdb": "LMDB",
-  "engine/etcd": "etcd",
-  transport: "transport",
-  telemetry: "telemetry",
-  admin: "admin endpoint",
-  http: "HTTP API",
-  run: "JWTs",
+/** The heading of each table, and the folders of `runtime` that have its limits. */
+const PARTS: Readonly<Record<string, readonly string[]>> = {
+  "Both sides": ["protocol/shared"],
+  Client: ["protocol/client", "client"],
+  "Replicated state": ["protocol/replicated"],
+  Member: ["protocol/server", "protocol/member"],
+  Server: ["server", "engine", "telemetry"],
+  LMDB: ["engine/lmdb"],
+  etcd: ["engine/etcd"],
+  Transport: ["transport"],
+  "Admin endpoint": ["admin"],
+  "HTTP API and JWTs": ["http", "run"],
 };
 
 type Units = readonly (readonly [name: string, size: number])[];

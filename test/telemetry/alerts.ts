@@ -64,15 +64,14 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.leadership.changes",
     expression: "sum by (job) (increase(hawser_server_leadership_changes_total[15m])) >= 3",
     for: "15m",
-    meaning: "Slow disks below the log, a bad network, or a leader whose event loop stands still.",
+    meaning: "The leader changes often. Look for slow disks, a bad network, or a blocked event loop.",
   },
   {
     name: "StateMachineFails",
     metric: "hawser.server.faults",
     expression: `max by (job, member) (${counted('hawser_server_faults_total{source="state_machine"}', "15m")})`,
     for: "0s",
-    meaning:
-      "Your state machine has a mistake, which is more than to refuse: the report stateMachineError, and the log of the server, say where.",
+    meaning: "A handler has a bug. The event stateMachineError in the server's log says where.",
   },
   {
     name: "MemberDiverged",
@@ -80,7 +79,7 @@ export const alerts: readonly Alert[] = [
     expression: `max by (job, member, subject) (hawser_server_divergence_entry > 0 and (hawser_server_divergence_entry{subject="self"} or ${counted("hawser_server_divergences_total", "1h")}))`,
     for: "0s",
     meaning:
-      "This member (self), or a follower of this leader (other), has diverged: its outcome of an entry differs from the one that clients got. Start that member again, so that it gets the leader's state, and mend the cause.",
+      "This member (self), or a follower of this leader (other), has diverged from what clients were told. Restart that member, and fix the cause.",
     detail: 'The entry is {{ $value | printf "%.0f" }}.',
   },
   {
@@ -119,14 +118,14 @@ export const alerts: readonly Alert[] = [
     expression:
       'histogram_quantile(0.99, sum by (job, member, le) (rate(hawser_server_commit_duration_seconds_bucket{outcome="committed"}[3m]))) > 0.1',
     for: "5m",
-    meaning: "The disk, or etcd: its fsync and its network. The client's latency is never better than this.",
+    meaning: "Commits are slow, and every command waits for one. Check the disk, or etcd's disks and network.",
   },
   {
     name: "CommitsFail",
     metric: "hawser.server.commit.duration",
     expression: 'sum by (job, member) (rate(hawser_server_commit_duration_seconds_count{outcome="failed"}[3m])) > 0',
     for: "5m",
-    meaning: "The store refuses: no majority, no space, or another leader.",
+    meaning: "The store refuses commits, because it has no majority, no space, or another leader.",
   },
   {
     name: "CallsAreSlow",
@@ -134,7 +133,7 @@ export const alerts: readonly Alert[] = [
     expression: "histogram_quantile(0.99, sum by (job, le) (rate(hawser_client_call_duration_seconds_bucket[3m]))) > 1",
     for: "5m",
     meaning:
-      "Lay it beside proposal.duration, commit.duration and apply.duration: what is left is the network, or the client.",
+      "Clients wait long for answers. Time beyond proposal.duration and apply.duration is spent in the network or the client.",
   },
   {
     name: "CallsFail",
@@ -142,29 +141,29 @@ export const alerts: readonly Alert[] = [
     expression:
       'sum by (job) (rate(hawser_client_calls_total{outcome!~"ok|ERR_INVALID_REQUEST|ERR_ABORTED|ERR_CLOSED"}[3m])) / sum by (job) (rate(hawser_client_calls_total[3m])) > 0.01',
     for: "5m",
-    meaning: "More than one call in a hundred: the code of the error says why.",
+    meaning: "More than one call in a hundred fails. The error's code says why.",
   },
   {
     name: "SessionsExpire",
     metric: "hawser.server.sessions.ended",
     expression: 'sum by (job) (rate(hawser_server_sessions_ended_total{reason="Expired"}[5m])) > 1',
     for: "10m",
-    meaning: "Clients vanish without closing their sessions, or the network between is gone.",
+    meaning: "Clients vanish without closing their sessions, or their network has failed.",
   },
   {
     name: "Overloaded",
     metric: "hawser.server.overloads",
     expression: "sum by (job, member, limit) (rate(hawser_server_overloads_total[3m])) > 0",
     for: "5m",
-    meaning: "More comes in than can be committed, or applied. Clients obey and come again: they see latency.",
+    meaning:
+      "More requests arrive than can be committed or applied. Clients wait and retry, so their calls get slower.",
   },
   {
     name: "SnapshotsFail",
     metric: "hawser.server.snapshot.duration",
     expression: `${lastSnapshot("failed")} unless ${lastSnapshot("stored")} >= ${lastSnapshot("failed")} unless on (job, member) hawser_server_snapshot_responsible == 0`,
     for: "5m",
-    meaning:
-      "This member could not store its last snapshot: the log grows, or the member has no recent copy of the state. The report snapshotFailed, and the log of the server, say why.",
+    meaning: "This member could not store its last snapshot, so the log may grow. The event snapshotFailed says why.",
   },
   {
     name: "StateNearsItsLimit",
@@ -172,7 +171,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job, member) (hawser_server_snapshot_size_bytes / hawser_server_snapshot_limit_bytes) > 0.8",
     for: "0s",
     meaning:
-      "Above the limit no snapshot is stored, and the log grows until its store is full: make the state smaller, give the disk more room, or let the servers of a cluster keep the snapshots instead of etcd.",
+      "Snapshots will soon be too large, and the log then fills the store. Shrink the state, add disk space, or keep snapshots on the servers instead of in etcd.",
   },
   {
     name: "SnapshotIsMissing",
@@ -202,7 +201,7 @@ export const alerts: readonly Alert[] = [
     expression: hasProblem("storage_full"),
     for: "30s",
     meaning:
-      "Commands and new sessions are refused for lack of space. Make space first, and do not restart a server before: it may not start again.",
+      "Commands and new sessions are refused for lack of space. Free space before you restart a server, or it may not start again.",
   },
   {
     name: "StorageStalls",
@@ -223,7 +222,7 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.authorizations.refused",
     expression: "sum by (job, reason) (increase(hawser_server_authorizations_refused_total[5m])) > 10",
     for: "0s",
-    meaning: "Somebody tries keys or sessions that are not his, or the authorize hook fails (undecided).",
+    meaning: "Clients try unknown keys or the sessions of others, or authorize fails (undecided).",
   },
   {
     name: "ServerRequestsPileUp",
@@ -231,7 +230,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job) (hawser_server_server_requests_pending) >= 10000",
     for: "10m",
     meaning:
-      "Clients do not acknowledge what they are sent: they are away, or too slow. At 10,000 for one session, send returns false, and that client misses what follows: the admin page marks the session.",
+      "Clients are away or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.",
   },
   {
     name: "WorkFails",
@@ -246,7 +245,7 @@ export const alerts: readonly Alert[] = [
     expression: `${systemRows("failed_timers")} > 0`,
     for: "5m",
     meaning:
-      "The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Mend the code or the rows, or drop the timers.",
+      "The handler of a timer or of another event throws at each try. hawser timers --failed shows the errors. Fix the code or the rows, or drop the timers.",
   },
   {
     name: "JobsHaveFailed",
@@ -270,15 +269,14 @@ export const alerts: readonly Alert[] = [
     expression: 'max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1',
     for: "1m",
     meaning:
-      "A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can mend the row.",
+      "A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can repair the row.",
   },
   {
     name: "WorkWaits",
     metric: "hawser.server.work",
     expression: 'min by (job) (hawser_server_work{state="waiting"}) > 0',
     for: "15m",
-    meaning:
-      "Work has been waiting all the time: workers are missing, or too few. The admin page names the capability.",
+    meaning: "Jobs keep waiting, because there are too few workers. The admin page names the capability.",
   },
   {
     name: "ClockDiffers",
@@ -308,7 +306,7 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.send_queue.throttled",
     expression: "sum by (job, member) (hawser_server_send_queue_throttled) > 0",
     for: "5m",
-    meaning: "Clients that do not take their answers; the server reads nothing more from them.",
+    meaning: "Some clients do not read their answers, so the server has stopped reading from them.",
   },
   {
     name: "MembersArePassedOver",
@@ -323,7 +321,7 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.process.event_loop.delay",
     expression: 'max by (job, instance) (hawser_process_event_loop_delay_seconds{statistic="p99"}) > 0.1',
     for: "1m",
-    meaning: "Something holds the process up: the state machine, a snapshot, or the application around it.",
+    meaning: "A handler, a snapshot or the surrounding program blocks the process.",
   },
 ];
 

@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { jsonLines } from "../../codegen/json-lines.ts";
-import { type MetricName, metrics, prometheusName } from "../../runtime/telemetry/metrics.ts";
+import { DEFAULTS } from "../../runtime/run/options.ts";
+import { headings, settingNames, settingOf } from "../../runtime/run/setting-table.ts";
+import { type MetricName, metrics } from "../../runtime/telemetry/metrics.ts";
 import { type Alert, alerts } from "./alerts.ts";
 import { dashboard } from "./dashboard.ts";
 
@@ -13,13 +15,11 @@ export interface MadeDocument {
   readonly text: string;
 }
 
-/**
- * The documents that are generated from the catalogue of metrics: the tables in docs/operating/monitoring.md, and whole files.
- */
+/** The documents that are generated from the catalogues of metrics and settings: the tables of two pages, and whole files. */
 export function madeDocuments(): readonly MadeDocument[] {
-  const page = join(docs, "operating/monitoring.md");
+  const pages = ["metrics", "settings"].map((name) => join(docs, `reference/${name}.md`));
   return [
-    { path: page, text: withTables(readFileSync(page, "utf8")) },
+    ...pages.map((path) => ({ path, text: withTables(readFileSync(path, "utf8")) })),
     { path: join(docs, "grafana-dashboard.json"), text: dashboardFile() },
     { path: join(docs, "prometheus-alerts.yaml"), text: alertRules() },
   ];
@@ -46,9 +46,9 @@ function dashboardFile(): string {
 /** Puts each table between its marks, `<!-- metrics hawser.server. -->` and `<!-- end -->`. */
 function withTables(page: string): string {
   return page.replace(
-    /(<!-- (metrics|alerts) ?(\S*) -->\n)[\s\S]*?(<!-- end -->)/g,
+    /(<!-- (metrics|alerts|settings) ?(\S*) -->\n)[\s\S]*?(<!-- end -->)/g,
     (_all, begin, what, prefix, end) => {
-      const table = what === "alerts" ? alertTable() : metricTable(prefix);
+      const table = what === "metrics" ? metricTable(prefix) : what === "alerts" ? alertTable() : settingTable();
       return `${begin}\n${table}\n\n${end}`;
     },
   );
@@ -61,20 +61,33 @@ function metricTable(prefix: string): string {
     const told = Object.entries(attributes).map(([attribute, values]) => {
       return `\`${attribute}\`: ${values.map((value) => `\`${value}\``).join(" ") || "a name in the schema"}`;
     });
-    return [`\`${name}\``, kind, `\`${unit}\``, [description, ...told].join("<br>"), `\`${prometheusName(name)}\``];
+    return [`\`${name}\``, `${kind}${UNITS[unit] ?? ""}`, [description, ...told].join("<br>")];
   });
-  return table(["Metric", "Kind", "Unit", "What it says", "In Prometheus"], rows);
+  return table(["Metric", "Kind", "Meaning"], rows);
 }
 
 function alertTable(): string {
   return table(
-    ["Alert", "What it means"],
+    ["Alert", "Meaning"],
     alerts.map(({ name, meaning }) => [`\`${name}\``, meaning]),
   );
+}
+
+function settingTable(): string {
+  const rows = settingNames.flatMap((name) => {
+    const { variable, help } = settingOf(name);
+    const standard = DEFAULTS[name] === undefined ? "" : `. Default: \`${DEFAULTS[name]}\``;
+    const meaning = help.replace(/--[a-z-]+|\S*:\/\/[^\s;]*|\S+=\S+/g, "`$&`");
+    return [...(name in headings ? [[`**${headings[name]}**`, ""]] : []), [`\`${variable}\``, meaning + standard]];
+  });
+  return table(["Variable", "Meaning"], rows);
 }
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
+
+/** Other units only name what is counted, which the description says too. */
+const UNITS: Readonly<Record<string, string>> = { s: ", seconds", By: ", bytes" };
 
 const docs = join(import.meta.dirname, "../../docs");

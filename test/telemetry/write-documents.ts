@@ -2,5 +2,5 @@ import { writeFileSync } from "node:fs";
 import { limitsPage } from "../support/limits-page.ts";
 import { madeDocuments } from "./documents.ts";
 
-/** `npm run docs` writes the limits, metrics and alerts in docs/. */
+/** `npm run docs` writes the limits, settings, metrics and alerts in docs/. */
 for (const { path, text } of [limitsPage(), ...madeDocuments()]) writeFileSync(path, text);
