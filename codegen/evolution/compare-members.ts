@@ -1,4 +1,5 @@
 import type { SequenceStep } from "../model/model.ts";
+import { answeringFamilies } from "../model/service-model.ts";
 import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { TagProjection } from "./projection.ts";
@@ -99,5 +100,16 @@ function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedM
   }
   const change = `(tag ${showTag(member.tag)}) is new, and peers of a frozen version do not know it`;
   const verdict = group.keepsUnknown || member.isOther ? "warning" : "refused";
-  comparison.findings.report("C013", verdict, named, change, newVersionHint(comparison));
+  comparison.findings.report("C013", verdict, named, change, addedHint(comparison, place));
+}
+
+/** An answer that only a flow brings into a family has no `since` of its own, and that of its original may be frozen. */
+function addedHint(comparison: Comparison, { pointer }: Place): string {
+  const [, section, family = ""] = pointer.split("/");
+  const isShared =
+    section === "messages" &&
+    Object.values<string>(answeringFamilies).includes(family) &&
+    !comparison.isDeclared(pointer);
+  const declare = `a flow shares it with ${family}; unless it is new, declare it there with from, and `;
+  return (isShared ? declare : "") + newVersionHint(comparison);
 }

@@ -24,7 +24,7 @@ import type {
   SequenceType,
   VersionModel,
 } from "./model.ts";
-import { pascalCase } from "./naming.ts";
+import { messageTypeName, pascalCase } from "./naming.ts";
 import { findOuterParts } from "./outer-parts.ts";
 import { lowerService } from "./service-model.ts";
 import { parseFieldType } from "./type-expression.ts";
@@ -254,11 +254,9 @@ class FamilyLowering {
   }
 
   #typeOf(name: string, message: MessageDefinition): SequenceType {
-    const families = Object.values(this.#context.document.messages);
-    const isShared = families.filter((family) => Object.hasOwn(family, name)).length > 1;
     return withoutUndefined({
       name,
-      typeName: isShared ? pascalCase(this.#name) + name : name,
+      typeName: messageTypeName(this.#context.document, this.#name, name),
       doc: message.doc.trim(),
       ...lifetimeOf(message, 1, this.#context.version).lifetime,
       examples: message.examples,

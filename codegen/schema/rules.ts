@@ -72,6 +72,7 @@ export type RuleId =
   | "F004"
   | "F005"
   | "F006"
+  | "F007"
   | "D001"
   | "D002"
   | "D003"
@@ -279,6 +280,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   F006: {
     topic: "service",
     summary: "In a service `result` answers `command`, `queryResult` answers `query`, and `workResult` answers `work`.",
+  },
+  F007: {
+    topic: "from",
+    summary: "`from` stands in place of fields, and names a family that has the message in all its versions.",
   },
 
   D001: { topic: "table", summary: "A schema with tables has no family `row`, no header and no trailer." },

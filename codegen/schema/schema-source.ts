@@ -1,7 +1,7 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocument } from "yaml";
 import { isInClaimsFamily } from "./caller-claims.ts";
 import type { DiagnosticSink, Span } from "./diagnostics.ts";
-import type { SchemaValue } from "./document.ts";
+import type { SchemaDocument, SchemaValue } from "./document.ts";
 import { pointerInTables } from "./table-rows.ts";
 import { describeForeignText, describeYamlError, tokensOf } from "./yaml-errors.ts";
 
@@ -30,6 +30,8 @@ export class SchemaSource {
   readonly #places: Map<string, Place>;
   /** The parts of imported definitions: their source, and their pointer in it. */
   readonly #imported = new Map<string, readonly [SchemaSource, string]>();
+  /** The pointers of the messages that the author wrote, by those of the messages that are taken from them. */
+  readonly #originals = new Map<string, string>();
 
   constructor(text: string, data: SchemaValue, places: Map<string, Place>) {
     this.data = data;
@@ -51,6 +53,16 @@ export class SchemaSource {
     }
   }
 
+  /** Gives the copied parts of shared messages the places of their originals. `has` still says what the author wrote. */
+  locateCopies(messages: SchemaDocument["messages"]): void {
+    for (const [family, members] of Object.entries(messages)) {
+      for (const [name, { from }] of Object.entries(members)) {
+        if (from === undefined) continue;
+        this.#originals.set(child(`/messages/${family}`, name), child(`/messages/${from}`, name));
+      }
+    }
+  }
+
   /** The span of the key at a pointer. If the part does not exist, the key of the nearest existing container. */
   key(pointer: string): Span {
     return this.#nearest(pointer).key;
@@ -67,7 +79,7 @@ export class SchemaSource {
    * or folded lines.
    */
   part(pointer: string, offset: number, length: number): Span {
-    const { verbatimStart: start, value } = this.#places.get(pointer) ?? {};
+    const { verbatimStart: start, value } = this.#places.get(this.#written(pointer)) ?? {};
     return start === undefined
       ? this.value(pointer)
       : { ...value, start: start + offset, end: start + offset + length };
@@ -86,7 +98,8 @@ export class SchemaSource {
 
   /** The data at a pointer. */
   dataAt(pointer: string): SchemaValue | undefined {
-    const [source, there] = this.#imported.get(pointer) ?? [this, pointer];
+    const written = this.#written(pointer);
+    const [source, there] = this.#imported.get(written) ?? [this, written];
     return there
       .split("/")
       .slice(1)
@@ -103,7 +116,14 @@ export class SchemaSource {
     return /,\s*$/.test(this.#text.slice(0, place.key.start));
   }
 
-  #nearest(pointer: string): Place {
+  #written(pointer: string): string {
+    if (this.#originals.size === 0 || this.#places.has(pointer)) return pointer;
+    const message = pointer.split("/", 4).join("/");
+    return (this.#originals.get(message) ?? message) + pointer.slice(message.length);
+  }
+
+  #nearest(asked: string): Place {
+    const pointer = this.#written(asked);
     const caller = isInClaimsFamily(pointer) && !this.#places.has(pointer) ? this.#places.get("/caller") : undefined;
     if (caller !== undefined) return caller;
     const isOfTable = this.#places.has("/tables") && !this.#places.has("/messages/row");

@@ -54,8 +54,9 @@ function shortened(mapping: Mapping, path: SchemaPath): Mapping {
     case "version":
     case "value":
     case "case":
-    case "message":
       return { ...mapping, doc: "-", examples: undefined };
+    case "message":
+      return { ...mapping, doc: "-", examples: undefined, ...("from" in mapping && { fields: undefined }) };
     case "type":
       return { ...mapping, doc: "-", example: "type" in mapping ? mapping["example"] : undefined };
     case "field":

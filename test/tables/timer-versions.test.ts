@@ -53,6 +53,19 @@ test("a timer can be set only in its versions, and fires after them", async () =
   expect(fired).toEqual(new Set(["old", "fresh"]));
 });
 
+test("the way back is refused while a timer of a newer kind waits, and that timer still fires", async () => {
+  const fired = new Set<string>();
+  const timers = { old: () => fired.add("old"), fresh: () => fired.add("fresh") };
+  const machine = testMachine(() => alarms(timers, { oldestVersion: 1 }), { codec: clientCodec(1), version: 1 });
+  await machine.upgrade();
+  await (await machine.session()).submit({ type: "Set", isFresh: true });
+  await expect(machine.upgrade(1)).rejects.toThrow('["fresh",1] is of a kind that version 1 of the schema lacks');
+  await machine.advance(3_600_000);
+  expect(fired).toEqual(new Set(["fresh"]));
+  await machine.upgrade(1);
+  await (await machine.session()).submit({ type: "Set", isFresh: false });
+});
+
 test("a removed timer needs a handler only while the service can run a version that has it", () => {
   const fresh = () => {};
   expect(alarms({ fresh }).version).toBe(2);

@@ -138,7 +138,7 @@ const keyOrders: Readonly<Record<DefinitionKind, readonly string[]>> = {
     "example",
     "doc",
   ],
-  message: ["tag", "unknown", ...lifetime, "doc", "fields", "examples"],
+  message: ["tag", "unknown", ...lifetime, "from", "doc", "fields", "examples"],
   case: ["tag", ...lifetime, "doc", "fields"],
   value: ["tag", ...lifetime, "doc"],
   flow: ["ask", "answer", "refusal", "match", "doc"],

@@ -19,6 +19,13 @@ export function lintTags(context: LintContext): void {
     }
   }
   for (const [family, members] of Object.entries(messages)) {
+    // A shared answer brings its tag from another family, so the tags before it were never used here.
+    if (
+      Object.entries(members).some(
+        ([name, { from }]) => from && !context.schema.source.has(`/messages/${family}/${name}`),
+      )
+    )
+      continue;
     const taken = Object.hasOwn(reserved, family) ? reserved[family] : undefined;
     lintGaps(
       context,

@@ -1,15 +1,16 @@
 import { answerFamilies, askFamilies, familiesIn } from "../../model/flow-messages.ts";
 import { camelCase } from "../../model/naming.ts";
-import { answeringFamilies, callKinds } from "../../model/service-model.ts";
+import { answeringFamilies, callKinds, describesService } from "../../model/service-model.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { didYouMean } from "../../nearest-name.ts";
-import type { FlowDefinition, SchemaDocument } from "../document.ts";
+import type { FlowDefinition, MessageDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
+import { originalIn } from "../shared-answers.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import type { RuleContext } from "./rule-context.ts";
 import { propertiesOf } from "./value-fields.ts";
 
-/** F001 to F006: flows name existing messages, match on a field that all of them have, and cover a service. */
+/** F001 to F007: flows name existing messages, match on a field that all of them have, and cover a service. */
 export function checkFlows(context: RuleContext): void {
   const isService = describesService(context.document);
   const familiesOf = familiesIn(context.document);
@@ -30,19 +31,38 @@ export function checkFlows(context: RuleContext): void {
     if (flow.match !== undefined && ask !== undefined) checkMatch(context, flow, flow.match, pointer, ask, answers);
   }
   if (isService) checkCalls(context);
+  for (const [family, members] of Object.entries(context.document.messages)) {
+    for (const [name, message] of Object.entries(members)) checkShared(context, family, name, message);
+  }
+}
+
+function checkShared(context: RuleContext, family: string, name: string, message: MessageDefinition): void {
+  const { from, since = 1, removed = Number.POSITIVE_INFINITY } = message;
+  if (from === undefined) return;
+  const { messages } = context.document;
+  const pointer = child(child("/messages", family), name);
+  for (const key of ["fields", "examples"].filter((one) => context.source.has(`${pointer}/${one}`)))
+    context.reportKey("F007", `${pointer}/${key}`, `${name} has its ${key} from ${from}`, `remove from, or ${key}`);
+  const original = originalIn(messages, from, name);
+  if (original === undefined) {
+    const home = Object.keys(messages).find((one) => originalIn(messages, one, name));
+    const hint = home === undefined ? "remove from, and write its fields" : `write from: ${home}`;
+    context.reportValue("F007", `${pointer}/from`, `no family ${from} has the fields of ${name}`, hint);
+  } else if (since < (original.since ?? 1) || removed > (original.removed ?? removed)) {
+    const key = since < (original.since ?? 1) ? "since" : "removed";
+    context.reportValue(
+      "F007",
+      `${pointer}/${key}`,
+      `${from}.${name} has ${key}: ${original[key]}`,
+      `leave ${key} out`,
+    );
+  }
 }
 
 /** A message that a flow names; `undefined` if F001 has reported it. */
 interface Answer {
   readonly message: FieldSequence | undefined;
   readonly pointer: string;
-}
-
-/** Whether the schema uses something that only a service has. Other schemas may leave calls without a flow. */
-function describesService({ tables, timers, systemTables, caller, flows = {}, messages }: SchemaDocument): boolean {
-  const isCall = (ask: string) => callKinds.some((kind) => Object.hasOwn(messages[kind] ?? {}, ask));
-  const refuses = Object.values(flows).some(({ ask, refusal }) => refusal !== undefined && isCall(ask));
-  return refuses || [tables, timers, systemTables, caller].some((key) => key !== undefined);
 }
 
 function checkRefusals(context: RuleContext, flow: FlowDefinition, pointer: string, ask: FieldSequence | undefined) {

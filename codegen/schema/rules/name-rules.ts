@@ -1,4 +1,4 @@
-import { pascalCase } from "../../model/naming.ts";
+import { messageTypeName, pascalCase } from "../../model/naming.ts";
 import { child } from "../schema-source.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
@@ -59,11 +59,9 @@ function* generatedTypesOf(context: RuleContext): Generator<GeneratedType> {
       };
     }
   }
-  const families = Object.entries(messages);
-  for (const [family, members] of families) {
+  for (const [family, members] of Object.entries(messages)) {
     for (const name of Object.keys(members)) {
-      const isShared = families.filter(([, other]) => Object.hasOwn(other, name)).length > 1;
-      const typeName = isShared ? pascalCase(family) + name : name;
+      const typeName = messageTypeName(context.document, family, name);
       yield { name: typeName, what: `a message of ${family}`, pointer: child(child("/messages", family), name) };
     }
     const pointer = child("/messages", family);

@@ -17,7 +17,7 @@ interface TagGroup {
   /** An integer type, or one for texts. */
   readonly tagType: string;
   readonly pointer: string;
-  readonly members: Readonly<Record<string, Pick<MessageDefinition, "tag">>>;
+  readonly members: Readonly<Record<string, Pick<MessageDefinition, "tag" | "from">>>;
   readonly reserved: readonly ReservedEntry[];
   readonly reservedPointer: string;
 }
@@ -111,16 +111,17 @@ function checkMembers(context: RuleContext, group: TagGroup): void {
   for (const [name, tag] of members) {
     const pointer = child(group.pointer, name);
     const owner = owners.get(tag);
+    const hint = () => sharedTagHint(context, group, name) ?? freeTagHint(group, used);
     if (owner !== undefined) {
       const message = `tag ${showPlain(tag)} is already that of ${owner} (line ${context.lineOf(child(group.pointer, owner))})`;
-      context.reportValue("U001", `${pointer}/tag`, message, freeTagHint(group, used));
+      context.reportValue("U001", `${pointer}/tag`, message, hint());
     } else {
       owners.set(tag, name);
     }
     checkFit(context, group, `${pointer}/tag`, tag, name);
     if (group.reserved.some((entry) => reserves(group, entry, tag))) {
       const message = `tag ${showPlain(tag)} is reserved in ${group.label}: something else had it`;
-      context.reportValue("U003", `${pointer}/tag`, message, freeTagHint(group, used));
+      context.reportValue("U003", `${pointer}/tag`, message, hint());
     }
     if (group.reserved.includes(name)) {
       context.reportKey("U003", pointer, `the name ${name} is reserved in ${group.label}`, "take another name");
@@ -199,6 +200,18 @@ function reserves(group: TagGroup, entry: ReservedEntry, tag: Tag): boolean {
   if (isText(group.tagType)) return entry === tag;
   const ends = reservedRange(entry);
   return ends !== undefined && typeof tag === "number" && tag >= ends.first && tag <= ends.last;
+}
+
+/** An answer that only a flow brings into a family keeps its tag, so its tag must be free in each. */
+function sharedTagHint(context: RuleContext, group: TagGroup, name: string): string | undefined {
+  const from = group.members[name]?.from;
+  if (from === undefined || context.source.has(child(group.pointer, name))) return undefined;
+  const sharing = [...tagGroupsOf(context)].filter(
+    ({ pointer, members }) => pointer.startsWith("/messages/") && Object.hasOwn(members, name),
+  );
+  const used = new Set(sharing.flatMap(({ members }) => Object.values(members).flatMap(({ tag = [] }) => tag)));
+  const free = freeTagHint({ ...group, reserved: sharing.flatMap(({ reserved }) => reserved) }, used);
+  return `flows share ${name} with ${group.label}: ${free ?? "change a tag"}; or declare ${name} there, with its own tag and from: ${from}`;
 }
 
 function freeTagHint(group: TagGroup, used: ReadonlySet<Tag>): string | undefined {

@@ -1,7 +1,7 @@
 # caret-in-a-long-line.yaml:14:330 S011 key: unknown key "zebra"
 #    |
 # 14 | …re you there? Are you there? ", tag: 1, zebra: 1, fields: { id: { type: bool, doc: "Y…
-#    |                                          ^^^^^ known here: tag, unknown, since, removed, deprecated, doc, fields, examples
+#    |                                          ^^^^^ known here: tag, unknown, since, removed, deprecated, from, doc, fields, examples
 
 protocol: bad
 doc: A protocol.

@@ -1,7 +1,7 @@
 # errors-of-two-kinds.yaml:19:44 S011 key: unknown key "colour"
 #    |
 # 19 |     Ping: { tag: 1, doc: "Are you there?", colour: red }
-#    |                                            ^^^^^^ known here: tag, unknown, since, removed, deprecated, doc, fields, examples
+#    |                                            ^^^^^^ known here: tag, unknown, since, removed, deprecated, from, doc, fields, examples
 #
 # errors-of-two-kinds.yaml:20:49 T002 type: there is no type "Idd"
 #    |

@@ -1,31 +1,36 @@
-# service-flows.yaml:39:5 F005 service: no flow says what answers Release
+# service-flows.yaml:44:5 F005 service: no flow says what answers Release
 #    |
-# 39 |     Release: { tag: 2, doc: Has no flow. }
+# 44 |     Release: { tag: 2, doc: Has no flow. }
 #    |     ^^^^^^^ add to flows: release: { ask: Release, answer: [...] }
 #
-# service-flows.yaml:50:48 F004 refusal: Held is an answer of this flow already
+# service-flows.yaml:54:27 F007 from: no family reslt has the fields of Held
 #    |
-# 50 |   hold: { ask: Hold, answer: [Held], refusal: [Held, Takn] }
+# 54 |     Held: { tag: 3, from: reslt, doc: Held. }
+#    |                           ^^^^^ write from: result
+#
+# service-flows.yaml:56:48 F004 refusal: Held is an answer of this flow already
+#    |
+# 56 |   hold: { ask: Hold, answer: [Held], refusal: [Held, Takn] }
 #    |                                                ^^^^ list it once
 #
-# service-flows.yaml:50:54 F001 flow: there is no message "Takn"
+# service-flows.yaml:56:54 F001 flow: there is no message "Takn"
 #    |
-# 50 |   hold: { ask: Hold, answer: [Held], refusal: [Held, Takn] }
+# 56 |   hold: { ask: Hold, answer: [Held], refusal: [Held, Takn] }
 #    |                                                      ^^^^ declare it under messages
 #
-# service-flows.yaml:51:17 F005 service: Hold asks in the flow hold already
+# service-flows.yaml:57:17 F005 service: Hold asks in the flow hold already
 #    |
-# 51 |   again: { ask: Hold, answer: [Held] }
+# 57 |   again: { ask: Hold, answer: [Held] }
 #    |                 ^^^^ list all its answers in one flow
 #
-# service-flows.yaml:52:31 F006 service: Held is a message of result, and queryResult answers query
+# service-flows.yaml:58:31 F006 service: Hold is a message of command, and queryResult answers query
 #    |
-# 52 |   look: { ask: Look, answer: [Held] }
+# 58 |   look: { ask: Look, answer: [Hold] }
 #    |                               ^^^^ declare the answer under messages.queryResult
 #
-# service-flows.yaml:53:55 F004 refusal: Charge is work, which has no refusals
+# service-flows.yaml:59:55 F004 refusal: Charge is work, which has no refusals
 #    |
-# 53 |   charge: { ask: Charge, answer: [Charged], refusal: [Declined] }
+# 59 |   charge: { ask: Charge, answer: [Charged], refusal: [Declined] }
 #    |                                                       ^^^^^^^^ list it under answer; a worker throws an error to get another attempt
 protocol: bad
 doc: A service.
@@ -46,8 +51,9 @@ messages:
   workResult:
     Charged: { tag: 1, doc: Charged. }
     Declined: { tag: 2, doc: Declined. }
+    Held: { tag: 3, from: reslt, doc: Held. }
 flows:
   hold: { ask: Hold, answer: [Held], refusal: [Held, Takn] }
   again: { ask: Hold, answer: [Held] }
-  look: { ask: Look, answer: [Held] }
+  look: { ask: Look, answer: [Hold] }
   charge: { ask: Charge, answer: [Charged], refusal: [Declined] }

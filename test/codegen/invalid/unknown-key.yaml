@@ -16,7 +16,7 @@
 # unknown-key.yaml:32:35 S011 key: unknown key "zebra"
 #    |
 # 32 |     Help: { tag: 4, doc: "Help.", zebra: 1 }
-#    |                                   ^^^^^ known here: tag, unknown, since, removed, deprecated, doc, fields, examples
+#    |                                   ^^^^^ known here: tag, unknown, since, removed, deprecated, from, doc, fields, examples
 
 protocol: bad
 doc: A protocol.
