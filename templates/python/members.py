@@ -70,7 +70,7 @@ class Reply:
 
 @dataclass(frozen=True)
 class Attempt:
-    """One attempt at a piece of work."""
+    """One attempt at a job."""
 
     work_id: int
     # Counts from 1, over all workers.
@@ -116,23 +116,23 @@ class Members:
         return self._post(f"/commands/{request.name}", request.frame, {"Idempotency-Key": key}).body
 
     def work(self, service: Service[Worker], kind: str, worker: Worker) -> None:
-        """Waits for a piece of work, and does it. Returns after one piece, or after a while without any."""
+        """Waits for a job, and does it. Returns after one job, or after a while without any."""
         versions = ", ".join(map(str, service.WORK_VERSIONS))
-        piece = self._post(f"/work/{kind}?waitMs={POLL_MS}", b"", {"Work-Versions": versions})
-        if piece.status == 204:
+        job = self._post(f"/work/{kind}?waitMs={POLL_MS}", b"", {"Work-Versions": versions})
+        if job.status == 204:
             return
-        headers = piece.headers
+        headers = job.headers
         attempt = Attempt(int(headers["Work-Id"]), int(headers["Work-Attempt"]), headers["Work-Key"], kind)
         _attempt.set(attempt)
         try:
-            end, body, content_type = "done", service.do_work(worker, piece.body), BYTES
+            end, body, content_type = "done", service.do_work(worker, job.body), BYTES
         except Exception as error:
             print(f"{kind} has failed: {error!r}", file=sys.stderr)
             end, body, content_type = "failed", json.dumps({"problem": repr(error)}).encode(), "application/json"
         try:
             self._post(f"{attempt.path}/{end}", body, {"Content-Type": content_type})
         except ServiceError as error:
-            # An earlier report has counted, or the piece has gone to another worker.
+            # An earlier report has counted, or the job has gone to another worker.
             if error.code != "ERR_ATTEMPT_OVER":
                 raise
 

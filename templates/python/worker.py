@@ -11,13 +11,13 @@ from members import Members, ServiceError, current_attempt
 
 
 class Supplier:
-    """Has a method for each kind of work. A piece can come more than once, but only one result counts."""
+    """Has a method for each kind of work. A job can come more than once, but only one result counts."""
 
-    def fetch(self, piece: stock.Fetch, /) -> stock.Fetched:
+    def fetch(self, job: stock.Fetch, /) -> stock.Fetched:
         # Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
         key = current_attempt().work_key
-        print(f"fetched {piece.count} {piece.item} with the key {key}", flush=True)
-        return stock.Fetched(piece.count)
+        print(f"fetched {job.count} {job.item} with the key {key}", flush=True)
+        return stock.Fetched(job.count)
 
 
 def main() -> None:

@@ -124,7 +124,7 @@ class FlowFile {
     });
     writer.line("");
     const versions = this.#declare("WorkVersions");
-    writer.doc(`${versions} returns the versions of the schema in which such a worker reads its pieces.`);
+    writer.doc(`${versions} returns the versions of the schema in which such a worker reads its jobs.`);
     writer.block(`func ${versions}() []int`, () => writer.line(`return []int{${this.#versions.join(", ")}}`));
     writer.line("");
     writer.doc(`${worker} has a method for each kind of work. An error fails the attempt.`);
@@ -134,7 +134,7 @@ class FlowFile {
       }
     });
     writer.line("");
-    writer.doc(`${run} gives a piece of work to its method, and returns the frame of the result.`);
+    writer.doc(`${run} gives a job to its method, and returns the frame of the result.`);
     writer.block(`func ${run}(ctx context.Context, worker ${worker}, frame []byte) ([]byte, error)`, () => {
       writer.line(`message${this.#version(", version")}, err := Decode${this.#family("work")}(frame)`);
       this.#returnError();

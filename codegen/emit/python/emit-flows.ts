@@ -143,7 +143,7 @@ function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[])
   const methodOf = ({ ask }: Call) => functionName(ask.name);
   writer.raw(["", "", "# The capabilities of a worker that does every kind of work."]);
   writer.line(`WORK: tuple[str, ...] = (${calls.map(({ ask }) => `"${ask.name}",`).join(" ")})`);
-  writer.raw(["# The versions of the schema in which such a worker reads its pieces."]);
+  writer.raw(["# The versions of the schema in which such a worker reads its jobs."]);
   writer.line(`WORK_VERSIONS: tuple[int, ...] = (${model.versions.map(({ number }) => `${number},`).join(" ")})`);
   writer.raw(["", ""]);
   writer.block("class Worker(Protocol)", () => {
@@ -155,7 +155,7 @@ function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[])
   });
   writer.raw(["", ""]);
   writer.block("def do_work(worker: Worker, frame: bytes) -> bytes", () => {
-    writer.raw(docstring("Gives a piece of work to its method, and returns the frame of the result."));
+    writer.raw(docstring("Gives a job to its method, and returns the frame of the result."));
     writer.line(`piece${isVersioned(model) ? ", version" : ""} = codec.decode_work_message(frame)`);
     for (const call of calls) {
       const result = `_checked(piece, worker.${methodOf(call)}(piece))`;

@@ -78,7 +78,7 @@ function partMember(family: Family, part: Part, hasVersion: boolean, calls: read
   return { name: family.name, type: objectType, value: `{ ${name}: ${value} }` };
 }
 
-/** A worker names the versions that it reads, so that the leader writes its pieces in one of them. */
+/** A worker names the versions that it reads, so that the leader writes its jobs in one of them. */
 function workMember(family: Family, model: Model): CodecMember {
   const { name, type, value } = decodeMember(family, true);
   const reword = rewordMember(family, model);
@@ -90,7 +90,7 @@ function workMember(family: Family, model: Model): CodecMember {
   };
 }
 
-/** Lets a worker answer in the version of its piece, which a server with older code reads. One version leaves no choice. */
+/** Lets a worker answer in the version of its job, which a server with older code reads. One version leaves no choice. */
 function rewordMember(work: Family, { versions, all }: Model): CodecMember | undefined {
   const result = all.families.find(({ name }) => name === "workResult")?.typeName;
   if (result === undefined || versions.length === 1) return undefined;

@@ -89,7 +89,7 @@ func (m *Members) Send(ctx context.Context, request Request) ([]byte, error) {
 	return frame, err
 }
 
-// Attempt is one attempt at a piece of work.
+// Attempt is one attempt at a job.
 type Attempt struct {
 	WorkID uint64
 	// Number counts from 1, over all workers.
@@ -111,20 +111,20 @@ func AttemptOf(ctx context.Context) Attempt {
 	return attempt
 }
 
-// Work waits for a piece of work, and does it. It returns after one piece, or after a while without any.
+// Work waits for a job, and does it. It returns after one job, or after a while without any.
 // versions is the generated WorkVersions(), and do calls the generated DoWork.
 func (m *Members) Work(ctx context.Context, kind string, versions []int, do func(context.Context, []byte) ([]byte, error)) error {
 	header := http.Header{"Content-Type": {bytesType}}
 	for _, version := range versions {
 		header.Add("Work-Versions", strconv.Itoa(version))
 	}
-	piece, frame, err := m.post(ctx, fmt.Sprintf("/work/%s?waitMs=%d", kind, pollMs), header, nil)
-	if err != nil || piece.StatusCode == http.StatusNoContent {
+	job, frame, err := m.post(ctx, fmt.Sprintf("/work/%s?waitMs=%d", kind, pollMs), header, nil)
+	if err != nil || job.StatusCode == http.StatusNoContent {
 		return err
 	}
-	attempt := Attempt{WorkKey: piece.Header.Get("Work-Key"), kind: kind}
-	if _, err := fmt.Sscan(piece.Header.Get("Work-Id")+" "+piece.Header.Get("Work-Attempt"), &attempt.WorkID, &attempt.Number); err != nil {
-		return fmt.Errorf("the piece lacks Work-Id or Work-Attempt: %w", err)
+	attempt := Attempt{WorkKey: job.Header.Get("Work-Key"), kind: kind}
+	if _, err := fmt.Sscan(job.Header.Get("Work-Id")+" "+job.Header.Get("Work-Attempt"), &attempt.WorkID, &attempt.Number); err != nil {
+		return fmt.Errorf("the job lacks Work-Id or Work-Attempt: %w", err)
 	}
 	end := "done"
 	if frame, err = do(context.WithValue(ctx, attemptName{}, attempt), frame); err != nil {
@@ -132,10 +132,10 @@ func (m *Members) Work(ctx context.Context, kind string, versions []int, do func
 		end, header = "failed", http.Header{"Content-Type": {"application/json"}}
 		frame, _ = json.Marshal(map[string]string{"problem": err.Error()})
 	}
-	// A piece that is done is reported even if the worker stops meanwhile.
+	// A job that is done is reported even if the worker stops meanwhile.
 	_, _, err = m.post(context.WithoutCancel(ctx), attempt.path()+"/"+end, header, frame)
 	if problem := (*Error)(nil); errors.As(err, &problem) && problem.Code == "ERR_ATTEMPT_OVER" {
-		return nil // An earlier report has counted, or the piece has gone to another worker.
+		return nil // An earlier report has counted, or the job has gone to another worker.
 	}
 	return err
 }

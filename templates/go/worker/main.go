@@ -14,14 +14,14 @@ import (
 	"example.com/hawser-client/members"
 )
 
-// supplier has a method for each kind of work. A piece can come more than once, but only one result counts.
+// supplier has a method for each kind of work. A job can come more than once, but only one result counts.
 type supplier struct{}
 
-func (supplier) Fetch(ctx context.Context, piece *stock.Fetch) (*stock.Fetched, error) {
+func (supplier) Fetch(ctx context.Context, job *stock.Fetch) (*stock.Fetched, error) {
 	// Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
 	key := members.AttemptOf(ctx).WorkKey
-	fmt.Printf("fetched %d %s with the key %s\n", piece.Count, piece.Item, key)
-	return &stock.Fetched{Count: piece.Count}, nil
+	fmt.Printf("fetched %d %s with the key %s\n", job.Count, job.Item, key)
+	return &stock.Fetched{Count: job.Count}, nil
 }
 
 func main() {

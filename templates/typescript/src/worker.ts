@@ -1,4 +1,4 @@
-/** `npm run worker` fetches ordered items until Ctrl+C. A piece can come more than once, but only one result counts. */
+/** `npm run worker` fetches ordered items until Ctrl+C. A job can come more than once, but only one result counts. */
 import { connect } from "hawser";
 import { clientCodec } from "./generated/codec.ts";
 
