@@ -24,11 +24,13 @@ export function packageOptions(
   document: SchemaDocument,
   target: Target,
   warn: (line: string) => void,
-): Pick<GenerateOptions, PackageLanguageName> {
+): Pick<GenerateOptions, PackageLanguageName | "c"> {
   const { protocol } = document;
   const { schema, out, emit } = target;
   // A package that is already there under the protocol's name is imported by that name.
   const isSubpackage = [join(out, "__init__.py"), join(out, protocol, "codec.py")].some(existsSync);
+  const besideSchema = (functions: string, extension: string) =>
+    resolve(schema, "..", functions.replace(/\.\w+$/, `.${extension}`));
   const optionsOf = (output: string, language: PackageLanguage) => {
     const { extension } = language;
     const folder = language.packageName(protocol, isSubpackage);
@@ -37,14 +39,17 @@ export function packageOptions(
     if (document.functions === undefined) return { isSubpackage };
     const needed = neededNames(language, lowerSchema(document));
     if (needed.length === 0 || hasOwnFunctions(join(out, folder), language, needed)) return { isSubpackage };
-    const beside = resolve(schema, "..", document.functions.replace(/\.\w+$/, `.${extension}`));
+    const beside = besideSchema(document.functions, extension);
     if (existsSync(beside)) return { isSubpackage, functions: read(beside) };
     const places = `${relative("", beside)} or ${join(out, folder, `functions.${extension}`)}`;
     warn(`${schema}: the package for ${pascalCase(output)} needs ${needed.join(", ")}; write them into ${places}`);
     return { isSubpackage };
   };
   const chosen = Object.entries(packageLanguages).filter(([output]) => emit.some((one) => one === output));
-  return Object.fromEntries(chosen.map(([output, language]) => [output, optionsOf(output, language)]));
+  const packages = Object.fromEntries(chosen.map(([output, language]) => [output, optionsOf(output, language)]));
+  // C has no package, so its functions can only be beside the schema. Its emitter names those that are missing.
+  const forC = emit.includes("c") && document.functions !== undefined && besideSchema(document.functions, "c");
+  return forC && existsSync(forC) ? { ...packages, c: { functions: read(forC) } } : packages;
 }
 
 /** Whether somebody has written the functions into the package. */

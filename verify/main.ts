@@ -3,6 +3,7 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   conformance: () => import("./conformance/main.ts"),
   full: () => import("./runs/full.ts"),
   fuzz: () => import("./fuzz/main.ts"),
+  "fuzz-c": () => import("./conformance/codecs/c/fuzz.ts"),
   gate: () => import("./runs/gate.ts"),
   nemesis: () => import("./nemesis/main.ts"),
   "newer-etcd": () => import("./newer-etcd/main.ts"),

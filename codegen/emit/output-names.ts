@@ -3,6 +3,7 @@ export const outputSummaries = {
   typescript: "messages.ts with the types, codec.ts with the codecs, json.ts and stream.ts",
   go: "<protocol>/*.go: a package for Go, with types, encoders and decoders",
   python: "<protocol>/*.py: a package for Python, with types, encoders and decoders",
+  c: "<protocol>.h and <protocol>.c: types, encoders and decoders in C11, without allocation",
   kaitai: "kaitai/*.ksy: readers in twelve languages, by the compiler of Kaitai Struct",
   vectors: "vectors/*.json: messages with their bytes, and frames that must be refused",
   dissector: "<protocol>.lua, with which Wireshark shows frames",
@@ -16,3 +17,6 @@ export const outputSummaries = {
 export type OutputName = keyof typeof outputSummaries;
 
 export const outputNames: readonly OutputName[] = Object.keys(outputSummaries) as OutputName[];
+
+/** `--emit all` leaves these out. Projects rely on what it writes, and their builds would pick up the files of another language. */
+export const namedOnly: readonly OutputName[] = ["c"];

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /**
- * Reads a file of Python, Go or Lua that generated code includes. `path` starts at this folder. The build copies these files
+ * Reads a file of another language that generated code includes. `path` starts at this folder. The build copies these files
  * into `dist/`, so they have the same path in a clone and in the package.
  */
 export function runtimeSource(path: string): string {

@@ -5,6 +5,7 @@ import { tries } from "../../test/support/effort.ts";
 import { anySeed } from "../../test/support/seed.ts";
 import { seededRandom } from "../../test/support/seeded-random.ts";
 import { wholeNumber } from "../shared/options.ts";
+import { emulatedC } from "./codecs/c/c.ts";
 import { runCodecs } from "./codecs/run-codecs.ts";
 import { checkedSchema, checkedSchemas, combinedSchemas } from "./codecs/schemas.ts";
 import { kaitaiReader } from "./kaitai-javascript.ts";
@@ -27,6 +28,8 @@ async function conformance(
       : [...checkedSchemas(randomMessages), ...combinedSchemas([someCombined(seededRandom(seed), tries(50))])]);
   const hasCodec = (name: string) => [name, "codecs", "combinations"].some(isChosen);
   const outcomes: Outcome[] = [...(await runCodecs(hasCodec, schemas, seed))];
+  if (isChosen("emulated"))
+    outcomes.push(...(await runCodecs((name) => name !== "TypeScript", schemas, seed, emulatedC)));
   const hasReader = (name: string) => [name, "readers"].some(isChosen);
   const chosen = languages.filter(({ name }) => hasReader(name));
   const subjects = chosen.length > 0 || hasReader("JavaScript") ? allSubjects() : [];

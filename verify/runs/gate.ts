@@ -17,7 +17,8 @@ process.exitCode = await runPlan({
   alone: ["npm run check", "npx vitest run --project gate"],
   together: [
     "npm run verify -- simulate --seed 1 --seeds 80",
-    `npm run verify -- conformance --only codecs ${schemas.map((file) => `--schema ${file}`).join(" ")}`,
+    `npm run verify -- conformance --only typescript,python,go ${schemas.map((file) => `--schema ${file}`).join(" ")}`,
+    "npm run verify -- conformance --only c --schema schema/messages.yaml",
     "npm run verify -- simulate-etcd --seed 1 --seeds 300",
     ...foundSeeds,
   ],

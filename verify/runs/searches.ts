@@ -14,6 +14,7 @@ export class Searches {
     { seconds: 20, step: (seed) => `npm run verify -- simulate --seed ${seed} --seeds 200` },
     { seconds: 20, step: (seed) => `npm run verify -- simulate-etcd --seed ${seed} --seeds 200` },
     { seconds: 30, step: (seed) => `npm run verify -- fuzz --seed ${seed} --inputs 5000` },
+    { seconds: 90, step: (seed) => `npm run verify -- fuzz-c --seed ${seed}` },
     { seconds: 120, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only codecs` },
     { seconds: 240, step: (seed) => `HAWSER_SEED=${seed} HAWSER_EFFORT=2 npx vitest run ${randomTests().join(" ")}` },
     { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --seconds 45` },

@@ -10,30 +10,35 @@ import type { BuiltCodec } from "../../../test/support/build-codec.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import type { Outcome } from "../run-language.ts";
 import { withDefaults } from "../vector-files.ts";
+import { c } from "./c/c.ts";
 import { type Case, type Column, casesOf, outcome, plain } from "./cases.ts";
 import { go } from "./go/go.ts";
 import type { BuiltPackages, CodecLanguage } from "./language.ts";
 import { python } from "./python/python.ts";
 import type { CheckedSchema } from "./schemas.ts";
 
-/** Holds the generated codecs for TypeScript, Python and Go against the same cases. `isChosen` says which languages count. */
+/** Holds the generated codecs of all languages against the same cases. `isChosen` says which languages count. */
 export async function runCodecs(
   isChosen: (name: string) => boolean,
   schemas: readonly CheckedSchema[],
   seed: number,
+  languages: readonly CodecLanguage[] = [python, go, c],
 ): Promise<readonly Outcome[]> {
-  if (!["TypeScript", python.name, go.name].some(isChosen)) return [];
+  if (!["TypeScript", ...languages.map(({ name }) => name)].some(isChosen)) return [];
   const folder = mkdtempSync(join(tmpdir(), "hawser-codecs-"));
   const modules = mkdtempSync(join(import.meta.dirname, "tmp-"));
   try {
     const typescript = isChosen("TypeScript") ? new Tally("TypeScript", `Node.js ${process.version}`) : undefined;
-    const found = [python, go]
+    const found = languages
       .filter(({ name }) => isChosen(name))
       .map((language) => ({ language, tally: tallyOf(language) }));
     const others = found.filter(({ tally }) => !tally.isSkipped);
     const builds = others.map(async ({ language, tally }) => {
       mkdirSync(join(folder, language.name));
-      const built = await language.build(join(folder, language.name), schemas);
+      const built = await language.build(
+        join(folder, language.name),
+        schemas.map((one) => language.supported?.(one) ?? one),
+      );
       tally.failures.push(...built.complaints);
       return { language, tally, built };
     });
@@ -47,7 +52,11 @@ export async function runCodecs(
       if (typescript !== undefined) checkTypeScript(typescript, schema, codecs, cases);
       typescript?.failures.push(...failures);
       await Promise.all(
-        ready.map((one) => checkWith(one, join(folder, one.language.name, "cases.json"), schema, cases)),
+        ready.map(async (one) => {
+          const own = one.language.supported?.(schema) ?? schema;
+          const ownCases = own === schema ? cases : (await casesOf(own, modules, seededRandom(seed))).cases;
+          await checkWith(one, join(folder, one.language.name, "cases.json"), own, ownCases);
+        }),
       );
       for (const tally of tallies.filter(({ isSkipped }) => !isSkipped)) {
         tally.skippedCases += skipped;
@@ -131,7 +140,7 @@ function nameOf(file: string, family: Family, message: string, version: number |
 
 function tallyOf({ name, version: [command = "", ...args] }: CodecLanguage): Tally {
   const { status, stdout } = spawnSync(command, args, { encoding: "utf8" });
-  return status === 0 ? new Tally(name, stdout.trim()) : new Tally(name, `no ${command}`, true);
+  return status === 0 ? new Tally(name, stdout.split("\n")[0] ?? "") : new Tally(name, `no ${command}`, true);
 }
 
 async function checkWith(

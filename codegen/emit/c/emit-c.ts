@@ -1,0 +1,99 @@
+import type { Model } from "../../model/model.ts";
+import { namedScales } from "../../plan/scales.ts";
+import { shapesOf } from "../../plan/shapes.ts";
+import { customFunctions } from "../custom-functions.ts";
+import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
+import { generatedHeader } from "../generated-header.ts";
+import { runtimeSource } from "../runtime-source.ts";
+import { CWriter } from "./c-text.ts";
+import { CodecFile } from "./codec-file.ts";
+import { type Definition, definitionsIn, neededBy } from "./definitions.ts";
+import { emitBounds, emitDecode, emitEncode, emitScales, emitVersions } from "./emit-entries.ts";
+import { emitStreams } from "./emit-streams.ts";
+import { emitTypes } from "./emit-types.ts";
+import { CNames, checksumName, fileName, valueNames } from "./names.ts";
+import { Unsupported } from "./unsupported.ts";
+import { CTypes } from "./value-types.ts";
+
+/** Emits a header and a source of C with the name of the protocol. Throws `Unsupported` for what C cannot do. */
+export function emitC(
+  model: Model,
+  { sourceName, c = {} }: Pick<GenerateOptions, "sourceName" | "c">,
+): readonly GeneratedFile[] {
+  const own = ownDefinitions(model, c.functions);
+  const types = typesOf(model, c.functions);
+  const memoryType = own.flatMap(({ names }) => names).find((name) => name === "writer_memory");
+  const file = new CodecFile(model, types, memoryType);
+  const declarations = emitTypes(types);
+  emitVersions(file);
+  emitScales(file);
+  for (const family of model.all.families) {
+    emitBounds(file, family);
+    emitDecode(file, family);
+    emitEncode(file, family);
+  }
+  const slots = emitStreams(file);
+  const offered = [
+    ...["code_name", "bytes", "text", "TEXT"],
+    ...(namedScales(model.all).length > 0 ? ["from_raw", "to_raw"] : []),
+    ...(slots > 0 ? ["reader_init", "feed", "end", "buffered"] : []),
+    ...(slots > 0 && model.line === undefined ? ["reader_search", "pause"] : []),
+  ].map((name) => (name === "TEXT" ? file.code(name) : file.runtime(name)));
+  const [inHeader, inSource] = [runtimeOf(model, "h", slots), runtimeOf(model, "c", slots)];
+  const code = [...offered, declarations, file.header, ...file.definitions].join("\n");
+  const needed = neededBy(code, [...inHeader, ...inSource, ...own]);
+  const texts = (all: readonly Definition[]) => all.filter((one) => needed.has(one)).map(({ text }) => text);
+  const isPublic = ({ names }: Definition) => names.some((name) => name.startsWith(`${model.protocol}_`));
+  const [name, guard] = [fileName(model.protocol), file.code("h")];
+  const about = new CWriter();
+  about.doc(`The messages of the protocol ${model.protocol}, and their codecs.`, model.doc);
+  const header = [
+    `${about}\n#ifndef ${guard}\n#define ${guard}`,
+    "#include <stdbool.h>\n#include <stddef.h>\n#include <stdint.h>",
+    '#ifdef __cplusplus\nextern "C" {\n#endif',
+    ...texts([...inHeader, ...own.filter(isPublic)]),
+    ...[declarations, file.header.toString()].map((text) => text.trim()),
+    "#ifdef __cplusplus\n}\n#endif\n#endif",
+  ];
+  const source = [
+    `#include "${name}.h"\n\n#include <string.h>`,
+    ...texts(inSource),
+    ...own.filter((one) => !isPublic(one) && (needed.has(one) || one.names.length === 0)).map(({ text }) => text),
+    ...file.definitions,
+  ];
+  return Object.entries({ h: header, c: source }).map(([extension, parts]) => ({
+    name: `${name}.${extension}`,
+    text: `// ${generatedHeader(sourceName)}\n\n${parts.join("\n\n")}\n`,
+  }));
+}
+
+/** The spelling of a schema's types. `functions` is the source of its own functions. */
+export function typesOf(model: Model, functions: string | undefined): CTypes {
+  const taken = [...runtimeOf(model, "h", 1), ...runtimeOf(model, "c", 1), ...definitionsIn(functions ?? "")];
+  const others = [`${model.protocol}_wire_to_line`, `${model.protocol}_wire_h`.toUpperCase()];
+  const reserved = new Set([...taken.flatMap(({ names }) => names), ...others]);
+  return new CTypes(shapesOf(model.all), new CNames(model.protocol, reserved));
+}
+
+function runtimeOf({ protocol }: Model, extension: "h" | "c", slots: number): readonly Definition[] {
+  const source = ["wire", "stream"].map((name) => runtimeSource(`c/runtime/${name}.${extension}`)).join("\n");
+  return definitionsIn(
+    source
+      .replace("#define PROTO_WIRE_SLOTS 1", `#define PROTO_WIRE_SLOTS ${slots}`)
+      .replaceAll("proto_wire", `${protocol}_wire`)
+      .replaceAll("PROTO_WIRE", `${protocol.toUpperCase()}_WIRE`),
+  );
+}
+
+/** The header needs the types of the schema's own functions, so the codec cannot be written without them. */
+function ownDefinitions(model: Model, source: string | undefined): readonly Definition[] {
+  const definitions = definitionsIn(source ?? "");
+  const { values, checksums } = customFunctions(model);
+  const wanted = values.map(valueNames).flatMap(([type, ...others]) => [`${model.protocol}_${type}`, ...others]);
+  const missing = [...wanted, ...checksums.map(checksumName)].filter(
+    (name) => !definitions.some(({ names }) => names.includes(name)),
+  );
+  if (missing.length === 0) return definitions;
+  const file = model.functions?.replace(/\.\w+$/, ".c");
+  throw new Unsupported(`C needs ${missing.join(", ")}; write them into ${file} beside the schema`);
+}

@@ -1,0 +1,117 @@
+/** Gives each thing a name that nothing else in its scope has. */
+export class Scope {
+  readonly #taken = new Set<string>();
+  readonly #given = new Map<string, string>();
+  readonly #numbers = new Map<string, number>();
+  readonly #isOuter: (name: string) => boolean;
+
+  /** `isOuter` says which names an outer scope has. */
+  constructor(isOuter: (name: string) => boolean) {
+    this.#isOuter = isOuter;
+  }
+
+  /** The same `identity` always gets the same name. */
+  of(identity: string, wanted: string): string {
+    const name = this.#given.get(identity) ?? this.fresh(wanted);
+    this.#given.set(identity, name);
+    return name;
+  }
+
+  fresh(wanted: string): string {
+    let name = isKeyword(wanted) ? `${wanted}_` : wanted;
+    let number = this.#numbers.get(wanted) ?? 2;
+    while (this.has(name)) name = `${wanted}_${number++}`;
+    this.#numbers.set(wanted, number);
+    this.#taken.add(name);
+    return name;
+  }
+
+  has(name: string): boolean {
+    return this.#taken.has(name) || this.#isOuter(name);
+  }
+}
+
+/** The names of a header and its source. */
+export class CNames {
+  readonly prefix: string;
+  readonly #scope: Scope;
+
+  /** `reserved` has the names of the runtime, and of the schema's own functions. */
+  constructor(protocol: string, reserved: ReadonlySet<string>) {
+    this.prefix = protocol;
+    this.#scope = new Scope((name) => reserved.has(name));
+  }
+
+  /** A public type or function. */
+  lower(identity: string, name: string): string {
+    return this.#scope.of(identity, `${this.prefix}_${snakeCase(name)}`);
+  }
+
+  /** A public constant or macro. */
+  upper(identity: string, name: string): string {
+    return this.#scope.of(identity, `${this.prefix}_${snakeCase(name)}`.toUpperCase());
+  }
+
+  /** A function or constant of the source. Its name has one of the prefixes that `localName` avoids. */
+  internal(identity: string, name: string): string {
+    return this.#scope.of(identity, snakeCase(name));
+  }
+
+  /** The scope of a function. */
+  locals(...taken: readonly string[]): Scope {
+    return new Scope((name) => taken.includes(name) || this.#scope.has(name));
+  }
+
+  /** Names the members of one struct. C++ refuses a member that hides a type which the struct uses. */
+  members(): (name: string) => string {
+    const scope = new Scope(() => false);
+    return (name) => scope.fresh(snakeCase(name) + (snakeCase(name).startsWith(`${this.prefix}_`) ? "_" : ""));
+  }
+}
+
+/** `userID` → `user_id` */
+export function snakeCase(name: string): string {
+  return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "_").toLowerCase();
+}
+
+/** The functions and constants of the source get their names later than some locals, so locals keep away from their prefixes. */
+export function localName(name: string): string {
+  return snakeCase(name).replace(/^(?=(?:decode|encode|measure|wire)_)/, "the_");
+}
+
+/** The name of the two files, without their extensions. A header must not hide one of the C library. */
+export function fileName(protocol: string): string {
+  return libraryHeaders.has(protocol) ? `${protocol}protocol` : protocol;
+}
+
+/** The type, reader and writer of `function<name>`. The source has them without a prefix, except for the type. */
+export function valueNames(name: string): readonly [type: string, read: string, write: string] {
+  const snake = snakeCase(name);
+  return [`${snake}_value`, `read_${snake}_value`, `write_${snake}_value`];
+}
+
+export function checksumName(name: string): string {
+  return `compute_${snakeCase(name)}`;
+}
+
+function isKeyword(name: string): boolean {
+  return keywords.has(name) || /^(?:u?int\w*|size|ptrdiff|wchar|char\d+|max_align)_t$/.test(name);
+}
+
+/** Those of C and C++, what their libraries and compilers define as macros, and what generated code calls. */
+const keywords: ReadonlySet<string> = new Set(
+  `alignas alignof and and_eq asm auto bitand bitor bool break case catch char class co_await co_return co_yield compl concept const
+  const_cast consteval constexpr constinit continue decltype default delete do double dynamic_cast else enum explicit export extern
+  false float for friend goto if inline int long mutable namespace new noexcept not not_eq nullptr operator or or_eq private protected
+  public register reinterpret_cast requires restrict return short signed sizeof static static_assert static_cast struct switch template
+  this thread_local throw true try typedef typeid typename typeof typeof_unqual union unsigned using virtual void volatile while xor
+  xor_eq complex imaginary noreturn errno stdin stdout stderr linux unix i386 mips sparc sun powerpc memchr memcmp memcpy memmove memset
+  strlen SIZE_MAX`.split(/\s+/),
+);
+
+const libraryHeaders: ReadonlySet<string> = new Set(
+  `assert complex ctype endian errno fcntl features fenv float inttypes limits link locale math memory poll pthread sched search
+  setjmp signal stdarg stdbool stddef stdint stdio stdlib string strings syslog termios threads time unistd wchar`.split(
+    /\s+/,
+  ),
+);

@@ -1,0 +1,139 @@
+import type { Values } from "../../model/conditions.ts";
+import type { Term, Variable } from "../../plan/encoder-program.ts";
+import type { Shape } from "../../plan/shapes.ts";
+import { cast, integerText, joined, member, operand, quoted } from "./c-text.ts";
+import { type CodecFile, patternRefusal } from "./codec-file.ts";
+import type { Comparison } from "./literals.ts";
+import { localName, type Scope } from "./names.ts";
+import { lengthText } from "./numbers.ts";
+
+/** Spells the terms of one function of an encoder. */
+export class TermPrinter {
+  readonly names: Scope;
+  readonly #file: CodecFile;
+  readonly #owner: string;
+  readonly #texts = new Map<Variable, string>();
+
+  /** `owner` is the type or message that the function writes. */
+  constructor(file: CodecFile, owner: string) {
+    this.names = file.names.locals("w", "data", "value", "memory", "used");
+    this.#file = file;
+    this.#owner = owner;
+  }
+
+  /** Gives a variable a name of its own. */
+  declare(variable: Variable): string {
+    return this.bind(variable, this.names.fresh(localName(variable.name + variable.role)));
+  }
+
+  /** Lets an expression stand for a variable. */
+  bind(variable: Variable, text: string): string {
+    this.#texts.set(variable, text);
+    return text;
+  }
+
+  /** A term with the type of a shape. */
+  as(term: Term, shape: Shape): string {
+    const { types } = this.#file;
+    const isSame = term.kind === "literal" || !types.isScalar(shape) || types.key(term.shape) === types.key(shape);
+    return isSame ? this.text(term) : cast(types.text(shape), this.text(term));
+  }
+
+  /** The pointer to the bytes of a text, bytes, a UUID or an address, and their number. */
+  view(term: Term): { readonly data: string; readonly size: string } {
+    if (term.kind === "literal" && term.value instanceof Uint8Array)
+      return { data: quoted(term.value), size: `${term.value.length}` };
+    const [text, { kind }] = [this.text(term), this.#file.types.shapes.resolved(term.shape)];
+    if (kind === "text" || kind === "bytes") return { data: member(text, "data"), size: member(text, "size") };
+    return { data: member(text, "bytes"), size: kind === "ipv4" ? "4" : "16" };
+  }
+
+  among(term: Term, values: Values, isNot = false): string {
+    return this.#file.literals.among(this.text(term), comparedShape(term), values, isNot);
+  }
+
+  text(term: Term): string {
+    const { types } = this.#file;
+    switch (term.kind) {
+      case "variable": {
+        const text = this.#texts.get(term);
+        if (text === undefined) throw new Error(`${term.name} is used before it is declared`);
+        return text;
+      }
+      case "field": {
+        const of = this.text(term.of);
+        if (term.of.shape.kind !== "unknownCase") return types.read(of, types.field(term.of.shape, term.name));
+        return term.shape.kind === "integer" ? cast(types.text(term.shape), member(of, "tag")) : member(of, "bytes");
+      }
+      case "literal":
+        return typeof term.value === "bigint" ? integerText(term.value) : String(term.value);
+      case "constant":
+        return this.#file.literal(term.literal);
+      case "here":
+        return "wire_here(w)";
+      case "written":
+        return `wire_written(w, ${this.text(term.from)}, ${term.to === undefined ? "wire_here(w)" : this.text(term.to)})`;
+      case "byteAt":
+        return `wire_written_at(w, ${this.text(term.at)})`;
+      case "binary":
+        return this.#binary(term);
+      case "checksum":
+        return this.#file.checksum(term.name, this.text(term.of), term.shape.kind === "bytes");
+      default:
+        return this.#ofOne(term, this.text(term.of));
+    }
+  }
+
+  #ofOne(term: Exclude<Extract<Term, { of: Term }>, { kind: "field" | "checksum" }>, of: string): string {
+    const { types, literals } = this.#file;
+    const shape = types.shapes.resolved(term.of.shape);
+    const { data, size } = this.view(term.of);
+    switch (term.kind) {
+      case "size":
+        return `(ptrdiff_t)${shape.kind === "list" || shape.kind === "map" ? member(of, "count") : size}`;
+      case "isPresent":
+        return member(of, "has_value");
+      case "isAbsent":
+        return `!${member(of, "has_value")}`;
+      case "number":
+      case "text":
+      case "shown":
+        return of;
+      case "length": {
+        const isHuge = shape.kind === "integer" && shape.bits === 64 && !shape.isSigned;
+        if (term.scale !== undefined) return lengthText(of, isHuge, term.scale);
+        return `wire_length(${isHuge ? cast("int64_t", of) : of})`;
+      }
+      case "isMalformed":
+        return shape.kind === "text" ? `!wire_is_utf8(${data}, ${size})` : "false";
+      case "among":
+        return this.among(term.of, term.values, term.isNot);
+      case "hasByte":
+        return `wire_has(${data}, ${size}, ${term.byte})`;
+      case "endsWith":
+        return `${size} > 0 && (uint8_t)${data}[${size} - 1] == ${term.byte}`;
+      case "mismatch":
+        throw patternRefusal(term.pattern, this.#owner + ("name" in term.of ? `.${term.of.name}` : ""));
+      case "differs":
+        return literals.differs(of, term.literal);
+      case "isUnnamed":
+        return this.#file.isUnnamed(of, shape, types.shapes.declared("enum", shape).name, term.version);
+    }
+  }
+
+  #binary({ left, operator, right }: Extract<Term, { kind: "binary" }>): string {
+    const [one, other] = [this.text(left), this.text(right)];
+    if (operator === "&&" || operator === "||") return joined([one, other], operator);
+    if (right.kind === "literal" && typeof right.value !== "boolean" && comparisons.includes(operator))
+      return this.#file.literals.compare(one, comparedShape(left), operator as Comparison, right.value);
+    // Compilers take a negation before a comparison for a mistake.
+    return `${one.startsWith("!") ? `(${one})` : operand(one)} ${operator} ${operand(other)}`;
+  }
+}
+
+/** C compares a value as it is, and converts the other side. */
+function comparedShape(term: Term): Shape {
+  return term.kind === "text" || term.kind === "number" ? term.of.shape : term.shape;
+}
+
+const comparisons: readonly string[] = ["<", ">", ">=", "==", "!="];

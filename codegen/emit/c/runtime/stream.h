@@ -1,0 +1,60 @@
+// What the header has if frames have an end in a stream. It follows wire.h.
+
+/** The numbers that a reader keeps on the way to the end of a frame: its registers, and then its stack. */
+#define PROTO_WIRE_SLOTS 1
+
+/** Private: the way to the end of one frame. */
+typedef struct {
+  int64_t bit, mark, number, size;
+  int64_t slots[PROTO_WIRE_SLOTS];
+  unsigned next, height;
+} proto_wire_finder;
+
+/** A place at which a frame may begin, with the frames that lead to it. Its members are private. */
+typedef struct {
+  ptrdiff_t start, end, frame_end;
+  uint16_t refused;
+  uint8_t points, weak;
+  bool is_expected;
+} proto_wire_candidate;
+
+/** Cuts bytes into frames. Programs may read the first two members. */
+typedef struct {
+  /** How many bytes the searching functions have skipped so far. */
+  uint64_t skipped;
+  /** Why they have last skipped bytes. */
+  proto_wire_code cause;
+  uint8_t *buffer;
+  ptrdiff_t room, head, end, searched, confirmed, kept_size;
+  int64_t unwanted, credit;
+  const void *family;
+  proto_wire_finder finder;
+  proto_wire_candidate *candidates;
+  size_t candidates_max, candidate_count;
+  proto_wire_candidate arrived;
+  bool has_arrived, is_lost, is_within, is_refused, is_kept, has_frames, is_paused, is_ended;
+} proto_wire_reader;
+
+/** Prepares a reader. The buffer must hold the largest frame as it is in the stream. */
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size);
+
+/**
+ * Gives a reader the memory for its search. If more places wait than `count`, it forgets the least promising. With as
+ * many as the buffer has bytes it forgets none.
+ */
+void proto_wire_reader_search(proto_wire_reader *reader, proto_wire_candidate *candidates, size_t count);
+
+/**
+ * Copies bytes into a reader, and returns how many it had room for. Give it the others after it has returned MORE.
+ * Messages from the reader are valid until this call.
+ */
+size_t proto_wire_feed(proto_wire_reader *reader, const uint8_t *bytes, size_t size);
+
+/** Says that the sender has fallen silent. The search then gives the messages that damage has held up. */
+void proto_wire_pause(proto_wire_reader *reader);
+
+/** Says that the stream has ended. An unfinished frame is then TRUNCATED, or skipped by the search. */
+void proto_wire_end(proto_wire_reader *reader);
+
+/** Returns the bytes that no message has taken. */
+proto_wire_bytes proto_wire_buffered(const proto_wire_reader *reader);

@@ -1,0 +1,96 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { runCommand } from "../../cli/command.ts";
+import { generateCommand } from "../../cli/generate.ts";
+import { processOutput } from "../../cli/process-output.ts";
+import { minimalSchema } from "./minimal-schema.ts";
+
+/** `npm run verify -- conformance` runs the codecs in C. These tests are about the command and the texts of its files. */
+const parent = mkdtempSync(join(tmpdir(), "hawser-c-"));
+afterAll(() => rmSync(parent, { recursive: true }));
+
+async function generated(schema: string, emit = "c", functions?: string) {
+  const folder = mkdtempSync(join(parent, "schema-"));
+  const [path, out] = [join(folder, "small.yaml"), join(folder, "out")];
+  writeFileSync(path, schema);
+  if (functions !== undefined) writeFileSync(join(folder, "own.c"), functions);
+  const errors: string[] = [];
+  const output = { ...processOutput, print: () => {}, printError: (line: string) => void errors.push(line) };
+  const status = await runCommand(
+    "hawser",
+    () => generateCommand.run([path, "--out", out, "--emit", emit], output),
+    output,
+  );
+  const names = existsSync(out) ? readdirSync(out) : [];
+  return { status, errors: errors.join("\n"), names, text: (name: string) => readFileSync(join(out, name), "utf8") };
+}
+
+test("the header has the docs of the schema, and the bounds of frames and arena", async () => {
+  const { names, text } = await generated(
+    minimalSchema({ fields: 'parts: { type: "list<u8, u32>", example: [1], doc: "All parts." }' }),
+  );
+  expect(names).toEqual(["small.c", "small.h"]);
+  expect(text("small.h")).toContain("   * All parts.\n");
+  expect(text("small.h")).toContain(`#define SMALL_CLIENT_MESSAGE_FRAME_MAX ${1 + 1 + 255 * 4}u\n`);
+  expect(text("small.h")).toContain(`#define SMALL_CLIENT_MESSAGE_ARENA_MAX ${255 * 4 + 7}u\n`);
+  expect(text("small.c").match(/^#include .*/gm)).toEqual(['#include "small.h"', "#include <string.h>"]);
+});
+
+const withPattern = minimalSchema({
+  fields: 'name: { type: string<u8>, pattern: "[a-z]+", example: a, doc: "A name." }',
+});
+
+test("a pattern is refused by name, and nothing is written", async () => {
+  const { status, errors, names } = await generated(withPattern, "typescript,c");
+  expect({ status, names }).toEqual({ status: 2, names: [] });
+  expect(errors).toContain("small.yaml: C cannot check the pattern [a-z]+ in Ping.name; remove it");
+});
+
+test("all outputs are those that they were before C", async () => {
+  const { status, names } = await generated(withPattern, "all");
+  expect(status).toBe(0);
+  expect(names.filter((name) => /\.[ch]$/.test(name))).toEqual([]);
+});
+
+const withFunction = minimalSchema({
+  fields: 'flag: { type: function<flag>, example: true, doc: "A flag." }',
+  more: "functions: ./own.ts",
+});
+const own = `typedef bool small_flag_value;
+
+/* A comment
+
+   with an empty line. */
+static ptrdiff_t read_flag_value(wire_codec *w, ptrdiff_t at, ptrdiff_t end, small_flag_value *flag) {
+  if (at >= end) return -1;
+
+  *flag = w->data[at] == '}';
+  return at + 1;
+}
+
+static bool write_flag_value(wire_codec *w, const small_flag_value *flag) {
+  wire_put8(w, *flag ? '}' : 0);
+  return true;
+}
+`;
+
+test("missing functions are named", async () => {
+  const { status, errors } = await generated(withFunction);
+  expect(status).toBe(2);
+  expect(errors).toContain("C needs small_flag_value, read_flag_value, write_flag_value; write them into ./own.c");
+});
+
+test.each([
+  ["a clean file", own],
+  ["a file from Windows", `\ufeff${own.trimEnd().replaceAll("\n", "\r\n")}`],
+  ["a file without empty lines", own.replaceAll("\n\n", "\n")],
+])("the types of %s go into the header, and its functions into the source", async (_, functions) => {
+  const { errors, text } = await generated(withFunction, "c", functions);
+  expect(errors).toBe("");
+  expect(text("small.h")).toContain("\n\ntypedef bool small_flag_value;\n\n");
+  expect(text("small.c")).toMatch(/\n\n\/\* A comment\s+with an empty line. \*\/\nstatic ptrdiff_t read_flag_value/);
+  expect(text("small.c")).toContain("  wire_put8(w, *flag ? '}' : 0);\n  return true;\n}\n");
+  expect(text("small.c")).toContain("void wire_put8(");
+});

@@ -1,0 +1,145 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { lowerSchema } from "../../../../codegen/model/lower.ts";
+import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
+import { WireError } from "../../../../runtime/wire/index.ts";
+import { costlyFrames, costlyStreams } from "../../../../test/support/costly-streams.ts";
+import { piecesOf } from "../../../../test/support/decoded.ts";
+import { tries } from "../../../../test/support/effort.ts";
+import { dataSchema } from "../../../../test/support/line-schemas.ts";
+import { anySeed } from "../../../../test/support/seed.ts";
+import { seededRandom } from "../../../../test/support/seeded-random.ts";
+import { chunksOf, damagedStream } from "../../json-streams/hostile-input.ts";
+import { inStream, outcome, randomFrames, type Subject, subjectsOf } from "../../json-streams/subjects.ts";
+import { lacks } from "../language.ts";
+import { type CheckedSchema, checkedSchemas, root } from "../schemas.ts";
+import { withoutPatterns } from "./c.ts";
+import { Program, sanitized } from "./program.ts";
+
+/** The readers in C give the messages and errors of TypeScript, skip the same bytes, and do linear work. */
+const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function schemaOf(...parts: Parameters<typeof dataSchema>): CheckedSchema {
+  const document = dataSchema(...parts);
+  return { file: `${document.protocol}.yaml`, document, model: lowerSchema(document), randomMessages: 0 };
+}
+
+const reply = "reply: { Text: { tag: 2, doc: Any., fields: { text: { type: string<u8>, example: a, doc: Any. } } } }";
+/** The frames of the two families take turns. */
+const turning = [
+  schemaOf("turns", "heads: { packet: { size: length<u8>, kind: tag<u8> }, reply: { kind: tag<u16> } }", "", reply),
+  schemaOf("openline", "tag: u8, line: { escaping: slip }, openings: { packet: [reply] }", "", reply),
+  schemaOf("opensized", "head: { size: length<u8>, kind: tag<u8> }, openings: { packet: [reply] }", "", reply),
+];
+/** Together these schemas have every way to end a frame. With more effort all others join them. */
+const varied =
+  /\/(?:messages|growing|text-tags|bits|align|circles|ends|headers|open|mqtt|modbus-rtu|postgresql|ppp)\.yaml/;
+const schemas = [
+  ...checkedSchemas(0)
+    .filter(({ file }) => tries(1) > 1 || varied.test(file))
+    .map(withoutPatterns),
+  schemaOf("marked", 'head: { sync: { type: "bytes[2]", value: { hex: b5 62 } }, kind: tag<u8>, size: length<u8> }'),
+  schemaOf(
+    "unlisted",
+    'maxSize: "20", head: { kind: tag<u8>, size: length<u8> }',
+    "Other: { unknown: keep, doc: Any. }",
+  ),
+  schemaOf("short", 'tag: u8, maxSize: "20", line: { escaping: hdlc, escaped: [0..0x1f] }'),
+  ...Object.entries(costlyFrames).map(([protocol, frame]) => schemaOf(protocol, frame)),
+  ...turning,
+];
+
+interface Stream {
+  readonly turns: readonly [Subject, Subject];
+  readonly skips: boolean;
+  /** An empty chunk stands for a pause. */
+  readonly chunks: readonly Uint8Array[];
+}
+
+/** Messages and codes, and between them the counts of skipped bytes. */
+type Found = (string | number)[];
+
+const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
+
+function foundByTypeScript({ turns, skips, chunks }: Stream): Found {
+  const found: Found = [];
+  const onSkip = (count: number) => found.push(count + (typeof found.at(-1) === "number" ? Number(found.pop()) : 0));
+  const decoder = turns[0].stream?.decoder(skips ? { onSkip } : {});
+  let [turn, errors] = [0, 0];
+  for (const chunk of [...chunks, undefined]) {
+    if (chunk === undefined) decoder?.finish();
+    else if (chunk.length === 0) decoder?.pause();
+    else decoder?.push(chunk);
+    while (errors < 3) {
+      const subject = turns[turn % 2] as Subject;
+      const read = outcome(() => subject.stream && decoder?.readAs(subject.stream));
+      if (read === undefined) break;
+      found.push(read instanceof WireError ? read.code : sentAgain(subject, read));
+      const isOpening = subject !== turns[0] && subject.schema.model.protocol.startsWith("open");
+      if (read instanceof WireError && !isOpening) errors++;
+      else turn++;
+    }
+  }
+  return found;
+}
+
+/** The bytes of a message in the stream, or none if encoders refuse it. */
+function sentAgain(subject: Subject, read: unknown): string {
+  const { model } = subject.schema;
+  const { message, version } = isVersioned(model)
+    ? (read as { message: unknown; version: number })
+    : { message: read, version: 1 };
+  const sent = outcome(() => inStream(subject, subject.codec.encode(message, version)));
+  return sent instanceof WireError ? "" : hex(sent);
+}
+
+function taskOf({ turns, skips, chunks }: Stream, room: number, candidates: number): string {
+  const families = turns.map(({ schema, family }) => schema.model.all.families.indexOf(family));
+  const numbers = [...families, Number(skips), room, candidates].map((number) => number.toString(16));
+  return `S ${[...numbers, ...chunks.map((chunk) => `"${hex(chunk)}"`)].join(" ")}`;
+}
+
+function damagedStreams(turns: Stream["turns"], count: number, random: () => number): readonly Stream[] {
+  return Array.from({ length: count }).flatMap((_, run) => {
+    const senders = Array.from({ length: 8 }, (_, index) => turns[index % 2] as Subject);
+    const frames = senders.flatMap((one) => randomFrames(one, random, 1).map((frame) => inStream(one, frame)));
+    const bytes = Buffer.concat(frames.map((frame) => (random() < 0.25 ? damagedStream(frame, random) : frame)));
+    return [true, false].map((skips) => ({ turns, skips, chunks: chunksOf(bytes, run % 2 === 0 ? 9 : 900, random) }));
+  });
+}
+
+const machine = { compiler: [...sanitized.compiler, "-fsanitize-coverage=trace-pc"] };
+const seed = anySeed();
+
+describe.skipIf(lacks("gcc", "--version"))(`HAWSER_SEED=${seed}`, () => {
+  test.for(schemas.map((schema) => [schema.file, schema] as const))("%s", async ([, schema]) => {
+    const subjects = (await subjectsOf(schema, folder)).filter(({ stream }) => stream !== undefined);
+    const pairs = turning.includes(schema)
+      ? [subjects as [Subject, Subject]]
+      : subjects.map((one) => [one, one] as const);
+    expect(pairs.length > 0 || !varied.test(schema.file)).toBe(true);
+    const program = new Program(folder, schema);
+    await program.build("check", machine);
+    const answers = (tasks: readonly string[]) => program.answers<{ found: Found; work: number }>(tasks, machine);
+
+    const random = seededRandom(seed);
+    const streams = pairs.flatMap((turns) => damagedStreams(turns, tries(60) / pairs.length, random));
+    const found = await answers(streams.map((stream) => taskOf(stream, 2 ** 15, 2 ** 15)));
+    for (const [index, stream] of streams.entries())
+      expect(found[index]?.found.slice(1), taskOf(stream, 0, 0)).toEqual(foundByTypeScript(stream));
+
+    for (const { name, bytes, chunkBytes, pauses } of costlyStreams.filter(
+      ({ protocol }) => protocol === schema.model.protocol,
+    )) {
+      const tasks = [4_000, 16_000].map((size) => {
+        const chunks = piecesOf(bytes(size), [chunkBytes]).flatMap((one) => (pauses ? [one, new Uint8Array()] : [one]));
+        return taskOf({ turns: pairs[0] as Stream["turns"], skips: true, chunks }, 2 ** 15, 32);
+      });
+      const [some = 0, more = 0] = (await answers(tasks)).map(({ work }) => work);
+      expect.soft(some, name).toBeGreaterThan(1_000);
+      expect.soft(more / some, name).toBeLessThan(5);
+    }
+  });
+});
