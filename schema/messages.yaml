@@ -414,8 +414,8 @@ messages:
       tag: 14
       since: 3
       doc: >-
-        End an attempt at a job. It is numbered, ordered and repeated like a ClientRequest. If it counts, the
-        answer is a ClientResponse with an empty result.
+        End an attempt at a job. It is numbered, ordered and repeated like a ClientRequest. If it counts, the answer is
+        a ClientResponse with an empty result.
       fields:
         requestId: RequestId
         lowestPendingRequestId: RequestId
@@ -429,8 +429,8 @@ messages:
       since: 3
       doc: >-
         Ask for work on demand; only a gateway may. It is numbered, ordered and repeated like a ClientRequest, and the
-        answer is a ClientResponse with an empty result. Each job comes as a WorkRequest. It outlives the session
-        until its time limit, and any gateway may finish it.
+        answer is a ClientResponse with an empty result. Each job comes as a WorkRequest. It outlives the session until
+        its time limit, and any gateway may finish it.
       fields:
         requestId: RequestId
         lowestPendingRequestId: RequestId
@@ -611,8 +611,8 @@ messages:
       tag: 16
       since: 3
       doc: >-
-        An attempt at a job, which the worker ends by FinishWork. It needs no acknowledgement: the server
-        sends it again after each handshake for as long as the attempt runs, and the client drops repetitions.
+        An attempt at a job, which the worker ends by FinishWork. It needs no acknowledgement: the server sends it again
+        after each handshake for as long as the attempt runs, and the client drops repetitions.
       fields:
         workId: WorkId
         attempt: Attempt
