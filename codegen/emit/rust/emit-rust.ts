@@ -1,0 +1,98 @@
+import type { Model } from "../../model/model.ts";
+import { namedScales } from "../../plan/scales.ts";
+import { customFunctions } from "../custom-functions.ts";
+import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
+import { generatedHeader } from "../generated-header.ts";
+import { runtimeSource } from "../runtime-source.ts";
+import { CodecFile, scaleText } from "./codec-file.ts";
+import { emitCodec } from "./emit-codec.ts";
+import { emitMessages } from "./emit-messages.ts";
+import { constantName, packageName, Scope } from "./names.ts";
+import { apart, docLines, fileText, type RustModule } from "./rust-text.ts";
+import { RustTypes } from "./rust-types.ts";
+
+/** Emits a crate with the name of the protocol, or a module for an existing crate: its types, encoders and decoders. */
+export function emitRust(
+  model: Model,
+  { sourceName, rust = {} }: Pick<GenerateOptions, "sourceName" | "rust">,
+): readonly GeneratedFile[] {
+  const name = packageName(model.protocol);
+  const types = new RustTypes(model);
+  const codec = new CodecFile(model, types);
+  const printed: readonly RustModule[] = [emitMessages(model, types), emitCodec(codec), ...emitScales(codec)];
+  const modules: readonly RustModule[] = [
+    ...printed,
+    ...[...codec.runtime].map((file) => ({ name: file, text: runtimeSource(`rust/runtime/${file}.rs`), isPublic: file === "wire" })),
+    ...(rust.functions === undefined ? [] : [{ name: "functions", text: rust.functions, isPublic: true }]),
+  ];
+  const isModule = rust.isModule === true;
+  const files = [
+    { name: isModule ? "mod" : "lib", text: rootOf(model, modules, isModule) },
+    ...modules.map((one) => ({ ...one, text: isModule ? withAlloc(one.text) : one.text })),
+  ].map((one) => ({ name: `${name}/${one.name}.rs`, text: `// ${generatedHeader(sourceName)}\n\n${one.text.trimEnd()}\n` }));
+  return isModule ? files : [{ name: `${name}/Cargo.toml`, text: `# ${generatedHeader(sourceName)}\n\n${manifestOf(name)}` }, ...files];
+}
+
+/** The first version that has `core::error`. */
+const oldestRust = "1.81";
+
+function manifestOf(name: string): string {
+  return `[package]
+name = "${name}"
+version = "0.0.0"
+edition = "2021"
+rust-version = "${oldestRust}"
+
+[lib]
+path = "lib.rs"
+
+[features]
+default = ["std"]
+std = []
+json = []
+`;
+}
+
+/** rustfmt skips what is generated, so that no setting of a project makes it differ from what the schema gives. */
+function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean): string {
+  const { values, checksums } = customFunctions(model);
+  const hasOwnFunctions = values.length + checksums.length > 0 && !modules.some(({ name }) => name === "functions");
+  const declarations = modules
+    .toSorted((one, other) => (one.name < other.name ? -1 : 1))
+    .flatMap(({ name, isPublic, feature }) => [
+      ...(feature === undefined ? [] : [`#[cfg(feature = "${feature}")]`]),
+      "#[rustfmt::skip]",
+      `${isPublic ? "pub " : ""}mod ${name};`,
+    ]);
+  const attributes = isModule
+    ? ["// A program need not use all of the protocol, or have all features.", "#![allow(dead_code, unexpected_cfgs, unused_imports)]"]
+    : ["#![no_std]"];
+  return fileText(
+    apart([
+      docLines([`The messages of the protocol ${model.protocol}, and their bytes.`, model.doc], "//!"),
+      [...attributes, "#![forbid(unsafe_code)]", "#![allow(clippy::doc_lazy_continuation)]"],
+      isModule ? [] : ["extern crate alloc;"],
+      declarations,
+      hasOwnFunctions ? ["pub mod functions;"] : [],
+      ["pub use messages::*;", "pub use wire::{UnknownCase, WireError, WireErrorCode};"],
+    ]),
+  );
+}
+
+/** Only the root of a crate can import `alloc` for all files. */
+function withAlloc(text: string): string {
+  return /\balloc::/.test(text) && !text.includes("extern crate alloc;") ? text.replace(/^use /m, "extern crate alloc;\n\nuse ") : text;
+}
+
+/** Emits `scales.rs`, through which programs reach raw numbers. */
+function emitScales({ model, runtime }: CodecFile): readonly RustModule[] {
+  const [scales, scope] = [namedScales(model.all), new Scope()];
+  if (scales.length === 0) return [];
+  runtime.add("scale");
+  const constants = scales.map(([name, plan]) => [
+    `/// The scale of \`${name}\`: \`${plan.formula}\`.`,
+    `pub const ${scope.declare(constantName(name))}: Scale = ${scaleText(plan)};`,
+  ]);
+  const head = ["//! Converts between physical values and the raw numbers on the wire.", "", "pub use super::scale::Scale;"];
+  return [{ name: "scales", text: fileText(apart([head, ...constants])), isPublic: true }];
+}

@@ -1,0 +1,269 @@
+import type { Model } from "../../model/model.ts";
+import { pascalCase } from "../../model/naming.ts";
+import {
+  type AliasDeclaration,
+  type Declaration,
+  type EnumDeclaration,
+  type IntegerShape,
+  type RecordDeclaration,
+  type Shape,
+  type Shapes,
+  shapesOf,
+  type UnionDeclaration,
+} from "../../plan/shapes.ts";
+import { constantName, Scope, valueName } from "./names.ts";
+
+/** A type of Rust. Declarations call it by its `alias`, if the schema has one. */
+export type RustType = { readonly alias?: string | undefined } & (
+  | IntegerShape
+  | Readonly<
+      | { kind: "float"; bits: 32 | 64 }
+      | { kind: "bool" | "bytes" | "text" | "uuid" | "ipv4" | "ipv6" | "unknownCase" | "offset" | "length" }
+      | { kind: "list" | "map" | "option" | "box"; of: RustType }
+      | { kind: "custom" | "item"; name: string }
+    >
+);
+
+/** A declaration of `messages.rs`. `name` is always that in Rust, and `key` that in the schema. */
+export type Item = { readonly name: string } & Readonly<
+  | { kind: "struct"; declared: RecordDeclaration; members: readonly Member[] }
+  /** A family or a union. A case without fields has no type. Without `declared`, the types that an earlier field chooses from. */
+  | { kind: "union"; declared: UnionDeclaration | undefined; members: readonly Variant[] }
+  /** An open one is a number with constants, so that no value has two forms. */
+  | { kind: "enum"; declared: EnumDeclaration; isOpen: boolean; members: readonly Variant[] }
+  /** An alias that contains itself is a struct with the one field `0`. */
+  | { kind: "alias" | "newtype"; declared: AliasDeclaration; members: readonly [Member] }
+>;
+
+export interface Variant {
+  readonly key: string;
+  readonly name: string;
+  readonly type?: RustType | undefined;
+}
+
+export interface Member extends Variant {
+  readonly type: RustType;
+}
+
+/** The types of a schema in Rust. */
+export class RustTypes {
+  readonly shapes: Shapes;
+  readonly #items = new Map<string, Item>();
+  readonly #scope = new Scope("Self", "ProtocolVersion", "UnknownCase", "WireError", "WireErrorCode");
+  readonly #names = new Map<string, string>();
+  /** The unions of the records that are cases or messages. */
+  readonly #unions = new Map<string, { readonly union: string; readonly key: string }>();
+  /** The enums of chosen values, by their types. */
+  readonly #choices = new Map<string, string>();
+  readonly #members = new Map<string, Variant>();
+  readonly #holders = new Map<string, ReadonlySet<string>>();
+
+  constructor({ all }: Model) {
+    this.shapes = shapesOf(all);
+    const declarations = this.shapes.declarations.flatMap((one): Declaration[] => {
+      if (one.kind !== "union") return [one];
+      for (const { name, record } of one.variants) this.#unions.set(record.name, { union: one.name, key: name });
+      return [one, ...one.variants.map(({ record }) => record).filter(({ fields }) => fields.length > 0)];
+    });
+    for (const { name } of declarations) this.#names.set(name, this.#scope.declare(name));
+    // A chosen value takes the name of its alias rather than that of a field.
+    for (const one of declarations) if (one.kind === "alias" && !one.isCircular) this.of(one);
+    for (const one of declarations) {
+      const item = this.#declare(one);
+      if (item !== undefined) this.#items.set(item.name, item);
+    }
+    this.#boxCircles();
+    for (const { name, members } of this.items) for (const one of members) this.#members.set(`${name} ${one.key}`, one);
+  }
+
+  get items(): readonly Item[] {
+    return [...this.#items.values()];
+  }
+
+  item(type: RustType): Item | undefined {
+    return type.kind === "item" ? this.#items.get(type.name) : undefined;
+  }
+
+  /** A field, case or value by its name in the schema. The variants of a chosen value have `keyOf` their types. */
+  member(type: RustType, key: string): Variant | undefined {
+    return type.kind === "item" ? this.#members.get(`${type.name} ${key}`) : undefined;
+  }
+
+  /** The union and the variant, if a record is a message or a case. */
+  variantOf(record: Shape): { readonly union: RustType; readonly variant: Variant } | undefined {
+    const found = record.kind === "record" ? this.#unions.get(record.name) : undefined;
+    if (found === undefined) return undefined;
+    const union = this.of({ kind: "union", name: found.union });
+    return { union, variant: this.member(union, found.key) as Variant };
+  }
+
+  /** `wanted` is the name for the enum of a chosen value, if it has none yet. */
+  of(shape: Shape, wanted = "Choice"): RustType {
+    switch (shape.kind) {
+      case "list":
+      case "map":
+      case "option":
+        return { kind: shape.kind, of: this.of(shape.of, wanted) };
+      case "chosen":
+        return this.#chosen(shape.among, () => this.#scope.declare(wanted));
+      case "alias": {
+        const [{ of, isCircular }, name] = [this.shapes.declared("alias", shape), this.#nameOf(shape)];
+        if (isCircular) return { kind: "item", name };
+        const type = of.kind === "chosen" ? this.#chosen(of.among, () => name) : this.of(of, `${name}Value`);
+        return type.kind === "item" && type.name === name ? type : { ...type, alias: name };
+      }
+      case "record":
+      case "union":
+      case "enum":
+        return { kind: "item", name: this.#nameOf(shape) };
+      default:
+        return shape as RustType;
+    }
+  }
+
+  /** Whether a value can have parts of a frame in it, so that its type has a lifetime. */
+  borrows(type: RustType): boolean {
+    return this.has(type, ["bytes", "text", "map", "unknownCase"]);
+  }
+
+  isCopy(type: RustType): boolean {
+    return !this.borrows(type) && !this.has(type, ["list", "box", "custom"]);
+  }
+
+  /** Whether a type has one of these kinds in it, at any depth. */
+  has(type: RustType, kinds: readonly RustType["kind"][]): boolean {
+    if (type.kind !== "item") return kinds.includes(type.kind) || ("of" in type && this.has(type.of, kinds));
+    let holders = this.#holders.get(kinds.join());
+    if (holders === undefined) {
+      const direct = this.items.filter((item) => typesIn(item, true).some(({ kind }) => kinds.includes(kind)));
+      holders = withUsers(direct, this.#users(true));
+      this.#holders.set(kinds.join(), holders);
+    }
+    return holders.has(type.name);
+  }
+
+  /** Whether the schema has a type of this name, which then hides that of Rust. */
+  declares(name: string): boolean {
+    return this.#items.has(name);
+  }
+
+  #nameOf({ name }: { readonly name: string }): string {
+    return this.#names.get(name) ?? name;
+  }
+
+  #declare(declared: Declaration): Item | undefined {
+    const [name, scope] = [this.#nameOf(declared), new Scope("Self")];
+    switch (declared.kind) {
+      case "record": {
+        const members = declared.fields.map(({ name: key, shape }) => {
+          return { key, name: scope.declare(valueName(key)), type: this.of(shape, name + pascalCase(key)) };
+        });
+        return { kind: "struct", name, declared, members };
+      }
+      case "union": {
+        const members: Variant[] = declared.variants.map(({ name: key, record }) => {
+          return { key, name: scope.declare(key), type: record.fields.length === 0 ? undefined : this.of(record) };
+        });
+        if (declared.isOpen) members.push({ key: "", name: scope.declare("Unknown"), type: { kind: "unknownCase" } });
+        return { kind: "union", name, declared, members };
+      }
+      case "enum": {
+        const { keepsUnknown, names = [] } = declared.step;
+        const isOpen = keepsUnknown === true;
+        const members = names.map(({ name: key }) => ({ key, name: scope.declare(isOpen ? constantName(key) : key) }));
+        return { kind: "enum", name, declared, isOpen, members };
+      }
+      case "alias": {
+        if (this.#items.has(name)) return undefined;
+        const members = [{ key: "", name: "0", type: this.of(declared.of, `${name}Value`) }] as const;
+        return { kind: declared.isCircular ? "newtype" : "alias", name, declared, members };
+      }
+    }
+  }
+
+  /** One variant for each type that Rust tells apart. It has the name of an alias, unless several aliases have that type. */
+  #chosen(among: readonly Shape[], declare: () => string): RustType {
+    const types = new Map<string, RustType>();
+    for (const type of among.map((one) => this.of(one)))
+      types.set(keyOf(type), types.has(keyOf(type)) ? { ...type, alias: undefined } : type);
+    const [first] = types.values();
+    if (types.size === 1 && first !== undefined) return first;
+    const identity = [...types].map(([key, type]) => `${key} ${type.alias}`).join();
+    const name = this.#choices.get(identity) ?? declare();
+    if (!this.#choices.has(identity)) {
+      const scope = new Scope("Self");
+      const members = [...types].map(([key, type]) => ({ key, name: scope.declare(wordFor(type)), type }));
+      this.#choices.set(identity, name);
+      this.#items.set(name, { kind: "union", name, declared: undefined, members });
+    }
+    return { kind: "item", name };
+  }
+
+  /** A type can contain itself only behind a pointer, so each field that leads back to its struct gets a box. */
+  #boxCircles(): void {
+    const users = this.#users(false);
+    const left = new Map(this.items.map((item) => [item.name, typesIn(item, false).filter(isItem).length]));
+    // Takes away what contains only types without circles, which leaves few items to search from.
+    const plain = [...left].filter(([, count]) => count === 0).map(([name]) => name);
+    for (const name of plain)
+      for (const user of users.get(name) ?? [])
+        if (left.set(user, (left.get(user) ?? 0) - 1).get(user) === 0) plain.push(user);
+    for (const item of this.items) {
+      if (left.get(item.name) === 0 || (item.kind !== "struct" && item.kind !== "newtype")) continue;
+      const around = withUsers([item], users);
+      const boxed = (type: RustType): RustType => {
+        if (type.kind !== "option") return isItem(type) && around.has(type.name) ? { kind: "box", of: type } : type;
+        const of = boxed(type.of);
+        return of === type.of ? type : { kind: "option", of };
+      };
+      const members = item.members.map((one) => ({ ...one, type: boxed(one.type) }));
+      this.#items.set(item.name, { ...item, members } as Item);
+    }
+  }
+
+  /** For each item, those that have it in a member. */
+  #users(isDeep: boolean): ReadonlyMap<string, readonly string[]> {
+    const users = new Map(this.items.map(({ name }) => [name, [] as string[]]));
+    for (const item of this.items)
+      for (const { name } of typesIn(item, isDeep).filter(isItem)) users.get(name)?.push(item.name);
+    return users;
+  }
+}
+
+/** The same for types that Rust does not tell apart. */
+export function keyOf(type: RustType): string {
+  if ("of" in type) return `${type.kind}<${keyOf(type.of)}>`;
+  return "name" in type ? `${type.kind} ${type.name}` : (numberType(type) ?? type.kind);
+}
+
+/** `u32`, or `undefined` for a type that is no number. */
+export function numberType(type: RustType): string | undefined {
+  if (type.kind === "integer") return `${type.isSigned ? "i" : "u"}${type.bits}`;
+  if (type.kind === "float") return `f${type.bits}`;
+  return type.kind === "offset" ? "usize" : type.kind === "length" ? "i64" : undefined;
+}
+
+/** The types of an item's members, and those in their options. With `isDeep` also those behind pointers. */
+function typesIn({ members }: Item, isDeep: boolean): readonly RustType[] {
+  const within = (type: RustType): RustType[] =>
+    "of" in type && (isDeep || type.kind === "option") ? [type, ...within(type.of)] : [type];
+  return members.flatMap(({ type }) => (type === undefined ? [] : within(type)));
+}
+
+function withUsers(items: readonly Item[], users: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
+  const found = new Set(items.map(({ name }) => name));
+  for (const name of found) for (const user of users.get(name) ?? []) found.add(user);
+  return found;
+}
+
+function isItem(type: RustType): type is RustType & { readonly name: string } {
+  return type.kind === "item";
+}
+
+/** The name of a variant that holds a type: `U8`, `TextList`. */
+function wordFor(type: RustType): string {
+  if (type.alias !== undefined) return type.alias;
+  if (type.kind === "option") return `Optional${wordFor(type.of)}`;
+  if ("of" in type) return wordFor(type.of) + pascalCase(type.kind);
+  return pascalCase("name" in type ? type.name : (numberType(type) ?? type.kind));
+}
