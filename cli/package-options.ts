@@ -29,6 +29,8 @@ export function packageOptions(
   const { schema, out, emit } = target;
   // A package that is already there under the protocol's name is imported by that name.
   const isSubpackage = [join(out, "__init__.py"), join(out, protocol, "codec.py")].some(existsSync);
+  const isModule = ["lib.rs", "main.rs", "mod.rs"].some((file) => existsSync(join(out, file)));
+  const place = { isSubpackage, isModule };
   const besideSchema = (functions: string, extension: string) =>
     resolve(schema, "..", functions.replace(/\.\w+$/, `.${extension}`));
   const optionsOf = (output: string, language: PackageLanguage) => {
@@ -36,14 +38,14 @@ export function packageOptions(
     const folder = language.packageName(protocol, isSubpackage);
     if (folder !== protocol)
       warn(`${schema}: ${pascalCase(output)} cannot import a package called ${protocol}, so its name is ${folder}`);
-    if (document.functions === undefined) return { isSubpackage };
+    if (document.functions === undefined) return place;
     const needed = neededNames(language, lowerSchema(document));
-    if (needed.length === 0 || hasOwnFunctions(join(out, folder), language, needed)) return { isSubpackage };
+    if (needed.length === 0 || hasOwnFunctions(join(out, folder), language, needed)) return place;
     const beside = besideSchema(document.functions, extension);
-    if (existsSync(beside)) return { isSubpackage, functions: read(beside) };
+    if (existsSync(beside)) return { ...place, functions: read(beside) };
     const places = `${relative("", beside)} or ${join(out, folder, `functions.${extension}`)}`;
     warn(`${schema}: the package for ${pascalCase(output)} needs ${needed.join(", ")}; write them into ${places}`);
-    return { isSubpackage };
+    return place;
   };
   const chosen = Object.entries(packageLanguages).filter(([output]) => emit.some((one) => one === output));
   const packages = Object.fromEntries(chosen.map(([output, language]) => [output, optionsOf(output, language)]));

@@ -3,6 +3,7 @@ export const outputSummaries = {
   typescript: "messages.ts with the types, codec.ts with the codecs, json.ts and stream.ts",
   go: "<protocol>/*.go: a package for Go, with types, encoders and decoders",
   python: "<protocol>/*.py: a package for Python, with types, encoders and decoders",
+  rust: "<protocol>/*.rs: a crate for Rust, or a module if DIR has lib.rs, main.rs or mod.rs",
   c: "<protocol>.h and <protocol>.c: types, encoders and decoders in C11, without allocation",
   kaitai: "kaitai/*.ksy: readers in twelve languages, by the compiler of Kaitai Struct",
   vectors: "vectors/*.json: messages with their bytes, and frames that must be refused",
@@ -19,4 +20,4 @@ export type OutputName = keyof typeof outputSummaries;
 export const outputNames: readonly OutputName[] = Object.keys(outputSummaries) as OutputName[];
 
 /** `--emit all` leaves these out. Projects rely on what it writes, and their builds would pick up the files of another language. */
-export const namedOnly: readonly OutputName[] = ["c"];
+export const namedOnly: readonly OutputName[] = ["rust", "c"];

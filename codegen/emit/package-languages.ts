@@ -4,6 +4,7 @@ import { customFunctions } from "./custom-functions.ts";
 import * as go from "./go/names.ts";
 import type { OutputName } from "./output-names.ts";
 import * as python from "./python/names.ts";
+import * as rust from "./rust/names.ts";
 
 /** What the rest of the generator knows about a language whose codec is a package with a runtime of its own. */
 export interface PackageLanguage {
@@ -47,9 +48,18 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
       return source !== undefined && (entry === "functions.go" || declaration.test(source));
     },
   },
+  rust: {
+    extension: "rs",
+    files:
+      /^[a-z0-9]+\/(?:Cargo\.toml|(?:lib|mod|messages|codec|wire|checksums|encoding|pattern|scales?|json\w*|stream\w*|functions)\.rs)$/,
+    packageName: rust.packageName,
+    valueNames: (name) => [pascalCase(name), ...["read", "write"].map((verb) => `${verb}_${rust.snakeCase(name)}`)],
+    checksumName: rust.valueName,
+    hasFunctions: (entry, text) => entry === "functions" || (entry === "functions.rs" && text() !== undefined),
+  },
 };
 
-export type PackageLanguageName = Extract<OutputName, "python" | "go">;
+export type PackageLanguageName = Extract<OutputName, "python" | "go" | "rust">;
 
 /** All that a program must declare for the schema's own functions. */
 export function neededNames({ valueNames, checksumName }: PackageLanguage, model: Model): readonly string[] {

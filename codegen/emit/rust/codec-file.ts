@@ -9,6 +9,7 @@ import type { EncoderProgram } from "../../plan/encoder-program.ts";
 import { planDecoder } from "../../plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../plan/plan-encoder-program.ts";
 import type { ScalePlan } from "../../plan/scales.ts";
+import { reference } from "./expressions.ts";
 import { Scope, valueName } from "./names.ts";
 import { floatText, type Lines, quoted } from "./rust-text.ts";
 import type { RustTypes } from "./rust-types.ts";
@@ -65,7 +66,7 @@ export class CodecFile {
         ...["    const STEPS: &[Step] = &[", ...steps, "    ];", `    matches(STEPS, ${registers}, text)`, "}"],
       ];
     });
-    return `!${name}(${this.spelling.subject(value)})`;
+    return `!${name}(${reference(this.spelling.subject(value).replace(/^&\*/, ""))})`;
   }
 
   /** The constant for an encoding of texts, with the methods `text` and `bytes`. */

@@ -24,10 +24,10 @@ const head: Lines = [
   "//! Decoders and encoders. They make the same checks in the same order as those in other languages.",
   "",
   "// Every schema gets the same forms of functions and checks, also where a shorter one would do.",
-  "#![allow(unreachable_code, unreachable_patterns, unused_comparisons, unused_imports, unused_variables)]",
+  "#![allow(unreachable_code, unreachable_patterns, unused_assignments, unused_comparisons, unused_imports, unused_variables)]",
   `#![allow(${[
     ...["absurd_extreme_comparisons", "approx_constant", "excessive_precision", "len_zero", "manual_range_contains"],
-    ...["manual_range_patterns", "needless_late_init", "needless_lifetimes", "ptr_arg", "single_match"],
+    ...["manual_range_patterns", "match_single_binding", "needless_late_init", "needless_lifetimes", "ptr_arg", "single_match"],
     ...["too_many_arguments", "type_complexity", "useless_conversion"],
   ].map((lint) => `clippy::${lint}`).join(", ")})]`,
   "",

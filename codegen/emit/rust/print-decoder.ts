@@ -147,6 +147,7 @@ class Printer {
       }
       case "set": {
         const { text, type } = terms.value(one.into);
+        if (one.value.kind === "offset" && one.value.base.id === one.into.id) return [`${text} += ${one.value.delta};`];
         return [`${text} = ${one.isOptional && "of" in type ? `Some(${terms.as(one.value, type.of)})` : terms.as(one.value, type)};`];
       }
       case "newList":

@@ -71,9 +71,9 @@ export class Spelling {
   }
 
   /** A struct with the values of its fields. */
-  struct(type: RustType, valueOf: (field: Member) => string): string {
+  struct(type: RustType, textOf: (field: Member) => string): string {
     const fields = (this.types.item(type)?.members as readonly Member[]).map((field) => {
-      const value = valueOf(field);
+      const value = textOf(field);
       return value === field.name ? value : `${field.name}: ${value}`;
     });
     return `${this.path(type)} {${fields.length === 0 ? "" : ` ${fields.join(", ")} `}}`;
@@ -153,7 +153,7 @@ export class Spelling {
     const [source, target] = [this.types.item(from), this.types.item(to)];
     if (to.kind === "box") return `${this.std("Box")}::new(${this.converted(value, to.of)})`;
     if (to.kind === "option" && from.kind === "option" && optionsIn(from) === optionsIn(to))
-      return `${receiver(text)}.map(|one| ${this.converted({ text: "one", type: from.of }, to.of)})`;
+      return `${receiver(text)}.map(${closureOf(this.converted({ text: "one", type: from.of }, to.of))})`;
     if (to.kind === "option") return `Some(${this.converted(value, to.of)})`;
     if (target?.kind === "newtype") return `${this.path(to)}(${this.converted(value, target.members[0].type)})`;
     if (target?.kind === "union") {
@@ -260,6 +260,11 @@ function boundsOf(type: RustType): { readonly min: bigint; readonly max: bigint 
   if (type.kind === "offset" || type.kind === "bool") return { min: 0n, max: type.kind === "bool" ? 255n : 2n ** 31n };
   const count = 2n ** BigInt(bits);
   return isSigned ? { min: -count / 2n, max: count / 2n - 1n } : { min: 0n, max: count - 1n };
+}
+
+/** A function of the variable `one`. */
+function closureOf(body: string): string {
+  return /^([\w:]+)\(one\)$/.exec(body)?.[1] ?? `|one| ${body}`;
 }
 
 function borrowedIn(text: string): string | undefined {

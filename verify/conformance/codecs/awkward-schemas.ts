@@ -9,7 +9,7 @@ import type { CheckedSchema } from "./schemas.ts";
 type Random = () => number;
 
 /**
- * Schemas whose names, docs and defaults mean something in Python or Go. Names come from a list, and from the code that is generated for
+ * Schemas whose names, docs and defaults mean something in Python, Go or Rust. Names come from a list, and from the code that is generated for
  * the schema before. What the rules refuse is left out, so all of it must work.
  */
 export function awkwardSchemas(random: Random, count: number): readonly CheckedSchema[] {
@@ -23,6 +23,8 @@ export function awkwardSchemas(random: Random, count: number): readonly CheckedS
     "struct",
     "wire",
     "numbers",
+    "core",
+    "match",
   ]);
   let words = knownWords;
   return Array.from({ length: count }, (_, index) => {
@@ -116,9 +118,9 @@ function drawTypes(random: Random, typeName: () => string, fieldName: () => stri
 
 type Seven = [string, string, string, string, string, string, string];
 
-/** The names in the code for Python and Go, as a schema could write them. */
+/** The names in the code for Python, Go and Rust, as a schema could write them. */
 function wordsIn(document: SchemaDocument): readonly string[] {
-  const options = { emit: ["python", "go"], wireImport: "", importExtension: ".ts", sourceName: "words.yaml" } as const;
+  const options = { emit: ["python", "go", "rust"], wireImport: "", importExtension: ".ts", sourceName: "words.yaml" } as const;
   const names = generate(document, options).flatMap(
     ({ text }) => text.match(/\b[A-Za-z]\w{0,19}(?=[(.[]| :?= )/g) ?? [],
   );
@@ -225,7 +227,9 @@ const knownWords: readonly string[] =
   from lambda def pass is not self cls field dataclass int str bytes float list dict len type isinstance struct wire functions builtins re
   cast bits packed parts at data header message value key item count offset path memory tag name func go chan map range select defer nil
   err b start end used index entry slice within shown bit part signed fail invalid wrong truncated other trailing binary math utf8 netip
-  id ID userId userID x1 default class new interface private function arguments print match annotations`.split(/\s+/);
+  id ID userId userID x1 default class new interface private function arguments print match annotations
+  Self Option Some Ok Err Result Vec Box Cow BTreeMap Default From TryFrom Debug Clone Copy Ipv4Addr Unknown ProtocolVersion Writer
+  crate fn impl loop mod move mut ref use gen try out one error frame used`.split(/\s+/);
 
 const docParts: readonly string[] = [
   "class selector: 0 to 7.",
@@ -240,6 +244,8 @@ const docParts: readonly string[] = [
   "*/ and /* and ]] and -->",
   "+build ignore",
   "go:generate true",
+  "a fence\n```\npanic!()\n```\n    and an indent",
+  "a list\n- of [links] and <tags>\nthat goes on",
   "math.Pi, netip.Addr, field(x), functions.y, Sequence and Null",
   "é, € and 😀",
 ];

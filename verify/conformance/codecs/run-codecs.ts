@@ -15,6 +15,7 @@ import { type Case, type Column, casesOf, outcome, plain } from "./cases.ts";
 import { go } from "./go/go.ts";
 import type { BuiltPackages, CodecLanguage } from "./language.ts";
 import { python } from "./python/python.ts";
+import { rust } from "./rust/rust.ts";
 import type { CheckedSchema } from "./schemas.ts";
 
 /** Holds the generated codecs of all languages against the same cases. `isChosen` says which languages count. */
@@ -22,7 +23,7 @@ export async function runCodecs(
   isChosen: (name: string) => boolean,
   schemas: readonly CheckedSchema[],
   seed: number,
-  languages: readonly CodecLanguage[] = [python, go, c],
+  languages: readonly CodecLanguage[] = [python, go, rust, c],
 ): Promise<readonly Outcome[]> {
   if (!["TypeScript", ...languages.map(({ name }) => name)].some(isChosen)) return [];
   const folder = mkdtempSync(join(tmpdir(), "hawser-codecs-"));
