@@ -1,11 +1,14 @@
-/** `npm run bench -- languages` compares hawser's codecs for Go and Python with protobuf. See bench/README.md. */
-import { buildGo, buildPython } from "./languages/build.ts";
-import { readOptions } from "./options.ts";
+/** `npm run bench -- languages` compares hawser's codecs for other languages with their peers. See bench/README.md. */
+import { buildGo, buildPython, buildRust } from "./languages/build.ts";
+import { chosen, readOptions } from "./options.ts";
 import { report } from "./report.ts";
 
-const { rounds, turnMs } = readOptions().quick ? { rounds: 1, turnMs: 2 } : { rounds: 31, turnMs: 5 };
-const [go, python] = [buildGo(), buildPython()];
-report("languages", {
-  go: JSON.parse(go(["-rounds", String(rounds), "-turn", `${turnMs}ms`])),
-  python: JSON.parse(python([String(rounds), String(turnMs)])),
-});
+const { quick, only } = readOptions({ only: "some of go, python and rust, with commas between them" });
+const [rounds, turnMs] = quick ? ["1", "2"] : ["31", "5"];
+const measures = {
+  go: () => buildGo()(["-rounds", rounds, "-turn", `${turnMs}ms`]),
+  python: () => buildPython()([rounds, turnMs]),
+  rust: () => buildRust()([rounds, turnMs]),
+};
+const names = chosen(only, Object.keys(measures) as (keyof typeof measures)[]);
+report("languages", Object.fromEntries(names.map((name) => [name, JSON.parse(measures[name]())])));

@@ -8,6 +8,7 @@ export type Program = (args: readonly string[]) => string;
 const here = import.meta.dirname;
 const go = join(here, "go");
 const python = join(here, "python");
+const rust = join(here, "rust");
 const interpreter = join(python, "generated/venv/bin/python");
 
 /** Builds the program for Go, with the code of all compilers. */
@@ -28,8 +29,16 @@ export function buildPython(): Program {
   return (args) => run(python, interpreter, "compare.py", ...args);
 }
 
-function hawser(folder: string, emit: string): void {
-  const schema = join(here, "../../schema/messages.yaml");
+/** Builds the program for Rust. Cargo fetches the crates that it is compared with. */
+export function buildRust(): Program {
+  hawser(rust, "rust");
+  hawser(rust, "rust", "protocols/mqtt.yaml");
+  run(rust, "cargo", "build", "--quiet", "--release", "--locked", "--target-dir", "generated/target");
+  return (args) => run(rust, "generated/target/release/languages", ...args);
+}
+
+function hawser(folder: string, emit: string, file = "messages.yaml"): void {
+  const schema = join(here, "../../schema", file);
   const args = ["generate", schema, "--out", join(folder, "generated"), "--emit", emit];
   run(here, process.execPath, ...process.execArgv, join(here, "../../cli/main.ts"), ...args);
 }

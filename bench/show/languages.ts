@@ -1,10 +1,10 @@
 import { count, factor, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface LanguagesFigures {
-  readonly go: readonly Figure[];
-  readonly python: readonly Figure[];
-}
+/** A run can leave languages out. */
+export type LanguagesFigures = Partial<Readonly<Record<keyof typeof languageNames, readonly Figure[]>>>;
+
+const languageNames = { go: "Go", python: "Python", rust: "Rust" } as const;
 
 /** The time that a library takes to encode or to decode a message. */
 interface Figure {
@@ -17,13 +17,22 @@ interface Figure {
 }
 
 export const languages: Show<LanguagesFigures> = {
-  result: ({ go, python }) =>
-    `protobuf takes ${range(go)} times hawser's time in Go, and ${range(python)} times in Python`,
-  details({ go, python }) {
-    const heads = ["message", "hawser encodes in", "protobuf", "hawser decodes in", "protobuf"];
-    return table(heads, [...rowsOf("Go", go), ...rowsOf("Python", python)]);
+  result: (all) =>
+    `the fastest other library takes ${measured(all)
+      .map(([name, figures]) => `${range(figures)} times hawser's time in ${name}`)
+      .join(", ")}`,
+  details(all) {
+    const heads = ["message", "hawser encodes in", "the other", "hawser decodes in", "the other"];
+    return table(
+      heads,
+      measured(all).flatMap(([name, figures]) => rowsOf(name, figures)),
+    );
   },
 };
+
+function measured(all: LanguagesFigures): readonly (readonly [name: string, readonly Figure[]])[] {
+  return Object.entries(all).map(([key, figures]) => [languageNames[key as keyof LanguagesFigures], figures]);
+}
 
 function range(figures: readonly Figure[]): string {
   const ratios = pairsOf(figures).map(({ ratio }) => ratio);
@@ -38,18 +47,21 @@ function rowsOf(language: string, figures: readonly Figure[]): readonly (readonl
       .flatMap((direction) => pairs.filter(({ own }) => own.case === name && own.direction === direction))
       .flatMap(({ own, other, ratio }) => [
         `${count(own.nanoseconds)} ns${allocated(own)}`,
-        `× ${factor(ratio)}${allocated(other)}`,
+        `${other.library} × ${factor(ratio)}${allocated(other)}`,
       ]);
     return [`${language}: ${name}`, ...cells];
   });
 }
 
-/** Each figure of hawser, with that of protobuf for the same work. */
+/** Each figure of hawser, with that of the fastest other library for the same work. */
 function pairsOf(figures: readonly Figure[]) {
-  const of = (name: string) => figures.filter(({ library }) => library === name);
-  return of("hawser").flatMap((own) =>
-    of("protobuf")
-      .filter((other) => other.case === own.case && other.direction === own.direction)
-      .map((other) => ({ own, other, ratio: other.nanoseconds / own.nanoseconds })),
-  );
+  const others = figures
+    .filter(({ library }) => library !== "hawser")
+    .sort((one, other) => one.nanoseconds - other.nanoseconds);
+  return figures
+    .filter(({ library }) => library === "hawser")
+    .flatMap((own) => {
+      const other = others.find((one) => one.case === own.case && one.direction === own.direction);
+      return other === undefined ? [] : [{ own, other, ratio: other.nanoseconds / own.nanoseconds }];
+    });
 }

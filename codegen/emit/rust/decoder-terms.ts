@@ -91,7 +91,10 @@ export class DecoderTerms {
         return { text: `wire::distance(${x(value.from)}, ${x(value.to)})`, type: lengthType };
       case "capacity": {
         const [bytes, { bits }] = [`wire::distance(${x(value.from)}, ${x(value.to)}).max(0)`, value];
-        return { text: bits === 8 ? bytes : `${bytes} ${bits % 8 === 0 ? `/ ${bits / 8}` : `* 8 / ${bits}`}`, type: lengthType };
+        return {
+          text: bits === 8 ? bytes : `${bytes} ${bits % 8 === 0 ? `/ ${bits / 8}` : `* 8 / ${bits}`}`,
+          type: lengthType,
+        };
       }
       case "count":
         return { text: this.#count(this.value(value.list)), type: offsetType };
@@ -156,7 +159,8 @@ export class DecoderTerms {
       bits = { text: isTop ? shifted : binary(shifted, "&", `0x${(2 ** step.bits - 1).toString(16)}`), type };
     }
     if (step.value === "boolean") return { text: binary(bits.text, "!=", "0"), type: { kind: "bool" } };
-    if (step.isSigned) bits = { text: `wire::signed(${spelling.converted(bits, wideType)}, ${step.bits})`, type: signedType };
+    if (step.isSigned)
+      bits = { text: `wire::signed(${spelling.converted(bits, wideType)}, ${step.bits})`, type: signedType };
     return { text: spelling.converted(bits, integerShape(step)), type: integerShape(step) };
   }
 
@@ -167,7 +171,10 @@ export class DecoderTerms {
       spelling.struct(type, (field) => this.as(values.get(field.key) ?? { kind: "literal", value: null }, field.type));
     const { union, variant } = spelling.types.variantOf(this.#shape(step)) ?? {};
     if (union === undefined) return { text: struct(this.type(step)), type: this.type(step) };
-    return { text: spelling.path(union, variant?.key) + (variant?.type ? `(${struct(variant.type)})` : ""), type: union };
+    return {
+      text: spelling.path(union, variant?.key) + (variant?.type ? `(${struct(variant.type)})` : ""),
+      type: union,
+    };
   }
 
   condition(one: Condition): string {
@@ -181,7 +188,9 @@ export class DecoderTerms {
       }
       case "all":
       case "any":
-        return one.of.map((each) => this.condition(each)).reduce((left, right) => binary(left, one.kind === "all" ? "&&" : "||", right));
+        return one.of
+          .map((each) => this.condition(each))
+          .reduce((left, right) => binary(left, one.kind === "all" ? "&&" : "||", right));
       case "among":
         return spelling.among(this.value(one.local), one.values, one.isNot);
       case "flag":
@@ -189,7 +198,10 @@ export class DecoderTerms {
       case "mismatch":
         return this.#file.mismatch(one.pattern, this.value(one.local));
       case "differs":
-        return spelling.differs(this.value(one.local), literalOf(one.value, this.#shape(one.step), spelling.types.shapes));
+        return spelling.differs(
+          this.value(one.local),
+          literalOf(one.value, this.#shape(one.step), spelling.types.shapes),
+        );
       case "bytesDiffer":
         return `${this.slice(one.at, { ...one.at, delta: one.at.delta + one.bytes.length })} != ${bytesText(one.bytes)}`;
     }

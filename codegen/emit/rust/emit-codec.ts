@@ -7,7 +7,17 @@ import type { CodecFile } from "./codec-file.ts";
 import { lengthOf, readNumber, signedType, wideType } from "./numbers.ts";
 import { printDecoder } from "./print-decoder.ts";
 import { printEncoder } from "./print-encoder.ts";
-import { apart, block, bytesText, docLines, fileText, type Lines, matchOf, quoted, type RustModule } from "./rust-text.ts";
+import {
+  apart,
+  block,
+  bytesText,
+  docLines,
+  fileText,
+  type Lines,
+  matchOf,
+  quoted,
+  type RustModule,
+} from "./rust-text.ts";
 
 /** Emits `codec.rs`: the methods of each family, and the functions that they call. */
 export function emitCodec(file: CodecFile): RustModule {
@@ -27,9 +37,18 @@ const head: Lines = [
   "#![allow(unreachable_code, unreachable_patterns, unused_assignments, unused_comparisons, unused_imports, unused_variables)]",
   `#![allow(${[
     ...["absurd_extreme_comparisons", "approx_constant", "excessive_precision", "len_zero", "manual_range_contains"],
-    ...["manual_range_patterns", "match_single_binding", "needless_late_init", "needless_lifetimes", "ptr_arg", "single_match"],
+    ...[
+      "manual_range_patterns",
+      "match_single_binding",
+      "needless_late_init",
+      "needless_lifetimes",
+      "ptr_arg",
+      "single_match",
+    ],
     ...["too_many_arguments", "type_complexity", "useless_conversion"],
-  ].map((lint) => `clippy::${lint}`).join(", ")})]`,
+  ]
+    .map((lint) => `clippy::${lint}`)
+    .join(", ")})]`,
   "",
   "use alloc::{borrow::Cow, boxed::Box, collections::BTreeMap, vec::Vec};",
   "use core::net::{Ipv4Addr, Ipv6Addr};",
@@ -41,13 +60,17 @@ const head: Lines = [
 function decode(file: CodecFile, family: Family, borrows: boolean): Lines {
   const { model, decoders } = file;
   const hasVersion = isVersioned(model);
-  const header = decoders.header === undefined ? undefined : `${printDecoder(file, decoders.header)}(frame, 0, frame.len())?`;
+  const header =
+    decoders.header === undefined ? undefined : `${printDecoder(file, decoders.header)}(frame, 0, frame.len())?`;
   const arms = model.versions.map(({ number }, index) => {
     const read = `${printDecoder(file, decoders.entries[family.name]?.[number] ?? "")}(frame, ${headerOf(model).size}, frame.len())`;
     const pattern = index === model.versions.length - 1 ? "_" : String(number);
     return [pattern, [hasVersion ? `Ok((${read}?, m::ProtocolVersion::V${number}))` : read]] as const;
   });
-  const body = arms.length > 1 ? matchOf(header ?? "", arms) : [...(header === undefined ? [] : [`${header};`]), ...(arms[0]?.[1] ?? [])];
+  const body =
+    arms.length > 1
+      ? matchOf(header ?? "", arms)
+      : [...(header === undefined ? [] : [`${header};`]), ...(arms[0]?.[1] ?? [])];
   return [
     ...docLines([
       `Reads the message of one whole frame${hasVersion ? ", and the version in which it was written" : ""}.${borrows ? " Texts and bytes borrow from the frame where they can." : ""}`,
@@ -55,7 +78,10 @@ function decode(file: CodecFile, family: Family, borrows: boolean): Lines {
       "The bytes are no message of this family.",
     ]),
     "#[inline]",
-    ...block(`pub fn decode(frame: &${borrows ? "'a " : ""}[u8]) -> Result<${hasVersion ? "(Self, m::ProtocolVersion)" : "Self"}, WireError>`, body),
+    ...block(
+      `pub fn decode(frame: &${borrows ? "'a " : ""}[u8]) -> Result<${hasVersion ? "(Self, m::ProtocolVersion)" : "Self"}, WireError>`,
+      body,
+    ),
   ];
 }
 
@@ -64,9 +90,14 @@ function encode(file: CodecFile, family: Family): readonly Lines[] {
   const entries = file.encoders.entries.get(family.name) ?? [];
   const arms = entries.map(({ version, header, key }) => {
     const write = `${printEncoder(file, key)}(out, self).map_err(|error| out.refuse(error, ${version}))`;
-    return [`m::ProtocolVersion::V${version}`, [...(header.length === 0 ? [] : [`out.put(${bytesText(header)});`]), write]] as const;
+    return [
+      `m::ProtocolVersion::V${version}`,
+      [...(header.length === 0 ? [] : [`out.put(${bytesText(header)});`]), write],
+    ] as const;
   });
-  const [parameter, argument, how] = hasVersion ? [", version: m::ProtocolVersion", ", version", ", as a version writes it"] : ["", "", ""];
+  const [parameter, argument, how] = hasVersion
+    ? [", version: m::ProtocolVersion", ", version", ", as a version writes it"]
+    : ["", "", ""];
   const refusal = `The message breaks the schema${hasVersion ? ", or the version has no place for a part of it" : ""}.`;
   return [
     [
@@ -78,7 +109,11 @@ function encode(file: CodecFile, family: Family): readonly Lines[] {
       ]),
     ],
     [
-      ...docLines([`Returns the frame of the message${how}. \`encode\` is faster with a vector that is used again.`, "# Errors", refusal]),
+      ...docLines([
+        `Returns the frame of the message${how}. \`encode\` is faster with a vector that is used again.`,
+        "# Errors",
+        refusal,
+      ]),
       ...block(`pub fn to_vec(&self${parameter}) -> Result<Vec<u8>, WireError>`, [
         "let mut bytes = Vec::with_capacity(64);",
         `self.encode(&mut bytes${argument})?;`,
@@ -94,18 +129,29 @@ function frameLength({ model, spelling }: CodecFile, family: Family): Lines {
   const { offset, number, scale } = place;
   const [path, isFixed] = [quoted(`frame.${place.name}`), number.coding === "fixed"];
   const start = isFixed ? String(offset + number.bits / 8) : "start";
-  const isShort = isFixed ? `data.len() < ${start}` : `!wire::has_varint(data, ${offset}, ${Math.ceil(number.bits / 7)})`;
+  const isShort = isFixed
+    ? `data.len() < ${start}`
+    : `!wire::has_varint(data, ${offset}, ${Math.ceil(number.bits / 7)})`;
   const refuse = (condition: string, reason: string) =>
     block(`if ${condition}`, [`return Err(wire::out_of_range(${path}, ${offset}, number, "${reason}"));`]);
   const { bytesMax, isShortest } = number;
   const varint = [
     `let (number, start) = wire::varint(data, ${offset}, data.len(), ${number.bits}, ${path})?;`,
-    ...(bytesMax === undefined ? [] : refuse(`start > ${offset + bytesMax}`, `which takes more than ${bytesMax} bytes`)),
+    ...(bytesMax === undefined
+      ? []
+      : refuse(`start > ${offset + bytesMax}`, `which takes more than ${bytesMax} bytes`)),
     ...(isShortest ? refuse(`start > ${offset + 1} && data[start - 1] == 0`, "which is not in its shortest form") : []),
   ];
-  const raw = number.coding === "zigzag" ? { text: "wire::unzigzag(number)", type: signedType } : { text: "number", type: wideType };
+  const raw =
+    number.coding === "zigzag"
+      ? { text: "wire::unzigzag(number)", type: signedType }
+      : { text: "number", type: wideType };
   const type = integerShape(number);
-  const length = lengthOf(spelling, { text: spelling.converted(isFixed ? readNumber(number, "data", String(offset)) : raw, type), type }, scale);
+  const length = lengthOf(
+    spelling,
+    { text: spelling.converted(isFixed ? readNumber(number, "data", String(offset)) : raw, type), type },
+    scale,
+  );
   return [
     ...docLines([
       "Returns the size of the frame that begins some bytes of a stream, or `None` while too few are there to say. It checks neither constants nor a limit. For bytes from a peer, use the readers of streams, which do.",

@@ -14,20 +14,33 @@ type ItemOf<Kind extends Item["kind"]> = Item & { readonly kind: Kind };
 export function emitMessages(model: Model, types: RustTypes): RustModule {
   const printer = new ItemPrinter(types);
   const items = [...(isVersioned(model) ? versions(model) : []), ...types.items.flatMap((one) => printer.print(one))];
-  const head = ["//! The types of the schema.", "", "// Names, docs, sizes and defaults are those of the schema.", allowed];
+  const head = [
+    "//! The types of the schema.",
+    "",
+    "// Names, docs, sizes and defaults are those of the schema.",
+    allowed,
+  ];
   return { name: "messages", text: fileText(apart([head, printer.spelling.imports, ...items])) };
 }
 
 const allowed = `#![allow(${[
   ...["approx_constant", "doc_lazy_continuation", "enum_variant_names", "excessive_precision"],
   ...["large_enum_variant", "type_complexity", "upper_case_acronyms"],
-].map((lint) => `clippy::${lint}`).join(", ")})]`;
+]
+  .map((lint) => `clippy::${lint}`)
+  .join(", ")})]`;
 
 function versions({ versions: all }: Model): readonly Lines[] {
   const variants = all.flatMap(({ number, doc }) => [...docLines([doc]), `V${number} = ${number},`]);
   const latest = ["/// The newest version.", `pub const LATEST: Self = Self::V${all.at(-1)?.number};`];
-  const head = ["/// A version of the protocol.", "#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]"];
-  return [[...head, "#[repr(u32)]", ...block("pub enum ProtocolVersion", variants)], block("impl ProtocolVersion", latest)];
+  const head = [
+    "/// A version of the protocol.",
+    "#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]",
+  ];
+  return [
+    [...head, "#[repr(u32)]", ...block("pub enum ProtocolVersion", variants)],
+    block("impl ProtocolVersion", latest),
+  ];
 }
 
 class ItemPrinter {
@@ -69,15 +82,24 @@ class ItemPrinter {
       return [...docLines(docs), `pub ${name}: ${spelling.type(own)},`];
     });
     const hasDefault = this.#hasDefault(type);
-    const defaults = new Map(members.map((one, index) => [one, hasDefault ? this.#defaultOf(one, declared.fields[index]) : undefined]));
+    const defaults = new Map(
+      members.map((one, index) => [one, hasDefault ? this.#defaultOf(one, declared.fields[index]) : undefined]),
+    );
     const isDerived = hasDefault && [...defaults.values()].every((text) => text === undefined);
     const ownDefault = () => {
       const value = spelling.struct(type, (one) => defaults.get(one) ?? `${spelling.std("Default")}::default()`);
-      return block(`impl ${spelling.std("Default")} for ${spelling.type(type, "'_")}`, block("fn default() -> Self", [value]));
+      return block(
+        `impl ${spelling.std("Default")} for ${spelling.type(type, "'_")}`,
+        block("fn default() -> Self", [value]),
+      );
     };
     const owned = (field: Member) => spelling.owned({ text: `self.${field.name}`, type: field.type });
     return [
-      [...docLines([declared.doc]), this.#derive(type, isDerived), ...block(`pub struct ${spelling.type(type)}`, fields)],
+      [
+        ...docLines([declared.doc]),
+        this.#derive(type, isDerived),
+        ...block(`pub struct ${spelling.type(type)}`, fields),
+      ],
       hasDefault && !isDerived ? ownDefault() : [],
       this.#intoOwned(type, () => [spelling.struct(type, owned)]),
     ];
@@ -86,10 +108,13 @@ class ItemPrinter {
   /** Nothing says which case a union would have, or what a function's value would be. */
   #hasDefault(type: RustType): boolean {
     const item = this.#types.item(type);
-    if (item?.kind !== "struct") return item === undefined ? !["custom", "box"].includes(type.kind) : item.kind === "enum";
+    if (item?.kind !== "struct")
+      return item === undefined ? !["custom", "box"].includes(type.kind) : item.kind === "enum";
     const known =
       this.#hasDefaults.get(item.name) ??
-      item.members.every((one, index) => item.declared.fields[index]?.part.default !== undefined || this.#hasDefault(one.type));
+      item.members.every(
+        (one, index) => item.declared.fields[index]?.part.default !== undefined || this.#hasDefault(one.type),
+      );
     this.#hasDefaults.set(item.name, known);
     return known;
   }
@@ -104,7 +129,8 @@ class ItemPrinter {
     if (isUsual) return type.kind === "item" ? text : undefined;
     // A closed enum begins with its default.
     const item = this.#types.item(type);
-    const isFirst = item?.kind === "enum" && !item.isOpen && literal.kind === "name" && literal.name === item.members[0]?.key;
+    const isFirst =
+      item?.kind === "enum" && !item.isOpen && literal.kind === "name" && literal.name === item.members[0]?.key;
     return isFirst ? undefined : text;
   }
 
@@ -113,8 +139,13 @@ class ItemPrinter {
     const variants = members.flatMap((one, index) => {
       const { record, tags = [] } = declared?.variants[index] ?? {};
       const wire = record && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
-      const other = declared ? "A case that the schema does not know." : `A \`${spelling.type(one.type ?? type, "'_")}\`.`;
-      return [...docLines([record?.doc ?? other, inCode(wire)]), `${one.name}${one.type ? `(${spelling.type(one.type)})` : ""},`];
+      const other = declared
+        ? "A case that the schema does not know."
+        : `A \`${spelling.type(one.type ?? type, "'_")}\`.`;
+      return [
+        ...docLines([record?.doc ?? other, inCode(wire)]),
+        `${one.name}${one.type ? `(${spelling.type(one.type)})` : ""},`,
+      ];
     });
     const doc = declared?.family ? `A message of the family ${declared.family.name}.` : declared?.doc;
     const own = spelling.type(type);
@@ -129,11 +160,17 @@ class ItemPrinter {
         : [block(`${head} for ${spelling.type(type, this.#types.borrows(inner) ? "'a" : "'_")}`, method)];
     });
     const arms = members.map((one) => {
-      const [pattern, value] = one.type ? ["(value)", `(${spelling.owned({ text: "value", type: one.type })})`] : ["", ""];
+      const [pattern, value] = one.type
+        ? ["(value)", `(${spelling.owned({ text: "value", type: one.type })})`]
+        : ["", ""];
       return `Self::${one.name}${pattern} => ${name}::${one.name}${value},`;
     });
     return [
-      [...docLines([doc ?? "A value whose type an earlier field chooses."]), this.#derive(type), ...block(`pub enum ${own}`, variants)],
+      [
+        ...docLines([doc ?? "A value whose type an earlier field chooses."]),
+        this.#derive(type),
+        ...block(`pub enum ${own}`, variants),
+      ],
       this.#intoOwned(type, () => block("match self", arms)),
       ...conversions,
     ];
@@ -144,26 +181,41 @@ class ItemPrinter {
     const { doc, step } = declared;
     const number = spelling.type(declared.number);
     const values = (step.names ?? []).map((one, index) => ({ ...one, own: members[index]?.name }));
-    const docs = docLines([doc, inCode(wireLine(step.notation)), isOpen ? "Numbers without a name stay as they are." : ""]);
+    const docs = docLines([
+      doc,
+      inCode(wireLine(step.notation)),
+      isOpen ? "Numbers without a name stay as they are." : "",
+    ]);
     const derive = `#[derive(Clone, Copy, ${isOpen ? "" : "Debug, "}Default, PartialEq, Eq, PartialOrd, Ord, Hash)]`;
     const lines = values.flatMap((one, index) => [
       ...docLines([one.doc]),
       ...(index === 0 && !isOpen ? ["#[default]"] : []),
       isOpen ? `pub const ${one.own}: Self = Self(${one.number});` : `${one.own} = ${one.number},`,
     ]);
-    const names = values.map((one) => `Self::${one.own} => ${isOpen ? `${spelling.std("Some")}(${quoted(one.name)})` : quoted(one.name)},`);
+    const names = values.map(
+      (one) => `Self::${one.own} => ${isOpen ? `${spelling.std("Some")}(${quoted(one.name)})` : quoted(one.name)},`,
+    );
     const methods = [
-      ["/// The number on the wire.", ...block(`pub const fn number(self) -> ${number}`, [isOpen ? "self.0" : `self as ${number}`])],
+      [
+        "/// The number on the wire.",
+        ...block(`pub const fn number(self) -> ${number}`, [isOpen ? "self.0" : `self as ${number}`]),
+      ],
       [
         `/// The name in the schema${isOpen ? ", if the number has one" : ""}.`,
         ...block(
           `pub const fn name(self) -> ${isOpen ? `${spelling.std("Option")}<&'static str>` : "&'static str"}`,
-          block("match self", [...names, ...(isOpen && values.length < 2 ** declared.number.bits ? [`_ => ${spelling.std("None")},`] : [])]),
+          block("match self", [
+            ...names,
+            ...(isOpen && values.length < 2 ** declared.number.bits ? [`_ => ${spelling.std("None")},`] : []),
+          ]),
         ),
       ],
     ];
     const format = (trait: string, body: string) =>
-      block(`impl core::fmt::${trait} for ${name}`, block("fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result", [body]));
+      block(
+        `impl core::fmt::${trait} for ${name}`,
+        block("fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result", [body]),
+      );
     if (isOpen)
       return [
         [...docs, derive, `pub struct ${name}(pub ${number});`],
@@ -172,12 +224,20 @@ class ItemPrinter {
       ];
     const arms = values.map((one) => `${one.number} => ${spelling.std("Ok")}(Self::${one.own}),`);
     if (values.length < 2 ** declared.number.bits) arms.push(`_ => ${spelling.std("Err")}(number),`);
-    const tryFrom = block(`fn try_from(number: ${number}) -> ${spelling.std("Result")}<Self, ${number}>`, block("match number", arms));
+    const tryFrom = block(
+      `fn try_from(number: ${number}) -> ${spelling.std("Result")}<Self, ${number}>`,
+      block("match number", arms),
+    );
     return [
       [...docs, derive, `#[repr(${number})]`, ...block(`pub enum ${name}`, lines)],
       block(`impl ${name}`, apart(methods)),
       format("Display", "f.pad(self.name())"),
-      block(`impl ${spelling.std("TryFrom")}<${number}> for ${spelling.type(type)}`, ["/// The number that has no name.", `type Error = ${number};`, "", ...tryFrom]),
+      block(`impl ${spelling.std("TryFrom")}<${number}> for ${spelling.type(type)}`, [
+        "/// The number that has no name.",
+        `type Error = ${number};`,
+        "",
+        ...tryFrom,
+      ]),
     ];
   }
 

@@ -22,15 +22,24 @@ export function emitRust(
   const printed: readonly RustModule[] = [emitMessages(model, types), emitCodec(codec), ...emitScales(codec)];
   const modules: readonly RustModule[] = [
     ...printed,
-    ...[...codec.runtime].map((file) => ({ name: file, text: runtimeSource(`rust/runtime/${file}.rs`), isPublic: file === "wire" })),
+    ...[...codec.runtime].map((file) => ({
+      name: file,
+      text: runtimeSource(`rust/runtime/${file}.rs`),
+      isPublic: file === "wire",
+    })),
     ...(rust.functions === undefined ? [] : [{ name: "functions", text: rust.functions, isPublic: true }]),
   ];
   const isModule = rust.isModule === true;
   const files = [
     { name: isModule ? "mod" : "lib", text: rootOf(model, modules, isModule) },
     ...modules.map((one) => ({ ...one, text: isModule ? withAlloc(one.text) : one.text })),
-  ].map((one) => ({ name: `${name}/${one.name}.rs`, text: `// ${generatedHeader(sourceName)}\n\n${one.text.trimEnd()}\n` }));
-  return isModule ? files : [{ name: `${name}/Cargo.toml`, text: `# ${generatedHeader(sourceName)}\n\n${manifestOf(name)}` }, ...files];
+  ].map((one) => ({
+    name: `${name}/${one.name}.rs`,
+    text: `// ${generatedHeader(sourceName)}\n\n${one.text.trimEnd()}\n`,
+  }));
+  return isModule
+    ? files
+    : [{ name: `${name}/Cargo.toml`, text: `# ${generatedHeader(sourceName)}\n\n${manifestOf(name)}` }, ...files];
 }
 
 /** The first version that has `core::error`. */
@@ -65,7 +74,10 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
       `${isPublic ? "pub " : ""}mod ${name};`,
     ]);
   const attributes = isModule
-    ? ["// A program need not use all of the protocol, or have all features.", "#![allow(dead_code, unexpected_cfgs, unused_imports)]"]
+    ? [
+        "// A program need not use all of the protocol, or have all features.",
+        "#![allow(dead_code, unexpected_cfgs, unused_imports)]",
+      ]
     : ["#![no_std]"];
   return fileText(
     apart([
@@ -81,7 +93,9 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
 
 /** Only the root of a crate can import `alloc` for all files. */
 function withAlloc(text: string): string {
-  return /\balloc::/.test(text) && !text.includes("extern crate alloc;") ? text.replace(/^use /m, "extern crate alloc;\n\nuse ") : text;
+  return /\balloc::/.test(text) && !text.includes("extern crate alloc;")
+    ? text.replace(/^use /m, "extern crate alloc;\n\nuse ")
+    : text;
 }
 
 /** Emits `scales.rs`, through which programs reach raw numbers. */
@@ -93,6 +107,10 @@ function emitScales({ model, runtime }: CodecFile): readonly RustModule[] {
     `/// The scale of \`${name}\`: \`${plan.formula}\`.`,
     `pub const ${scope.declare(constantName(name))}: Scale = ${scaleText(plan)};`,
   ]);
-  const head = ["//! Converts between physical values and the raw numbers on the wire.", "", "pub use super::scale::Scale;"];
+  const head = [
+    "//! Converts between physical values and the raw numbers on the wire.",
+    "",
+    "pub use super::scale::Scale;",
+  ];
   return [{ name: "scales", text: fileText(apart([head, ...constants])), isPublic: true }];
 }

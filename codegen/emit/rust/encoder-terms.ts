@@ -75,7 +75,9 @@ export class EncoderTerms {
       case "here":
         return is(this.#pending.here);
       case "written":
-        return is(`&out.written()[${this.text(term.from)}..${term.to === undefined || term.to.kind === "here" ? "" : this.text(term.to)}]`);
+        return is(
+          `&out.written()[${this.text(term.from)}..${term.to === undefined || term.to.kind === "here" ? "" : this.text(term.to)}]`,
+        );
       case "byteAt":
         return is(`out.written()[${this.text(term.at)}]`);
       case "binary":
@@ -89,7 +91,9 @@ export class EncoderTerms {
       case "text":
         return this.value(term.of);
       case "length":
-        return term.scale === undefined ? is(this.as(term.of, lengthType)) : lengthOf(spelling, this.value(term.of), term.scale);
+        return term.scale === undefined
+          ? is(this.as(term.of, lengthType))
+          : lengthOf(spelling, this.value(term.of), term.scale);
       default:
         return is(this.#ofOne(term));
     }
@@ -126,7 +130,8 @@ export class EncoderTerms {
   #binary({ left, operator, right }: Term & { kind: "binary" }, type: RustType): Value {
     if (type.kind === "text") return { text: `format_args!("{}{}", ${this.text(left)}, ${this.text(right)})`, type };
     const [one, other] = [this.value(left), this.value(right)];
-    if (type.kind !== "bool") return { text: binary(one.text, operator, other.text), type: left.kind === "literal" ? other.type : one.type };
+    if (type.kind !== "bool")
+      return { text: binary(one.text, operator, other.text), type: left.kind === "literal" ? other.type : one.type };
     if (right.kind === "literal" && (typeof right.value === "bigint" || typeof right.value === "string"))
       return { text: this.#file.spelling.compared(one, operator, right.value), type };
     if (operator === "!=" && one.type.kind === "bool" && other.text.startsWith("!"))

@@ -36,7 +36,8 @@ export function constantName(name: string): string {
 
 /** The name of the crate or module: the protocol, with a suffix if Rust has a keyword or a crate of that name. */
 export function packageName(protocol: string): string {
-  const isSpecial = keywords.has(protocol) || /^(?:alloc|core|std|test|lib|main|aux|con|nul|prn|(?:com|lpt)[1-9])$/.test(protocol);
+  const isSpecial =
+    keywords.has(protocol) || /^(?:alloc|core|std|test|lib|main|aux|con|nul|prn|(?:com|lpt)[1-9])$/.test(protocol);
   return isSpecial ? `${protocol}wire` : protocol;
 }
 

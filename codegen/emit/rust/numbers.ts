@@ -15,7 +15,8 @@ export function readNumber(step: NumberStep | FloatStep, data: string, at: strin
   const { bits, order } = step;
   const type = wholeType(step);
   if (bits === 8 && step.kind === "number") return { text: `${data}[${at}]${step.isSigned ? " as i8" : ""}`, type };
-  if (isUsual(bits)) return { text: `${numberType(type)}::from_${endian(order)}_bytes(wire::array(${data}, ${at}))`, type };
+  if (isUsual(bits))
+    return { text: `${numberType(type)}::from_${endian(order)}_bytes(wire::array(${data}, ${at}))`, type };
   const text = `wire::${order}::<${bits / 8}>(${data}, ${at})`;
   return step.kind === "number" && step.isSigned
     ? { text: `wire::signed(${text}, ${bits})`, type: signedType }
@@ -26,7 +27,12 @@ export function readNumber(step: NumberStep | FloatStep, data: string, at: strin
 export function numberBytes(spelling: Spelling, step: NumberStep | FloatStep, value: Value): string {
   const { bits, order } = step;
   if (/^-?\d+$/.test(value.text)) {
-    const bytes = Buffer.from(BigInt.asUintN(bits, BigInt(value.text)).toString(16).padStart(bits / 4, "0"), "hex");
+    const bytes = Buffer.from(
+      BigInt.asUintN(bits, BigInt(value.text))
+        .toString(16)
+        .padStart(bits / 4, "0"),
+      "hex",
+    );
     return bytesText(order === "big" ? bytes : bytes.reverse());
   }
   if (!isUsual(bits)) return `&wire::to_${order}::<${bits / 8}>(${spelling.converted(value, wideType)})`;
@@ -46,7 +52,9 @@ export function lengthOf(spelling: Spelling, given: Value, { times, more }: Scal
 
 /** The size of each form of a number. It is negative if the lowest byte comes first, and 0 for a form that is refused. */
 export function formsOf(step: NumberStep): string {
-  const sizes = [step, ...(step.longer ?? [])].map((one) => (one === null ? 0 : (one.order === "big" ? one.bits : -one.bits) / 8));
+  const sizes = [step, ...(step.longer ?? [])].map((one) =>
+    one === null ? 0 : (one.order === "big" ? one.bits : -one.bits) / 8,
+  );
   return `&[${sizes.join(", ")}]`;
 }
 

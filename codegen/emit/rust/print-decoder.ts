@@ -25,7 +25,9 @@ import type { Spelling, Value } from "./spelling.ts";
 /** Prints a function of the plan, and those that it calls. Returns its name. */
 export function printDecoder(file: CodecFile, key: string): string {
   const planned = file.decoders.functions[key] as DecoderFunction;
-  return file.item(`decode ${key}`, `read_${snakeCase(planned.name)}`, (name) => new Printer(file, planned).print(name));
+  return file.item(`decode ${key}`, `read_${snakeCase(planned.name)}`, (name) =>
+    new Printer(file, planned).print(name),
+  );
 }
 
 /** What a read has in common with that of a packed value. */
@@ -46,7 +48,9 @@ class Printer {
     this.#spelling = file.spelling;
     this.#planned = planned;
     this.#terms = new DecoderTerms(file, planned.family);
-    this.#optionals = new Set(flattened(planned.body).flatMap((one) => (one.op === "set" && one.isOptional ? [one.into.id] : [])));
+    this.#optionals = new Set(
+      flattened(planned.body).flatMap((one) => (one.op === "set" && one.isOptional ? [one.into.id] : [])),
+    );
   }
 
   print(name: string): Lines {
@@ -117,7 +121,10 @@ class Printer {
         return this.#enum(one);
       case "custom": {
         const call = `super::functions::read_${snakeCase(one.name)}(${terms.data}, ${at}, ${x(one.end)})`;
-        const names = [terms.declare(one.into, { kind: "custom", name: one.name }), terms.declare(one.next, offsetType)];
+        const names = [
+          terms.declare(one.into, { kind: "custom", name: one.name }),
+          terms.declare(one.next, offsetType),
+        ];
         const error = `wire::refused_by_function(${path}, ${at}, error)${this.#wrappers}`;
         return [`let (${names.join(", ")}) = ${call}.map_err(|error| ${error})?;`];
       }
@@ -136,26 +143,38 @@ class Printer {
       case "let":
         if (one.value.kind !== "member") {
           const isLiteral = one.value.kind === "literal";
-          return this.#define(one.into, isLiteral ? { text: terms.text(one.value), type: terms.type(one.into.type) } : terms.value(one.value), isLiteral);
+          return this.#define(
+            one.into,
+            isLiteral ? { text: terms.text(one.value), type: terms.type(one.into.type) } : terms.value(one.value),
+            isLiteral,
+          );
         }
         terms.bind(one.into, terms.value(one.value));
         return [];
       case "declare": {
         const { type } = this.#spelling.opened({ text: "", type: terms.type(one.into.type) });
         const value = this.#optionals.has(one.into.id) ? "None" : one.value && terms.text(one.value);
-        return [value === undefined ? `let ${terms.declare(one.into, type)};` : `let mut ${terms.declare(one.into, type)} = ${value};`];
+        return [
+          value === undefined
+            ? `let ${terms.declare(one.into, type)};`
+            : `let mut ${terms.declare(one.into, type)} = ${value};`,
+        ];
       }
       case "set": {
         const { text, type } = terms.value(one.into);
         if (one.value.kind === "offset" && one.value.base.id === one.into.id) return [`${text} += ${one.value.delta};`];
-        return [`${text} = ${one.isOptional && "of" in type ? `Some(${terms.as(one.value, type.of)})` : terms.as(one.value, type)};`];
+        return [
+          `${text} = ${one.isOptional && "of" in type ? `Some(${terms.as(one.value, type.of)})` : terms.as(one.value, type)};`,
+        ];
       }
       case "newList":
         return this.#newList(one);
       case "append": {
         const { text, type } = terms.value(one.list);
         const value = terms.as(one.value, "of" in type ? type.of : type);
-        return [one.key === undefined ? `${text}.push(${value});` : `${text}.insert(${terms.text(one.key)}, ${value});`];
+        return [
+          one.key === undefined ? `${text}.push(${value});` : `${text}.insert(${terms.text(one.key)}, ${value});`,
+        ];
       }
       case "fail":
         if (isTail) return [`Err(${terms.error(one.error)}${this.#wrappers})`];
@@ -164,7 +183,9 @@ class Printer {
         return block(`if ${terms.condition(one.condition)}`, this.#all(one.body));
       case "switch": {
         const value = terms.value(one.value);
-        const cases = one.cases.map((each) => [this.#spelling.pattern(each, value), this.#all(each.body, isTail)] as const);
+        const cases = one.cases.map(
+          (each) => [this.#spelling.pattern(each, value), this.#all(each.body, isTail)] as const,
+        );
         return matchOf(this.#spelling.subject(value), [...cases, ["_", this.#all(one.otherwise, isTail)]]);
       }
       case "loop":
@@ -205,7 +226,9 @@ class Printer {
     const terms = this.#terms;
     const name = terms.declare(into, { kind: isMap ? "map" : "list", of: terms.type(item) });
     if (isMap || count === undefined) return [`let mut ${name} = ${isMap ? "BTreeMap" : "Vec"}::new();`];
-    return [`let mut ${name} = Vec::with_capacity(${terms.text(count)}${reserveMax === undefined ? "" : `.min(${reserveMax})`} as usize);`];
+    return [
+      `let mut ${name} = Vec::with_capacity(${terms.text(count)}${reserveMax === undefined ? "" : `.min(${reserveMax})`} as usize);`,
+    ];
   }
 
   #loop({ index, condition, body }: OperationOf<"loop">): Lines {
@@ -213,8 +236,14 @@ class Printer {
     const name = terms.declare(index, lengthType);
     if (condition?.kind === "compare" && condition.left.kind === "local" && condition.left.id === index.id)
       return block(`for ${name} in 0..${terms.text(condition.right)}`, this.#all(body));
-    const isOver = condition?.kind === "compare" ? terms.condition({ ...condition, operator: ">=" }) : condition && not(terms.condition(condition));
-    return block(`for ${name} in 0_usize..`, [...(isOver === undefined ? [] : block(`if ${isOver}`, ["break;"])), ...this.#all(body)]);
+    const isOver =
+      condition?.kind === "compare"
+        ? terms.condition({ ...condition, operator: ">=" })
+        : condition && not(terms.condition(condition));
+    return block(`for ${name} in 0_usize..`, [
+      ...(isOver === undefined ? [] : block(`if ${isOver}`, ["break;"])),
+      ...this.#all(body),
+    ]);
   }
 
   #call({ key, at, end, outer, isTail: isLast, into, next, path }: OperationOf<"call">, isTail: boolean): Lines {
@@ -225,7 +254,9 @@ class Printer {
       if (!this.#isLent(callee, type)) return terms.as(one, type);
       const value = terms.value(one);
       const isSame = terms.as(one, type) === value.text;
-      return reference(isSame ? value.text : this.#spelling.converted({ ...value, text: `${receiver(value.text)}.clone()` }, type));
+      return reference(
+        isSame ? value.text : this.#spelling.converted({ ...value, text: `${receiver(value.text)}.clone()` }, type),
+      );
     });
     const call = `${printDecoder(this.#file, key)}(${[terms.data, ...values].join(", ")})`;
     if (isLast) return [returned(call, isTail)];
@@ -233,7 +264,9 @@ class Printer {
     const name = terms.declare(into, type);
     const line = `let ${callee.returnsEnd ? `(${name}, ${terms.declare(next, offsetType)})` : name} = ${this.#try(call, this.#within(path))};`;
     const { text } = terms.kept({ text: name, type });
-    return text === name || into === undefined ? [line] : [line, `let ${name}: ${this.#spelling.type(type, "'static")} = ${text};`];
+    return text === name || into === undefined
+      ? [line]
+      : [line, `let ${name}: ${this.#spelling.type(type, "'static")} = ${text};`];
   }
 
   #checksum({ name, found, from, to, ownSize, path, at }: OperationOf<"checksum">): Lines {
@@ -263,13 +296,21 @@ class Printer {
     const terms = this.#terms;
     if (step.kind === "float") return this.#define(into, value);
     const isFlag = step.value === "boolean";
-    if (!isFlag && (step.value !== "number" || step.bits <= 53)) return this.#define(into, this.#narrowed(into, step, value, scale));
+    if (!isFlag && (step.value !== "number" || step.bits <= 53))
+      return this.#define(into, this.#narrowed(into, step, value, scale));
     const number = terms.scope.declare(`${snakeCase(into?.name ?? "unused")}_raw`);
     const where = `${terms.path(path)}, ${terms.text(at)}, ${number}`;
     const check = isFlag
       ? this.#failIf(`${number} > 1`, `wire::out_of_range(${where}, "a flag is 0 or 1")`)
-      : this.#failIf(`${number}${step.isSigned ? ".unsigned_abs()" : ""} > wire::SAFE_MAX`, `wire::unsafe_integer(${where}.into())`);
-    return [`let ${number} = ${value.text};`, ...check, ...this.#define(into, this.#narrowed(into, step, { ...value, text: number }, scale))];
+      : this.#failIf(
+          `${number}${step.isSigned ? ".unsigned_abs()" : ""} > wire::SAFE_MAX`,
+          `wire::unsafe_integer(${where}.into())`,
+        );
+    return [
+      `let ${number} = ${value.text};`,
+      ...check,
+      ...this.#define(into, this.#narrowed(into, step, { ...value, text: number }, scale)),
+    ];
   }
 
   /** A number as the type of its step, or as a length. */
@@ -282,10 +323,16 @@ class Printer {
   #varint({ into, next, step, scale, path, at, end }: OperationOf<"readVarint">): Lines {
     const terms = this.#terms;
     const [name, form] = step.longer === undefined ? ["varint", step.bits] : ["longer", formsOf(step)];
-    const call = this.#try(`wire::${name}(${terms.data}, ${terms.text(at)}, ${terms.text(end)}, ${form}, ${terms.path(path)})`);
+    const call = this.#try(
+      `wire::${name}(${terms.data}, ${terms.text(at)}, ${terms.text(end)}, ${form}, ${terms.path(path)})`,
+    );
     const text = into === undefined ? "_" : terms.scope.declare(`${snakeCase(into.name)}_raw`);
-    const value = step.coding === "zigzag" ? { text: `wire::unzigzag(${text})`, type: signedType } : { text, type: wideType };
-    return [`let (${text}, ${terms.declare(next, offsetType)}) = ${call};`, ...this.#define(into, this.#narrowed(into, step, value, scale))];
+    const value =
+      step.coding === "zigzag" ? { text: `wire::unzigzag(${text})`, type: signedType } : { text, type: wideType };
+    return [
+      `let (${text}, ${terms.declare(next, offsetType)}) = ${call};`,
+      ...this.#define(into, this.#narrowed(into, step, value, scale)),
+    ];
   }
 
   #enum({ into, name, number, keepsUnknown, path, at }: OperationOf<"enum">): Lines {
@@ -297,7 +344,11 @@ class Printer {
     const error = `wire::unknown_discriminator(${terms.path(path)}, ${terms.text(at)}, ${value.text}, ${quoted(name)})`;
     const own = terms.declare(into ?? { ...number, id: -1 }, type);
     return [
-      ...block(`let Ok(${own}) = ${spelling.path(type)}::try_from(${value.text}) else`, this.#failIf(undefined, error), "};"),
+      ...block(
+        `let Ok(${own}) = ${spelling.path(type)}::try_from(${value.text}) else`,
+        this.#failIf(undefined, error),
+        "};",
+      ),
       ...(lacking.length === 0 ? [] : this.#failIf(spelling.among({ text: own, type }, { is: lacking }, false), error)),
     ];
   }
@@ -318,13 +369,23 @@ class Printer {
     const [terms, { step, into }] = [this.#terms, one];
     const bits = `${terms.data}, ${terms.text(one.from)}, ${one.bit}, ${terms.text(one.end)}`;
     if (step.kind === "number" && step.bits === 1)
-      return this.#define(into, { text: this.#try(`wire::flag(${bits}, ${terms.path(one.path)})`), type: { kind: "bool" } });
-    const [bytes, where] = [terms.scope.declare(`${snakeCase(into?.name ?? "unused")}_bytes`), `${terms.path(one.path)}, ${terms.text(one.at)}`];
+      return this.#define(into, {
+        text: this.#try(`wire::flag(${bits}, ${terms.path(one.path)})`),
+        type: { kind: "bool" },
+      });
+    const [bytes, where] = [
+      terms.scope.declare(`${snakeCase(into?.name ?? "unused")}_bytes`),
+      `${terms.path(one.path)}, ${terms.text(one.at)}`,
+    ];
     const unpack = `let ${bytes} = ${this.#try(`wire::unpack(${bits}, ${terms.text(one.size)}, ${where})`)};`;
-    if (step.kind !== "bytes") return [unpack, ...this.#number(one, step, readNumber(step, step.bits === 8 ? bytes : `&${bytes}`, "0"))];
+    if (step.kind !== "bytes")
+      return [unpack, ...this.#number(one, step, readNumber(step, step.bits === 8 ? bytes : `&${bytes}`, "0"))];
     if (step.form === "bytes") return [unpack, ...this.#define(into, { text: bytes, type: { kind: "bytes" } })];
     if (step.form !== "utf8") return [unpack, ...this.#define(into, arrayOf(step.form, `&${bytes}, 0`))];
-    return [unpack, ...this.#define(into, { text: this.#try(`wire::unpacked_text(${bytes}, ${where})`), type: { kind: "text" } })];
+    return [
+      unpack,
+      ...this.#define(into, { text: this.#try(`wire::unpacked_text(${bytes}, ${where})`), type: { kind: "text" } }),
+    ];
   }
 
   // ------------------------------------------------------------------ helpers

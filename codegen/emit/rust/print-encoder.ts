@@ -22,7 +22,9 @@ import { byteType, type Spelling } from "./spelling.ts";
 /** Prints a function of the plan, and those that it calls. Returns its name. */
 export function printEncoder(file: CodecFile, key: string): string {
   const planned = file.encoders.functions.get(key) as EncoderFunction;
-  return file.item(`encode ${key}`, `write_${snakeCase(planned.name)}`, (name) => new Printer(file).print(name, planned));
+  return file.item(`encode ${key}`, `write_${snakeCase(planned.name)}`, (name) =>
+    new Printer(file).print(name, planned),
+  );
 }
 
 class Printer {
@@ -56,7 +58,10 @@ class Printer {
     });
     if (usesMemory && kind === "type") parameters.push(", memory: &mut wire::Memory");
     const memory = usesMemory && kind === "message" ? ["let memory = &mut wire::Memory::new();"] : [];
-    return block(`fn ${name}(out: &mut Writer<'_>${parameters.join("")}) -> Result<(), WireError>`, [...memory, ...this.#block(body, true)]);
+    return block(`fn ${name}(out: &mut Writer<'_>${parameters.join("")}) -> Result<(), WireError>`, [
+      ...memory,
+      ...this.#block(body, true),
+    ]);
   }
 
   #type({ shape }: Term): RustType {
@@ -76,7 +81,8 @@ class Printer {
   /** With `isTail`, the block gives the function's result. No writes are pending before and after it. */
   #block(statements: Block, isTail = false): Lines {
     const last = statements.at(-1);
-    const endsItself = isTail && (last?.op === "match" || last?.op === "call" || (last?.op === "fail" && last.condition === undefined));
+    const endsItself =
+      isTail && (last?.op === "match" || last?.op === "call" || (last?.op === "fail" && last.condition === undefined));
     const lines = statements.flatMap((one) => {
       const before = needsBytes(one) ? this.#pending.flush() : [];
       return [...before, ...this.#statement(one, endsItself && one === last)];
@@ -90,7 +96,8 @@ class Printer {
       case "let": {
         if (one.value.kind === "here" && this.#patched.has(one.into)) this.#nextRoom = one.into;
         const { text, type } = terms.value(one.value);
-        const typed = one.value.kind === "literal" || one.value.kind === "constant" ? `: ${spelling.type(type, "'_")}` : "";
+        const typed =
+          one.value.kind === "literal" || one.value.kind === "constant" ? `: ${spelling.type(type, "'_")}` : "";
         return [`let ${this.#changed.has(one.into) ? "mut " : ""}${terms.declare(one.into, type)}${typed} = ${text};`];
       }
       case "set":
@@ -108,7 +115,9 @@ class Printer {
         const { text, type } = terms.opened(one.value);
         const head = `if let Some(${terms.declare(one.into, "of" in type ? type.of : type, true)}) = ${reference(text)}`;
         const lines = block(head, this.#block(one.body));
-        return one.otherwise.length === 0 ? lines : [...lines.slice(0, -1), ...block("} else", this.#block(one.otherwise))];
+        return one.otherwise.length === 0
+          ? lines
+          : [...lines.slice(0, -1), ...block("} else", this.#block(one.otherwise))];
       }
       case "switch": {
         const value = terms.value(one.value);
@@ -126,11 +135,17 @@ class Printer {
       case "raw": {
         const [scale, value, type] = [this.#file.scale(one.scale), terms.text(one.value), this.#type(one.into)];
         const fitted = `${scale}.fitted(${value}).ok_or_else(|| ${scale}.refusal(${terms.site(one)}, ${value}))?`;
-        return [`let ${terms.declare(one.into, type)} = ${spelling.converted({ text: fitted, type: signedType }, type)};`];
+        return [
+          `let ${terms.declare(one.into, type)} = ${spelling.converted({ text: fitted, type: signedType }, type)};`,
+        ];
       }
       case "encodeText": {
         const bytes = `${this.#file.encoding(one.encoding)}.bytes(${reference(terms.text(one.value))})`;
-        return block(`let Some(${terms.declare(one.into, { kind: "bytes" })}) = ${bytes} else`, [`return Err(${terms.error(one.error)});`], "};");
+        return block(
+          `let Some(${terms.declare(one.into, { kind: "bytes" })}) = ${bytes} else`,
+          [`return Err(${terms.error(one.error)});`],
+          "};",
+        );
       }
       default:
         return this.#write(one);
@@ -144,7 +159,10 @@ class Printer {
       const { key, type: inner } = spelling.types.variantOf(into.shape)?.variant ?? { key: "", type: this.#type(into) };
       // Each arm hides the union with its own part of it.
       if (inner !== undefined) terms.bind(into, { text, type: inner });
-      return [spelling.path(type, key) + (inner === undefined ? "" : `(${receiver(text)})`), this.#block(body, isTail)] as const;
+      return [
+        spelling.path(type, key) + (inner === undefined ? "" : `(${receiver(text)})`),
+        this.#block(body, isTail),
+      ] as const;
     });
     const error = `Err(wire::invalid_value(${terms.site(one)}, "another type", ${quoted(one.expected)}))`;
     const isPartial = arms.length !== spelling.types.item(type)?.members.length;
@@ -154,7 +172,8 @@ class Printer {
   #narrow(one: StatementOf<"narrow">): Lines {
     const terms = this.#terms;
     const [value, type] = [terms.opened(one.value), this.#type(one.into)];
-    const variant = keyOf(value.type) === keyOf(type) ? undefined : this.#spelling.types.member(value.type, keyOf(type));
+    const variant =
+      keyOf(value.type) === keyOf(type) ? undefined : this.#spelling.types.member(value.type, keyOf(type));
     if (variant === undefined) {
       terms.bind(one.into, value);
       return [];
@@ -185,7 +204,9 @@ class Printer {
       if (!this.#isLent(parameter, callee.value)) return terms.as(term, this.#type(parameter));
       // A reference to a box serves as one to its content.
       const { text, type } = terms.value(term);
-      return reference(keyOf(type.kind === "box" ? type.of : type) === keyOf(this.#type(parameter)) ? text : terms.opened(term).text);
+      return reference(
+        keyOf(type.kind === "box" ? type.of : type) === keyOf(this.#type(parameter)) ? text : terms.opened(term).text,
+      );
     });
     if (callee.usesMemory && callee.kind === "type") values.push("memory");
     const within = path === undefined || path === "" ? "" : `.map_err(|error| error.within(${terms.path(path)}))`;
@@ -202,7 +223,8 @@ class Printer {
       case "bytes": {
         const [bytes, { text, type }] = [terms.bytes(one.value), terms.opened(one.value)];
         if (one.at !== undefined) return [`out.set(${terms.text(one.at)}, ${bytes});`];
-        const given = one.value.kind === "literal" && one.value.value instanceof Uint8Array ? one.value.value.length : undefined;
+        const given =
+          one.value.kind === "literal" && one.value.value instanceof Uint8Array ? one.value.value.length : undefined;
         const size = type.kind === "ipv4" ? 4 : type.kind === "uuid" || type.kind === "ipv6" ? 16 : given;
         return this.#hold({ bytes, size: size ?? `${receiver(text)}.len()` });
       }
@@ -217,10 +239,15 @@ class Printer {
         return this.#hold({ bytes: this.#word(one), size: one.size });
       case "bits": {
         const { value, offset, bits } = one.member;
-        return [`out.set_bits(${terms.text(one.at)}, ${offset}, ${bits}, ${one.order === "big"}, ${this.#wide(value)});`];
+        return [
+          `out.set_bits(${terms.text(one.at)}, ${offset}, ${bits}, ${one.order === "big"}, ${this.#wide(value)});`,
+        ];
       }
       case "beginBits":
-        return ["// From here on flags are single bits, and what follows them is not aligned to a byte.", "let mut used = 0;"];
+        return [
+          "// From here on flags are single bits, and what follows them is not aligned to a byte.",
+          "let mut used = 0;",
+        ];
       case "flag":
         return [`out.flag(&mut used, ${terms.text(one.value)});`];
       case "pack":
@@ -228,7 +255,10 @@ class Printer {
       case "custom": {
         const at = terms.scope.declare(`${snakeCase(one.field)}_at`);
         const call = `super::functions::write_${snakeCase(one.name)}(out, ${reference(terms.text(one.value))}, memory)`;
-        return [`let ${at} = ${terms.text(one.at)};`, `${call}.map_err(|error| wire::refused_by_function(${terms.path(one.path)}, ${at}, error))?;`];
+        return [
+          `let ${at} = ${terms.text(one.at)};`,
+          `${call}.map_err(|error| wire::refused_by_function(${terms.path(one.path)}, ${at}, error))?;`,
+        ];
       }
     }
   }
@@ -249,7 +279,8 @@ class Printer {
     // What is pending comes after a room that is written already, so it can go on waiting.
     const before = () => (room === undefined ? this.#pending.flush() : isHeld ? this.#pending.flushBefore(room) : []);
     if (step.kind === "float" || !isVarint(step)) {
-      const number = value.kind === "literal" && value.value === false ? { text: "0", type: byteType } : this.#terms.value(value);
+      const number =
+        value.kind === "literal" && value.value === false ? { text: "0", type: byteType } : this.#terms.value(value);
       const bytes = numberBytes(this.#spelling, step, number);
       if (at === undefined) return this.#hold({ bytes, size: step.bits / 8 });
       if (!isHeld) return [...before(), `out.set(${this.#terms.text(at)}, ${bytes});`];
@@ -258,20 +289,27 @@ class Printer {
     }
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
     const [name, others] = step.longer === undefined ? ["varint", number] : ["longer", `${number}, ${formsOf(step)}`];
-    return [...before(), at === undefined || isHeld ? `out.${name}(${others});` : `out.set_${name}(${this.#terms.text(at)}, ${others});`];
+    return [
+      ...before(),
+      at === undefined || isHeld ? `out.${name}(${others});` : `out.set_${name}(${this.#terms.text(at)}, ${others});`,
+    ];
   }
 
   #wide(value: Term): string {
-    return value.kind === "literal" ? String(BigInt.asUintN(64, BigInt(value.value as bigint))) : this.#terms.as(value, wideType);
+    return value.kind === "literal"
+      ? String(BigInt.asUintN(64, BigInt(value.value as bigint)))
+      : this.#terms.as(value, wideType);
   }
 
   #word({ size, order, members }: StatementOf<"word">): string {
     const type = size === 1 ? byteType : wideType;
     const placed = ({ value, bits, shift }: Bits) => {
-      if (value.kind === "literal") return `0x${(BigInt.asUintN(bits, BigInt(value.value as bigint)) << BigInt(shift)).toString(16)}`;
+      if (value.kind === "literal")
+        return `0x${(BigInt.asUintN(bits, BigInt(value.value as bigint)) << BigInt(shift)).toString(16)}`;
       const { type: own } = this.#spelling.number(this.#terms.value(value));
       let text = this.#terms.as(value, type);
-      if (own.kind === "integer" && own.isSigned && bits < size * 8) text = binary(text, "&", `0x${(2n ** BigInt(bits) - 1n).toString(16)}`);
+      if (own.kind === "integer" && own.isSigned && bits < size * 8)
+        text = binary(text, "&", `0x${(2n ** BigInt(bits) - 1n).toString(16)}`);
       return shift === 0 ? text : binary(text, "<<", String(shift));
     };
     const word = members.length === 0 ? "0" : members.map(placed).reduce((left, right) => binary(left, "|", right));
@@ -282,7 +320,10 @@ class Printer {
 function statementsIn(statements: Block): Block {
   return statements.flatMap((one) => {
     const cases = "cases" in one ? one.cases.flatMap(({ body }) => body) : [];
-    return [one, ...statementsIn([...cases, ...("body" in one ? one.body : []), ...("otherwise" in one ? one.otherwise : [])])];
+    return [
+      one,
+      ...statementsIn([...cases, ...("body" in one ? one.body : []), ...("otherwise" in one ? one.otherwise : [])]),
+    ];
   });
 }
 

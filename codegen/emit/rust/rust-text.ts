@@ -15,7 +15,10 @@ export function block(head: string, body: Lines, foot = "}"): Lines {
 }
 
 /** Arms without a pattern are left out. */
-export function matchOf(subject: string, arms: readonly (readonly [pattern: string | undefined, body: Lines])[]): Lines {
+export function matchOf(
+  subject: string,
+  arms: readonly (readonly [pattern: string | undefined, body: Lines])[],
+): Lines {
   const lines = arms.flatMap(([pattern, body]) => {
     if (pattern === undefined) return [];
     return body.length === 1 ? [`${pattern} => ${body[0]?.replace(/;$/, "")},`] : block(`${pattern} =>`, body);
@@ -41,8 +44,7 @@ function fitted(line: string): Lines {
   if (line.length <= lineWidth || /^\s*\/\//.test(line)) return [line];
   const margin = " ".repeat(line.length - line.trimStart().length);
   const chain = outermost(line).indexOf(".map_err(");
-  if (chain > margin.length)
-    return [...fitted(line.slice(0, chain)), ...fitted(`${margin}    ${line.slice(chain)}`)];
+  if (chain > margin.length) return [...fitted(line.slice(0, chain)), ...fitted(`${margin}    ${line.slice(chain)}`)];
   const list = longestList(line, 0, line.length);
   if (list === undefined) return [line];
   const items = list.items.map((item) => `${item},`);
@@ -69,7 +71,7 @@ export function outermost(code: string): string {
   let depth = 0;
   return code
     .replaceAll(/"(?:[^"\\]|\\.)*"/g, (text) => "_".repeat(text.length))
-    .replaceAll(/([([{]|(?<=[\w:])<)|([)\]}]|(?<=[^ =>-]>*)>)|[^]/g, (one, opens, closes) => {
+    .replaceAll(/([([{]|(?<=[\w:])<)|([)\]}]|(?<=[^ =>-]>*)>)|./gs, (one, opens, closes) => {
       if (closes !== undefined) depth--;
       const shown = depth === 0 ? one : "#";
       if (opens !== undefined) depth++;
@@ -101,7 +103,10 @@ function wrapped(words: Lines, width: number): Lines {
 
 /** A string as a literal in ASCII. */
 export function quoted(text: string): string {
-  return `"${text.toWellFormed().replaceAll(/["\\]/g, "\\$&").replaceAll(/[^ -~]/gu, escaped)}"`;
+  return `"${text
+    .toWellFormed()
+    .replaceAll(/["\\]/g, "\\$&")
+    .replaceAll(/[^ -~]/gu, escaped)}"`;
 }
 
 function escaped(character: string): string {

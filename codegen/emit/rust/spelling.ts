@@ -72,7 +72,7 @@ export class Spelling {
 
   /** A struct with the values of its fields. */
   struct(type: RustType, textOf: (field: Member) => string): string {
-    const fields = (this.types.item(type)?.members as readonly Member[]).map((field) => {
+    const fields = ((this.types.item(type)?.members ?? []) as readonly Member[]).map((field) => {
       const value = textOf(field);
       return value === field.name ? value : `${field.name}: ${value}`;
     });
@@ -100,7 +100,9 @@ export class Spelling {
         const items =
           "items" in literal
             ? literal.items.map((one) => this.literal(one, of))
-            : literal.entries.map(([key, one]) => `(${this.std("Cow")}::Borrowed(${quoted(key)}), ${this.literal(one, of)})`);
+            : literal.entries.map(
+                ([key, one]) => `(${this.std("Cow")}::Borrowed(${quoted(key)}), ${this.literal(one, of)})`,
+              );
         const maker = items.length === 0 ? "new()" : `from([${items.join(", ")}])`;
         return `${this.std(literal.kind === "list" ? "Vec" : "BTreeMap")}::${maker}`;
       }
@@ -157,7 +159,8 @@ export class Spelling {
     if (to.kind === "option") return `Some(${this.converted(value, to.of)})`;
     if (target?.kind === "newtype") return `${this.path(to)}(${this.converted(value, target.members[0].type)})`;
     if (target?.kind === "union") {
-      const fits = ({ type = to }: { type?: RustType | undefined }) => keyOf(this.opened({ text, type }).type) === keyOf(from);
+      const fits = ({ type = to }: { type?: RustType | undefined }) =>
+        keyOf(this.opened({ text, type }).type) === keyOf(from);
       const variant = this.types.member(to, keyOf(from)) ?? target.members.find(fits);
       if (variant?.type !== undefined) return `${this.path(to, variant.key)}(${this.converted(value, variant.type)})`;
     }
@@ -211,7 +214,7 @@ export class Spelling {
       if (item?.kind === "enum") return item.declared.step.names?.find(({ name }) => name === one)?.number ?? [];
       return type.kind === "bytes" ? bytesText(Buffer.from(one)) : quoted(one);
     });
-    const spans = ranges.map((one) => `${one.min < min ? min : one.min}..=${one.max > max ? max : one.max}`);
+    const spans = ranges.map((one) => `${Math.max(one.min, Number(min))}..=${Math.min(one.max, Number(max))}`);
     return [...plains, ...spans].join(" | ") || undefined;
   }
 
@@ -248,7 +251,9 @@ export class Spelling {
   shown(value: Value): string {
     const { text, type } = value;
     if (type.kind === "uuid") return `wire::uuid_text(${reference(text)})`;
-    return type.kind === "text" || type.kind === "bytes" ? `wire::shown_${type.kind}(${borrowedIn(text) ?? reference(text)})` : text;
+    return type.kind === "text" || type.kind === "bytes"
+      ? `wire::shown_${type.kind}(${borrowedIn(text) ?? reference(text)})`
+      : text;
   }
 }
 

@@ -120,7 +120,12 @@ type Seven = [string, string, string, string, string, string, string];
 
 /** The names in the code for Python, Go and Rust, as a schema could write them. */
 function wordsIn(document: SchemaDocument): readonly string[] {
-  const options = { emit: ["python", "go", "rust"], wireImport: "", importExtension: ".ts", sourceName: "words.yaml" } as const;
+  const options = {
+    emit: ["python", "go", "rust"],
+    wireImport: "",
+    importExtension: ".ts",
+    sourceName: "words.yaml",
+  } as const;
   const names = generate(document, options).flatMap(
     ({ text }) => text.match(/\b[A-Za-z]\w{0,19}(?=[(.[]| :?= )/g) ?? [],
   );

@@ -84,11 +84,15 @@ export class RustValues {
     if (base.kind === "function" || !isRecord(value)) return plainValue(value);
     if (base.kind === "held") return this.message(value);
     if (base.kind === "list")
-      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, this.#value(item ?? null, base.item, outer)]));
+      return Object.fromEntries(
+        Object.entries(value).map(([key, item]) => [key, this.#value(item ?? null, base.item, outer)]),
+      );
     const type = this.#typeOf(step);
     if (base.kind === "sequence") return this.#record(type, value, base, outer);
-    if (value["type"] === undefined || value["unknown"] !== undefined && value["bytes"] instanceof Uint8Array)
-      return { [this.#types.member(type, "")?.name ?? ""]: plainValue({ tag: value["unknown"], bytes: value["bytes"] }) };
+    if (value["type"] === undefined || (value["unknown"] !== undefined && value["bytes"] instanceof Uint8Array))
+      return {
+        [this.#types.member(type, "")?.name ?? ""]: plainValue({ tag: value["unknown"], bytes: value["bytes"] }),
+      };
     const found = base.kind === "choice" ? messagesOf(base).find((one) => one.type.name === value["type"]) : undefined;
     if (found === undefined) throw new Error(`${keyOf(type)} has no ${String(value["type"])}`);
     return this.#case(type, found.type.name, value, found, outer);
@@ -97,7 +101,10 @@ export class RustValues {
   #chosen(value: Value, choice: ChoiceStep, by: Decider, outer: Outer): RustValue {
     const { all } = this.#model;
     const chosen = chosenBy(choice, deciding(by, outer.get(by.part), all));
-    const steps = [...choice.cases.map((one) => one.step), ...(choice.otherwise === undefined ? [] : [choice.otherwise])];
+    const steps = [
+      ...choice.cases.map((one) => one.step),
+      ...(choice.otherwise === undefined ? [] : [choice.otherwise]),
+    ];
     // A spoiled message can have a number where no case fits, or where its case wants a text. It keeps its type then.
     const isMisplaced = typeof value === "number" && (chosen === undefined || baseOf(chosen, all).kind === "bytes");
     const own = isMisplaced ? steps.find((one) => baseOf(one, all).kind === "number") : chosen;

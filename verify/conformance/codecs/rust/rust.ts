@@ -24,7 +24,10 @@ export const rust: CodecLanguage = {
       writeFileSync(join(folder, name, "mod.rs"), `pub mod ${basename(path)};\n`);
       return { schema, name, prefix: `schemas::${name}::${basename(path)}::`, functions: join(path, "functions.rs") };
     });
-    writeFileSync(join(folder, "schemas.rs"), `#![no_std]\n${modules.map(({ name }) => `pub mod ${name};\n`).join("")}`);
+    writeFileSync(
+      join(folder, "schemas.rs"),
+      `#![no_std]\n${modules.map(({ name }) => `pub mod ${name};\n`).join("")}`,
+    );
     writeFileSync(join(folder, "codecs.rs"), codecsOf(modules));
     for (const file of ["check.rs", "values.rs"]) copyFileSync(join(import.meta.dirname, file), join(folder, file));
     const clippy = await run(folder, ["clippy-driver", "--edition=2021", "--crate-type=lib", "schemas.rs"]);
@@ -34,9 +37,14 @@ export const rust: CodecLanguage = {
     for (const schema of schemas.filter(({ file }, index) => index === 0 || file.startsWith("awkward"))) {
       const crate = writePackage("rust", join(folder, "crates", packageFolder(schema)), schema);
       complaints.push(await run(crate, ["cargo", "fmt", "--check"]));
-      complaints.push(await run(crate, ["cargo", "clippy", "--quiet", "--offline", "--all-features", "--", "-D", "warnings"]));
+      complaints.push(
+        await run(crate, ["cargo", "clippy", "--quiet", "--offline", "--all-features", "--", "-D", "warnings"]),
+      );
     }
-    return { complaints: complaints.flatMap(complaintsOf), check: (_, cases) => run(folder, [join(folder, "check"), cases]) };
+    return {
+      complaints: complaints.flatMap(complaintsOf),
+      check: (_, cases) => run(folder, [join(folder, "check"), cases]),
+    };
   },
 
   messageOf: (schema, { family, message, version = 0, isVaried }) => ({
@@ -72,7 +80,9 @@ function codecsOf(modules: readonly Module[]): string {
       arms.push(`"${schema.file} ${family.name}" => super::check::<${typeOf(name)}>(case),`);
       return familyOf(schema, family, prefix, prefix + name, typeOf(name));
     });
-    const structs = existsSync(functions) ? readFileSync(functions, "utf8").matchAll(/^pub struct (\w+) \{([^}]*)\}/gm) : [];
+    const structs = existsSync(functions)
+      ? readFileSync(functions, "utf8").matchAll(/^pub struct (\w+) \{([^}]*)\}/gm)
+      : [];
     return [
       ...families,
       ...types.items.flatMap((item) => (item.kind === "alias" ? [] : [builder(typeOf(item.name), itemOf(item))])),
@@ -90,12 +100,14 @@ ${implementations.join("\n")}`;
 }
 
 function familyOf({ model }: CheckedSchema, family: Family, prefix: string, path: string, type: string): string {
-  const refusal = 'map_err(|error| (format!("{} {} {}", error.code(), error.path(), error.offset()), error.to_string()))';
+  const refusal =
+    'map_err(|error| (format!("{} {} {}", error.code(), error.path(), error.offset()), error.to_string()))';
   const versions = model.versions.map(({ number }) => `${number} => ${prefix}ProtocolVersion::V${number},`);
   const [read, number, version] = isVersioned(model)
     ? ["(message, version)", "version as u32", `, match version { ${versions.join(" ")} _ => unreachable!() }`]
     : ["message", "0", ""];
-  const length = lengthField(model, family) === undefined ? "None" : `Some(${path}::frame_length(data).unwrap_or(None))`;
+  const length =
+    lengthField(model, family) === undefined ? "None" : `Some(${path}::frame_length(data).unwrap_or(None))`;
   return `impl Family for ${type} {
     fn decode(frame: &[u8]) -> Result<(Self, u32), Refusal> {
       ${path}::decode(frame).map(|${read}| (message${type === path ? "" : ".into_owned()"}, ${number})).${refusal}
@@ -111,9 +123,12 @@ function builder(type: string, value: string): string {
 
 function itemOf(item: Item): string {
   if (item.kind === "struct") return structOf(item.members.map(({ name }) => name));
-  if (item.kind === "enum" && !item.isOpen) return `Self::try_from(${numberType(item.declared.number)}::build(json)?).ok()`;
+  if (item.kind === "enum" && !item.isOpen)
+    return `Self::try_from(${numberType(item.declared.number)}::build(json)?).ok()`;
   if (item.kind !== "union") return "Build::build(json).map(Self)";
-  const arms = item.members.map(({ name, type }) => `"${name}" => Some(Self::${name}${type ? "(Build::build(value)?)" : ""}),`);
+  const arms = item.members.map(
+    ({ name, type }) => `"${name}" => Some(Self::${name}${type ? "(Build::build(value)?)" : ""}),`,
+  );
   return `let Json::Object(entries) = json else { return None }; let (key, value) = entries.iter().next()?;
     match key.as_str() { ${arms.join("\n")} _ => None }`;
 }
