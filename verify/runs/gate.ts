@@ -18,7 +18,7 @@ process.exitCode = await runPlan({
   together: [
     "npm run verify -- simulate --seed 1 --seeds 80",
     `npm run verify -- conformance --only typescript,python,go ${schemas.map((file) => `--schema ${file}`).join(" ")}`,
-    "npm run verify -- conformance --only c --schema schema/messages.yaml",
+    "npm run verify -- conformance --only rust,c --schema schema/messages.yaml",
     "npm run verify -- simulate-etcd --seed 1 --seeds 300",
     ...foundSeeds,
   ],
