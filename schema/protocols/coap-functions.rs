@@ -48,7 +48,10 @@ pub fn write_code(out: &mut Writer, code: &str, _: &mut Memory) -> Result<(), &'
 /// greater its number is than the one before, and the length of its value.
 pub fn read_options(frame: &[u8], at: usize, end: usize) -> Result<(Options, usize), String> {
     let (mut rest, mut options, mut number) = (&frame[at..end], Options::new(), 0usize);
-    while let Some((head, tail)) = rest.split_first().filter(|(head, _)| **head != PAYLOAD_MARKER) {
+    while let Some((head, tail)) = rest
+        .split_first()
+        .filter(|(head, _)| **head != PAYLOAD_MARKER)
+    {
         let (step, tail) = extended(head >> 4, tail)?;
         let (length, tail) = extended(head & 15, tail)?;
         number = number

@@ -334,7 +334,8 @@ function needsBytes(one: Statement): boolean {
     if (term.kind === "binary") return looks(term.left) || looks(term.right);
     return term.kind === "written" || term.kind === "byteAt" || ("of" in term && looks(term.of));
   };
-  if (one.op === "let" || one.op === "fail") return looks(one.op === "let" ? one.value : one.condition);
+  if (one.op === "let") return looks(one.value);
+  if (one.op === "fail") return looks(one.condition);
   if (one.op === "bytes") return one.at !== undefined;
   return !["set", "raw", "encodeText", "narrow", "number", "fill", "word"].includes(one.op);
 }
