@@ -30,7 +30,8 @@ async function conformance(
   const outcomes: Outcome[] = [...(await runCodecs(hasCodec, schemas, seed))];
   if (isChosen("emulated"))
     outcomes.push(...(await runCodecs((name) => name !== "TypeScript", schemas, seed, emulatedC)));
-  const hasReader = (name: string) => [name, "readers"].some(isChosen);
+  // The readers of Kaitai Struct have schemas of their own, so `--schema` leaves them out.
+  const hasReader = (name: string) => files === undefined && [name, "readers"].some(isChosen);
   const chosen = languages.filter(({ name }) => hasReader(name));
   const subjects = chosen.length > 0 || hasReader("JavaScript") ? allSubjects() : [];
   if (hasReader("JavaScript")) outcomes.push(await runJavaScript(subjects));
