@@ -4,6 +4,7 @@ import { clockCommand } from "./clock.ts";
 import type { Command } from "./command.ts";
 import { compactCommand } from "./compact.ts";
 import { decodeCommand } from "./decode.ts";
+import { devCommand } from "./dev/dev.ts";
 import { diffCommand } from "./diff.ts";
 import { doctorCommand } from "./doctor.ts";
 import { encodeCommand } from "./encode.ts";
@@ -25,6 +26,7 @@ import { watchCommand } from "./watch.ts";
 /** Every command, in the order of `hawser --help`. */
 export const allCommands: readonly Command[] = [
   initCommand,
+  devCommand,
   generateCommand,
   watchCommand,
   checkCommand,

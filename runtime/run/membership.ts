@@ -100,7 +100,7 @@ function snapshotsOf(settings: Settings): EtcdSnapshotOptions | undefined {
 const SNAPSHOT_SETTINGS: readonly SettingName[] = settingNames.filter((name) => name.startsWith("snapshots"));
 
 /** `ETCD_PASSWORD` is missing here, because other programs of the machine may need it. */
-const CLUSTER_SETTINGS: readonly SettingName[] = [
+export const CLUSTER_SETTINGS: readonly SettingName[] = [
   "member",
   "members",
   "etcdPrefix",

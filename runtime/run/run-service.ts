@@ -1,5 +1,6 @@
 import { checkKeys } from "../shell/check-options.ts";
 import { harmlessLogger } from "../telemetry/logging.ts";
+import { development } from "./development.ts";
 import { helpText } from "./help.ts";
 import { checkOptions, defaultsFor, type ProgramOptions, type RunOptions, settingsFor } from "./options.ts";
 import { handleSignals, problemOf, tellReady } from "./process-control.ts";
@@ -26,8 +27,11 @@ export async function runService(options: RunOptions): Promise<RunningService> {
     checkKeys(own ?? {}, settingNames, "defaults");
     const defaults = defaultsFor(options);
     const settings = new Settings(args ?? process.argv.slice(2), process.env, defaults);
-    if (!settings.asksForHelp) return await run(program, settings);
-    return await exit(0, process.stdout, helpText(settingsFor(options), defaults));
+    if (settings.asksForHelp) return await exit(0, process.stdout, helpText(settingsFor(options), defaults));
+    const { current } = development;
+    const running = await run(current === undefined ? program : await current.prepare(program, settings), settings);
+    current?.serves(running);
+    return running;
   } catch (error) {
     return exit(2, process.stderr, problemOf(error));
   }

@@ -25,7 +25,7 @@ interface Given {
 export class Settings {
   readonly asksForHelp: boolean;
   readonly #given = new Map<SettingName, Given>();
-  readonly #defaults: SettingDefaults;
+  #defaults: SettingDefaults;
   readonly #named = new WeakSet<Error>();
   #usualName = flagOf;
 
@@ -56,6 +56,12 @@ export class Settings {
       settings.#given.set(name, { text: String(value), by });
     }
     return settings;
+  }
+
+  /** Puts these values in the place of flags, variables and defaults. `undefined` takes a setting back. */
+  override(values: SettingDefaults): void {
+    for (const name of settingNames) if (name in values) this.#given.delete(name);
+    this.#defaults = { ...this.#defaults, ...values };
   }
 
   /** Whether the setting is given, and does not come from the defaults. */

@@ -1,0 +1,134 @@
+import type { KeyField, KeyType, Message, ServiceDefinition, ServiceFamily } from "../../runtime/service/definition.ts";
+import { type Layout, misreading } from "../../runtime/service/layouts.ts";
+import { timerName, timerNamed } from "../../runtime/service/timer-names.ts";
+import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
+import { fitted } from "./fit-json.ts";
+
+/** The families whose layouts and JSON a catalog has. */
+export type StoredFamily = "row" | "work" | "workResult";
+
+/** Writes what one state of a schema has stored as another state of that schema stores it. Its methods throw if that cannot be done. */
+export class FrameCarrier {
+  readonly #from: ServiceDefinition;
+  readonly #to: ServiceDefinition;
+  readonly #shapes: readonly [from: JsonShapes, to: JsonShapes];
+  readonly #note: (text: string) => void;
+  readonly #renames = new Map<Layout, readonly string[] | undefined>();
+
+  /** `note` gets each change of a value, once for each frame. */
+  constructor(from: ServiceDefinition, to: ServiceDefinition, note: (text: string) => void) {
+    this.#from = from;
+    this.#to = to;
+    this.#shapes = [JSON.parse(from.catalog?.json ?? "{}"), JSON.parse(to.catalog?.json ?? "{}")];
+    this.#note = note;
+  }
+
+  /** The new name of a table or message: the same one, or else the one that has taken its tag. `undefined` if it is removed. */
+  successorOf(family: StoredFamily, name: string): string | undefined {
+    const [before, after] = [layoutsOf(this.#from, family), layoutsOf(this.#to, family)];
+    if (after.some((layout) => layout.name === name)) return name;
+    const id = before.find((layout) => layout.name === name)?.id;
+    return after.find((layout) => layout.id === id && !before.some((old) => old.name === layout.name))?.name;
+  }
+
+  /** The name of the table or message in a frame of the former schema. */
+  nameIn(family: StoredFamily, frame: Uint8Array): string {
+    const { type } = codecOf(this.#from, family).decode(frame).message;
+    return family === "row" ? (this.#from.tables.find(({ message }) => message === type)?.name ?? type) : type;
+  }
+
+  /** Carries a frame of the table or message `name` to its successor. */
+  stored(family: StoredFamily, frame: Uint8Array, name: string, successor: string): Uint8Array {
+    const { message, version } = codecOf(this.#from, family).decode(frame);
+    const type = family === "row" ? this.#to.tables.find((table) => table.name === successor)?.message : successor;
+    const subject = `${SUBJECTS[family]} of ${name}`;
+    const layout = (definition: ServiceDefinition, own: string) =>
+      layoutsOf(definition, family).find((one) => one.name === own && one.version === version);
+    const renames = this.#renamesBetween(layout(this.#from, name), layout(this.#to, successor));
+    const isSame = renames !== undefined && this.#readsAs(family, frame, type);
+    const notes = isSame ? [...renames] : [];
+    const carried = isSame ? frame : this.#rewritten(family, message, type ?? successor, version, notes);
+    if (successor !== name) notes.push(`now belong to ${successor}`);
+    for (const note of new Set(notes)) this.#note(`${subject} ${note}`);
+    return carried;
+  }
+
+  /** Carries a frame of a family that the catalog does not describe, so a new field must be optional or have a default. */
+  plain(family: ServiceFamily, frame: Uint8Array): Uint8Array {
+    const { message, version } = codecOf(this.#from, family).decode(frame);
+    return codecOf(this.#to, family).encode(message, version);
+  }
+
+  /** The new name of one of the schema's timers; `undefined` if its kind is removed. */
+  timer(name: string): string | undefined {
+    const { kind, key } = timerNamed(name, this.#from.timers);
+    const timer = this.#to.timers.find((one) => one.name === kind);
+    if (timer === undefined) return undefined;
+    if (!Array.isArray(timer.key)) return timerName(timer, partOf(timer.key as KeyType, key));
+    const fields: readonly KeyField[] = timer.key;
+    const parts = fields.map((field) => [field.name, partOf(field, Reflect.get(Object(key), field.name))]);
+    return timerName(timer, Object.fromEntries(parts));
+  }
+
+  /** `undefined` unless the stored bytes mean the same in the new layout, as they do after a field has got another name. */
+  #renamesBetween(stored: Layout | undefined, own: Layout | undefined): readonly string[] | undefined {
+    if (stored === undefined || own === undefined) return undefined;
+    if (!this.#renames.has(stored)) {
+      const isSame = stored.id === own.id && misreading(stored, own) === undefined;
+      this.#renames.set(stored, isSame ? renamesOf(stored, own) : undefined);
+    }
+    return this.#renames.get(stored);
+  }
+
+  /** Layouts have neither the head of a frame nor constraints. */
+  #readsAs(family: StoredFamily, frame: Uint8Array, type: string | undefined): boolean {
+    try {
+      return codecOf(this.#to, family).decode(frame).message.type === type;
+    } catch {
+      return false;
+    }
+  }
+
+  #rewritten(family: StoredFamily, message: Message, type: string, version: number, notes: string[]): Uint8Array {
+    const [before, after] = this.#shapes;
+    const union = UNIONS[family];
+    const { type: _, ...fields } = JSON.parse(jsonCodec<Message>(before, union, () => []).toJson(message));
+    const shape = after[(after[union] as JsonUnionShape).cases[type] ?? ""] as JsonShape;
+    const field = (path: string) => (family === "row" ? path.replace(/^row\./, "") : path);
+    const json = fitted(fields, shape, after, {
+      dropped: (path) => notes.push(`lose the field ${field(path)}`),
+      filled: (path, value) => notes.push(`get ${JSON.stringify(value)} in the field ${field(path)}`),
+    });
+    const codec = codecOf(this.#to, family);
+    const check = {
+      encode: (one: Message) => codec.encode(one, version),
+      decode: (bytes: Uint8Array) => codec.decode(bytes).message,
+    };
+    return check.encode(jsonCodec<Message>(after, union, () => [check]).fromJsonValue({ type, ...(json as object) }));
+  }
+}
+
+function renamesOf(stored: Layout, own: Layout): readonly string[] {
+  const [before, after] = [stored, own].map(({ values }) => values.map(([path]) => path)) as [string[], string[]];
+  const gone = before.filter((path) => !after.includes(path));
+  const added = after.filter((path) => !before.includes(path));
+  return gone.length === 0 ? [] : [`keep the values of ${gone.join(", ")} as ${added.join(", ")}`];
+}
+
+function partOf({ kind }: KeyType, value: unknown): unknown {
+  if (kind === "bigint" && typeof value === "number") return BigInt(value);
+  return kind === "number" && typeof value === "bigint" && Number.isSafeInteger(Number(value)) ? Number(value) : value;
+}
+
+function layoutsOf({ catalog }: ServiceDefinition, family: StoredFamily): readonly Layout[] {
+  return catalog?.layouts.filter(({ kind }) => kind === family) ?? [];
+}
+
+function codecOf({ codecs }: ServiceDefinition, family: ServiceFamily) {
+  const codec = codecs[family];
+  if (codec === undefined) throw new Error(`the schema has no family ${family}`);
+  return codec;
+}
+
+const UNIONS = { row: "RowMessage", work: "WorkMessage", workResult: "WorkResultMessage" } as const;
+const SUBJECTS = { row: "rows", work: "jobs", workResult: "results" } as const;

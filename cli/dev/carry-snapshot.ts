@@ -1,0 +1,269 @@
+import { type SnapshotRecord, systemRowIn } from "../../runtime/engine/inspection/index.ts";
+import { checkRowLength, Database } from "../../runtime/service/database.ts";
+import type { ServiceDefinition } from "../../runtime/service/definition.ts";
+import { rowName } from "../../runtime/service/row-fit.ts";
+import { bytesOf, textOf } from "../../runtime/service/row-text.ts";
+import type { StoredTable } from "../../runtime/service/stored-table.ts";
+import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
+import { restored, viewOf } from "../../runtime/service/table-snapshots.ts";
+import { FrameCarrier } from "./carry-frames.ts";
+
+/** A snapshot for the new schema, and how it differs from the old one. */
+export interface Carried {
+  readonly records: readonly SnapshotRecord[];
+  /** What the change of the schema asks for, such as a field that is gone. Each text has the number of its cases. */
+  readonly changes: readonly string[];
+  /** What the new schema still has a place for, but cannot hold. The records lack it. */
+  readonly misfits: readonly string[];
+}
+
+/** The new state of the schema. */
+export interface CarryTarget {
+  readonly definition: ServiceDefinition;
+  schemaVersionOf(version: number): number;
+}
+
+/** Writes a snapshot of the schema `from` for another state of that schema. Sessions, ids and indexes stay as they are. */
+export async function carrySnapshot(
+  records: readonly SnapshotRecord[],
+  from: ServiceDefinition,
+  to: CarryTarget,
+): Promise<Carried> {
+  async function* chunks() {
+    for (const record of records) if (record.type === "State") yield record.chunk;
+  }
+  const old = await restored(from, chunks(), undefined);
+  const version = records.find((record) => record.type === "Service")?.version ?? 1;
+  return new Carry(old, to.definition, to.schemaVersionOf(version)).run(records, version);
+}
+
+type SystemMessage = NonNullable<ReturnType<typeof systemRowIn>>;
+
+class Carry {
+  readonly #old: Database;
+  readonly #new: Database;
+  readonly #schemaVersion: number;
+  readonly #frames: FrameCarrier;
+  readonly #changes = new Tally();
+  readonly #misfits = new Tally();
+  readonly #droppedJobs = new Set<number>();
+  readonly #failedJobs = new Map<number, SystemMessage | undefined>();
+  /** The new name of each timer, or `undefined` if it is left out. A timer can be in the snapshot and in three system tables. */
+  readonly #timers = new Map<string, string | undefined>();
+  readonly #timerNames = new Set<string>();
+
+  constructor(old: Database, to: ServiceDefinition, schemaVersion: number) {
+    this.#old = old;
+    this.#new = new Database(to);
+    this.#schemaVersion = schemaVersion;
+    this.#frames = new FrameCarrier(old.definition, to, (text) => this.#changes.add(text));
+  }
+
+  run(records: readonly SnapshotRecord[], version: number): Carried {
+    if (this.#old.rewrittenUpTo !== undefined || this.#old.system?.migration.size)
+      this.#misfits.add("a migration is under way, and cannot go on in another schema");
+    for (const table of this.#old.stored) this.#carryTable(table);
+    // Jobs come first, because their timers and errors are dropped with them.
+    const withJobs = records.flatMap((record) => (record.type === "Work" ? this.#work(record) : record));
+    for (const table of this.#old.system?.stored ?? []) this.#carrySystemTable(table);
+    const state = [...viewOf(this.#new, version)].map((chunk): SnapshotRecord => ({ type: "State", chunk }));
+    const body = [...withJobs.flatMap((record) => this.#other(record)), ...state];
+    const end: SnapshotRecord = { type: "End", recordCount: body.length - 1 };
+    return { records: [...body, end], changes: this.#changes.texts, misfits: this.#misfits.texts };
+  }
+
+  #carryTable(old: StoredTable): void {
+    const { name } = old.definition;
+    const successor = this.#frames.successorOf("row", name);
+    const table = this.#new.stored.find(({ definition }) => definition.name === successor);
+    for (const text of old.rows.tree.values()) {
+      if (table === undefined) this.#changes.add(`rows of ${name} are dropped with their table`);
+      else
+        this.#tried(
+          `rows of ${name} do not fit`,
+          () => rowName(old, old.decode(text)),
+          () => this.#insert(table, this.#frames.stored("row", bytesOf(text), name, table.definition.name)),
+        );
+    }
+  }
+
+  #insert(table: StoredTable, bytes: Uint8Array): void {
+    checkRowLength(table, bytes);
+    const row = table.decodeBytes(bytes);
+    const key = table.keyOf(row);
+    if (table.rows.tree.has(key)) throw new Error("another row has the same new key");
+    for (const unique of table.uniques) if (unique.holdsIn(this.#schemaVersion)) unique.check(row, undefined);
+    table.replace(key, undefined, textOf(bytes), row);
+  }
+
+  #work(record: SnapshotRecord & { readonly type: "Work" }): readonly SnapshotRecord[] {
+    const job = this.#job(record.workId, record.payload);
+    return job === undefined ? [] : [{ ...record, capability: job.name, payload: job.frame }];
+  }
+
+  #job(workId: number, frame: Uint8Array): { readonly name: string; readonly frame: Uint8Array } | undefined {
+    const name = this.#frames.nameIn("work", frame);
+    const successor = this.#frames.successorOf("work", name);
+    if (successor === undefined) this.#changes.add(`jobs of ${name} are dropped with their message`);
+    const carry = (to: string) => ({ name: to, frame: this.#frames.stored("work", frame, name, to) });
+    const job =
+      successor &&
+      this.#tried(
+        `jobs of ${name} do not fit`,
+        () => `job ${workId}`,
+        () => carry(successor),
+      );
+    if (!job) this.#droppedJobs.add(workId);
+    return job || undefined;
+  }
+
+  #carrySystemTable(old: StoredTable): void {
+    const table = this.#new.system?.stored.find(({ definition }) => definition.tag === old.definition.tag);
+    for (const text of old.rows.tree.values()) {
+      const row = this.#systemRow(systemRowIn(bytesOf(text)) as SystemMessage);
+      if (row === undefined) continue;
+      if (table === undefined) this.#misfits.add(`rows of the system table ${row.type} need systemTables`);
+      else this.#insert(table, table.encode(row, 2));
+    }
+  }
+
+  #systemRow(row: SystemMessage): SystemMessage | undefined {
+    switch (row.type) {
+      case "Head":
+        return this.#isDropped(row.workId) ? undefined : row;
+      case "Queued":
+        if (this.#new.system?.heads.get(row.line) !== undefined) return this.#withJob(row);
+        this.#misfits.add("jobs wait in the line of a job that is dropped");
+        return undefined;
+      case "HandledJob":
+        return this.#withJob(row);
+      case "FailedJob":
+        return this.#failedJob(row);
+      case "FailedTimer":
+      case "Schedule":
+      case "Problem": {
+        const name = this.#timer(row.name);
+        return name === undefined ? undefined : { ...row, name };
+      }
+      case "Migration":
+        return undefined;
+      default:
+        return row;
+    }
+  }
+
+  #isDropped(workId: number): boolean {
+    const failed = this.#old.system?.failedJobs.get(workId);
+    if (failed !== undefined) this.#failedJob({ ...failed, type: "FailedJob" });
+    return this.#droppedJobs.has(workId);
+  }
+
+  /** The head of a line can be a failed job, so it is asked for twice. */
+  #failedJob(row: SystemMessage & { readonly type: "FailedJob" }): SystemMessage | undefined {
+    const { workId, end } = row;
+    if (this.#failedJobs.has(workId)) return this.#failedJobs.get(workId);
+    const carryEnd = () => {
+      if (end.type !== "Done") return end;
+      const name = this.#frames.nameIn("workResult", end.result);
+      const successor = this.#frames.successorOf("workResult", name);
+      if (successor === undefined) throw new Error(`the schema lacks ${name}`);
+      const result = this.#frames.stored("workResult", end.result, name, successor);
+      return { ...end, result, claims: end.claims && this.#frames.plain("callerClaims", end.claims) };
+    };
+    const job = this.#withJob(row);
+    const carried = job && this.#tried("results of failed jobs do not fit", () => `job ${workId}`, carryEnd);
+    if (carried === undefined) this.#droppedJobs.add(workId);
+    this.#failedJobs.set(workId, job && carried && { ...job, end: carried });
+    return this.#failedJobs.get(workId);
+  }
+
+  #withJob<Kept extends { readonly workId: number; readonly piece: Uint8Array }>(row: Kept): Kept | undefined {
+    const job = this.#job(row.workId, row.piece);
+    return job && { ...row, piece: job.frame };
+  }
+
+  #timer(name: string): string | undefined {
+    // The names of the schema's timers are arrays in JSON. The others are hawser's own.
+    if (!name.startsWith('["')) return this.#isOfDroppedJob(name) ? undefined : name;
+    if (this.#timers.has(name)) return this.#timers.get(name);
+    const [kind] = JSON.parse(name);
+    const carried = this.#tried(
+      `timers of ${kind} do not fit`,
+      () => `the timer ${name}`,
+      () => {
+        const own = this.#frames.timer(name);
+        if (own === undefined) this.#changes.add(`timers of ${kind} are dropped with their kind`);
+        else if (this.#timerNames.has(own)) throw new Error("another timer has the same new key");
+        else this.#timerNames.add(own);
+        return own;
+      },
+    );
+    this.#timers.set(name, carried);
+    return carried;
+  }
+
+  #isOfDroppedJob(timer: string): boolean {
+    const workId = Number(/\d+$/.exec(timer)?.[0]);
+    return this.#droppedJobs.has(workId) && jobTimer(workId) === timer;
+  }
+
+  #other(record: SnapshotRecord): readonly SnapshotRecord[] {
+    switch (record.type) {
+      case "State":
+      case "End":
+        return [];
+      case "Timer": {
+        const name = this.#timer(record.name);
+        return name === undefined ? [] : [{ ...record, name }];
+      }
+      case "Key":
+      case "Response": {
+        // The record stays without its answer, so that a repetition is still not applied.
+        const kept = record.type === "Key" ? "idempotency keys" : "commands of sessions";
+        const lost = `${kept} lose their kept answers, so a repetition gets an error`;
+        return [{ ...record, result: record.result && this.#plain("result", record.result, lost) }];
+      }
+      case "ServerRequest": {
+        // The numbers of a session's server requests have no gaps.
+        const unfit = "server requests do not fit, and are sent as they were";
+        return [{ ...record, payload: this.#plain("serverRequest", record.payload, unfit) ?? record.payload }];
+      }
+      default:
+        return [record];
+    }
+  }
+
+  #plain(family: "result" | "serverRequest", frame: Uint8Array, change: string): Uint8Array | undefined {
+    try {
+      return this.#frames.plain(family, frame);
+    } catch {
+      this.#changes.add(change);
+      return undefined;
+    }
+  }
+
+  #tried<Result>(misfit: string, subject: () => string, carry: () => Result): Result | undefined {
+    try {
+      return carry();
+    } catch (error) {
+      const problem = error instanceof Error ? error.message.replace(/^\w+\.row\./, "") : String(error);
+      this.#misfits.add(misfit, () => `${subject()}: ${problem}`);
+      return undefined;
+    }
+  }
+}
+
+/** Counts equal findings. Each keeps its first case as an example. */
+class Tally {
+  readonly #found = new Map<string, { count: number; readonly example: string | undefined }>();
+
+  add(text: string, example?: () => string): void {
+    const known = this.#found.get(text);
+    if (known === undefined) this.#found.set(text, { count: 1, example: example?.() });
+    else known.count += 1;
+  }
+
+  get texts(): readonly string[] {
+    return [...this.#found].map(([text, { count, example }]) => `${text} (${count})${example ? `; ${example}` : ""}`);
+  }
+}

@@ -1,0 +1,58 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { type DirectoryLock, lockDirectory } from "../../runtime/engine/directory-lock.ts";
+import { CommandError } from "../command.ts";
+
+const ROOT = ".hawser";
+
+/** The paths of all that `hawser dev` keeps in a project. They are absolute, because a program may change its working directory. */
+export const devFolder: Readonly<
+  Record<"root" | "data" | "carried" | "uncarried" | "previous" | "unseeded" | "build" | "token", string>
+> = {
+  root: resolve(ROOT),
+  data: resolve(ROOT, "data"),
+  /** The copy of the store that is being written for a new schema. */
+  carried: resolve(ROOT, "data-carried"),
+  /** The store as it was, until a server has started on the copy. */
+  uncarried: resolve(ROOT, "data-uncarried"),
+  /** The store before the last change of the schema that has changed or dropped a value. */
+  previous: resolve(ROOT, "previous"),
+  /** An empty file that is there from the creation of a store until its seed is in it. */
+  unseeded: resolve(ROOT, "unseeded"),
+  build: resolve(ROOT, "build"),
+  token: resolve(ROOT, "operator-token"),
+};
+
+/** Makes or takes the folder. Throws a CommandError if something else has made it, or another `hawser dev` uses it. */
+export async function claimDevFolder(): Promise<DirectoryLock> {
+  const mark = join(devFolder.root, ".gitignore");
+  mkdirSync(devFolder.root, { recursive: true });
+  if (readdirSync(devFolder.root).length === 0) writeFileSync(mark, MARK);
+  if (!existsSync(mark) || readFileSync(mark, "utf8") !== MARK)
+    throw new CommandError(`${ROOT} was not made by hawser dev, and stays as it is: move it away`);
+  return lockDirectory(devFolder.root).catch((cause: unknown) => {
+    if (!isInUse(cause)) throw cause;
+    const [holder] = /process \d+/.exec(cause.message) ?? [];
+    throw new CommandError(`another hawser dev runs in this folder${holder ? `, as ${holder}` : ""}`, { cause });
+  });
+}
+
+/** Waits until no server uses the store. The server of a `hawser dev` that was killed may still be stopping. */
+export async function untilStoreIsFree(): Promise<void> {
+  for (let tries = 1; existsSync(devFolder.data); tries++) {
+    try {
+      return await (await lockDirectory(devFolder.data)).release();
+    } catch (cause) {
+      if (!isInUse(cause)) throw cause;
+      if (tries === 120) throw new CommandError(cause.message, { cause });
+      await delay(100);
+    }
+  }
+}
+
+function isInUse(error: unknown): error is Error {
+  return error instanceof Error && "code" in error && error.code === "ERR_DATA_DIRECTORY_IN_USE";
+}
+
+const MARK = "# hawser dev has made this folder, and changes or deletes what is in it.\n*\n";

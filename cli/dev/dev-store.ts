@@ -1,0 +1,137 @@
+import { constants, cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { basename } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
+import { isFlag } from "../../runtime/engine/directory-lock.ts";
+import {
+  mayChangeState,
+  openDirectorySource,
+  readLog,
+  readSnapshot,
+  type SnapshotRecord,
+} from "../../runtime/engine/inspection/index.ts";
+import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { dataFile } from "../../runtime/engine/lmdb/lmdb-data-file.ts";
+import type { ServiceDefinition } from "../../runtime/service/definition.ts";
+import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
+import { devFolder } from "./dev-folder.ts";
+import { loaderOf } from "./load-program.ts";
+import { type Program, storedProgram, storeProgram } from "./program.ts";
+
+/** What a store needs before a program can start on it. */
+export type Preparation =
+  | { readonly type: "needsReplay" }
+  | ({ readonly type: "refused" | "ready" } & Pick<Carried, "changes" | "misfits">);
+
+/**
+ * Prepares the store for a program. A changed schema gets a copy of the store, in which the snapshot is written anew at the same
+ * index. So clients find their sessions and the entries that they have seen. The original stays until `keepStore`.
+ */
+export async function prepareStore(
+  program: Program,
+  service: CarryTarget | undefined,
+  acceptsLoss: boolean,
+): Promise<Preparation> {
+  const { data, carried: copy, uncarried } = devFolder;
+  undoCarry();
+  const former = storedProgram(data);
+  const ready = { type: "ready", changes: [], misfits: [] } as const;
+  if (isDeepStrictEqual(former, program)) return ready;
+  const from = former && service && (await changedDefinition(former, program, service.definition));
+  const stored = former && (await readStore(from !== undefined));
+  if (stored?.lastChange !== undefined) return { type: "needsReplay" };
+  if (from === undefined || service === undefined || stored?.snapshot === undefined) {
+    mkdirSync(data, { recursive: true });
+    storeProgram(data, program);
+    return ready;
+  }
+  const { records, changes, misfits } = await carrySnapshot(stored.snapshot.records, from, service);
+  if (misfits.length > 0 && !acceptsLoss) return { type: "refused", changes, misfits };
+  cpSync(data, copy, { recursive: true, mode: constants.COPYFILE_FICLONE, filter: (path) => !isFlag(basename(path)) });
+  await replaceSnapshot(copy, stored.snapshot.index, records);
+  storeProgram(copy, program);
+  renameSync(data, uncarried);
+  renameSync(copy, data);
+  return { type: "ready", changes, misfits };
+}
+
+/** Ends a carry when the server serves. `keepsPrevious`: whether the store from before stays for the user to look at. */
+export function keepStore(keepsPrevious: boolean): void {
+  const { uncarried, previous, carried } = devFolder;
+  if (!existsSync(uncarried)) return;
+  // The rename comes first, because a kill must not leave half of a store that the next start would put back.
+  renameSync(uncarried, carried);
+  if (keepsPrevious) remove(previous);
+  if (keepsPrevious) renameSync(carried, previous);
+  else remove(carried);
+}
+
+/** Puts the store back if no server has started on its copy. */
+export function undoCarry(): void {
+  const { data, carried, uncarried } = devFolder;
+  remove(carried);
+  if (!existsSync(uncarried)) return;
+  remove(data);
+  renameSync(uncarried, data);
+}
+
+/** The last entry after the snapshot that changes the state. A clean shutdown leaves none. */
+export async function lastChangeInStore(): Promise<number | undefined> {
+  return (await readStore(false))?.lastChange;
+}
+
+/** The definition of the former program, unless it has the same schema. */
+async function changedDefinition(
+  former: Program,
+  program: Program,
+  own: ServiceDefinition,
+): Promise<ServiceDefinition | undefined> {
+  const catalogsOf = ({ modules, definitions }: Program) =>
+    definitions.flatMap((path) => [modules[path], modules[path.replace(/service\.js$/, "catalog.js")]]);
+  if (isDeepStrictEqual(catalogsOf(former), catalogsOf(program))) return undefined;
+  const load = loaderOf(former, "former");
+  const all = await Promise.all(
+    former.definitions.map(async (path) => (await load(path))["definition"] as ServiceDefinition),
+  );
+  const from = all.find(({ name }) => name === own.name) ?? all[0];
+  return isDeepStrictEqual(from?.catalog, own.catalog) ? undefined : from;
+}
+
+async function readStore(needsRecords: boolean) {
+  if (!existsSync(`${devFolder.data}/${dataFile}`)) return undefined;
+  const source = await openDirectorySource(devFolder.data);
+  try {
+    const { index = 0, chunks } = source.snapshot ?? {};
+    const records: SnapshotRecord[] = [];
+    if (needsRecords && chunks !== undefined)
+      for await (const record of readSnapshot(chunks(), index)) records.push(record);
+    let lastChange: number | undefined;
+    for await (const item of readLog(source, index + 1, Number.MAX_SAFE_INTEGER))
+      if (item.type === "entry" && mayChangeState(item.entry)) lastChange = item.entry.index;
+    return { snapshot: chunks && { index, records }, lastChange };
+  } finally {
+    await source.close();
+  }
+}
+
+async function replaceSnapshot(directory: string, index: number, records: readonly SnapshotRecord[]): Promise<void> {
+  const format = records.some(({ type }) => type === "Service") ? 2 : 1;
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    let [from, bytes] = [0, 0];
+    for (const [at, record] of records.entries()) {
+      for (const value of Object.values(record)) bytes += typeof value?.length === "number" ? value.length : 8;
+      if (bytes < CHUNK_BYTES && at < records.length - 1) continue;
+      yield encodeSnapshotMessage({ type: "SnapshotChunk", records: records.slice(from, at + 1) }, format);
+      [from, bytes] = [at + 1, 0];
+    }
+  }
+  const engine = lmdbEngine({ directory, mustExist: true });
+  await engine.start({ onEntry() {}, async onSnapshot() {}, onLeadership() {}, onFatal() {} });
+  await engine.saveSnapshot(index, chunks()).finally(() => engine.stop());
+}
+
+function remove(path: string): void {
+  rmSync(path, { recursive: true, force: true });
+}
+
+const CHUNK_BYTES = 64 * 1024;

@@ -1,0 +1,39 @@
+import { type Command, CommandError, parseOptions } from "../command.ts";
+import { requirePeers } from "../schema-file.ts";
+
+export const devCommand: Command = {
+  name: "dev",
+  summary: "run a service, and start it again after each save",
+  usage: `Runs the server of a project until Ctrl+C. After each save it checks the schema, generates, compiles, and starts the server
+again. Clients go on, and stored rows follow the schema. After an error the last good server keeps running.
+
+Usage:
+  hawser dev [SERVER] [--seed PATH] [--reset] [--accept-loss] [--inspect] [-- FLAGS]
+
+SERVER is the module that calls runService, by default src/server.ts. It gets the FLAGS. Run the command beside package.json: it
+generates what the scripts generate and generate:NAME there generate. The data is in .hawser, whatever DATA and ETCD say.
+
+Options:
+  --seed PATH     fills a new store from TABLE.jsonl, as hawser rows prints it, or from a folder of such files; can be repeated
+  --reset         begins with a new store
+  --accept-loss   leaves out the rows, timers and jobs that a changed schema cannot hold, instead of refusing the change
+  --inspect       lets a debugger attach to the server at 127.0.0.1:9229
+
+Example:
+  hawser dev src/server.ts --seed seed -- --http-address http://127.0.0.1:3000`,
+
+  async run(args, output) {
+    const end = args.includes("--") ? args.indexOf("--") : args.length;
+    const { values, positionals } = parseOptions("dev", args.slice(0, end), {
+      seed: { type: "string", multiple: true },
+      reset: { type: "boolean" },
+      "accept-loss": { type: "boolean" },
+      inspect: { type: "boolean" },
+    });
+    const [entry = "src/server.ts", ...more] = positionals;
+    if (more.length > 0) throw new CommandError(`dev takes one module, got ${positionals.join(" ")}`);
+    const { seed: seeds = [], reset = false, "accept-loss": acceptsLoss = false, inspect = false } = values;
+    const { runLoop } = await requirePeers(() => import("./loop.ts"));
+    return runLoop({ entry, args: args.slice(end + 1), seeds, reset, acceptsLoss, inspect }, output);
+  },
+};

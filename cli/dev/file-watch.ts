@@ -1,0 +1,70 @@
+import { statSync } from "node:fs";
+
+/**
+ * Notices saves by looking at a list of files again and again. Events of the system would be a little faster, but they do not
+ * arrive through the mounts of containers, and they lose a file whose folder is replaced, as by a change of branch.
+ */
+export class FileWatch {
+  readonly #onSave: () => void;
+  #stamps = new Map<string, string>();
+  #isUnsettled = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(onSave: () => void) {
+    this.#onSave = onSave;
+    this.#poll();
+  }
+
+  /**
+   * Replaces the list. A file that is new in it counts as saved if it has changed after `readAtUnixMs`, because a build has read it
+   * before this call. A file need not exist, and a folder changes with its names.
+   */
+  watch(paths: Iterable<string>, readAtUnixMs: number): void {
+    const stampBefore = (path: string) => {
+      const changedAt = statOf(path)?.ctimeMs ?? 0;
+      return changedAt > readAtUnixMs && changedAt <= Date.now() ? "" : stampOf(path);
+    };
+    this.#stamps = new Map([...paths].map((path) => [path, this.#stamps.get(path) ?? stampBefore(path)]));
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+  }
+
+  /** A save counts when one more look finds no change, because editors write in several steps, and formatters follow them. */
+  #poll(): void {
+    const began = performance.now();
+    let hasChanged = false;
+    for (const [path, before] of this.#stamps) {
+      const stamp = stampOf(path);
+      if (stamp !== before) this.#stamps.set(path, stamp);
+      hasChanged ||= stamp !== before;
+    }
+    const isSaved = this.#isUnsettled && !hasChanged;
+    this.#isUnsettled = hasChanged;
+    const restMs = Math.min(POLL_MAX_MS, Math.max(POLL_MS, (performance.now() - began) * REST_PER_WORK));
+    this.#timer = setTimeout(() => this.#poll(), hasChanged ? SETTLING_MS : restMs);
+    if (isSaved) this.#onSave();
+  }
+}
+
+/** A text that differs after each change of a file. */
+export function stampOf(path: string): string {
+  const stats = statOf(path);
+  return stats === undefined ? "missing" : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
+}
+
+function statOf(path: string) {
+  try {
+    return statSync(path, { throwIfNoEntry: false });
+  } catch {
+    // A part of the path is no folder, or may not be read. The build says so.
+    return undefined;
+  }
+}
+
+const POLL_MS = 50;
+const POLL_MAX_MS = 500;
+const SETTLING_MS = 25;
+/** The looks at a large project take a fiftieth of a processor. */
+const REST_PER_WORK = 50;

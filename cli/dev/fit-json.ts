@@ -1,0 +1,99 @@
+import type { JsonRecordShape, JsonShape, JsonShapes } from "../../runtime/wire/index.ts";
+
+/** What `fitted` has done to a value. A path names a field, such as `address.zip`. */
+export interface FitListener {
+  dropped(path: string): void;
+  filled(path: string, value: unknown): void;
+}
+
+/**
+ * Gives the JSON of a value the fields of another shape, by their names. A new field stays absent if it is optional or has a
+ * default, and otherwise gets the empty value of its type. Whatever else does not fit stays, so that the reader of JSON names it.
+ */
+export function fitted(json: unknown, shape: JsonShape, shapes: JsonShapes, listener: FitListener, path = ""): unknown {
+  const inner = (value: unknown, own: JsonShape | undefined, step = "") =>
+    own === undefined ? value : fitted(value, own, shapes, listener, path + step);
+  switch (shape.kind) {
+    case "named":
+      return inner(json, shapes[shape.name]);
+    case "nullable":
+      return json === null ? json : inner(json, shape.item);
+    case "list":
+      return Array.isArray(json) ? json.map((item) => inner(item, shape.item, "[]")) : json;
+    case "map":
+      return isObject(json)
+        ? Object.fromEntries(Object.entries(json).map(([key, item]) => [key, inner(item, shape.item, "[]")]))
+        : json;
+    case "record":
+      return isObject(json) ? fittedRecord(json, shape, shapes, listener, path) : json;
+    case "union": {
+      if (!isObject(json)) return json;
+      const { type, ...fields } = json;
+      const name = Object.hasOwn(shape.cases, String(type)) ? shape.cases[String(type)] : undefined;
+      return name === undefined ? json : { type, ...(inner(fields, shapes[name]) as object) };
+    }
+    case "integer":
+      // JSON has the integers of 64 bits as texts.
+      return typeof json === "string" && /^-?\d+$/.test(json) && Number.isSafeInteger(Number(json))
+        ? Number(json)
+        : json;
+    default:
+      return json;
+  }
+}
+
+function fittedRecord(
+  json: Readonly<Record<string, unknown>>,
+  { fields }: JsonRecordShape,
+  shapes: JsonShapes,
+  listener: FitListener,
+  path: string,
+): object {
+  const pathOf = (name: string) => (path === "" ? name : `${path}.${name}`);
+  for (const name of Object.keys(json))
+    if (!fields.some((field) => field.name === name)) listener.dropped(pathOf(name));
+  return Object.fromEntries(
+    fields.flatMap(({ name, shape, isOptional, default: usual }) => {
+      if (Object.hasOwn(json, name)) return [[name, fitted(json[name], shape, shapes, listener, pathOf(name))]];
+      const empty = isOptional || usual !== undefined ? undefined : emptyOf(shape, shapes);
+      if (empty === undefined) return [];
+      listener.filled(pathOf(name), empty);
+      return [[name, empty]];
+    }),
+  );
+}
+
+/** `undefined` if the type has no value that stands for nothing. */
+function emptyOf(shape: JsonShape | undefined, shapes: JsonShapes): unknown {
+  switch (shape?.kind) {
+    case undefined:
+      return undefined;
+    case "named":
+      return emptyOf(shapes[shape.name], shapes);
+    case "enum":
+      return shape.names[0];
+    case "record": {
+      const needed = shape.fields.filter((field) => !field.isOptional && field.default === undefined);
+      const fields = needed.map((field) => [field.name, emptyOf(field.shape, shapes)]);
+      return fields.some(([, value]) => value === undefined) ? undefined : Object.fromEntries(fields);
+    }
+    default:
+      return EMPTY[shape?.kind ?? "own"];
+  }
+}
+
+function isObject(json: unknown): json is Readonly<Record<string, unknown>> {
+  return typeof json === "object" && json !== null && !Array.isArray(json);
+}
+
+const EMPTY: Readonly<Partial<Record<JsonShape["kind"], unknown>>> = {
+  boolean: false,
+  text: "",
+  bytes: "",
+  integer: 0,
+  bigint: "0",
+  float: 0,
+  nullable: null,
+  list: [],
+  map: {},
+};

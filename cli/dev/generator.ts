@@ -1,0 +1,83 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { lockPathOf } from "../../codegen/evolution/lock.ts";
+import { readImportedFile } from "../../codegen/schema/imports/import-source.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
+import { checkSchema } from "../check.ts";
+import { CommandError, type CommandOutput, onlySchema, parseOptions } from "../command.ts";
+import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "../generate.ts";
+import { readTextFile } from "../schema-file.ts";
+import { stampOf } from "./file-watch.ts";
+import { generateArguments } from "./script-commands.ts";
+
+/** Checks the schemas of a project and generates their outputs, unless nothing has changed since the last time. */
+export class Generator {
+  /** The files that the outputs come from. */
+  inputs: readonly string[] = [];
+  tasks: readonly GenerateTask[] = [];
+  readonly #output: CommandOutput;
+  /** The state of all inputs and outputs after the last success. */
+  #done: string | undefined;
+
+  constructor(output: CommandOutput) {
+    // The list of written files and the notes of the check would come at each save.
+    this.#output = { ...output, print() {} };
+  }
+
+  /** Returns false after it has printed the errors of a schema. Throws a CommandError or an OutputError. */
+  async run(scripts: Readonly<Record<string, unknown>>): Promise<boolean> {
+    this.tasks = tasksOf(scripts);
+    if (this.#state(this.inputs.map(stampOf)) === this.#done) return true;
+    this.#done = undefined;
+    const schemas = [...new Set(this.tasks.map(({ schema }) => schema))];
+    const stamps = new Map<string, string>();
+    try {
+      for (const schema of schemas) await findInputs(schema, (path) => stamps.set(resolve(path), stampOf(path)));
+    } finally {
+      this.inputs = [...stamps.keys()];
+    }
+    const permissions = { rules: [], source: false, because: undefined };
+    for (const schema of schemas)
+      if ((await checkSchema({ schema, older: [], permissions }, this.#output)) !== 0) return false;
+    for (const task of this.tasks) if ((await generateFiles(task, this.#output)) !== 0) return false;
+    this.#done = this.#state([...stamps.values()]);
+    return true;
+  }
+
+  #state(inputStamps: readonly string[]): string {
+    const filesIn = (folder: string) =>
+      existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+    return JSON.stringify([this.tasks, inputStamps, this.tasks.flatMap(({ out }) => filesIn(out).map(stampOf))]);
+  }
+}
+
+/** The scripts are the one place where a project says what it generates. */
+function tasksOf(scripts: Readonly<Record<string, unknown>>): readonly GenerateTask[] {
+  const tasks = Object.entries(scripts).flatMap(([name, script]) => {
+    if (name !== "generate" && !name.startsWith("generate:")) return [];
+    const commands = generateArguments(String(script));
+    if (commands === undefined)
+      throw new CommandError(`the script ${name} needs a shell for the arguments of hawser generate: write them out`);
+    return commands.flatMap((args) => {
+      if (args.includes("--check")) return [];
+      const { values, positionals } = parseOptions("generate", args, targetOptions);
+      return [{ schema: onlySchema("generate", positionals), ...parseTarget("generate", values), check: false }];
+    });
+  });
+  if (tasks.length > 0) return tasks;
+  throw new CommandError(
+    'package.json needs a script such as "generate": "hawser generate schema.yaml --out src/generated"',
+  );
+}
+
+/** `found` gets each file before it is read, also one that is missing. */
+async function findInputs(schema: string, found: (path: string) => void): Promise<void> {
+  found(schema);
+  found(lockPathOf(schema));
+  const read = (path: string) => {
+    found(path);
+    return readImportedFile(path);
+  };
+  const loaded = loadSchema(await readTextFile(schema), schema, { path: schema, read });
+  if (loaded.ok && loaded.document.functions !== undefined) found(resolve(schema, "..", loaded.document.functions));
+}

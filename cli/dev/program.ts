@@ -1,0 +1,27 @@
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** The compiled code of a server. It does not change with the sources, so it can run again later. Paths begin at the project. */
+export interface Program {
+  readonly entry: string;
+  /** The code of each module, by the path that it would have beside its source. */
+  readonly modules: Readonly<Record<string, string>>;
+  /** The generated modules that export the `definition` of a service. */
+  readonly definitions: readonly string[];
+  /** Stands for the imported files that are not compiled, such as JSON, so that a change of them gives another program. */
+  readonly othersDigest: string;
+}
+
+/** The program that has last run on the store in this directory. Only it can read the rows and repeat the log. */
+export function storedProgram(directory: string): Program | undefined {
+  const path = join(directory, PROGRAM_FILE);
+  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;
+}
+
+export function storeProgram(directory: string, program: Program): void {
+  const path = join(directory, PROGRAM_FILE);
+  writeFileSync(`${path}.new`, JSON.stringify(program), { flush: true });
+  renameSync(`${path}.new`, path);
+}
+
+const PROGRAM_FILE = "program.json";

@@ -1,0 +1,32 @@
+import type { Preparation } from "./dev-store.ts";
+import type { Purpose } from "./loop-core.ts";
+import type { Program } from "./program.ts";
+
+/** What `hawser dev` tells a process of its own. */
+export type ServerOrder = LoadOrder | { readonly type: "start"; readonly purpose: Purpose } | { readonly type: "stop" };
+
+export interface LoadOrder {
+  readonly type: "load";
+  readonly program: Program;
+  readonly args: readonly string[];
+  /** The operator's token for the admin endpoint. */
+  readonly token: string;
+  readonly acceptsLoss: boolean;
+  readonly inspect: boolean;
+}
+
+/** What such a process answers. */
+export type ServerNews =
+  /** `ignored`: the flags and variables that name another store. */
+  | { readonly type: "loaded"; readonly ignored: readonly string[] }
+  | Preparation
+  | { readonly type: "refusesEntry"; readonly index: number }
+  | Serving
+  | { readonly type: "alive" };
+
+export interface Serving {
+  readonly type: "serving";
+  readonly address: string;
+  readonly httpAddress: string | undefined;
+  readonly adminAddress: string | undefined;
+}

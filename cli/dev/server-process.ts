@@ -1,0 +1,122 @@
+/**
+ * The process in which `hawser dev` runs a program. It loads hawser before it is needed, then takes a program, and holds it in
+ * `runService` until the former server has stopped.
+ */
+import { on } from "node:events";
+import { register } from "node:module";
+import { resolve } from "node:path";
+import { loadLmdb } from "../../runtime/engine/lmdb/lmdb-files.ts";
+import { development } from "../../runtime/run/development.ts";
+import "../../runtime/run/index.ts";
+import { CLUSTER_SETTINGS } from "../../runtime/run/membership.ts";
+import type { ProgramOptions } from "../../runtime/run/options.ts";
+import type { SettingName } from "../../runtime/run/setting-table.ts";
+import type { Settings } from "../../runtime/run/settings.ts";
+import "../../runtime/service/index.ts";
+import type { CarryTarget } from "./carry-snapshot.ts";
+import { devFolder } from "./dev-folder.ts";
+import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";
+import { besideThis, loaderOf } from "./load-program.ts";
+import { SILENCE_MAX_MS } from "./loop-core.ts";
+import type { LoadOrder, ServerNews, ServerOrder } from "./server-messages.ts";
+
+const orders = on(process, "message");
+const tell = (news: ServerNews): unknown => process.connected && process.send?.(news, undefined, {}, () => {});
+let stage: "waiting" | "serving" | "stopping" = "waiting";
+let keepsPrevious = false;
+
+register(besideThis("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
+process.on("disconnect", stop).on("message", (order: ServerOrder) => order.type === "stop" && stop());
+setInterval(() => tell({ type: "alive" }), 1_000).unref();
+// A missing package is reported by the start of the server.
+await loadLmdb(devFolder.data).catch(() => {});
+await run((await nextOrder("load")) as LoadOrder);
+
+async function run(order: LoadOrder): Promise<void> {
+  const { program, args } = order;
+  development.current = {
+    prepare: (options, settings) => prepare(order, options, settings),
+    serves({ server, httpAddress, adminAddress }) {
+      stage = "serving";
+      for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => (stage = "stopping"));
+      keepStore(keepsPrevious);
+      tell({ type: "serving", address: server.address, httpAddress, adminAddress });
+    },
+  };
+  process.argv = [process.execPath, resolve(program.entry), ...args];
+  process.setSourceMapsEnabled(true);
+  // Without this a program that never calls runService would wait for ever.
+  process.channel?.unref();
+  await loaderOf(program)(program.entry);
+}
+
+async function prepare(order: LoadOrder, options: ProgramOptions, settings: Settings): Promise<ProgramOptions> {
+  process.channel?.ref();
+  tell({ type: "loaded", ignored: useDevStore(settings, order.token) });
+  const { stateMachine, onReport } = options;
+  const service = "definition" in stateMachine ? (stateMachine as unknown as CarryTarget) : undefined;
+  for (;;) {
+    const start = await nextOrder("start");
+    if (start.type === "start" && start.purpose !== "serve") {
+      await useNoAddress(settings, start.purpose === "replayButLast");
+      return options;
+    }
+    const preparation = await prepareStore(order.program, service, order.acceptsLoss);
+    tell(preparation);
+    if (preparation.type === "needsReplay") continue;
+    if (preparation.type === "refused")
+      return new Promise(() => process.send?.({ type: "alive" }, () => process.exit(2)));
+    keepsPrevious = preparation.changes.length + preparation.misfits.length > 0;
+    if (order.inspect) (await import("node:inspector")).open();
+    return {
+      ...options,
+      onReport(report) {
+        // The log leaves out messages and stacks, because they can show the data of users.
+        if (report.type === "stateMachineError") console.error(report.error);
+        return onReport?.(report);
+      },
+    };
+  }
+}
+
+/** Returns the names of the settings that would have led to other data. */
+function useDevStore(settings: Settings, token: string): readonly string[] {
+  const others: readonly SettingName[] = ["mustExist", "etcd", ...CLUSTER_SETTINGS];
+  const ignored = others.filter((name) => settings.text(name) !== undefined).concat(settings.has("data") ? "data" : []);
+  if ((settings.text("operatorToken") ?? token) !== token) ignored.push("operatorToken");
+  const names = ignored.map((name) => settings.nameOf(name));
+  settings.override({
+    ...Object.fromEntries(others.map((name) => [name, undefined])),
+    data: devFolder.data,
+    operatorToken: token,
+    ...(!settings.has("logLevel") && { logLevel: "warn" }),
+  });
+  return names;
+}
+
+/** A server that only repeats its log takes no calls, and needs no free port. */
+async function useNoAddress(settings: Settings, refusesLast: boolean): Promise<void> {
+  undoCarry();
+  const refused = refusesLast ? await lastChangeInStore() : undefined;
+  if (refused !== undefined) tell({ type: "refusesEntry", index: refused });
+  const scheme = (name: SettingName) => settings.text(name)?.replace(/:\/\/.*/, "://127.0.0.1:0");
+  settings.override({
+    address: "tcp://127.0.0.1:0",
+    httpAddress: scheme("httpAddress"),
+    adminAddress: "off",
+    refuseEntries: refused?.toString(),
+  });
+}
+
+async function nextOrder(type: ServerOrder["type"]): Promise<ServerOrder> {
+  for (;;) {
+    const [order] = (await orders.next()).value as [ServerOrder];
+    if (order.type === type) return order;
+  }
+}
+
+/** Windows has no signal for a clean shutdown, so this calls the handlers itself. A second call would end the shutdown. */
+function stop(): void {
+  if (stage === "waiting") process.exit(0);
+  if (stage === "serving") process.emit("SIGTERM", "SIGTERM");
+}
