@@ -1,6 +1,7 @@
 import { type BundleFigures, bundle } from "./show/bundle.ts";
 import { type CodecFigures, codec } from "./show/codec.ts";
 import { type CodegenFigures, codegen } from "./show/codegen.ts";
+import { type EditingFigures, editing } from "./show/editing.ts";
 import { type LanguagesFigures, languages } from "./show/languages.ts";
 import { type SessionsFigures, sessions } from "./show/sessions.ts";
 import { type SharesFigures, shares } from "./show/shares.ts";
@@ -23,6 +24,7 @@ export interface Figures {
   readonly languages: LanguagesFigures;
   readonly bundle: BundleFigures;
   readonly codegen: CodegenFigures;
+  readonly editing: EditingFigures;
   readonly transport: TransportFigures;
   readonly sessions: SessionsFigures;
   readonly watchers: WatchersFigures;
@@ -50,6 +52,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   languages: { show: languages },
   bundle: { show: bundle },
   codegen: { show: codegen, runsBuild: true },
+  editing: { show: editing, runsBuild: true },
   transport: { show: transport },
   sessions: { show: sessions, runsBuild: true },
   watchers: { show: watchers, runsBuild: true },

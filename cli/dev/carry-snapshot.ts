@@ -131,10 +131,12 @@ class Carry {
     switch (row.type) {
       case "Head":
         return this.#isDropped(row.workId) ? undefined : row;
-      case "Queued":
-        if (this.#new.system?.heads.get(row.line) !== undefined) return this.#withJob(row);
+      case "Queued": {
+        const job = this.#withJob(row);
+        if (job === undefined || this.#new.system?.heads.get(row.line) !== undefined) return job;
         this.#misfits.add("jobs wait in the line of a job that is dropped");
         return undefined;
+      }
       case "HandledJob":
         return this.#withJob(row);
       case "FailedJob":

@@ -1,17 +1,16 @@
-import { constants, cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
-import { isFlag } from "../../runtime/engine/directory-lock.ts";
 import {
   mayChangeState,
   openDirectorySource,
-  readLog,
   readSnapshot,
   type SnapshotRecord,
 } from "../../runtime/engine/inspection/index.ts";
 import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { dataFile } from "../../runtime/engine/lmdb/lmdb-data-file.ts";
+import { readLogEntry } from "../../runtime/engine/log-reading.ts";
+import type { Entry } from "../../runtime/engine/consensus.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
@@ -24,8 +23,8 @@ export type Preparation =
   | ({ readonly type: "refused" | "ready" } & Pick<Carried, "changes" | "misfits">);
 
 /**
- * Prepares the store for a program. A changed schema gets a copy of the store, in which the snapshot is written anew at the same
- * index. So clients find their sessions and the entries that they have seen. The original stays until `keepStore`.
+ * Prepares the store for a program. A changed schema gets a new store with the same indexes, so clients find their sessions and the
+ * entries that they have seen. The original stays until `keepStore`.
  */
 export async function prepareStore(
   program: Program,
@@ -40,15 +39,14 @@ export async function prepareStore(
   const from = former && service && (await changedDefinition(former, program, service.definition));
   const stored = former && (await readStore(from !== undefined));
   if (stored?.lastChange !== undefined) return { type: "needsReplay" };
-  if (from === undefined || service === undefined || stored?.snapshot === undefined) {
+  if (from === undefined || service === undefined || !stored?.records.length) {
     mkdirSync(data, { recursive: true });
     storeProgram(data, program);
     return ready;
   }
-  const { records, changes, misfits } = await carrySnapshot(stored.snapshot.records, from, service);
+  const { records, changes, misfits } = await carrySnapshot(stored.records, from, service);
   if (misfits.length > 0 && !acceptsLoss) return { type: "refused", changes, misfits };
-  cpSync(data, copy, { recursive: true, mode: constants.COPYFILE_FICLONE, filter: (path) => !isFlag(basename(path)) });
-  await replaceSnapshot(copy, stored.snapshot.index, records);
+  await writeStore(copy, records, stored.tail);
   storeProgram(copy, program);
   renameSync(data, uncarried);
   renameSync(copy, data);
@@ -103,18 +101,27 @@ async function readStore(needsRecords: boolean) {
   try {
     const { index = 0, chunks } = source.snapshot ?? {};
     const records: SnapshotRecord[] = [];
-    if (needsRecords && chunks !== undefined)
-      for await (const record of readSnapshot(chunks(), index)) records.push(record);
-    let lastChange: number | undefined;
-    for await (const item of readLog(source, index + 1, Number.MAX_SAFE_INTEGER))
-      if (item.type === "entry" && mayChangeState(item.entry)) lastChange = item.entry.index;
-    return { snapshot: chunks && { index, records }, lastChange };
+    for await (const record of chunks === undefined ? [] : readSnapshot(chunks(), index)) {
+      records.push(record);
+      if (!needsRecords) break;
+    }
+    // The engine of a carried store counts from 1, and its snapshot names the index that the service has.
+    const base = records[0]?.type === "Start" ? records[0].appliedIndex - index : 0;
+    const tail: Entry[] = [];
+    while (index + tail.length < source.lastIndex) {
+      const entries = await source.entriesFrom(index + tail.length + 1);
+      if (entries.length === 0) break;
+      for (const entry of entries) tail.push({ ...entry, payload: new Uint8Array(entry.payload) });
+    }
+    const lastChange = tail.map((entry) => readLogEntry(entry, base)).findLast(mayChangeState)?.index;
+    return { records, tail, lastChange };
   } finally {
     await source.close();
   }
 }
 
-async function replaceSnapshot(directory: string, index: number, records: readonly SnapshotRecord[]): Promise<void> {
+/** `tail` are the entries after the snapshot. They change nothing, but clients may have seen their indexes. */
+async function writeStore(directory: string, records: readonly SnapshotRecord[], tail: readonly Entry[]): Promise<void> {
   const format = records.some(({ type }) => type === "Service") ? 2 : 1;
   async function* chunks(): AsyncGenerator<Uint8Array> {
     let [from, bytes] = [0, 0];
@@ -125,9 +132,16 @@ async function replaceSnapshot(directory: string, index: number, records: readon
       [from, bytes] = [at + 1, 0];
     }
   }
-  const engine = lmdbEngine({ directory, mustExist: true });
+  const engine = lmdbEngine({ directory });
   await engine.start({ onEntry() {}, async onSnapshot() {}, onLeadership() {}, onFatal() {} });
-  await engine.saveSnapshot(index, chunks()).finally(() => engine.stop());
+  try {
+    // A snapshot needs an entry that it replaces.
+    await engine.propose(Uint8Array.of(0));
+    await engine.saveSnapshot((await engine.readBarrier()).index, chunks());
+    for (const { payload } of tail) await engine.propose(payload);
+  } finally {
+    await engine.stop();
+  }
 }
 
 function remove(path: string): void {

@@ -70,7 +70,7 @@ function list(head: string, items: readonly string[], tail: string): string {
 }
 
 const ADVICE =
-  "Make a new field optional, or give it a default. Or start hawser dev with --accept-loss, which leaves this data out, or with --reset.";
+  "Change the schema, for example by making a new field optional. Or start hawser dev with --accept-loss, which leaves this data out, or with --reset.";
 
 const TEXTS: Readonly<Record<News, string>> = {
   keepsOld: "The last good server keeps running.",

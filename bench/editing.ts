@@ -1,0 +1,102 @@
+/**
+ * `npm run bench -- editing` runs `hawser dev` in the project of `hawser init`, and measures the time from a save to the first
+ * answer of the new code. See bench/README.md.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { median } from "./measure.ts";
+import { readOptions } from "./options.ts";
+import { report } from "./report.ts";
+import type { EditFigures } from "./show/editing.ts";
+
+const SAVES = readOptions().quick ? 3 : 9;
+const ROWS = 1_000;
+const root = join(import.meta.dirname, "..");
+const folder = mkdtempSync(join(tmpdir(), "hawser-editing-"));
+const at = (name: string) => join(folder, name);
+
+cpSync(join(root, "templates/typescript"), folder, { recursive: true });
+renameSync(at("package.json.template"), at("package.json"));
+mkdirSync(at("node_modules"));
+symlinkSync(root, at("node_modules/hawser"));
+for (const name of ["typescript", "@types"]) symlinkSync(join(root, "node_modules", name), at(`node_modules/${name}`));
+writeFileSync(at("shelves.jsonl"), Array.from({ length: ROWS }, (_, row) => `{"item":"${row}","count":0}\n`).join(""));
+
+let query: object = { item: "0" };
+const url = `http://127.0.0.1:${await freePort()}`;
+const env = { ...process.env, ADDRESS: "tcp://127.0.0.1:0", ADMIN_ADDRESS: "http://127.0.0.1:0", HTTP_ADDRESS: url };
+const args = [join(root, "dist/cli/main.js"), "dev", "--seed", "shelves.jsonl"];
+const dev = spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", "ignore", "inherit"] });
+try {
+  const start = await measure("the start", 1, () => (answer) => answer["count"] === 0);
+  const handler = await measure("a handler", SAVES, (turn) => {
+    edit("src/warehouse.ts", /type: "Stock", count: (\d+ \+ )?\(?(shelves.get\(item\)\?.count \?\? 0)\)?/, `type: "Stock", count: ${turn} + ($2)`);
+    return (answer) => answer["count"] === turn;
+  });
+  const schema = await measure(`a field in ${ROWS.toLocaleString("en")} rows and in a query`, SAVES, (turn) => {
+    edit("schema.yaml", /(Shelf: .* struct: \{|Read: .* fields: \{)/g, `$1 new${turn}: Count?,`);
+    query = { item: "0", [`new${turn}`]: 1 };
+    return (answer) => answer["type"] === "Stock";
+  });
+  report("editing", { rows: [handler, schema, start] });
+} finally {
+  dev.kill();
+  await once(dev, "close");
+  rmSync(folder, { recursive: true });
+}
+
+type Answer = Readonly<Record<string, unknown>>;
+
+/** `save` changes a file, and returns the test for an answer of the new code. */
+async function measure(what: string, count: number, save: (turn: number) => (answer: Answer) => boolean): Promise<EditFigures> {
+  const turns: { elapsedMs: number; cpuMs: number; laterCpuMs: number }[] = [];
+  for (let turn = 1; turn <= count; turn++) {
+    const [began, cpuBefore] = [performance.now(), cpuMs()];
+    const isNew = save(turn);
+    while (!isNew(await ask())) {
+      if (dev.exitCode !== null || performance.now() - began > 120_000) throw new Error("hawser dev gives no new answer");
+      await delay(25);
+    }
+    const [elapsedMs, cpuAtAnswer] = [performance.now() - began, cpuMs()];
+    // A person needs a while for the next edit, in which the command loads its next process.
+    for (let before = 0; cpuMs() - before > 30; await delay(1_000)) before = cpuMs();
+    turns.push({ elapsedMs, cpuMs: cpuAtAnswer - cpuBefore, laterCpuMs: cpuMs() - cpuAtAnswer });
+  }
+  const middle = (name: keyof (typeof turns)[number]) => median(turns.map((turn) => turn[name]));
+  return { what, elapsedMs: middle("elapsedMs"), cpuMs: middle("cpuMs"), laterCpuMs: middle("laterCpuMs") };
+}
+
+async function ask(): Promise<Answer> {
+  const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(query) };
+  return fetch(`${url}/queries/Read`, request).then((response) => response.json() as Promise<Answer>).catch(() => ({}));
+}
+
+function edit(name: string, old: RegExp, text: string): void {
+  writeFileSync(at(name), readFileSync(at(name), "utf8").replace(old, text));
+}
+
+/** The processor time of a process, of its children that have ended, and of those that run. It reads /proc, so it needs Linux. */
+function cpuMs(pid = String(dev.pid)): number {
+  try {
+    const ticks = readFileSync(`/proc/${pid}/stat`, "utf8").replace(/^.*\) /s, "").split(" ").slice(11, 15);
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
+    return [...ticks.map((tick) => Number(tick) * 10), ...children.map((child) => cpuMs(child))].reduce((sum, ms) => sum + ms);
+  } catch (error) {
+    // A child has just ended.
+    if (pid === String(dev.pid)) throw error;
+    return 0;
+  }
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}

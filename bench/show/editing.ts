@@ -1,0 +1,25 @@
+import { count, table, tenths } from "../markdown.ts";
+import type { Show } from "./show.ts";
+
+export interface EditingFigures {
+  /** A handler, the schema, and the start. */
+  readonly rows: readonly [EditFigures, EditFigures, EditFigures];
+}
+
+/** Medians. Processor time is that of all processes of `hawser dev`. */
+export interface EditFigures {
+  readonly what: string;
+  readonly elapsedMs: number;
+  readonly cpuMs: number;
+  readonly laterCpuMs: number;
+}
+
+export const editing: Show<EditingFigures> = {
+  result: ({ rows: [handler, schema] }) =>
+    `new code answers ${tenths(handler.elapsedMs / 1_000)} s after the save of a handler, and ${tenths(schema.elapsedMs / 1_000)} s after that of the schema`,
+  details: ({ rows }) =>
+    table(
+      ["change", "until the answer, ms", "processor time until then, ms", "processor time afterwards, ms"],
+      rows.map((row) => [row.what, ...[row.elapsedMs, row.cpuMs, row.laterCpuMs].map(count)]),
+    ),
+};

@@ -1,0 +1,35 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { generateArguments } from "../../cli/dev/script-commands.ts";
+
+test.each([
+  ["hawser check a.yaml && hawser generate a.yaml --out src/g", [["a.yaml", "--out", "src/g"]]],
+  ["npx hawser generate a --out=\"my files\";hawser generate 'b$' --out x", [["a", "--out=my files"], ["b$", "--out", "x"]]],
+  ['echo "hawser generate a" && prettier $FILES', []],
+  ["hawser generate $SCHEMA --out x", undefined],
+  ['hawser generate "%SCHEMA%" --out x', undefined],
+  ['hawser generate "a --out x', undefined],
+  ["hawser generate a --out x > log", undefined],
+])("%s", (script, expected) => {
+  expect(generateArguments(script)).toEqual(expected);
+});
+
+test("quoted words come back as they are", () => {
+  const word = fc.string({ unit: fc.constantFrom(..."ab ü&|;-/*") });
+  fc.assert(
+    fc.property(fc.array(fc.array(word)), fc.constantFrom("'", '"'), (commands, quote) => {
+      const lines = commands.map((words) => ["hawser generate", ...words.map((one) => quote + one + quote)].join(" "));
+      expect(generateArguments(lines.join(" && "))).toEqual(commands);
+    }),
+  );
+});
+
+test("any script gives words that it contains, or is refused", () => {
+  const part = fc.constantFrom("hawser generate ", ..."ab \"'&;$\\\n");
+  fc.assert(
+    fc.property(fc.string({ unit: part, maxLength: 30 }), (script) => {
+      const plain = (text: string) => text.replace(/["']/g, "");
+      for (const word of generateArguments(script)?.flat() ?? []) expect(plain(script)).toContain(plain(word));
+    }),
+  );
+});
