@@ -35,7 +35,11 @@ const dev = spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", 
 try {
   const start = await measure("the start", 1, () => (answer) => answer["count"] === 0);
   const handler = await measure("a handler", SAVES, (turn) => {
-    edit("src/warehouse.ts", /type: "Stock", count: (\d+ \+ )?\(?(shelves.get\(item\)\?.count \?\? 0)\)?/, `type: "Stock", count: ${turn} + ($2)`);
+    edit(
+      "src/warehouse.ts",
+      /type: "Stock", count: (\d+ \+ )?\(?(shelves.get\(item\)\?.count \?\? 0)\)?/,
+      `type: "Stock", count: ${turn} + ($2)`,
+    );
     return (answer) => answer["count"] === turn;
   });
   const schema = await measure(`a field in ${ROWS.toLocaleString("en")} rows and in a query`, SAVES, (turn) => {
@@ -53,13 +57,18 @@ try {
 type Answer = Readonly<Record<string, unknown>>;
 
 /** `save` changes a file, and returns the test for an answer of the new code. */
-async function measure(what: string, count: number, save: (turn: number) => (answer: Answer) => boolean): Promise<EditFigures> {
+async function measure(
+  what: string,
+  count: number,
+  save: (turn: number) => (answer: Answer) => boolean,
+): Promise<EditFigures> {
   const turns: { elapsedMs: number; cpuMs: number; laterCpuMs: number }[] = [];
   for (let turn = 1; turn <= count; turn++) {
     const [began, cpuBefore] = [performance.now(), cpuMs()];
     const isNew = save(turn);
     while (!isNew(await ask())) {
-      if (dev.exitCode !== null || performance.now() - began > 120_000) throw new Error("hawser dev gives no new answer");
+      if (dev.exitCode !== null || performance.now() - began > 120_000)
+        throw new Error("hawser dev gives no new answer");
       await delay(25);
     }
     const [elapsedMs, cpuAtAnswer] = [performance.now() - began, cpuMs()];
@@ -73,7 +82,9 @@ async function measure(what: string, count: number, save: (turn: number) => (ans
 
 async function ask(): Promise<Answer> {
   const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(query) };
-  return fetch(`${url}/queries/Read`, request).then((response) => response.json() as Promise<Answer>).catch(() => ({}));
+  return fetch(`${url}/queries/Read`, request)
+    .then((response) => response.json() as Promise<Answer>)
+    .catch(() => ({}));
 }
 
 function edit(name: string, old: RegExp, text: string): void {
@@ -83,9 +94,14 @@ function edit(name: string, old: RegExp, text: string): void {
 /** The processor time of a process, of its children that have ended, and of those that run. It reads /proc, so it needs Linux. */
 function cpuMs(pid = String(dev.pid)): number {
   try {
-    const ticks = readFileSync(`/proc/${pid}/stat`, "utf8").replace(/^.*\) /s, "").split(" ").slice(11, 15);
+    const ticks = readFileSync(`/proc/${pid}/stat`, "utf8")
+      .replace(/^.*\) /s, "")
+      .split(" ")
+      .slice(11, 15);
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
-    return [...ticks.map((tick) => Number(tick) * 10), ...children.map((child) => cpuMs(child))].reduce((sum, ms) => sum + ms);
+    return [...ticks.map((tick) => Number(tick) * 10), ...children.map((child) => cpuMs(child))].reduce(
+      (sum, ms) => sum + ms,
+    );
   } catch (error) {
     // A child has just ended.
     if (pid === String(dev.pid)) throw error;

@@ -1,13 +1,13 @@
-import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
 import { OutputError } from "../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { readTextFile } from "../schema-file.ts";
-import { compile, compiledPath } from "./compiler.ts";
+import { compile, possibleImports } from "./compile.ts";
 import { Generator } from "./generator.ts";
 import type { Program } from "./program.ts";
+import { checkTypes } from "./type-check.ts";
 
 /** Turns the sources of a project into a program. */
 export class Builder {
@@ -15,7 +15,7 @@ export class Builder {
   readonly #output: CommandOutput;
   readonly #generator: Generator;
   #sources: readonly string[] = [];
-  #lacksSources = false;
+  #hasChecked = true;
 
   constructor(entry: string, output: CommandOutput) {
     this.#entry = entry;
@@ -28,9 +28,7 @@ export class Builder {
     const outs = this.#generator.tasks.map(({ out }) => resolve(out));
     const isGenerated = (file: string) => outs.includes(dirname(file)) && isFromGenerator(file);
     const sources = [resolve(this.#entry), ...this.#sources].filter((file) => !isGenerated(file));
-    // An import that is missing is in no list of the compiler, so its creation shows only in a folder.
-    const folders = this.#lacksSources ? foldersAround(sources).filter((folder) => !outs.includes(folder)) : [];
-    return [resolve("package.json"), ...this.#generator.inputs, ...sources, ...folders];
+    return [resolve("package.json"), resolve("tsconfig.json"), ...this.#generator.inputs, ...sources];
   }
 
   /** Returns `undefined` after it has printed the errors. */
@@ -45,35 +43,35 @@ export class Builder {
   }
 
   async #build(): Promise<Program | undefined> {
-    const { scripts = {}, type } = await readPackage();
-    if (type !== "module" && !this.#entry.endsWith(".mts"))
-      throw new CommandError('dev needs "type": "module" in package.json');
-    if (!(await this.#generator.run(scripts))) return undefined;
-    const { modules, inputs } = await compile(this.#entry, this.#output);
-    // A compiler that stops at its configuration lists no sources.
-    this.#sources = modules === undefined ? [...new Set([...this.#sources, ...inputs])] : inputs;
-    this.#lacksSources = modules === undefined;
-    if (modules === undefined) return undefined;
+    const { print, printError, paintError } = this.#output;
+    if (!(await this.#generator.run(await readScripts()))) return undefined;
+    const isColourful = paintError("error", "") !== "";
+    const [types, compiled] = await Promise.all([
+      checkTypes(this.#entry, isColourful),
+      compile(this.#entry, isColourful),
+    ]);
+    if (types === undefined && this.#hasChecked)
+      print("Types are not checked: that needs typescript and a tsconfig.json.");
+    this.#hasChecked = types !== undefined;
+    if (typeof compiled === "string" || types?.errors !== undefined) {
+      this.#sources = possibleImports([resolve(this.#entry), ...this.#sources, ...(types?.inputs ?? [])]);
+      printError(types?.errors ?? String(compiled));
+      return undefined;
+    }
+    this.#sources = [...Object.keys(compiled.imports).map((path) => resolve(path)), ...(types?.inputs ?? [])];
     // Only runService takes the store from hawser dev. Another program would use its real data.
-    if (!Object.values(modules).some((code) => /\brunService\b/.test(code)))
+    if (!Object.values(compiled.modules).some((code) => /\brunService\b/.test(code)))
       throw new CommandError(`${this.#entry} does not call runService, so hawser dev cannot give it a store`);
-    const definitions = this.#generator.tasks.map(({ out }) => relative(".", join(out, "service.js")));
-    const others = createHash("sha256");
-    for (const file of inputs)
-      if (/\.([cm]?js|json)$/.test(file) && existsSync(file)) others.update(readFileSync(file));
-    return {
-      entry: relative(".", compiledPath(this.#entry)),
-      modules,
-      definitions: definitions.filter((path) => path in modules),
-      othersDigest: others.digest("hex"),
-    };
+    const services = this.#generator.tasks.map(({ out }) => resolve(out, "service.ts"));
+    const definitions = Object.keys(compiled.modules).filter((path) => services.includes(resolve(path)));
+    return { ...compiled, definitions };
   }
 }
 
-async function readPackage(): Promise<{ readonly scripts?: Record<string, unknown>; readonly type?: unknown }> {
+async function readScripts(): Promise<Readonly<Record<string, unknown>>> {
   const text = await readTextFile("package.json");
   try {
-    return Object(JSON.parse(text));
+    return Object(JSON.parse(text)?.scripts);
   } catch (cause) {
     throw new CommandError(`package.json is not JSON: ${(cause as Error).message}`, { cause });
   }
@@ -81,17 +79,5 @@ async function readPackage(): Promise<{ readonly scripts?: Record<string, unknow
 
 /** A project may keep modules of its own in the folder of an output. */
 function isFromGenerator(file: string): boolean {
-  return !existsSync(file) || sourceOfGenerated(readFileSync(file, "utf8")) !== undefined;
-}
-
-/** The folders of these files, and all folders below them. The project's own folder is too busy, with logs and data. */
-function foldersAround(files: readonly string[]): readonly string[] {
-  const folders = new Set(
-    files.map(dirname).filter((folder) => folder.startsWith(resolve() + sep) && existsSync(folder)),
-  );
-  for (const folder of folders) {
-    for (const entry of readdirSync(folder, { withFileTypes: true }))
-      if (entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name)) folders.add(join(folder, entry.name));
-  }
-  return [...folders];
+  return existsSync(file) && sourceOfGenerated(readFileSync(file, "utf8")) !== undefined;
 }

@@ -3,6 +3,7 @@ import { checkRowLength, Database } from "../../runtime/service/database.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { rowName } from "../../runtime/service/row-fit.ts";
 import { bytesOf, textOf } from "../../runtime/service/row-text.ts";
+import { ServiceMessages } from "../../runtime/service/service-messages.ts";
 import type { StoredTable } from "../../runtime/service/stored-table.ts";
 import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
 import { restored, viewOf } from "../../runtime/service/table-snapshots.ts";
@@ -41,6 +42,7 @@ type SystemMessage = NonNullable<ReturnType<typeof systemRowIn>>;
 
 class Carry {
   readonly #old: Database;
+  readonly #oldMessages: ServiceMessages;
   readonly #new: Database;
   readonly #schemaVersion: number;
   readonly #frames: FrameCarrier;
@@ -54,6 +56,7 @@ class Carry {
 
   constructor(old: Database, to: ServiceDefinition, schemaVersion: number) {
     this.#old = old;
+    this.#oldMessages = new ServiceMessages(old.definition);
     this.#new = new Database(to);
     this.#schemaVersion = schemaVersion;
     this.#frames = new FrameCarrier(old.definition, to, (text) => this.#changes.add(text));
@@ -236,6 +239,8 @@ class Carry {
   }
 
   #plain(family: "result" | "serverRequest", frame: Uint8Array, change: string): Uint8Array | undefined {
+    // The answer to a worker's report is hawser's own, and no message of the schema.
+    if (this.#oldMessages.tryDecode(family, frame) === undefined) return frame;
     try {
       return this.#frames.plain(family, frame);
     } catch {

@@ -8,7 +8,7 @@ const ROOT = ".hawser";
 
 /** The paths of all that `hawser dev` keeps in a project. They are absolute, because a program may change its working directory. */
 export const devFolder: Readonly<
-  Record<"root" | "data" | "carried" | "uncarried" | "previous" | "unseeded" | "build" | "token", string>
+  Record<"root" | "data" | "carried" | "uncarried" | "previous" | "unseeded" | "tsconfig" | "token", string>
 > = {
   root: resolve(ROOT),
   data: resolve(ROOT, "data"),
@@ -20,7 +20,7 @@ export const devFolder: Readonly<
   previous: resolve(ROOT, "previous"),
   /** An empty file that is there from the creation of a store until its seed is in it. */
   unseeded: resolve(ROOT, "unseeded"),
-  build: resolve(ROOT, "build"),
+  tsconfig: resolve(ROOT, "tsconfig.json"),
   token: resolve(ROOT, "operator-token"),
 };
 

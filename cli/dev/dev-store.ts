@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
+import type { Entry } from "../../runtime/engine/consensus.ts";
 import {
   mayChangeState,
   openDirectorySource,
@@ -10,7 +11,6 @@ import {
 import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { dataFile } from "../../runtime/engine/lmdb/lmdb-data-file.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
-import type { Entry } from "../../runtime/engine/consensus.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
@@ -85,7 +85,7 @@ async function changedDefinition(
   own: ServiceDefinition,
 ): Promise<ServiceDefinition | undefined> {
   const catalogsOf = ({ modules, definitions }: Program) =>
-    definitions.flatMap((path) => [modules[path], modules[path.replace(/service\.js$/, "catalog.js")]]);
+    definitions.flatMap((path) => [modules[path], modules[path.replace(/service\.ts$/, "catalog.ts")]]);
   if (isDeepStrictEqual(catalogsOf(former), catalogsOf(program))) return undefined;
   const load = loaderOf(former, "former");
   const all = await Promise.all(
@@ -121,7 +121,11 @@ async function readStore(needsRecords: boolean) {
 }
 
 /** `tail` are the entries after the snapshot. They change nothing, but clients may have seen their indexes. */
-async function writeStore(directory: string, records: readonly SnapshotRecord[], tail: readonly Entry[]): Promise<void> {
+async function writeStore(
+  directory: string,
+  records: readonly SnapshotRecord[],
+  tail: readonly Entry[],
+): Promise<void> {
   const format = records.some(({ type }) => type === "Service") ? 2 : 1;
   async function* chunks(): AsyncGenerator<Uint8Array> {
     let [from, bytes] = [0, 0];

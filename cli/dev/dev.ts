@@ -1,5 +1,4 @@
 import { type Command, CommandError, parseOptions } from "../command.ts";
-import { requirePeers } from "../schema-file.ts";
 
 export const devCommand: Command = {
   name: "dev",
@@ -33,7 +32,7 @@ Example:
     const [entry = "src/server.ts", ...more] = positionals;
     if (more.length > 0) throw new CommandError(`dev takes one module, got ${positionals.join(" ")}`);
     const { seed: seeds = [], reset = false, "accept-loss": acceptsLoss = false, inspect = false } = values;
-    const { runLoop } = await requirePeers(() => import("./loop.ts"));
+    const { runLoop } = await import("./loop.ts");
     return runLoop({ entry, args: args.slice(end + 1), seeds, reset, acceptsLoss, inspect }, output);
   },
 };

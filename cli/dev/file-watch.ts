@@ -17,7 +17,7 @@ export class FileWatch {
 
   /**
    * Replaces the list. A file that is new in it counts as saved if it has changed after `readAtUnixMs`, because a build has read it
-   * before this call. A file need not exist, and a folder changes with its names.
+   * before this call. A file need not exist; a folder changes with its names.
    */
   watch(paths: Iterable<string>, readAtUnixMs: number): void {
     const stampBefore = (path: string) => {

@@ -4,8 +4,10 @@ import { join } from "node:path";
 /** The compiled code of a server. It does not change with the sources, so it can run again later. Paths begin at the project. */
 export interface Program {
   readonly entry: string;
-  /** The code of each module, by the path that it would have beside its source. */
+  /** The code of each module in TypeScript. */
   readonly modules: Readonly<Record<string, string>>;
+  /** For each file of the project: the files that its imports mean, by their specifiers. */
+  readonly imports: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The generated modules that export the `definition` of a service. */
   readonly definitions: readonly string[];
   /** Stands for the imported files that are not compiled, such as JSON, so that a change of them gives another program. */

@@ -6,13 +6,14 @@ import { on } from "node:events";
 import { register } from "node:module";
 import { resolve } from "node:path";
 import { loadLmdb } from "../../runtime/engine/lmdb/lmdb-files.ts";
+import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { development } from "../../runtime/run/development.ts";
-import "../../runtime/run/index.ts";
+
 import { CLUSTER_SETTINGS } from "../../runtime/run/membership.ts";
 import type { ProgramOptions } from "../../runtime/run/options.ts";
 import type { SettingName } from "../../runtime/run/setting-table.ts";
 import type { Settings } from "../../runtime/run/settings.ts";
-import "../../runtime/service/index.ts";
+import "../../runtime/index.ts";
 import type { CarryTarget } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";
@@ -47,7 +48,11 @@ async function run(order: LoadOrder): Promise<void> {
   process.setSourceMapsEnabled(true);
   // Without this a program that never calls runService would wait for ever.
   process.channel?.unref();
-  await loaderOf(program)(program.entry);
+  await loaderOf(program)(program.entry).catch((error: unknown) => {
+    // The stack of a missing handler shows only hawser's own code.
+    if (!(error instanceof InvalidArgumentError)) throw error;
+    process.stderr.write(`${error.message}\n`, () => process.exit(2));
+  });
 }
 
 async function prepare(order: LoadOrder, options: ProgramOptions, settings: Settings): Promise<ProgramOptions> {

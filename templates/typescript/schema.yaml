@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=node_modules/hawser/schema/meta-schema.json
 #
-# The service: what it stores, and what clients may ask. After a change run `npm start`. It generates src/generated, and
+# The service: what it stores, and what clients may ask. At each save `npm run dev` generates src/generated, and
 # the compiler shows what src/warehouse.ts lacks. node_modules/hawser/docs/reference/schema.md describes this language.
 
 protocol: stock

@@ -16,7 +16,11 @@ const MAIL = "fields: { to: Text, from: Text? }";
 
 /** A store with rows, a timer, a timer that repeats, a failed job with another one in its line, a waiting job and a key. */
 const stored = await (async () => {
-  const { machine, log } = beginTest(() => clubOf(built), { codec: built.clientCodec(1), twin: false, expectedErrors: /./ });
+  const { machine, log } = beginTest(() => clubOf(built), {
+    codec: built.clientCodec(1),
+    twin: false,
+    expectedErrors: /./,
+  });
   const session = await machine.session();
   await runner((command) => session.submit(command, { idempotencyKey: "once" }))(({ tables, timers, work }) => {
     for (const id of [1, 300]) tables.users.put({ id, mail: "ann@example.com" });
@@ -34,14 +38,15 @@ const stored = await (async () => {
 
 async function carry(edits: readonly (readonly [string, string])[], own: Own = {}) {
   for (const [old] of edits) expect(SCHEMA).toContain(old);
-  const next = await build(edits.reduce((text, [old, now]) => text.replaceAll(old, now), SCHEMA));
+  const next = await build(edits.reduce((text, [old, now]) => text.replaceAll(old, () => now), SCHEMA));
   const { records, changes, misfits } = await carrySnapshot(stored, built.definition, clubOf(next, own));
   async function* chunks() {
     yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 2);
   }
   const backup = backupFrames(chunks(), START);
   const machine = await replay(() => clubOf(next, own), { backup, codec: next.clientCodec(1), expectedErrors: /./ });
-  const session = await machine.session();
+  // The first session gets the id of the stored one.
+  const session = await machine.session().then(() => machine.session());
   const run = runner((command) => session.submit(command));
   const rows = (table: string) => run(({ tables }) => tables[table as "users"].range());
   return { changes, misfits, records, machine, session, run, rows };
@@ -67,9 +72,17 @@ test("fields are found by their names, and new ones are absent or get an empty v
 });
 
 test("a renamed field, table or job keeps its data, and tables that swap their tags keep theirs", async () => {
-  const renamed = await carry([["paid", "spent"], ["users:", "people:"], ["Mail:", "Letter:"], ["ask: Mail", "ask: Letter"]], {
-    work: { Letter: {} },
-  });
+  const renamed = await carry(
+    [
+      ["paid", "spent"],
+      ["users:", "people:"],
+      ["Mail:", "Letter:"],
+      ["ask: Mail", "ask: Letter"],
+    ],
+    {
+      work: { Letter: {} },
+    },
+  );
   expect(await renamed.rows("counts")).toMatchObject([{ spent: 500 }]);
   expect(await renamed.rows("people")).toHaveLength(2);
   expect((await renamed.session.takeWork("Letter"))?.piece).toEqual({ type: "Letter", to: "waiting" });
@@ -78,22 +91,36 @@ test("a renamed field, table or job keeps its data, and tables that swap their t
     "rows of counts keep the values of paid as spent (1)",
     "jobs of Mail now belong to Letter (3)",
   ]);
-  const swapped = await carry([["users: { tag: 1", "users: { tag: 2"], ["counts: { tag: 2", "counts: { tag: 1"]]);
-  expect([(await swapped.rows("users")).length, (await swapped.rows("counts")).length, swapped.changes]).toEqual([2, 1, []]);
+  const swapped = await carry([
+    ["users: { tag: 1", "users: { tag: 2"],
+    ["counts: { tag: 2", "counts: { tag: 1"],
+  ]);
+  expect([(await swapped.rows("users")).length, (await swapped.rows("counts")).length, swapped.changes]).toEqual([
+    2,
+    1,
+    [],
+  ]);
 });
 
 test.each([
-  ["a value", [USER, "struct: { id: { type: u8, example: 1, doc: An id. }, mail: Text }"], "id: "],
+  ["a value", [USER, "struct: { id: { type: u8, example: 1, doc: An id. }, mail: Text }"], "id is 300"],
   ["a key", ["row: User, key: [id]", "row: User, key: [mail]"], "another row has the same new key"],
-  ["a unique index", ["row: User, key: [id]", "row: User, key: [id], indexes: { one: { fields: [mail], unique: true } }"], "users.one is unique"],
+  [
+    "a unique index",
+    ["row: User, key: [id]", "row: User, key: [id], indexes: { one: { fields: [mail], unique: true } }"],
+    "users.one is unique",
+  ],
 ] as const)("a row is named and left out if %s does not fit", async (_, edit, problem) => {
   const { misfits, rows } = await carry([edit]);
-  expect(misfits).toEqual([expect.stringContaining(`rows of users do not fit (1); the row [ 300 ] of users: ${problem}`)]);
+  expect(misfits).toEqual([
+    expect.stringContaining(`rows of users do not fit (1); the row [ 300 ] of users: ${problem}`),
+  ]);
   expect(await rows("users")).toMatchObject([{ id: 1 }]);
 });
 
 test("timers, jobs and keys follow the schema", async () => {
-  const fired: unknown[] = [];
+  // The twin makes each call too.
+  const fired = new Map<number, unknown>();
   const { changes, misfits, machine, session, records } = await carry(
     [
       [MAIL, "fields: { urgency: N, to: Text }"],
@@ -101,14 +128,13 @@ test("timers, jobs and keys follow the schema", async () => {
       ["  Text:", "  Big: { type: u64, example: 1, doc: Big. }\n  Text:"],
       ["Done: { tag: 1", "Done: { tag: 9"],
     ],
-    { timers: { tick: (key) => void fired.push(key) } },
+    { timers: { tick: (key, { id }) => void fired.set(id, key) } },
   );
   expect([changes, misfits]).toEqual([["jobs of Mail get 0 in the field urgency (3)"], []]);
   expect((await session.takeWork("Mail"))?.piece).toEqual({ type: "Mail", urgency: 0, to: "waiting" });
   expect(records.find((record) => record.type === "Key")?.result).toEqual(Uint8Array.of(1, 9));
   await machine.advance(11_000);
-  expect(new Set(fired)).toEqual(new Set([1n, 300n]));
-  expect(fired).toHaveLength(3);
+  expect([...fired.values()]).toEqual([1n, 300n, 300n]);
 });
 
 test("what the schema no longer has is dropped and counted, and a key stays without its answer", async () => {
@@ -129,7 +155,6 @@ test("what the schema no longer has is dropped and counted, and a key stays with
       "rows of users are dropped with their table (2)",
       "jobs of Mail are dropped with their message (3)",
       "timers of tick are dropped with their kind (2)",
-      "commands of sessions lose their kept answers, so a repetition gets an error (1)",
       "idempotency keys lose their kept answers, so a repetition gets an error (1)",
     ],
     [],
@@ -139,7 +164,12 @@ test("what the schema no longer has is dropped and counted, and a key stays with
 });
 
 test("a job that does not fit takes its line with it", async () => {
-  const { misfits, session } = await carry([[MAIL, "fields: { to: { type: Text, pattern: '^[qw]', example: w } }"]]);
-  expect(misfits).toEqual([expect.stringMatching(/^jobs of Mail do not fit \(1\); job 1: /), "jobs wait in the line of a job that is dropped (1)"]);
+  const { misfits, session } = await carry([
+    [MAIL, "fields: { to: { type: Text, pattern: '^[qw][a-z]*$', example: w } }"],
+  ]);
+  expect(misfits).toEqual([
+    expect.stringMatching(/^jobs of Mail do not fit \(1\); job 1: /),
+    "jobs wait in the line of a job that is dropped (1)",
+  ]);
   expect((await session.takeWork("Mail"))?.piece).toEqual({ type: "Mail", to: "waiting" });
 });

@@ -65,7 +65,10 @@ test("a client and its watch go on while handlers and rows change, and errors le
   expect(client.sessionId).toBe(sessionId);
   expect(await add(project, "apples", 5, { "Idempotency-Key": "first" })).toEqual({ type: "Done", count: 5 });
   expect(await read(project, "apples")).toBe(105);
-  expect(project.read("python/generated/messages.py")).toContain("place");
+  const inPython = readdirSync(project.path("python/generated"), { recursive: true, encoding: "utf8" });
+  expect(
+    inPython.some((name) => name.endsWith(".py") && /\bplace: /.test(project.read(`python/generated/${name}`))),
+  ).toBe(true);
 
   for (const [file, old, text, error] of [
     ["schema.yaml", "row: Shelf", "row: Shelve", "Shelve"],

@@ -113,7 +113,9 @@ class World {
   step(event: LoopEvent): void {
     if (event.type === "saved") this.newest += 1;
     for (const effect of this.core.step(event, 0)) this.#perform(effect);
-    const users = [...this.processes.values()].filter(({ stage }) => ["starting", "serving", "stopping"].includes(stage));
+    const users = [...this.processes.values()].filter(({ stage }) =>
+      ["starting", "serving", "stopping"].includes(stage),
+    );
     expect(users.length).toBeLessThanOrEqual(1);
   }
 
@@ -128,7 +130,7 @@ class World {
       return program !== undefined;
     }
     const asks = fault === "needsReplay" && own.stage === "starting" && own.program !== "stored";
-    const type = asks ? "needsReplay" : ((!fault && NEXT[own.stage]) || "ended");
+    const type = asks ? "needsReplay" : (!fault && NEXT[own.stage]) || "ended";
     if (type === "ended") this.processes.delete(process);
     own.stage = asks ? "loaded" : type;
     this.step({ type, process });
@@ -140,7 +142,8 @@ class World {
       expect(this.building).toBeUndefined();
       this.building = this.newest;
     } else if (effect.type === "exit") this.hasExited = true;
-    else if (effect.type === "launch") this.processes.set(effect.process, { program: effect.program, stage: "loading" });
+    else if (effect.type === "launch")
+      this.processes.set(effect.process, { program: effect.program, stage: "loading" });
     else if ("process" in effect) {
       const own = this.processes.get(effect.process);
       if (effect.type !== "kill") expect(own?.stage).toBe(effect.type === "start" ? "loaded" : "serving");
@@ -169,6 +172,5 @@ test("after any saves and faults one process has the store, a good save is serve
       for (let turn = 0; world.advance(turn); turn++);
       expect([world.hasExited, world.processes.size]).toEqual([true, 0]);
     }),
-    
   );
 });

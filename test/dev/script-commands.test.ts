@@ -4,7 +4,13 @@ import { generateArguments } from "../../cli/dev/script-commands.ts";
 
 test.each([
   ["hawser check a.yaml && hawser generate a.yaml --out src/g", [["a.yaml", "--out", "src/g"]]],
-  ["npx hawser generate a --out=\"my files\";hawser generate 'b$' --out x", [["a", "--out=my files"], ["b$", "--out", "x"]]],
+  [
+    "npx hawser generate a --out=\"my files\";hawser generate 'b$' --out x",
+    [
+      ["a", "--out=my files"],
+      ["b$", "--out", "x"],
+    ],
+  ],
   ['echo "hawser generate a" && prettier $FILES', []],
   ["hawser generate $SCHEMA --out x", undefined],
   ['hawser generate "%SCHEMA%" --out x', undefined],

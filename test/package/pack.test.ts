@@ -228,6 +228,7 @@ describe("hawser", () => {
     const { stdout, status } = hawser("--help");
     expect(stdout.match(/(?<=^ {2})[a-z]+(?= {2})/gm)).toEqual([
       "init",
+      "dev",
       "generate",
       "watch",
       "check",

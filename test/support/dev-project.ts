@@ -98,8 +98,9 @@ export class DevRun {
 
   /** Waits for a text, and returns all that was printed since the last call. */
   async prints(text: string): Promise<string> {
-    await expect.poll(() => this.printed.slice(this.#readUpTo), { interval: 100 }).toContain(text);
+    await expect.poll(() => this.#isClosed || this.printed.includes(text, this.#readUpTo)).toBe(true);
     const printed = this.printed.slice(this.#readUpTo);
+    expect(printed).toContain(text);
     this.#readUpTo = this.printed.length;
     return printed;
   }

@@ -1,0 +1,76 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, isAbsolute, join, parse, resolve, sep } from "node:path";
+import { text } from "node:stream/consumers";
+import { ts } from "ts-morph";
+import { devFolder } from "./dev-folder.ts";
+
+export interface TypeCheck {
+  /** What the compiler has printed; `undefined` if it has found no error. */
+  readonly errors: string | undefined;
+  /** The files that the compiler has read. Installed packages are left out. */
+  readonly inputs: readonly string[];
+}
+
+/**
+ * Checks a module and all that it imports by the project's own compiler and tsconfig.json. So an error in a test or a client does not
+ * hold the server back. Returns `undefined` if the project lacks either.
+ */
+export async function checkTypes(entry: string, isColourful: boolean): Promise<TypeCheck | undefined> {
+  const compiler = compilerPath();
+  if (compiler === undefined || !existsSync("tsconfig.json")) return undefined;
+  const configs = writeConfig(entry);
+  const args = [compiler, "--project", devFolder.tsconfig, "--listFiles", "--pretty", String(isColourful)];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const [printed, [exitCode]] = await Promise.all([text(child.stdout), once(child, "close")]);
+  const lines = printed.split(/\r?\n/);
+  const files = new Set(lines.filter((line) => isAbsolute(line) && /\.([cm]?[jt]sx?|json)$/.test(line)));
+  const errors = lines.filter((line) => !files.has(line)).join("\n");
+  const inputs = [...configs, ...files].map((file) => resolve(file)).filter(isOwn);
+  return { errors: exitCode === 0 ? undefined : errors.trim(), inputs };
+}
+
+/** Returns the files that the project's configuration consists of. */
+function writeConfig(entry: string): readonly string[] {
+  const own = resolve("tsconfig.json");
+  const configs = new Set([own]);
+  const readFile = (file: string) => {
+    configs.add(file);
+    return ts.sys.readFile(file);
+  };
+  // The project's compiler reports what is wrong with the file.
+  const host = { ...ts.sys, readFile, onUnRecoverableConfigFileDiagnostic() {} };
+  // Nothing imports a file that declares globals.
+  const declarations = ts
+    .getParsedCommandLineOfConfigFile(own, {}, host)
+    ?.fileNames.filter((file) => /\.d\.[cm]?ts$/.test(file));
+  const compilerOptions = {
+    noEmit: true,
+    emitDeclarationOnly: false,
+    composite: false,
+    incremental: true,
+    tsBuildInfoFile: "tsconfig.tsbuildinfo",
+    // The default would be the folder of this configuration.
+    rootDir: parse(own).root,
+  };
+  const files = [resolve(entry), ...(declarations ?? [])];
+  writeFileSync(devFolder.tsconfig, JSON.stringify({ extends: own, compilerOptions, files, include: [] }));
+  return [...configs];
+}
+
+function compilerPath(): string | undefined {
+  try {
+    return join(dirname(createRequire(resolve("package.json")).resolve("typescript/package.json")), "bin", "tsc");
+  } catch {
+    return undefined;
+  }
+}
+
+/** A linked hawser is no part of the project, although its path has no node_modules. */
+function isOwn(file: string): boolean {
+  return !file.split(sep).includes("node_modules") && !file.startsWith(LINKED_HAWSER);
+}
+
+const LINKED_HAWSER = join(dirname(createRequire(import.meta.url).resolve("hawser/package.json")), "dist", sep);
