@@ -80,10 +80,6 @@ test("the manual has a way for each package manager, by a file and from git", ()
   expect(managers).toEqual(["npm install", "pnpm add", "yarn add", "npm install", "pnpm add", "yarn add"]);
 });
 
-test("the README installs hawser in the same way", () => {
-  expect(readFileSync(join(root, "README.md"), "utf8")).toContain(byNpm.replace(pack, ""));
-});
-
 test("a project of an earlier hawser init is upgraded, and keeps the packages that it lists itself", {
   timeout: minutes,
 }, () => {

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -32,4 +33,14 @@ test.each([
   const read = (name: string) => JSON.parse(readFileSync(join(import.meta.dirname, "../..", name), "utf8"));
   const { version, dependencies } = read("package.json");
   expect(read(file).packages[path]).toMatchObject({ version, dependencies });
+});
+
+test("the manual names the packed file of this version", () => {
+  const root = join(import.meta.dirname, "../..");
+  const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const named = execFileSync("git", ["grep", "-ohE", "hawser-[0-9.]+tgz", "--", "*.md"], {
+    cwd: root,
+    encoding: "utf8",
+  });
+  expect(new Set(named.trim().split("\n"))).toEqual(new Set([`hawser-${version}.tgz`]));
 });

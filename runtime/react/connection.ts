@@ -1,0 +1,152 @@
+import { type Client, connect } from "../client/client.ts";
+import type { BytesCodec, ClientCodec } from "../client/codec.ts";
+import type { ConnectOptions } from "../client/options.ts";
+import { tabSession } from "../client/tab-session.ts";
+import { isSessionError, RequestError } from "../protocol/shared/errors.ts";
+import { type WebSocketOptions, webSocket } from "../transport/websocket/client.ts";
+import { type DroppableTransport, droppable } from "./droppable-transport.ts";
+import { SharedWatches } from "./shared-watches.ts";
+
+/**
+ * - `connecting`: there is no client yet. The attempts go on until a server answers.
+ * - `connected`: the client has a connection.
+ * - `reconnecting`: the client has lost its connection, and gets another by itself. Calls wait meanwhile.
+ * - `failed`: the server has refused the client, or the client was closed. A new token or `reconnect()` tries again.
+ * - `off`: the provider is not enabled, or the application has called `client.disconnect()`.
+ */
+export type ConnectionStatus = "connecting" | "connected" | "reconnecting" | "failed" | "off";
+
+/** What `useClient` returns. The object stays the same until one of its values changes. */
+export interface ConnectionState<Codec extends ClientCodec = BytesCodec> {
+  /** The client, from its first connection until it fails. */
+  readonly client: Client<Codec> | undefined;
+  readonly status: ConnectionStatus;
+  /** Why the connection has failed, or why it is still `connecting` after `connectTimeoutMs`. */
+  readonly error: Error | undefined;
+  /** Connects again with the newest token, and repeats the watches that have failed. Calls that wait go on. */
+  readonly reconnect: () => void;
+}
+
+/** The client of one provider, for one user. It does nothing before `open`, so React may create one and discard it. */
+export class Connection {
+  readonly watches: SharedWatches = new SharedWatches();
+  /** The state on a server, and so during hydration. */
+  readonly initial: ConnectionState;
+  state: ConnectionState;
+  readonly #options: ConnectOptions;
+  readonly #user: string | undefined;
+  readonly #listeners = new Set<() => void>();
+  #token: WebSocketOptions["token"];
+  #transport: DroppableTransport | undefined;
+  /** Ends the present client, or the attempt to get one. It is set while the connection is open. */
+  #run: AbortController | undefined;
+
+  constructor(options: ConnectOptions, user: string | undefined, isEnabled: boolean) {
+    this.#options = options;
+    this.#user = user;
+    const reconnect = (): void => this.#reconnect();
+    this.initial = { client: undefined, status: isEnabled ? "connecting" : "off", error: undefined, reconnect };
+    this.state = this.initial;
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  /** Another string takes effect at once. Another function does not, because each render may create one. */
+  setToken(token: WebSocketOptions["token"]): void {
+    const isChanged = token !== this.#token && (typeof token !== "function" || typeof this.#token !== "function");
+    this.#token = token;
+    if (isChanged) this.#reconnect();
+  }
+
+  open(): void {
+    this.close();
+    this.#run = new AbortController();
+    const { signal } = this.#run;
+    this.#serve(signal).catch((error: Error) => {
+      if (signal.aborted) return;
+      this.watches.reset(error);
+      this.#show({ client: undefined, status: "failed", error });
+    });
+  }
+
+  close(): void {
+    this.#run?.abort();
+    this.#run = undefined;
+    this.watches.reset();
+    void this.state.client?.close();
+    this.#show(this.initial);
+  }
+
+  #reconnect(): void {
+    const { client, status } = this.state;
+    if (this.#run === undefined) return;
+    if (client === undefined) this.open();
+    // The client's statuses report how the attempt ends.
+    else if (status === "off") client.connect().catch(() => {});
+    else this.#transport?.drop("the application connects again");
+  }
+
+  /** Shows the life of one client. Rejects with the reason of its end. */
+  async #serve(signal: AbortSignal): Promise<void> {
+    const name = takeSessionName(this.#options.members, this.#user, signal);
+    const client = await this.#connect(name, signal);
+    if (signal.aborted) return client.close();
+    this.#show({ client, status: "connected", error: undefined });
+    for await (const news of client.status()) {
+      if (signal.aborted) return;
+      if ("error" in news) throw news.error;
+      if (news.type === "closed")
+        throw new RequestError("ERR_CLOSED", "not-applied", news.reason ?? "the client is closed");
+      if (news.type === "connected") {
+        this.watches.connected(client);
+        this.#show({ status: "connected" });
+      } else if (news.type === "connecting" || news.type === "disconnected") {
+        this.#show({ status: news.type === "disconnected" && news.retryInMs === undefined ? "off" : "reconnecting" });
+      }
+    }
+  }
+
+  async #connect(name: string, signal: AbortSignal): Promise<Client> {
+    const token = async (): Promise<string> => {
+      const given = typeof this.#token === "function" ? await this.#token() : this.#token;
+      return given ?? "";
+    };
+    const transport = droppable(webSocket({ token }));
+    this.#transport = transport;
+    for (;;) {
+      // A page without https or storage has no session of its tab. It begins a new session at each load.
+      const tab = await tabSession(name).catch(() => ({}));
+      try {
+        return await connect({ ...this.#options, ...tab, transport, renewSession: true, signal });
+      } catch (error) {
+        if (signal.aborted || !isSessionError(error) || error.code !== "ERR_CONNECT_TIMEOUT") throw error;
+        this.#show({ error });
+      }
+    }
+  }
+
+  #show(change: Partial<ConnectionState>): void {
+    if (Object.entries(change).every(([key, value]) => Reflect.get(this.state, key) === value)) return;
+    this.state = { ...this.state, ...change };
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+/**
+ * Names a session of the tab, and reserves the name until `signal` fires. Two providers with the same name would take the
+ * session from each other.
+ */
+function takeSessionName(members: ConnectOptions["members"], user: string | undefined, signal: AbortSignal): string {
+  for (let number = 1; ; number++) {
+    const name = `hawser ${JSON.stringify([members, user, number])}`;
+    if (takenNames.has(name)) continue;
+    takenNames.add(name);
+    signal.addEventListener("abort", () => takenNames.delete(name));
+    return name;
+  }
+}
+
+const takenNames = new Set<string>();

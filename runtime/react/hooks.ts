@@ -1,0 +1,207 @@
+import {
+  createContext,
+  createElement,
+  type ReactElement,
+  type ReactNode,
+  useContext,
+  useEffect,
+  useMemo,
+  useState,
+  useSyncExternalStore,
+} from "react";
+import {
+  type AnswerOf,
+  type Asking,
+  type BytesCodec,
+  type ClientCodec,
+  checkCodec,
+  encoded,
+  type QueryOf,
+  type QueryResultOf,
+} from "../client/codec.ts";
+import type { ConnectOptions } from "../client/options.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { checkKeys, describe } from "../shell/check-options.ts";
+import { Connection, type ConnectionState } from "./connection.ts";
+import { failedWatch, LOADING, SKIPPED, type WatchState } from "./shared-watches.ts";
+
+/** Options of `createHooks`. They mean the same as for `connect`. */
+export type HooksOptions<Codec extends ClientCodec = BytesCodec> = Pick<
+  ConnectOptions<Codec>,
+  "codec" | "capabilities" | "sessionTimeoutMs" | "connectionTimeoutMs" | "requestTimeoutMs" | "connectTimeoutMs"
+>;
+
+/** Props of `ClientProvider`. */
+export interface ClientProviderProps {
+  /** Names and addresses of the members: `{ a: "wss://example.com/hawser" }`. Other members get a new client. */
+  readonly members: Readonly<Record<string, string>>;
+  /**
+   * Proves who the user is. A function is called before each connection. Another string takes effect at once, by a new
+   * connection. Default: none.
+   */
+  readonly token?: string | (() => string | Promise<string>) | undefined;
+  /**
+   * Any name for the owner of the token; the server never sees it. Another user gets a new client, and none of the earlier
+   * answers. Without `user`, each new string in `token` counts as another user.
+   */
+  readonly user?: string | undefined;
+  /** `false` keeps the provider from connecting, as before a login. Default: true. */
+  readonly enabled?: boolean | undefined;
+  readonly children?: ReactNode;
+}
+
+/** Options of `useWatch`. */
+export interface UseWatchOptions {
+  /** Whether the answer to the previous query stays in `data`, as stale, while a changed query loads. Default: false. */
+  readonly keepPrevious?: boolean | undefined;
+}
+
+/** A provider and its hooks, with the types of one codec. */
+export interface Hooks<Codec extends ClientCodec = BytesCodec> {
+  /**
+   * Has one client for all components within it. It connects when it mounts, and closes the client when it unmounts.
+   *
+   * @example
+   * ```tsx
+   * <ClientProvider members={{ a: "wss://example.com/hawser" }} user={login.name} token={login.token}>
+   *   <Shop />
+   * </ClientProvider>
+   * ```
+   */
+  readonly ClientProvider: (props: ClientProviderProps) => ReactElement;
+  /**
+   * Returns the client and the state of its connection. Throws `InvalidArgumentError` outside `ClientProvider`.
+   *
+   * @example
+   * ```tsx
+   * const { client, status } = useClient();
+   * const add = () => client?.submit({ type: "Add", item: "apples", count: 1 });
+   * return <button disabled={status !== "connected"} onClick={add}>Add</button>;
+   * ```
+   */
+  readonly useClient: () => ConnectionState<Codec>;
+  /**
+   * Returns the newest answer to a query, and renders again at each change. Queries are compared by their content, and
+   * `undefined` watches nothing. Throws `InvalidArgumentError` outside `ClientProvider`.
+   *
+   * @example
+   * ```tsx
+   * const { data, error } = useWatch({ type: "Read", item });
+   * return <p>{error?.message ?? data?.count ?? "Loading"}</p>;
+   * ```
+   */
+  readonly useWatch: <Type extends string = string>(
+    query: Asking<QueryOf<Codec>, Codec["queryResult"], Type> | undefined,
+    options?: UseWatchOptions,
+  ) => WatchState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>>;
+}
+
+/**
+ * Creates the provider and the hooks for one service. Call it once, outside of components. It connects to nothing, so a server
+ * that renders pages may call it too. Throws `InvalidArgumentError` for an unknown option or a wrong codec.
+ *
+ * @example
+ * ```ts
+ * import { createHooks } from "hawser/react";
+ * import { clientCodec } from "./generated/codec.ts";
+ *
+ * export const { ClientProvider, useClient, useWatch } = createHooks({ codec: clientCodec(1) });
+ * ```
+ */
+export function createHooks<Codec extends ClientCodec = BytesCodec>(options: HooksOptions<Codec> = {}): Hooks<Codec> {
+  checkKeys(options, OPTION_KEYS, "the options of createHooks");
+  const codec = checkCodec(options.codec);
+  const Context = createContext<Connection | undefined>(undefined);
+  function useProvided(hook: string): Connection {
+    const connection = useContext(Context);
+    if (connection !== undefined) return connection;
+    throw new InvalidArgumentError(`${hook} needs the ClientProvider of the same createHooks around its component`);
+  }
+  return {
+    ClientProvider(props) {
+      const value = useConnection(options as HooksOptions, props);
+      return createElement(Context.Provider, { value }, props.children);
+    },
+    useClient() {
+      const connection = useProvided("useClient");
+      return useSyncExternalStore(
+        connection.subscribe,
+        () => connection.state,
+        () => connection.initial,
+      ) as unknown as ConnectionState<Codec>;
+    },
+    useWatch(query, { keepPrevious = false } = {}) {
+      const connection = useProvided("useWatch");
+      const state = useSharedWatch(connection, codec, query);
+      return usePrevious(connection, state, keepPrevious) as WatchState<never>;
+    },
+  };
+}
+
+/** Another user gets another connection in the same render, so no render has the new user with the old answers. */
+function useConnection(
+  options: HooksOptions,
+  { members, token, user, enabled = true }: ClientProviderProps,
+): Connection {
+  if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
+    throw wrongOption("token", `is ${describe(token)}, it must be a string, a function or undefined`);
+  }
+  const key = JSON.stringify([members, user, user === undefined && typeof token === "string" && token, enabled]);
+  // The key stands for the props, because each render may have a new object of members.
+  const connection = useMemo(() => new Connection({ ...options, members }, user, enabled), [key]);
+  useEffect(() => connection.setToken(token), [connection, token]);
+  useEffect(() => {
+    if (enabled) connection.open();
+    return () => connection.close();
+  }, [connection, enabled]);
+  return connection;
+}
+
+function useSharedWatch({ watches }: Connection, codec: ClientCodec, query: unknown): WatchState<unknown> {
+  const key = keyOf(codec, query);
+  // The key stands for the query, which is a new object in each render.
+  const store = useMemo(() => {
+    if (typeof key !== "string") return constantStore(key === undefined ? SKIPPED : failedWatch(key));
+    const subscribe = (listener: () => void) => watches.subscribe(key, query, listener);
+    return { subscribe, state: () => watches.stateOf(key), initial: () => LOADING };
+  }, [watches, String(key)]);
+  return useSyncExternalStore<WatchState<unknown>>(store.subscribe, store.state, store.initial);
+}
+
+function constantStore(state: WatchState<never>) {
+  return { subscribe: () => () => {}, state: () => state, initial: () => state };
+}
+
+/**
+ * The bytes of a query identify it, whatever the order and the types of its fields. A query that cannot be encoded gives an
+ * error and does not throw, because queries often contain what a user is still typing.
+ */
+function keyOf(codec: ClientCodec, query: unknown): string | Error | undefined {
+  try {
+    return query === undefined ? undefined : encoded(codec.query, query, "query").join();
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+/** While `state` loads, adds the last answer that this component has got over the same connection. */
+function usePrevious(connection: Connection, state: WatchState<unknown>, isWanted: boolean): WatchState<unknown> {
+  const [last, setLast] = useState<{ readonly connection?: Connection; readonly data?: unknown }>({});
+  const kept = last.connection === connection ? last.data : undefined;
+  if (isWanted && !state.isLoading && !Object.is(state.data, kept)) setLast({ connection, data: state.data });
+  const previous = isWanted && state.isLoading ? kept : undefined;
+  return useMemo(
+    () => (previous === undefined ? state : { ...state, data: previous, isStale: true }),
+    [state, previous],
+  );
+}
+
+const OPTION_KEYS: readonly (keyof HooksOptions)[] = [
+  "codec",
+  "capabilities",
+  "sessionTimeoutMs",
+  "connectionTimeoutMs",
+  "requestTimeoutMs",
+  "connectTimeoutMs",
+];
