@@ -22,9 +22,15 @@ export class HttpLimits {
   readonly httpWrongTokensPerSecond: number = 100;
   /** Rate at which one caller gets the status 429 without a pause. Ten seconds' worth of them may come at once. */
   readonly httpRefusalsPerSecond: number = 20;
-  /** The mean pause before each further 429. It keeps a caller who ignores `Retry-After` to ten requests a second on a connection. */
+  /**
+   * The mean pause before each 429 beyond `httpRefusalsPerSecond`. It keeps a caller who ignores `Retry-After` to ten
+   * requests a second on a connection.
+   */
   readonly httpRefusalPauseMs: number = 100;
-  /** Number of recent valid tokens that still pass from an address beyond that rate. The hash of each takes 100 bytes. */
+  /**
+   * Number of recent valid tokens that still pass from an address beyond `httpWrongTokensPerSecond`. The hash of each
+   * takes 100 bytes.
+   */
   readonly httpValidTokensMax: number = 131_072;
   /** How long a request waits for the cluster's answer. This outlasts a change of leader, and not a caller's patience. */
   readonly httpCallTimeoutMs: number = 10_000;

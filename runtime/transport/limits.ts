@@ -85,7 +85,10 @@ export class TransportLimits {
    * arrives before a client repeats its request, even at 60 kbit/s.
    */
   readonly longFrameBytes: number = 64 * KiB;
-  /** How long a server waits for that answer, which some peers never give. The longest frame needs this time at 90 kbit/s. */
+  /**
+   * How long a server waits for the receipt of a long frame, which some peers never give. The longest frame needs this
+   * time at 90 kbit/s.
+   */
   readonly receiptTimeoutMs: number = 120_000;
 
   /**

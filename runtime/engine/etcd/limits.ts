@@ -24,7 +24,10 @@ export class EtcdLimits {
    * member takes.
    */
   readonly etcdPatienceMs: number = 20_000;
-  /** Default of the engine's `electionTimeoutMs`. This is longer than etcd usually takes to change its own leader. */
+  /**
+   * Default of the engine's `electionTimeoutMs`, for which members wait for a silent leader. This is longer than etcd
+   * usually takes to change its own leader.
+   */
   readonly etcdElectionTimeoutMs: number = 1_000;
   /** Default of the engine's `storageQuotaBytes`, which is etcd's own default. */
   readonly etcdStorageQuotaBytes: number = 2 * 1024 * MiB;

@@ -3,8 +3,8 @@ export class ClientSessionLimits {
   /** Number of a client's commands and queries without an answer. Further ones fail with `ERR_OVERLOADED`. */
   readonly requestsInFlightMax: number = 10_000;
   /**
-   * Bytes of the payloads of those calls. Further ones fail too. This is half of what may wait on a connection, so
-   * that everything can be sent again on a new one.
+   * Bytes of the payloads of a client's calls without an answer. Further ones fail too. This is half of what may wait
+   * on a connection, so that everything can be sent again on a new one.
    */
   readonly requestBytesInFlightMax: number = 8 * MiB;
   /**

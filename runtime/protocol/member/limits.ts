@@ -47,7 +47,9 @@ export class MemberLimits {
   readonly rollCallTimeoutMs: number = 30_000;
   /** How long a stopping server waits for its last snapshot. */
   readonly stopSnapshotTimeoutMs: number = 20_000;
-  /** The same wait if the snapshot delays the hand-over to another member that runs. */
+  /**
+   * How long a stopping leader waits for its last snapshot if that delays the hand-over to another member that runs.
+   */
   readonly handOverSnapshotTimeoutMs: number = 200;
   /** How long a stopping server waits until all proposed commands are applied and answered. */
   readonly drainTimeoutMs: number = 5_000;
@@ -56,7 +58,10 @@ export class MemberLimits {
    * tenth of this, and zio-raft's clients depend on the name.
    */
   readonly handOverTimeoutMs: number = 2_000;
-  /** The same wait if all clients speak a later version. They find the leader by themselves, so the name only saves time. */
+  /**
+   * How long a stopping leader waits to learn its successor if no client speaks version 1. They find the leader by
+   * themselves, so the name only saves time.
+   */
   readonly handOverShortTimeoutMs: number = 500;
 }
 

@@ -15,7 +15,7 @@ export class ReplicatedLimits {
    * machine.
    */
   readonly workPendingMax: number = 100_000;
-  /** Bytes of the payloads of that work, which every member holds in memory. */
+  /** Bytes of the payloads of unfinished jobs, which every member holds in memory. */
   readonly workPendingBytesMax: number = 256 * MiB;
   /**
    * Number of jobs with one capability that a session holds at a time. This is enough to keep a client busy

@@ -10,8 +10,8 @@ export class ServerEndpointLimits {
   /** Number of server requests that were sent to a client and not acknowledged. Others wait for acknowledgements. */
   readonly serverRequestsInFlightMax: number = 256;
   /**
-   * Bytes of the payloads of those requests. A longer one is sent alone. This is well below the bytes that may wait on
-   * a connection.
+   * Bytes of the payloads of a client's unacknowledged server requests. A longer one is sent alone. This is well below
+   * the bytes that may wait on a connection.
    */
   readonly serverRequestBytesInFlightMax: number = 4 * MiB;
   /**
@@ -29,12 +29,18 @@ export class ServerEndpointLimits {
    * gain nothing, and would let a session delay the others for longer.
    */
   readonly runCommandsMax: number = 256;
-  /** Bytes of the payloads in such a record, for the same reason. A longer command gets its own record. */
+  /**
+   * Bytes of the payloads in one log record. More would let a session delay the others. A longer command gets its own
+   * record.
+   */
   readonly runBytesMax: number = 64 * KiB;
 
   /** An answer of this length is not sent again while it is on its way. A shorter one takes no time even on a slow link. */
   readonly longAnswerBytesMin: number = 4 * KiB;
-  /** Number of a connection's long answers that are remembered for that purpose. This many fill its queue. */
+  /**
+   * Number of a connection's long answers that are remembered, so that they are not sent twice. This many fill its
+   * queue.
+   */
   readonly longAnswersMax: number = 2_048;
   /** The longest pause before a server looks again whether a slow connection can take more answers or work. */
   readonly linkPauseMaxMs: number = 100;
@@ -71,7 +77,10 @@ export class ServerEndpointLimits {
    * log. Workers find a new leader within this time. Timers wait too, until a command comes.
    */
   readonly workGraceMinMs: number = 5_000;
-  /** The same after a long outage, after which a worker returns later. This outlasts a client's `backoffMaxMs`. */
+  /**
+   * How long at most a job's time limit waits for its worker after a long outage. This outlasts a client's
+   * `backoffMaxMs`.
+   */
   readonly workGraceMaxMs: number = 35_000;
   /** Default of the server's `idempotencyKeptMs`: a day, which covers the retries of most callers. */
   readonly idempotencyKeptMs: number = 86_400_000;
@@ -114,15 +123,13 @@ export class ServerEndpointLimits {
    * so a client that does nothing but connect leaves room for others.
    */
   readonly connectionsPerSecond: number = 2_000;
-  /** Default of `admission.perClient.sessionsPerSecond`, with the same reason. */
+  /** Default of `admission.perClient.sessionsPerSecond`. The reason is that of `connectionsPerSecond`. */
   readonly sessionsPerSecond: number = 2_000;
   /**
-   * Number of seconds whose worth of both may arrive at once after a pause. With the rates above this gives
-   * `sessionsMax`: every client of the cluster may be behind one address, and after a restart all of them return
-   * together.
-   *
-   * Requests and bytes have no default rate. `sessionProposalsMax` and the turns of the transport keep one client from
-   * starving the others, and only the operator knows which rate is too much for a service.
+   * Number of seconds whose worth of connections and sessions may arrive at once after a pause. With the rates above
+   * this gives `sessionsMax`: every client of the cluster may be behind one address, and after a restart all of them
+   * return together. Requests and bytes have no default rate. `sessionProposalsMax` and the turns of the transport keep
+   * one client from starving the others, and only the operator knows which rate is too much for a service.
    */
   readonly admissionBurstSeconds: number = 50;
   /**

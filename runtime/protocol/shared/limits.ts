@@ -25,9 +25,12 @@ export class SharedLimits {
   /** Longest time that one extension gives an attempt at work, so that the job of a dead worker comes again within a day. */
   readonly workExtensionMaxMs: number = 86_400_000;
 
-  /** Default of the server's `sessionTimeoutMs`. Deployed peers expect 90 s, which is three keep-alives. */
+  /**
+   * Default of the server's `sessionTimeoutMs`, after which a silent client's session ends. Deployed peers expect three
+   * keep-alives in it.
+   */
   readonly sessionTimeoutMs: number = 90_000;
-  /** Default of the client's `keepAliveIntervalMs`. Deployed peers expect 30 s. */
+  /** Default of the client's `keepAliveIntervalMs`, the time between its signs of life. Deployed peers expect 30 s. */
   readonly keepAliveIntervalMs: number = 30_000;
   /** Default of `resendAfterMs`, after which an unanswered request is sent again. Deployed peers expect 10 s. */
   readonly resendAfterMs: number = 10_000;
