@@ -1,10 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
 import { OutputError } from "../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { readTextFile } from "../schema-file.ts";
 import { compile, possibleImports } from "./compile.ts";
+import { textIfAny } from "./file-watch.ts";
 import { Generator } from "./generator.ts";
 import type { Program } from "./program.ts";
 import { checkTypes } from "./type-check.ts";
@@ -36,7 +36,9 @@ export class Builder {
     try {
       return await this.#build();
     } catch (error) {
-      if (!(error instanceof CommandError || error instanceof OutputError)) throw error;
+      // A file can be gone at any moment, as during a change of branch.
+      const isOfFile = error instanceof Error && "syscall" in error;
+      if (!(error instanceof CommandError || error instanceof OutputError || isOfFile)) throw error;
       this.#output.printError(`hawser: ${error.message}`);
       return undefined;
     }
@@ -79,5 +81,5 @@ async function readScripts(): Promise<Readonly<Record<string, unknown>>> {
 
 /** A project may keep modules of its own in the folder of an output. */
 function isFromGenerator(file: string): boolean {
-  return existsSync(file) && sourceOfGenerated(readFileSync(file, "utf8")) !== undefined;
+  return sourceOfGenerated(textIfAny(file)) !== undefined;
 }

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { dirname, parse, resolve } from "node:path";
 import { type BuildFailure, build, formatMessages } from "esbuild";
+import { textIfAny } from "./file-watch.ts";
 import type { Program } from "./program.ts";
 
 /** Compiles a module and all of its project that it imports, without a check of types. Returns the errors as a text if it cannot. */
@@ -40,8 +41,8 @@ export async function compile(entry: string, isColourful: boolean): Promise<Omit
 export function possibleImports(modules: readonly string[]): readonly string[] {
   const found = new Set(modules);
   for (const module of found) {
-    if (!/\.[cm]?[jt]sx?$/.test(module) || !statSync(module, { throwIfNoEntry: false })?.isFile()) continue;
-    for (const [, path = ""] of readFileSync(module, "utf8").matchAll(
+    if (!/\.[cm]?[jt]sx?$/.test(module)) continue;
+    for (const [, path = ""] of textIfAny(module).matchAll(
       /(?:from|import)[\s(]*["'](\.\.?\/[^"'\n\0]+)["']/g,
     )) {
       const file = resolve(dirname(module), path);

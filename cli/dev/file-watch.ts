@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 
 /**
  * Notices saves by looking at a list of files again and again. Events of the system would be a little faster, but they do not
@@ -52,6 +52,15 @@ export class FileWatch {
 export function stampOf(path: string): string {
   const stats = statOf(path);
   return stats === undefined ? "missing" : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
+}
+
+/** The text of a file; empty if it is missing, or cannot be read. */
+export function textIfAny(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
 }
 
 function statOf(path: string) {
