@@ -6,7 +6,9 @@ import { generatedHeader } from "../generated-header.ts";
 import { runtimeSource } from "../runtime-source.ts";
 import { CodecFile, scaleText } from "./codec-file.ts";
 import { emitCodec } from "./emit-codec.ts";
+import { emitJson } from "./emit-json.ts";
 import { emitMessages } from "./emit-messages.ts";
+import { emitStreams } from "./emit-streams.ts";
 import { constantName, packageName, Scope } from "./names.ts";
 import { apart, docLines, fileText, type RustModule } from "./rust-text.ts";
 import { RustTypes } from "./rust-types.ts";
@@ -22,6 +24,8 @@ export function emitRust(
   const printed: readonly RustModule[] = [emitMessages(model, types), emitCodec(codec), ...emitScales(codec)];
   const modules: readonly RustModule[] = [
     ...printed,
+    ...emitJson(model, types),
+    ...emitStreams(model, types),
     ...[...codec.runtime].map((file) => ({
       name: file,
       text: runtimeSource(`rust/runtime/${file}.rs`),

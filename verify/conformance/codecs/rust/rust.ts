@@ -35,7 +35,7 @@ export const rust: CodecLanguage = {
     await runStep(folder, ["rustc", "--edition=2021", "--extern", "schemas=libschemas.rlib", "check.rs"]);
     const complaints = [clippy, await run(folder, ["rustfmt", "--edition=2021", "--check", ...writtenByHand()])];
     for (const schema of schemas.filter(({ file }, index) => index === 0 || file.startsWith("awkward"))) {
-      const crate = writePackage("rust", join(folder, "crates", packageFolder(schema)), schema);
+      const crate = writePackage("rust", join(folder, "crates", packageFolder(schema)), schema, true);
       complaints.push(await run(crate, ["cargo", "fmt", "--check"]));
       complaints.push(
         await run(crate, ["cargo", "clippy", "--quiet", "--offline", "--all-features", "--", "-D", "warnings"]),

@@ -1,0 +1,511 @@
+//! Reads and writes the types of a schema. The generator says what a Rust type does not: names, ranges, defaults and choices.
+
+// No schema needs all of it.
+#![allow(dead_code)]
+
+use super::json_text::{fault, parse, property, too_deep, Node, Result, Text, DEPTH_MAX};
+use super::wire::{UnknownCase, WireError, WireErrorCode as Code};
+use alloc::{format, string::String, vec::Vec};
+
+/// A type that has a form in JSON. Call its methods through a [`Context`], which makes the choices.
+pub trait Json: Sized {
+    fn read(node: &Node, shape: &Shape, context: &mut Context) -> Result<Self>;
+
+    fn write(&self, shape: &Shape, context: &mut Context) -> Result<()>;
+
+    /// Whether a field with this value is left out.
+    fn is_absent(&self, _: &Shape) -> bool {
+        false
+    }
+
+    /// Lets `u8` give its vectors another form than that of a list.
+    fn as_bytes(_: &[Self]) -> Option<&[u8]> {
+        None
+    }
+
+    /// The reverse of `as_bytes`.
+    fn read_bytes(_: &Node) -> Option<Result<Vec<Self>>> {
+        None
+    }
+}
+
+/// What the schema says about a value, beyond its Rust type.
+pub enum Shape {
+    Plain,
+    Integer(i64, i64),
+    /// An integer that JSON has in a string.
+    Big(i128, i128),
+    Optional(&'static Shape),
+    Nullable(&'static Shape),
+    /// A list or a map.
+    Items(&'static Shape),
+    /// The field at the path `by` chooses one of the cases.
+    Choice {
+        by: &'static [&'static str],
+        cases: &'static [(&'static [Is], Shape)],
+    },
+    /// The variant of an enum that a choice has chosen.
+    Variant(usize, &'static Shape),
+    /// The value of one of the schema's own functions.
+    Own,
+    /// A whole message.
+    Message,
+    /// A record that is the case of a union, with its `type`.
+    Case(&'static str),
+}
+
+/// A value of a field that decides on the types of later ones.
+pub enum Is {
+    Between(i64, i64),
+    Text(&'static str),
+    Null,
+    Other,
+}
+
+pub struct Field {
+    pub name: &'static str,
+    shape: Shape,
+    /// The JSON text that stands for the field if it is left out.
+    default: Option<&'static str>,
+    is_null_absent: bool,
+    decides: bool,
+}
+
+pub const fn field(name: &'static str, shape: Shape) -> Field {
+    Field {
+        name,
+        shape,
+        default: None,
+        is_null_absent: false,
+        decides: false,
+    }
+}
+
+impl Field {
+    pub const fn or(self, default: &'static str) -> Self {
+        Self {
+            default: Some(default),
+            ..self
+        }
+    }
+
+    pub const fn null_is_absent(self) -> Self {
+        Self {
+            is_null_absent: true,
+            ..self
+        }
+    }
+
+    pub const fn decides(self) -> Self {
+        Self {
+            decides: true,
+            ..self
+        }
+    }
+}
+
+/// Implements [`Json`] for a struct. The brackets have the constants of the record that decide on types, with their JSON.
+macro_rules! record {
+    ($type:ty, [$($constant:expr),*], { $($name:ident: $field:expr),* $(,)? }) => {
+        const _: () = {
+            use super::{json_shapes as shapes, json_text as text};
+
+            const FIELDS: &[shapes::Field] = &[$($field),*];
+            const CONSTANTS: &shapes::Constants = &[$($constant),*];
+
+            impl shapes::Json for $type {
+                fn read(
+                    node: &text::Node,
+                    shape: &shapes::Shape,
+                    context: &mut shapes::Context,
+                ) -> text::Result<Self> {
+                    context.read_record(node, shape, FIELDS, CONSTANTS, |_fields| {
+                        Ok(Self { $($name: _fields.read(node)?),* })
+                    })
+                }
+
+                fn write(
+                    &self,
+                    shape: &shapes::Shape,
+                    context: &mut shapes::Context,
+                ) -> text::Result<()> {
+                    context.write_record(shape, FIELDS, CONSTANTS, |_fields| {
+                        $(_fields.write(&self.$name)?;)*
+                        Ok(())
+                    })
+                }
+            }
+        };
+    };
+}
+pub(super) use record;
+
+/// Stands for the record of a case that has no fields.
+pub struct NoFields {}
+
+record!(NoFields, [], {});
+
+pub type Constants = [(&'static str, &'static str)];
+
+/// The state of reading or writing one message.
+#[derive(Default)]
+pub struct Context {
+    pub text: String,
+    depth: usize,
+    /// The earlier fields that decide on the types of later ones, the nearest last.
+    deciders: Vec<(&'static str, Node)>,
+}
+
+impl Context {
+    pub fn read<T: Json>(&mut self, node: &Node, shape: &Shape) -> Result<T> {
+        T::read(node, self.chosen(shape)?, self)
+    }
+
+    pub fn write<T: Json>(&mut self, value: &T, shape: &Shape) -> Result<()> {
+        value.write(self.chosen(shape)?, self)
+    }
+
+    /// Writes an array or an object. `write` puts a comma after each value.
+    pub fn nested(
+        &mut self,
+        [opening, closing]: [char; 2],
+        write: impl FnOnce(&mut Self) -> Result<()>,
+    ) -> Result<()> {
+        self.depth += 1;
+        if self.depth > DEPTH_MAX {
+            return Err(too_deep(""));
+        }
+        self.text.push(opening);
+        write(self)?;
+        if self.text.ends_with(',') {
+            self.text.pop();
+        }
+        self.text.push(closing);
+        self.depth -= 1;
+        Ok(())
+    }
+
+    pub fn read_record<T>(
+        &mut self,
+        node: &Node,
+        shape: &Shape,
+        fields: &[Field],
+        constants: &Constants,
+        read: impl FnOnce(&mut Fields<'_>) -> Result<T>,
+    ) -> Result<T> {
+        // A misspelled name explains more than the missing field does, so it comes first.
+        for (Text { text: key, .. }, _) in node.entries()? {
+            if fields.iter().any(|field| *field.name == **key)
+                || (&**key == "type" && matches!(shape, Shape::Case(_)))
+            {
+                continue;
+            }
+            let problem = match fields {
+                [] => "is no field, there are none".into(),
+                _ => format!(
+                    "is no field, expected {}",
+                    listed(fields.iter().map(|field| field.name))
+                ),
+            };
+            return Err(fault(Code::InvalidValue, &property(key), &problem));
+        }
+        self.visit(fields, constants, read)
+    }
+
+    pub fn write_record(
+        &mut self,
+        shape: &Shape,
+        fields: &[Field],
+        constants: &Constants,
+        write: impl FnOnce(&mut Fields<'_>) -> Result<()>,
+    ) -> Result<()> {
+        self.nested(['{', '}'], |context| {
+            if let Shape::Case(name) = shape {
+                context.text.extend(["\"type\":\"", name, "\","]);
+            }
+            context.visit(fields, constants, write)
+        })
+    }
+
+    fn visit<T>(
+        &mut self,
+        fields: &[Field],
+        constants: &Constants,
+        visit: impl FnOnce(&mut Fields<'_>) -> Result<T>,
+    ) -> Result<T> {
+        let outer = self.deciders.len();
+        for (name, json) in constants {
+            self.deciders.push((name, parse(json.as_bytes())?));
+        }
+        let result = visit(&mut Fields {
+            rest: fields,
+            context: self,
+        });
+        self.deciders.truncate(outer);
+        result
+    }
+
+    pub fn read_case<T: Json>(&mut self, node: &Node, case: Case<'_>) -> Result<T> {
+        T::read(node, &Shape::Case(case.name), self).map_err(|error| case.located(error))
+    }
+
+    pub fn write_case<T: Json>(&mut self, value: &T, case: Case<'_>) -> Result<()> {
+        value
+            .write(&Shape::Case(case.name), self)
+            .map_err(|error| case.located(error))
+    }
+
+    pub fn read_unknown<'a>(&mut self, node: &Node, tag: Shape) -> Result<UnknownCase<'a>> {
+        let fields = [field("unknown", tag), field("bytes", Shape::Plain)];
+        self.read_record(node, &Shape::Plain, &fields, &[], |fields| {
+            Ok(UnknownCase {
+                tag: fields.read(node)?,
+                bytes: fields.read(node)?,
+            })
+        })
+    }
+
+    pub fn write_unknown(&mut self, case: &UnknownCase<'_>) -> Result<()> {
+        let fields = [field("unknown", Shape::Plain), field("bytes", Shape::Plain)];
+        self.write_record(&Shape::Plain, &fields, &[], |fields| {
+            fields.write(&case.tag)?;
+            fields.write(&case.bytes)
+        })
+    }
+
+    /// Reads an enum that keeps unknown numbers.
+    pub fn read_open<T: Json + Copy + PartialEq>(
+        &mut self,
+        node: &Node,
+        names: &[&str],
+        numbers: &[T],
+        unknown: Shape,
+    ) -> Result<T> {
+        if !matches!(node, Node::Object(_)) {
+            return Ok(numbers[name_index(node, names)?]);
+        }
+        let number = self.read_record(
+            node,
+            &Shape::Plain,
+            &[field("unknown", unknown)],
+            &[],
+            |fields| fields.read(node),
+        )?;
+        if numbers.contains(&number) {
+            return Err(fault(
+                Code::OutOfRange,
+                ".unknown",
+                &format!("is {}, which has a name", node.get("unknown").shown()),
+            ));
+        }
+        Ok(number)
+    }
+
+    /// Writes an enum that keeps unknown numbers.
+    pub fn write_open<T: Json>(&mut self, name: Option<&str>, number: T) -> Result<()> {
+        match name {
+            Some(name) => self.put_string(name),
+            None => self.write_record(
+                &Shape::Plain,
+                &[field("unknown", Shape::Plain)],
+                &[],
+                |fields| fields.write(&number),
+            ),
+        }
+    }
+
+    fn chosen<'s>(&self, shape: &'s Shape) -> Result<&'s Shape> {
+        let Shape::Choice { by, cases } = shape else {
+            return Ok(shape);
+        };
+        let nearest = self
+            .deciders
+            .iter()
+            .rfind(|(name, _)| *name == by[0])
+            .map_or(&Node::Missing, |(_, node)| node);
+        let value = match by[1..].iter().fold(nearest, |node, name| node.get(name)) {
+            object @ Node::Object(_) => object.get("unknown"),
+            value => value,
+        };
+        if let Node::Missing = value {
+            return Err(fault(
+                Code::InvalidValue,
+                "",
+                &format!("needs {}", by.join(".")),
+            ));
+        }
+        let fits = |is: &Is| match (is, value) {
+            (Is::Between(min, max), Node::Integer(number)) => {
+                (*min..=*max).contains(&(*number as i64))
+            }
+            (Is::Text(text), _) => value.as_str() == Some(text),
+            (is, _) => matches!((is, value), (Is::Other, _) | (Is::Null, Node::Null)),
+        };
+        let Some((_, chosen)) = cases.iter().find(|(values, _)| values.iter().any(fits)) else {
+            return Err(fault(
+                Code::UnknownDiscriminator,
+                "",
+                &format!("has no type if {} is {}", by.join("."), value.shown()),
+            ));
+        };
+        self.chosen(chosen)
+    }
+}
+
+/// Reads or writes the fields of a record, one after the other.
+pub struct Fields<'a> {
+    rest: &'a [Field],
+    context: &'a mut Context,
+}
+
+impl<'a> Fields<'a> {
+    pub fn read<T: Json>(&mut self, object: &Node) -> Result<T> {
+        let field = self.next();
+        let given = match object.get(field.name) {
+            Node::Null if field.is_null_absent => &Node::Missing,
+            given => given,
+        };
+        let value = match (given, field.default) {
+            (Node::Missing, Some(default)) => {
+                self.context.read(&parse(default.as_bytes())?, &field.shape)
+            }
+            _ => self.context.read(given, &field.shape),
+        };
+        let value = value.map_err(|error| error.within(&format!(".{}", field.name)))?;
+        if field.decides {
+            // The written form has the defaults of inner fields, which can decide too.
+            self.write_field(field, &value)?;
+            self.context.text.clear();
+        }
+        Ok(value)
+    }
+
+    pub fn write<T: Json>(&mut self, value: &T) -> Result<()> {
+        let field = self.next();
+        self.write_field(field, value)
+    }
+
+    fn write_field<T: Json>(&mut self, field: &Field, value: &T) -> Result<()> {
+        let (context, mut written) = (&mut *self.context, Node::Missing);
+        if !value.is_absent(&field.shape) {
+            context.text.extend(["\"", field.name, "\":"]);
+            let start = context.text.len();
+            context
+                .write(value, &field.shape)
+                .map_err(|error| error.within(&format!(".{}", field.name)))?;
+            if field.decides {
+                written = parse(&context.text.as_bytes()[start..])?;
+            }
+            context.text.push(',');
+        }
+        if field.decides {
+            context.deciders.push((field.name, written));
+        }
+        Ok(())
+    }
+
+    fn next(&mut self) -> &'a Field {
+        let field = &self.rest[0];
+        self.rest = &self.rest[1..];
+        field
+    }
+}
+
+/// A case of a union, or a message. The shape is that of the union.
+#[derive(Clone, Copy)]
+pub struct Case<'a> {
+    pub name: &'static str,
+    pub shape: &'a Shape,
+    pub is_message: bool,
+}
+
+impl Case<'_> {
+    fn located(self, error: WireError) -> WireError {
+        match self.shape {
+            Shape::Message => error.within(self.name),
+            _ if self.is_message => error.within(&format!(".{}", self.name)),
+            _ => error,
+        }
+    }
+}
+
+/// The index of the case that the property `type` names.
+pub fn case_index(node: &Node, shape: &Shape, names: &[&str]) -> Result<usize> {
+    let index = node
+        .entries()
+        .and_then(|_| name_index(node.get("type"), names).map_err(|error| error.within(".type")));
+    index.map_err(|error| {
+        if let Shape::Message = shape {
+            error.within("json")
+        } else {
+            error
+        }
+    })
+}
+
+pub fn is_unknown_case(node: &Node) -> bool {
+    !matches!(node.get("unknown"), Node::Missing) && matches!(node.get("type"), Node::Missing)
+}
+
+pub fn name_index(node: &Node, names: &[&str]) -> Result<usize> {
+    names
+        .iter()
+        .position(|name| node.as_str() == Some(name))
+        .ok_or_else(|| {
+            let code = if node.as_str().is_some() {
+                Code::UnknownDiscriminator
+            } else {
+                Code::InvalidValue
+            };
+            fault(
+                code,
+                "",
+                node.unexpected(&listed(names.iter().copied())).problem(),
+            )
+        })
+}
+
+/// The error for a variant that the earlier field has not chosen.
+pub fn other_variant() -> WireError {
+    fault(
+        Code::InvalidValue,
+        "",
+        "has another type than the earlier field has chosen",
+    )
+}
+
+fn listed<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    match &Vec::from_iter(names)[..] {
+        [only] => (*only).into(),
+        names if names.len() > 20 => format!("one of {}, …", names[..20].join(", ")),
+        names => format!("one of {}", names.join(", ")),
+    }
+}
+
+/// Checks no constraints, because decoders give values that encoders refuse.
+pub fn write_message<T: Json>(message: &T) -> Result<String> {
+    let mut context = Context::default();
+    match context.write(message, &Shape::Message) {
+        Err(error) if error.code() == Code::TooLarge => Err(too_deep("json")),
+        result => result.map(|()| context.text),
+    }
+}
+
+pub fn read_message<T: Json>(text: &[u8]) -> Result<T> {
+    Context::default().read(&parse(text)?, &Shape::Message)
+}
+
+/// Runs the encoders of versions, until one has a place for the message. If none has, the error is that of the first.
+pub fn check_versions<V: Copy>(
+    versions: &[V],
+    encode: impl Fn(V) -> Result<Vec<u8>>,
+) -> Result<()> {
+    let mut first = None;
+    for version in versions {
+        match encode(*version) {
+            Err(error) if error.code() == Code::NotInVersion => first = first.or(Some(error)),
+            result => return result.map(drop),
+        }
+    }
+    first.map_or(Ok(()), Err)
+}
