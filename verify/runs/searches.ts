@@ -17,6 +17,7 @@ export class Searches {
     { seconds: 90, step: (seed) => `npm run verify -- fuzz-c --seed ${seed}` },
     { seconds: 120, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only codecs` },
     { seconds: 240, step: (seed) => `HAWSER_SEED=${seed} HAWSER_EFFORT=2 npx vitest run ${randomTests().join(" ")}` },
+    { seconds: 400, step: (seed) => `HAWSER_SEED=${seed} npx vitest run verify/conformance/json-streams` },
     { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --seconds 45` },
     { seconds: 800, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only combinations` },
     // A shorter soak test says nothing about memory.

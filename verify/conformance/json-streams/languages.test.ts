@@ -17,7 +17,7 @@ import { readChunks } from "./properties.ts";
 import { jsonAnswers, sampleSchema, streamAnswers } from "./sample.ts";
 import { inStream, outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
-/** Python and Go must give the same JSON as TypeScript, character by character, and refuse the same inputs at the same places. */
+/** Python, Go and Rust must give the same JSON as TypeScript, character by character, and refuse the same inputs at the same places. */
 const folders = [
   mkdtempSync(join(root, "verify/conformance/codecs/tmp-")),
   mkdtempSync(join(tmpdir(), "hawser-json-")),
@@ -65,6 +65,7 @@ beforeAll(async () => {
 for (const [language, ...version] of [
   ["python", "python3", "--version"],
   ["go", "go", "version"],
+  ["rust", "clippy-driver", "--version"],
 ] as const) {
   const isThere = process.env["CI"] !== undefined || spawnSync(version[0], version.slice(1)).status === 0;
   test.runIf(isThere)(`${language} does what TypeScript does (HAWSER_SEED=${seed})`, async () => {

@@ -2,9 +2,12 @@ import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { PackageNames } from "../../../codegen/emit/go/names.ts";
 import { packageName, snakeCase } from "../../../codegen/emit/python/names.ts";
+import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
+import { tries } from "../../../test/support/effort.ts";
 import { complaintsOf, packageFolder, writePackage } from "../codecs/language.ts";
 import type { CheckedSchema } from "../codecs/schemas.ts";
 import { run, runStep } from "../run-command.ts";
+import { buildInRust } from "./rust-program.ts";
 import type { Subject } from "./subjects.ts";
 
 /** A frame to show as JSON, a JSON text to read and show again, or a stream whose messages are shown. */
@@ -12,16 +15,17 @@ export interface Task {
   readonly subject: Subject;
   readonly kind: "frame" | "json" | "stream";
   readonly bytes: Uint8Array;
-  /** 0 gives the stream at once, in Python by asyncio, and stops at the first error. Otherwise reading goes on up to the third. */
+  /** 0 gives the stream at once, in Python by asyncio and in Rust by an iterator, and stops at the first error. Otherwise reading goes on up to the third. */
   readonly chunkSize?: number;
 }
 
 /** For each task the JSON of its messages, then the code and path of its error. */
 export async function answersOf(
-  language: "python" | "go",
+  language: "python" | "go" | "rust",
   folder: string,
   tasks: readonly Task[],
 ): Promise<readonly string[][]> {
+  if (language === "rust") return answersInRust(folder, tasks);
   const subjects = [...new Set(tasks.map(({ subject }) => subject))];
   const paths = new Map<CheckedSchema, string>();
   for (const schema of new Set(subjects.map((subject) => subject.schema))) {
@@ -45,6 +49,31 @@ export async function answersOf(
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line));
+}
+
+/** Each schema has a program of its own, so that no build takes long. It also fuzzes the readers with the input of each task. */
+async function answersInRust(folder: string, tasks: readonly Task[]): Promise<readonly string[][]> {
+  const answers = new Map<Task, string[]>();
+  for (const schema of new Set(tasks.map(({ subject }) => subject.schema))) {
+    const [own, module] = [tasks.filter(({ subject }) => subject.schema === schema), packageFolder(schema)];
+    const subjects = [...new Set(own.map(({ subject }) => subject))];
+    const entries = subjects.map(({ family, stream }) => {
+      const type = `${module}::${family.typeName}`;
+      const index = isVersioned(schema.model) ? ", 0" : "";
+      return `family!(${type}, ${stream === undefined ? "None" : `stream!(${type}${index})`}${index}),\n`;
+    });
+    const table = `const FAMILIES: &[Family] = &[\n${entries.join("")}];`;
+    const program = await buildInRust(join(folder, module), "answer.rs", [schema], table, ['--cfg=feature="json"']);
+    const lines = own.map(({ subject, kind, bytes, chunkSize = 0 }) => {
+      return `${subjects.indexOf(subject)} ${kind} ${chunkSize} ${Buffer.from(bytes).toString("hex")}\n`;
+    });
+    writeFileSync(join(folder, "tasks"), lines.join(""));
+    const { output, errors, status } = await run(folder, [program, "tasks", String(tries(4))]);
+    if (status !== 0) throw new Error(`rust ended with ${status} in ${schema.file}: ${errors.slice(0, 3000)}`);
+    for (const [index, line] of output.split("\n").slice(0, -1).entries())
+      answers.set(own[index] as Task, line === "" ? [] : line.split("\t"));
+  }
+  return tasks.map((task) => answers.get(task) ?? ["no answer"]);
 }
 
 function taskLine({ subject, kind, bytes, chunkSize = 0 }: Task): string {

@@ -11,8 +11,10 @@ import { tries } from "../../../test/support/effort.ts";
 import { dataSchema } from "../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
+import { packageFolder } from "../codecs/language.ts";
 import { type CheckedSchema, checkedSchema, root } from "../codecs/schemas.ts";
 import { chunksOf, damagedStream } from "./hostile-input.ts";
+import { buildInRust } from "./rust-program.ts";
 import { outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
 /** On damaged streams and on lines, all languages give the same messages and errors, skip the same bytes, and do linear work. */
@@ -201,5 +203,25 @@ describe.runIf(has("go"))("Go", () => {
       return lines.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
     });
     checkGrowth(work);
+  });
+});
+
+describe.runIf(has("clippy-driver"))("Rust", () => {
+  let program = "";
+  beforeAll(async () => {
+    const entries = schemas.map((schema) => {
+      const [{ protocol, line, all }, module] = [schema.model, packageFolder(schema)];
+      const toSent = line === undefined ? "as_it_is" : `${module}::stream::to_line`;
+      const families = all.families.map(({ typeName }) => typeName).join(", ");
+      return `("${protocol}", protocol!(${module}, ${toSent}, ${protocol in openingFrames}, ${families})),\n`;
+    });
+    const table = `const PROTOCOLS: &[(&str, Protocol)] = &[\n${entries.join("")}];`;
+    program = await buildInRust(join(folder, "rust"), "skipping.rs", schemas, table, ["-Cinstrument-coverage"]);
+  });
+
+  test(`reads what TypeScript reads, and survives timeouts (HAWSER_SEED=${seed})`, () => checkAnswers(program));
+
+  test("runs about four times the code for four times the bytes", () => {
+    checkGrowth(run(costly, [program, "count"]).map(Number));
   });
 });
