@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
 /** Runs a program with arguments, and returns what it prints. */
 export type Program = (args: readonly string[]) => string;
@@ -37,8 +37,9 @@ export function buildRust(): Program {
   return (args) => run(rust, "generated/target/release/languages", ...args);
 }
 
-function hawser(folder: string, emit: string, file = "messages.yaml"): void {
-  const schema = join(here, "../../schema", file);
+/** Generates code into `generated` of a folder. A relative `file` is one of schema/. */
+export function hawser(folder: string, emit: string, file = "messages.yaml"): void {
+  const schema = resolve(here, "../../schema", file);
   const args = ["generate", schema, "--out", join(folder, "generated"), "--emit", emit];
   run(here, process.execPath, ...process.execArgv, join(here, "../../cli/main.ts"), ...args);
 }
@@ -59,7 +60,7 @@ function installPython(): void {
   writeFileSync(done, needed);
 }
 
-function run(folder: string, command: string, ...args: readonly string[]): string {
+export function run(folder: string, command: string, ...args: readonly string[]): string {
   return execFileSync(command, args, {
     cwd: folder,
     encoding: "utf8",

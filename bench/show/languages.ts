@@ -2,9 +2,11 @@ import { count, factor, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
 /** A run can leave languages out. */
-export type LanguagesFigures = Partial<Readonly<Record<keyof typeof languageNames, readonly Figure[]>>>;
+export type LanguagesFigures = Times & { readonly flash?: readonly FlashFigure[] };
 
-const languageNames = { go: "Go", python: "Python", rust: "Rust" } as const;
+type Times = Partial<Readonly<Record<keyof typeof languageNames, readonly Figure[]>>>;
+
+const languageNames = { go: "Go", python: "Python", rust: "Rust", c: "C" } as const;
 
 /** The time that a library takes to encode or to decode a message. */
 interface Figure {
@@ -16,6 +18,14 @@ interface Figure {
   readonly allocations?: number;
 }
 
+/** The size of a codec in C on a Cortex-M0. */
+export interface FlashFigure {
+  readonly library: string;
+  /** Whether errors have a text: hawser's path, or nanopb's message. */
+  readonly hasTexts: boolean;
+  readonly bytes: number;
+}
+
 export const languages: Show<LanguagesFigures> = {
   result: (all) =>
     `the fastest other library takes ${measured(all)
@@ -23,15 +33,27 @@ export const languages: Show<LanguagesFigures> = {
       .join(", ")}`,
   details(all) {
     const heads = ["message", "hawser encodes in", "the other", "hawser decodes in", "the other"];
-    return table(
+    const times = table(
       heads,
       measured(all).flatMap(([name, figures]) => rowsOf(name, figures)),
     );
+    return all.flash === undefined ? times : `${times}\n\n${flashTable(all.flash)}`;
   },
 };
 
-function measured(all: LanguagesFigures): readonly (readonly [name: string, readonly Figure[]])[] {
-  return Object.entries(all).map(([key, figures]) => [languageNames[key as keyof LanguagesFigures], figures]);
+function flashTable(figures: readonly FlashFigure[]): string {
+  const rows = [...new Set(figures.map(({ library }) => library))].map((name) => [
+    name,
+    ...figures.filter(({ library }) => library === name).map(({ bytes }) => count(bytes)),
+  ]);
+  return table(["C: bytes of flash on a Cortex-M0", "with the texts of errors", "without"], rows);
+}
+
+function measured({
+  flash: _flash,
+  ...all
+}: LanguagesFigures): readonly (readonly [name: string, readonly Figure[]])[] {
+  return Object.entries(all).map(([key, figures]) => [languageNames[key as keyof Times], figures]);
 }
 
 function range(figures: readonly Figure[]): string {
