@@ -259,6 +259,7 @@ fn add_sessions(contest: &mut Contest) {
         request_id: 12,
         result: result.into(),
         commit_index: 7,
+        ..Default::default()
     };
     let theirs = pb::ClientResponse {
         request_id: 12,

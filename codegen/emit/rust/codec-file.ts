@@ -104,6 +104,13 @@ export class CodecFile {
   }
 }
 
+/** If all messages were inlined into the function of their family, a small one would save as many registers as the largest. */
+export const inlining: Readonly<Record<"family" | "message" | "type", Lines>> = {
+  family: ["#[inline]"],
+  message: ["#[inline(never)]"],
+  type: [],
+};
+
 export function scaleText({ parameters }: ScalePlan): string {
   return `Scale::new(${parameters.map((one) => floatText(one)).join(", ")})`;
 }

@@ -13,7 +13,7 @@ import {
   sizeOf,
 } from "../../plan/decoder-operations.ts";
 import { integerShape } from "../../plan/shapes.ts";
-import type { CodecFile } from "./codec-file.ts";
+import { type CodecFile, inlining } from "./codec-file.ts";
 import { DecoderTerms } from "./decoder-terms.ts";
 import { binary, not, plus, receiver, reference } from "./expressions.ts";
 import { snakeCase } from "./names.ts";
@@ -61,7 +61,9 @@ class Printer {
     });
     const signature = `${parameters.join("")}) -> ${this.#result("'a")}`;
     const head = signature.includes("'a") ? `<'a>(data: &'a [u8]${signature}` : `(data: &[u8]${signature}`;
-    return block(`fn ${name}${head}`, this.#all(this.#planned.body, true));
+    const { result, isNested, returnsEnd, body } = this.#planned;
+    const kind = isNested || returnsEnd ? "type" : result.kind === "sequence" ? "message" : "family";
+    return [...inlining[kind], ...block(`fn ${name}${head}`, this.#all(body, true))];
   }
 
   #result(lifetime: string): string {

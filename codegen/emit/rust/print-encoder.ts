@@ -9,7 +9,7 @@ import type {
   WriteStatement,
 } from "../../plan/encoder-program.ts";
 import { isVarint } from "../../plan/numbers.ts";
-import type { CodecFile } from "./codec-file.ts";
+import { type CodecFile, inlining } from "./codec-file.ts";
 import { EncoderTerms } from "./encoder-terms.ts";
 import { binary, receiver, reference } from "./expressions.ts";
 import { snakeCase } from "./names.ts";
@@ -58,10 +58,8 @@ class Printer {
     });
     if (usesMemory && kind === "type") parameters.push(", memory: &mut wire::Memory");
     const memory = usesMemory && kind === "message" ? ["let memory = &mut wire::Memory::new();"] : [];
-    return block(`fn ${name}(out: &mut Writer<'_>${parameters.join("")}) -> Result<(), WireError>`, [
-      ...memory,
-      ...this.#block(body, true),
-    ]);
+    const head = `fn ${name}(out: &mut Writer<'_>${parameters.join("")}) -> Result<(), WireError>`;
+    return [...inlining[kind], ...block(head, [...memory, ...this.#block(body, true)])];
   }
 
   #type({ shape }: Term): RustType {

@@ -455,7 +455,7 @@ pub(super) fn bits_at(data: &[u8], offset: usize, bits: usize, is_big: bool) -> 
 }
 
 /// Reads a varint. Returns the number and its end.
-#[inline]
+#[inline(always)]
 pub(super) fn varint(
     data: &[u8],
     at: usize,
@@ -463,6 +463,9 @@ pub(super) fn varint(
     bits: u32,
     path: &str,
 ) -> Result<(u64, usize), WireError> {
+    if at < end && data[at] < 0x80 {
+        return Ok((data[at].into(), at + 1));
+    }
     let (mut number, mut next, mut shift) = (0, at, 0);
     while next < end {
         let (low, has_more) = (u64::from(data[next] & 0x7f), data[next] >= 0x80);
@@ -794,14 +797,26 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes a varint where one byte was left for it.
-    #[inline]
+    #[inline(always)]
     pub(super) fn set_varint(&mut self, at: usize, number: u64) {
         if number < 0x80 {
-            return self.set(at, &[number as u8]);
+            self.set(at, &[number as u8]);
+        } else {
+            self.insert_varint(self.start + at, number);
         }
-        let end = self.bytes.len();
-        self.varint(number);
-        self.move_back(end, at, 1);
+    }
+
+    #[inline(never)]
+    fn insert_varint(&mut self, mut at: usize, mut number: u64) {
+        let (end, more) = (self.bytes.len(), number.ilog2() as usize / 7);
+        self.bytes.extend_from_slice(&[0; 9]);
+        self.bytes.truncate(end + more);
+        self.bytes.copy_within(at + 1..end, at + 1 + more);
+        while number >= 0x80 {
+            self.bytes[at] = number as u8 | 0x80;
+            (at, number) = (at + 1, number >> 7);
+        }
+        self.bytes[at] = number as u8;
     }
 
     /// Writes a number in the shortest of the forms that `longer` reads.
@@ -822,19 +837,15 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// Does the same where room was left for the first form, and moves what follows out of its way.
     pub(super) fn set_longer(&mut self, at: usize, number: u64, forms: &[i8]) {
-        let end = self.bytes.len();
+        let (at, end) = (self.start + at, self.bytes.len());
         self.longer(number, forms);
-        self.move_back(end, at, forms[0].unsigned_abs().into());
-    }
-
-    /// Moves a number from `end` to the `room` bytes that were left for it, and what follows them out of its way.
-    fn move_back(&mut self, end: usize, at: usize, room: usize) {
-        let (at, size, mut number) = (self.start + at, self.bytes.len() - end, [0; 16]);
-        number[..size].copy_from_slice(&self.bytes[end..]);
-        self.bytes.copy_within(at + room..end, at + size);
-        self.bytes[at..at + size].copy_from_slice(&number[..size]);
-        self.bytes.truncate(end + size - room);
+        let (size, mut bytes) = (self.bytes.len() - end, [0; 16]);
+        bytes[..size].copy_from_slice(&self.bytes[end..]);
+        self.bytes.truncate(end);
+        let room = at..at + usize::from(forms[0].unsigned_abs());
+        self.bytes.splice(room, bytes[..size].iter().copied());
     }
 
     /// Sets a number among the zeros of shared bytes.
