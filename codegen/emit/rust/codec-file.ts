@@ -106,7 +106,7 @@ export class CodecFile {
 
 /** If all messages were inlined into the function of their family, a small one would save as many registers as the largest. */
 export const inlining: Readonly<Record<"family" | "message" | "type", Lines>> = {
-  family: ["#[inline]"],
+  family: ["#[inline(always)]"],
   message: ["#[inline(never)]"],
   type: [],
 };

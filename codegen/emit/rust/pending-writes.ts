@@ -26,6 +26,10 @@ export class PendingWrites {
     return this.#writes.length >= 16 || this.#writes.filter(({ size }) => typeof size === "string").length > 2;
   }
 
+  get isFixed(): boolean {
+    return this.#writes.every(({ size }) => typeof size === "number");
+  }
+
   add(write: Write): void {
     this.#writes.push(write);
   }

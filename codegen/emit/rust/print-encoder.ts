@@ -285,11 +285,13 @@ class Printer {
       room.bytes = bytes;
       return [];
     }
+    // A few bytes of a fixed size are written faster with their room than apart from it.
+    const isJoined = isHeld && this.#pending.isFixed;
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
     const [name, others] = step.longer === undefined ? ["varint", number] : ["longer", `${number}, ${formsOf(step)}`];
     return [
-      ...before(),
-      at === undefined || isHeld ? `out.${name}(${others});` : `out.set_${name}(${this.#terms.text(at)}, ${others});`,
+      ...(isJoined ? this.#pending.flush() : before()),
+      at === undefined || (isHeld && !isJoined) ? `out.${name}(${others});` : `out.set_${name}(${this.#terms.text(at)}, ${others});`,
     ];
   }
 

@@ -801,6 +801,9 @@ impl<'a> Writer<'a> {
     pub(super) fn set_varint(&mut self, at: usize, number: u64) {
         if number < 0x80 {
             self.set(at, &[number as u8]);
+        } else if number < 0x4000 {
+            self.set(at, &[number as u8 | 0x80]);
+            self.bytes.insert(self.start + at + 1, (number >> 7) as u8);
         } else {
             self.insert_varint(self.start + at, number);
         }
@@ -809,8 +812,7 @@ impl<'a> Writer<'a> {
     #[inline(never)]
     fn insert_varint(&mut self, mut at: usize, mut number: u64) {
         let (end, more) = (self.bytes.len(), number.ilog2() as usize / 7);
-        self.bytes.extend_from_slice(&[0; 9]);
-        self.bytes.truncate(end + more);
+        self.fill(more, 0);
         self.bytes.copy_within(at + 1..end, at + 1 + more);
         while number >= 0x80 {
             self.bytes[at] = number as u8 | 0x80;
