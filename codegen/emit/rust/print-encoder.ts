@@ -291,7 +291,9 @@ class Printer {
     const [name, others] = step.longer === undefined ? ["varint", number] : ["longer", `${number}, ${formsOf(step)}`];
     return [
       ...(isJoined ? this.#pending.flush() : before()),
-      at === undefined || (isHeld && !isJoined) ? `out.${name}(${others});` : `out.set_${name}(${this.#terms.text(at)}, ${others});`,
+      at === undefined || (isHeld && !isJoined)
+        ? `out.${name}(${others});`
+        : `out.set_${name}(${this.#terms.text(at)}, ${others});`,
     ];
   }
 

@@ -290,13 +290,25 @@ function ipv6Groups(address: string): readonly string[] {
 
 const containers = { list: "Vec", option: "Option", box: "Box" } as const;
 
+/** The modules of the names that a file imports, and of those that every file has. */
 const imported = {
-  ...{ Box: "alloc::boxed", BTreeMap: "alloc::collections", Cow: "alloc::borrow", Vec: "alloc::vec" },
-  ...{ Ipv4Addr: "core::net", Ipv6Addr: "core::net", UnknownCase: "super::wire" },
-};
+  Box: "alloc::boxed",
+  BTreeMap: "alloc::collections",
+  Cow: "alloc::borrow",
+  Vec: "alloc::vec",
+  Ipv4Addr: "core::net",
+  Ipv6Addr: "core::net",
+  UnknownCase: "super::wire",
+} as const;
 
 const prelude = {
-  ...{ Option: "core::option", Some: "core::option::Option", None: "core::option::Option" },
-  ...{ Result: "core::result", Ok: "core::result::Result", Err: "core::result::Result" },
-  ...{ Default: "core::default", From: "core::convert", TryFrom: "core::convert" },
-};
+  Option: "core::option",
+  Some: "core::option::Option",
+  None: "core::option::Option",
+  Result: "core::result",
+  Ok: "core::result::Result",
+  Err: "core::result::Result",
+  Default: "core::default",
+  From: "core::convert",
+  TryFrom: "core::convert",
+} as const;

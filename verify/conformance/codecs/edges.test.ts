@@ -50,7 +50,7 @@ function otherCases(): CheckedSchema {
   return { ...checkedSchema("verify/fuzz/composed.yaml", 0), messages };
 }
 
-test("the three languages agree on each of them", async () => {
+test("all languages agree on each of them", async () => {
   for (const { name, failures, isSkipped } of await runCodecs(() => true, [texts(), deep(), otherCases()], anySeed())) {
     expect.soft(failures.slice(0, 20), name).toEqual([]);
     if (process.env["CI"] !== undefined) expect(isSkipped, `${name} is missing`).toBe(false);

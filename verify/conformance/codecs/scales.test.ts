@@ -53,7 +53,7 @@ function between(): CheckedSchema {
   };
 }
 
-test("the three languages round and refuse alike", async () => {
+test("all languages round and refuse alike", async () => {
   for (const { name, failures, isSkipped } of await runCodecs(() => true, [between()], anySeed())) {
     expect.soft(failures.slice(0, 20), name).toEqual([]);
     if (process.env["CI"] !== undefined) expect(isSkipped, `${name} is missing`).toBe(false);

@@ -105,9 +105,15 @@ export class RustValues {
       ...choice.cases.map((one) => one.step),
       ...(choice.otherwise === undefined ? [] : [choice.otherwise]),
     ];
-    // A spoiled message can have a number where no case fits, or where its case wants a text. It keeps its type then.
-    const isMisplaced = typeof value === "number" && (chosen === undefined || baseOf(chosen, all).kind === "bytes");
-    const own = isMisplaced ? steps.find((one) => baseOf(one, all).kind === "number") : chosen;
+    // A spoiled message can have a number where its case wants a text, or the reverse. The value keeps its type then.
+    const kind = typeof value === "number" ? "number" : "bytes";
+    const base = chosen && baseOf(chosen, all);
+    const isMisplaced =
+      base === undefined ||
+      (kind === "number"
+        ? base.kind === "bytes"
+        : typeof value === "string" && base.kind === "number" && base.names === undefined);
+    const own = isMisplaced ? steps.find((one) => baseOf(one, all).kind === kind) : chosen;
     if (own === undefined) throw new Error("no case fits");
     const [type, key] = [this.#typeOf(choice), keyOf(this.#typeOf(own))];
     const inner = this.#value(value, own, outer);

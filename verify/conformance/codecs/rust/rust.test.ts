@@ -32,8 +32,8 @@ messages:
         kind: Kind
         state: State
         heat: { type: i16, scale: 0.1, example: 1.5, doc: Its temperature. }
-        ref: { type: u8, since: 2, default: 7, example: 1, doc: A keyword of Rust. }
         sum: { type: "check<u8, total, name>", doc: A checksum. }
+        ref: { type: u8, since: 2, default: 7, example: 1, doc: A keyword of Rust. }
 `;
 
 const functions = "pub fn total(data: &[u8]) -> u8 {\n    data.len() as u8\n}\n";
@@ -99,9 +99,9 @@ test.skipIf(lacks("cargo", "clippy", "--version"))(
     });
     expect((await run(project, ["cargo", "run", "--quiet"])).output.split("\n")).toEqual([
       'Reading { name: "hall", kind: Water, state: 0, heat: 21.5, ref: 7 }',
-      "[02, 02, 04, 68, 61, 6c, 6c, 01, 00, 00, d7, 07, 0a] V2 true",
+      "[02, 02, 04, 68, 61, 6c, 6c, 01, 00, 00, d7, 09, 07] V2 true",
       "false",
-      "ERR_WIRE_NOT_IN_VERSION 11 Reading.ref is set, version 1 has no place for it",
+      "ERR_WIRE_NOT_IN_VERSION 12 Reading.ref is set, version 1 has no place for it",
       "Ok(Gas) Err(3)",
       "LowBattery 9 215",
       "[1, 1]",
