@@ -101,7 +101,7 @@ test.skipIf(lacks("cargo", "clippy", "--version"))(
       'Reading { name: "hall", kind: Water, state: 0, heat: 21.5, ref: 7 }',
       "[02, 02, 04, 68, 61, 6c, 6c, 01, 00, 00, d7, 09, 07] V2 true",
       "false",
-      "ERR_WIRE_NOT_IN_VERSION 12 Reading.ref is set, version 1 has no place for it",
+      "ERR_WIRE_NOT_IN_VERSION 2 Reading.ref is set, version 1 has no place for it",
       "Ok(Gas) Err(3)",
       "LowBattery 9 215",
       "[1, 1]",
