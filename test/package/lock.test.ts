@@ -11,7 +11,7 @@ interface Locked {
  * `npm ci` refuses a lock file without optional packages. A registry that does not serve packages for other platforms
  * causes such a lock file, which would only work on this machine.
  */
-test.each(["package-lock.json", "api/package-lock.json", "bench/package-lock.json"])(
+test.each(["package-lock.json", "site/package-lock.json", "bench/package-lock.json"])(
   "%s names the packages of every platform",
   (file) => {
     const { packages }: { readonly packages: Readonly<Record<string, Locked>> } = JSON.parse(

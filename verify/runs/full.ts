@@ -2,7 +2,11 @@
 import { runPlan } from "./steps.ts";
 
 process.exitCode = await runPlan({
-  alone: ["npm run bench -- packages", "npm run api", "npx vitest run --project slow --project isolated"],
+  alone: [
+    "npm run bench -- packages",
+    "npm run site -- --base /hawser/",
+    "npx vitest run --project slow --project isolated",
+  ],
   together: [
     "npm run verify -- conformance --only readers",
     "HAWSER_SEED=3 npm run verify -- conformance --only codecs --random 10000",
@@ -21,6 +25,6 @@ process.exitCode = await runPlan({
     "npm run verify -- fuzz --seed 1 --inputs 5000",
     "npx --yes knip@6.44.2",
     "npx tsc -p bench",
-    "npx tsc -p api",
+    "npx tsc -p site",
   ],
 });
