@@ -81,6 +81,8 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
     ? [
         "// A program need not use all of the protocol, or have all features.",
         "#![allow(dead_code, unexpected_cfgs, unused_imports)]",
+        "// `to_vec` and `to_json` take a reference, also if a family happens to be `Copy`.",
+        "#![allow(clippy::wrong_self_convention)]",
       ]
     : ["#![no_std]"];
   return fileText(
