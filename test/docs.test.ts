@@ -41,7 +41,9 @@ test("programs in documents and examples in comments compile under this project'
     for (const [index, [file, program]] of programs.entries()) {
       writeFileSync(join(folder, `${file.replaceAll("/", "-")}-${index + 1}.ts`), program);
     }
-    writeFileSync(join(folder, "examples.ts"), await examplesAsProgram());
+    for (const [index, program] of (await examplesAsPrograms()).entries()) {
+      writeFileSync(join(folder, `examples-${index + 1}.ts`), program);
+    }
     writeFileSync(
       join(folder, "tsconfig.json"),
       JSON.stringify({
@@ -63,7 +65,7 @@ function programsIn(text: string): readonly string[] {
 }
 
 /** Fails if a function of a main entry point has no example. */
-async function examplesAsProgram(): Promise<string> {
+async function examplesAsPrograms(): Promise<readonly string[]> {
   const files = execFileSync("git", ["grep", "-l", "@example", "runtime"], { cwd: root }).toString().trim().split("\n");
   const sources = files.map(read).join("\n");
   const comments = new Map(
@@ -79,8 +81,10 @@ async function examplesAsProgram(): Promise<string> {
     expect(names.filter((name) => !comments.has(name))).toEqual([]);
     imports.push(`import { ${names.join(", ")} } from "hawser${entry}";`);
   }
-  const examples = [...comments.values()].flatMap(programsIn).map((example) => `{\n${example}}`);
-  return [...imports, KNOWN_TO_EXAMPLES, ...examples].join("\n");
+  const examples = [...comments.values()].flatMap(programsIn);
+  const isWhole = (example: string) => example.startsWith("import ");
+  const fragments = examples.filter((example) => !isWhole(example)).map((example) => `{\n${example}}`);
+  return [[...imports, KNOWN_TO_EXAMPLES, ...fragments].join("\n"), ...examples.filter(isWhole)];
 }
 
 const KNOWN_TO_EXAMPLES = `
