@@ -265,9 +265,10 @@ static proto_wire_code wire_next(const wire_call *call, bool is_opening) {
   if (reader->family != call->family) wire_begin_frame(state);
   reader->family = call->family;
   const ptrdiff_t head = reader->head;
+  const bool is_cut = reader->is_ended && (head < reader->end || reader->unwanted > 0);
   proto_wire_code code = wire_measure(call, call->family->measure, state, head, reader->end, wire_size_max(call));
   if (code == PROTO_WIRE_MORE || (code == PROTO_WIRE_OK && state->size > reader->end - head))
-    return wire_report(call, reader->is_ended && head < reader->end ? PROTO_WIRE_TRUNCATED : PROTO_WIRE_MORE, 0);
+    return wire_report(call, is_cut ? PROTO_WIRE_TRUNCATED : PROTO_WIRE_MORE, 0);
   if (code == PROTO_WIRE_OK) code = wire_decode(call, head, (ptrdiff_t)state->size);
   reader->family = NULL;
   if (state->size < 0 || (is_opening && code != PROTO_WIRE_OK)) return code;

@@ -35,7 +35,7 @@ typedef struct {
   bool has_arrived, is_lost, is_within, is_refused, is_kept, has_frames, is_paused, is_ended;
 } proto_wire_reader;
 
-/** Prepares a reader. The buffer must hold the largest frame as it is in the stream. */
+/** Prepares a reader. A frame that does not fit the buffer, as it is in the stream, is TOO_LARGE. */
 void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size);
 
 /**

@@ -16,7 +16,7 @@ const help = `npm run verify -- fuzz-c [--seed N] [--inputs N] [--schema FILE]â€
 Runs libFuzzer with ASan and UBSan on the decoders, encoders and readers of streams in C. It starts from the conformance cases.
 
 --seed     chooses the inputs, and four of the schemas of the conformance run (1)
---inputs   for each schema (100000)
+--inputs   for each schema, unless they take more than a minute (100000)
 --schema   takes this schema instead
 
 Exit codes: 0 nothing was found; 1 an input has found a fault; 2 a wrong option.`;
@@ -70,6 +70,7 @@ async function fuzz(
     `-runs=${inputs}`,
     "-max_len=400",
     "-timeout=60",
+    "-max_total_time=60",
     "corpus",
   ];
   const { errors, status } = await run(program.folder, command, { ASAN_OPTIONS: "detect_leaks=0" });

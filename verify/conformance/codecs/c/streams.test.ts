@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
 import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
+import { byteCount } from "../../../../codegen/stream/frame-ends.ts";
 import { WireError } from "../../../../runtime/wire/index.ts";
 import { costlyFrames, costlyStreams } from "../../../../test/support/costly-streams.ts";
 import { piecesOf } from "../../../../test/support/decoded.ts";
@@ -11,6 +12,7 @@ import { dataSchema } from "../../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { seededRandom } from "../../../../test/support/seeded-random.ts";
 import { chunksOf, damagedStream } from "../../json-streams/hostile-input.ts";
+import { sampleSchema } from "../../json-streams/sample.ts";
 import { inStream, outcome, randomFrames, type Subject, subjectsOf } from "../../json-streams/subjects.ts";
 import { lacks } from "../language.ts";
 import { type CheckedSchema, checkedSchemas, root } from "../schemas.ts";
@@ -34,12 +36,12 @@ const turning = [
   schemaOf("opensized", "head: { size: length<u8>, kind: tag<u8> }, openings: { packet: [reply] }", "", reply),
 ];
 /** Together these schemas have every way to end a frame. With more effort all others join them. */
-const varied =
-  /\/(?:messages|growing|text-tags|bits|align|circles|ends|headers|open|mqtt|modbus-rtu|postgresql|ppp)\.yaml/;
+const varied = /\/(?:align|bits|corners|costly|odd-tags|ends|headers|open|scales|mqtt|modbus-rtu|ppp)\.yaml/;
 const schemas = [
   ...checkedSchemas(0)
     .filter(({ file }) => tries(1) > 1 || varied.test(file))
     .map(withoutPatterns),
+  sampleSchema(),
   schemaOf("marked", 'head: { sync: { type: "bytes[2]", value: { hex: b5 62 } }, kind: tag<u8>, size: length<u8> }'),
   schemaOf(
     "unlisted",
@@ -61,12 +63,16 @@ interface Stream {
 /** Messages and codes, and between them the counts of skipped bytes. */
 type Found = (string | number)[];
 
+/** The buffer of a reader in C, which limits frames as `maxSize` does. */
+const room = 2 ** 15;
+
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
 function foundByTypeScript({ turns, skips, chunks }: Stream): Found {
   const found: Found = [];
   const onSkip = (count: number) => found.push(count + (typeof found.at(-1) === "number" ? Number(found.pop()) : 0));
-  const decoder = turns[0].stream?.decoder(skips ? { onSkip } : {});
+  const maxSize = Math.min(room, byteCount(turns[0].schema.model.maxSize ?? `${room}`));
+  const decoder = turns[0].stream?.decoder(skips ? { onSkip, maxSize } : { maxSize });
   let [turn, errors] = [0, 0];
   for (const chunk of [...chunks, undefined]) {
     if (chunk === undefined) decoder?.finish();
@@ -95,7 +101,13 @@ function sentAgain(subject: Subject, read: unknown): string {
   return sent instanceof WireError ? "" : hex(sent);
 }
 
-function taskOf({ turns, skips, chunks }: Stream, room: number, candidates: number): string {
+/** C keeps the bits of a signalling NaN, which TypeScript cannot. */
+function withQuietNan({ turns: [subject, other] }: Stream, sent: Found[number]): Found[number] {
+  if (typeof sent !== "string" || !/^[0-9a-f]+$/.test(sent) || subject !== other) return sent;
+  return sentAgain(subject, subject.stream?.decoder().push(Buffer.from(sent, "hex")).read());
+}
+
+function taskOf({ turns, skips, chunks }: Stream, candidates: number): string {
   const families = turns.map(({ schema, family }) => schema.model.all.families.indexOf(family));
   const numbers = [...families, Number(skips), room, candidates].map((number) => number.toString(16));
   return `S ${[...numbers, ...chunks.map((chunk) => `"${hex(chunk)}"`)].join(" ")}`;
@@ -126,16 +138,19 @@ describe.skipIf(lacks("gcc", "--version"))(`HAWSER_SEED=${seed}`, () => {
 
     const random = seededRandom(seed);
     const streams = pairs.flatMap((turns) => damagedStreams(turns, tries(60) / pairs.length, random));
-    const found = await answers(streams.map((stream) => taskOf(stream, 2 ** 15, 2 ** 15)));
+    const found = await answers(streams.map((stream) => taskOf(stream, room)));
     for (const [index, stream] of streams.entries())
-      expect(found[index]?.found.slice(1), taskOf(stream, 0, 0)).toEqual(foundByTypeScript(stream));
+      expect(
+        found[index]?.found.slice(1).map((one) => withQuietNan(stream, one)),
+        taskOf(stream, room),
+      ).toEqual(foundByTypeScript(stream));
 
     for (const { name, bytes, chunkBytes, pauses } of costlyStreams.filter(
       ({ protocol }) => protocol === schema.model.protocol,
     )) {
       const tasks = [4_000, 16_000].map((size) => {
         const chunks = piecesOf(bytes(size), [chunkBytes]).flatMap((one) => (pauses ? [one, new Uint8Array()] : [one]));
-        return taskOf({ turns: pairs[0] as Stream["turns"], skips: true, chunks }, 2 ** 15, 32);
+        return taskOf({ turns: pairs[0] as Stream["turns"], skips: true, chunks }, 32);
       });
       const [some = 0, more = 0] = (await answers(tasks)).map(({ work }) => work);
       expect.soft(some, name).toBeGreaterThan(1_000);
