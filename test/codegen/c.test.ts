@@ -38,6 +38,14 @@ test("the header has the docs of the schema, and the bounds of frames and arena"
   expect(text("small.c").match(/^#include .*/gm)).toEqual(['#include "small.h"', "#include <string.h>"]);
 });
 
+test("the header has the bounds of fields, and an arena that an array can have", async () => {
+  const { text } = await generated(
+    minimalSchema({ fields: 'name: { type: "string<u8>?", length: 1..39, example: a, doc: "A name." }' }),
+  );
+  expect(text("small.h")).toContain("#define SMALL_PING_NAME_LENGTH_MAX 39u\n");
+  expect(text("small.h")).toContain("#define SMALL_CLIENT_MESSAGE_ARENA_MAX 1u\n");
+});
+
 const withPattern = minimalSchema({
   fields: 'name: { type: string<u8>, pattern: "[a-z]+", example: a, doc: "A name." }',
 });

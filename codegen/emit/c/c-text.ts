@@ -44,6 +44,22 @@ export class CWriter {
   }
 }
 
+/** Breaks a long line of code after the operators of its condition, and before the `return` that follows it. */
+export function wrapped(line: string): string {
+  if (line.length <= columnsMax) return line;
+  const indent = /^ */.exec(line)?.[0];
+  const lines = [""];
+  for (const part of line.match(/(?:"(?:[^"\\]|\\.)*"|.)+?(?:(?<=&& |\|\| )|(?<=\) )(?=return )|$)/g) ?? []) {
+    const last = lines.pop() ?? "";
+    const isReturn = part.startsWith("return ");
+    if (last === "" || (!isReturn && last.length + part.length <= columnsMax)) lines.push(last + part);
+    else lines.push(last.trimEnd(), `${indent}${isReturn ? "  " : "    "}${part}`);
+  }
+  return lines.join("\n");
+}
+
+const columnsMax = 120;
+
 /** Compilers warn of comments with marks of direction, trigraphs, or the start of another comment. */
 function harmless(line: string): string {
   return line.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ").replaceAll(/\*(?=\/)|\/(?=\*)|\?(?=\?)/g, "$& ");

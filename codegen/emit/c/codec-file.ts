@@ -9,7 +9,7 @@ import { planDecoder } from "../../plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../plan/plan-encoder-program.ts";
 import type { ScalePlan } from "../../plan/scales.ts";
 import type { Shape } from "../../plan/shapes.ts";
-import { bareCode, CWriter, floatText, quoted } from "./c-text.ts";
+import { bareCode, CWriter, floatText, quoted, wrapped } from "./c-text.ts";
 import { checksumParameters, printChecksum } from "./checksums.ts";
 import { CLiterals } from "./literals.ts";
 import { type CNames, checksumName } from "./names.ts";
@@ -161,7 +161,7 @@ function withUnusedMarked(code: string): string {
   });
   const used = readsIn(body.join("\n"));
   const parameters = [...head.matchAll(/(\w+)[,)]/g)].filter(([, name = ""]) => name !== "void" && !used.has(name));
-  return [head, ...parameters.map(([, name]) => `  (void)${name};`), ...body].join("\n");
+  return [head, ...parameters.map(([, name]) => `  (void)${name};`), ...body.map(wrapped)].join("\n");
 }
 
 const codes: Readonly<Record<Failure["name"] | Refusal["name"] | "noRoom", string>> = {

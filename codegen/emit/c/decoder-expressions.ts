@@ -4,7 +4,7 @@ import type { Condition, DecoderFunction, Expression, Local, Offset } from "../.
 import { literalOf } from "../../plan/literals.ts";
 import { boundedScale } from "../../plan/numbers.ts";
 import type { Shape } from "../../plan/shapes.ts";
-import { integerText, joined, member, operand, quoted, signedText } from "./c-text.ts";
+import { cast, integerText, joined, member, operand, quoted, signedText } from "./c-text.ts";
 import { type CodecFile, patternRefusal } from "./codec-file.ts";
 import { localName, type Scope } from "./names.ts";
 import { lengthText } from "./numbers.ts";
@@ -14,6 +14,8 @@ export class DecoderExpressions {
   readonly names: Scope;
   /** The locals that are read right into the message, by their ids. */
   readonly placed: Map<number, string> = new Map();
+  /** The ids of the lengths that fit an offset. Small processors need two registers for the others. */
+  readonly short: Set<number> = new Set();
   readonly #file: CodecFile;
   readonly #planned: DecoderFunction;
   readonly #family: Family | undefined;
@@ -36,7 +38,7 @@ export class DecoderExpressions {
   shapeOf(value: Expression): Shape {
     switch (value.kind) {
       case "local":
-        return this.shape(value.type);
+        return this.shape(this.short.has(value.id) ? "offset" : value.type);
       case "constant":
       case "record":
         return this.shape(value.step);
@@ -106,7 +108,7 @@ export class DecoderExpressions {
       case "capacity": {
         const [size, { bits }] = [this.distance(value.from, value.to), value];
         if (bits % 8 !== 0) return `wire_length(${size}) * 8 / ${bits}`;
-        return bits === 8 ? size : `${operand(size)} / ${bits / 8}`;
+        return bits === 8 ? size : `(ptrdiff_t)wire_quotient(${cast("size_t", size)}, ${bits / 8})`;
       }
       case "count": {
         const isOption = types.shapes.resolved(this.shape(value.list.type)).kind === "option";

@@ -8,7 +8,7 @@ import { runtimeSource } from "../runtime-source.ts";
 import { CWriter } from "./c-text.ts";
 import { CodecFile } from "./codec-file.ts";
 import { type Definition, definitionsIn, neededBy } from "./definitions.ts";
-import { emitBounds, emitDecode, emitEncode, emitScales, emitVersions } from "./emit-entries.ts";
+import { emitBounds, emitDecode, emitEncode, emitFieldBounds, emitScales, emitVersions } from "./emit-entries.ts";
 import { emitStreams } from "./emit-streams.ts";
 import { emitTypes } from "./emit-types.ts";
 import { CNames, checksumName, fileName, valueNames } from "./names.ts";
@@ -32,6 +32,7 @@ export function emitC(
     emitDecode(file, family);
     emitEncode(file, family);
   }
+  emitFieldBounds(file);
   const slots = emitStreams(file);
   const offered = [
     ...["code_name", "bytes", "text", "TEXT"],
@@ -75,10 +76,12 @@ export function typesOf(model: Model, functions: string | undefined): CTypes {
   return new CTypes(shapesOf(model.all), new CNames(model.protocol, reserved));
 }
 
-function runtimeOf({ protocol }: Model, extension: "h" | "c", slots: number): readonly Definition[] {
+function runtimeOf({ protocol, line }: Model, extension: "h" | "c", slots: number): readonly Definition[] {
   const source = ["wire", "stream"].map((name) => runtimeSource(`c/runtime/${name}.${extension}`)).join("\n");
   return definitionsIn(
     source
+      // On a line the delimiters end the frames, so readers need no finder and no search.
+      .replaceAll(/#ifndef PROTO_WIRE_LINE\n([^#]*)#endif\n/g, line === undefined ? "$1" : "")
       .replace("#define PROTO_WIRE_SLOTS 1", `#define PROTO_WIRE_SLOTS ${slots}`)
       .replaceAll("proto_wire", `${protocol}_wire`)
       .replaceAll("PROTO_WIRE", `${protocol.toUpperCase()}_WIRE`),

@@ -1,3 +1,4 @@
+import { checksOf } from "../../model/measure.ts";
 import type { Family, VersionModel } from "../../model/model.ts";
 import { planBounds } from "../../plan/bounds.ts";
 import type { DecoderFunction } from "../../plan/decoder-operations.ts";
@@ -89,6 +90,27 @@ export function emitScales(file: CodecFile): void {
   }
 }
 
+/** Emits the most elements or bytes that the constraints of fields allow, for the arrays of programs. */
+export function emitFieldBounds({ header, model, names, types }: CodecFile): void {
+  for (const record of types.declarations) {
+    for (const { name, part } of record.kind === "record" ? record.fields : []) {
+      const checks = checksOf(part.step.kind === "optional" ? part.step.step : part.step, model.all);
+      for (const [kind, unit] of [
+        ["count", "elements"],
+        ["length", "bytes on the wire"],
+      ] as const) {
+        const most = Math.min(...checks.map((one) => Number(one[kind]?.max ?? sizeMax)));
+        if (most >= sizeMax) continue;
+        header.line("");
+        header.doc(`${record.name}.${name} has at most so many ${unit}.`);
+        header.line(
+          `#define ${names.upper(`${kind} ${record.name} ${name}`, `${record.name}_${name}_${kind}_max`)} ${most}u`,
+        );
+      }
+    }
+  }
+}
+
 /** Emits the macros that say how large the frames and the arena of a family can get. */
 export function emitBounds(file: CodecFile, family: Family): void {
   const { header, model, types } = file;
@@ -130,7 +152,8 @@ export function emitBounds(file: CodecFile, family: Family): void {
     define(
       `No valid frame of a ${names.type}${allowed} takes more of the arena.`,
       names.arenaMax,
-      byPointer(({ arena }) => arena.max),
+      // C has no array without elements.
+      byPointer(({ arena }) => Math.max(1, arena.max)),
     );
 }
 

@@ -37,7 +37,7 @@ function emitReaders(file: CodecFile, family: Family, end: FrameEnd): void {
   );
   emit(
     names.find,
-    `Gives the next valid message of a stream that can be damaged, or ${more}. It skips all other bytes, and counts them in the reader.${line ? "" : ` It returns ${file.code("no_room")} before ${file.runtime("reader_search")} was called.`}`,
+    `Gives the next valid message of a stream that can be damaged, or ${more}. It skips all other bytes, and counts them in the reader. It also skips a frame for which the arena is too small, and then returns ${file.code("no_room")}.${line ? "" : ` It also returns that before ${file.runtime("reader_search")} was called.`}`,
     line ? `wire_next_on_line(&call, ${line}, WIRE_SKIPPING)` : "wire_next_valid(&call)",
   );
   if (end.isOpening)
@@ -70,29 +70,18 @@ function familyFunction(
     `${file.runtime("code")} @(const uint8_t *frame, size_t size, ${file.runtime("arena")} *arena, void *message, void *version, ${file.runtime("error")} *error)`,
     `return ${own.decode}(frame, size, arena, message, ${isVersioned(file.model) ? "version, " : ""}error);`,
   );
-  const unlisted = unlistedOf(family, file.model.all)?.typeName;
-  const other = unlisted && types.alternative({ kind: "union", name: typeName }, { kind: "record", name: unlisted });
-  const isUnlisted =
-    other && !line
-      ? define(
-          "is_unlisted",
-          "bool @(const void *message)",
-          `return ((const ${own.type} *)message)->type == ${other.constant};`,
-        )
-      : "NULL";
-  const finders = [instructions, search.instructions ?? instructions].map((one) =>
-    line ? "NULL" : printFinder(file, typeName, one),
-  );
-  const { offset = 0, bytes = [] } = search.marker ?? {};
-  const members = [
-    decode,
-    ...finders,
-    isUnlisted,
-    bytesText(bytes),
-    offset,
-    Math.min(maxSize, 2 ** 31 - 1),
-    search.checkedBits,
-  ];
+  const members: unknown[] = [decode, Math.min(maxSize, 2 ** 31 - 1)];
+  if (line === undefined) {
+    const unlisted = unlistedOf(family, file.model.all)?.typeName;
+    const other = unlisted && types.alternative({ kind: "union", name: typeName }, { kind: "record", name: unlisted });
+    const isOther = other && `return ((const ${own.type} *)message)->type == ${other.constant};`;
+    const { offset = 0, bytes = [] } = search.marker ?? {};
+    members.push(
+      ...[instructions, search.instructions ?? instructions].map((one) => printFinder(file, typeName, one)),
+      isOther ? define("is_unlisted", "bool @(const void *message)", isOther) : "NULL",
+      ...[bytesText(bytes), offset, search.checkedBits],
+    );
+  }
   return define(
     "family",
     "const wire_family *@(void)",

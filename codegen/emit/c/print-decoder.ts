@@ -35,7 +35,7 @@ export function printDecoder(file: CodecFile, key: string): string {
       (one) => `${file.types.text(x.shape(one.type))} ${x.name(one)}`,
     );
     const value = `${file.types.text(x.shape(planned.result))} *value`;
-    return `static ptrdiff_t ${name}(${["wire_codec *w", value, start, end, ...outer].join(", ")})`;
+    return `static ptrdiff_t ${name}(${["wire_codec *restrict w", value, start, end, ...outer].join(", ")})`;
   };
   return file.function(name, head, (writer) => new Printer(file, planned, x, writer).print());
 }
@@ -102,7 +102,7 @@ class Printer {
   }
 
   #own(local: Local): Place {
-    return { text: this.#x.name(local), shape: this.#x.shape(local.type) };
+    return { text: this.#x.name(local), shape: this.#x.shapeOf(local) };
   }
 
   /** Says that a place has a value of a shape, and returns where that value is. */
@@ -342,6 +342,7 @@ class Printer {
       case "checksum":
         return this.#checksum(one);
       case "let":
+        if (one.value.kind === "capacity" && one.value.bits % 8 === 0) x.short.add(one.into.id);
         return this.#define(
           one.into,
           x.text(one.value),
@@ -451,6 +452,10 @@ class Printer {
     if (step.value === "boolean") refuseIf(`${text} > 1`);
     else if (step.value === "number" && step.bits > 53)
       refuseIf(`${text} > WIRE_SAFE_MAX${step.isSigned ? ` || ${text} < -WIRE_SAFE_MAX` : ""}`);
+    if (into?.type === "length" && scale === undefined && step.bits <= 16) {
+      this.#x.short.add(into.id);
+      return this.#define(into, `(ptrdiff_t)wire_length(${text})`, { kind: "offset" });
+    }
     const isHuge = step.bits > 16 && step.bits !== 32 && !step.isSigned;
     return this.#define(
       into,

@@ -27,7 +27,7 @@ export function printEncoder(file: CodecFile, key: string): string {
   const head = () => {
     terms.bind(value, target("value"));
     const parameters = [
-      `wire_codec *w, const ${file.types.text(value.shape)} *value`,
+      `wire_codec *restrict w, const ${file.types.text(value.shape)} *value`,
       ...(memory !== undefined && kind === "type" ? [`${memory} *memory`] : []),
       ...inherited.map((one) => `${file.types.text(one.shape)} ${terms.declare(one)}`),
     ];
@@ -179,6 +179,7 @@ class Printer {
         return writer.line(`${this.#number(one.step, x(one.value), one.at && x(one.at))};`);
       case "bytes": {
         const { data, size } = terms.view(one.value);
+        if (one.at === undefined && size === "1") return writer.line(`wire_put8(w, (uint8_t)${data}[0]);`);
         if (one.at === undefined) return writer.line(`wire_put(w, ${data}, ${size});`);
         return writer.line(`wire_insert(w, ${x(one.at)}, ${size}, ${data}, ${size});`);
       }

@@ -16,13 +16,16 @@ typedef struct {
 typedef struct {
   proto_wire_code (*decode)(const uint8_t *frame, size_t size, proto_wire_arena *arena, void *message, void *version,
                             proto_wire_error *error);
+  ptrdiff_t size_max;
+#ifndef PROTO_WIRE_LINE
   /** The second function also measures a frame with an unknown tag. */
   void (*measure)(wire_run *run), (*measure_any)(wire_run *run);
   /** Says whether a message is the one for all tags that the family does not list. */
   bool (*is_unlisted)(const void *message);
   proto_wire_bytes marker;
-  ptrdiff_t marker_offset, size_max;
+  ptrdiff_t marker_offset;
   int checked_bits;
+#endif
 } wire_family;
 
 /** The arguments of a call that reads the next message. */
@@ -44,7 +47,9 @@ void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t s
   memset(reader, 0, sizeof *reader);
   reader->buffer = buffer;
   reader->room = (ptrdiff_t)(size < WIRE_SIZE_MAX ? size : WIRE_SIZE_MAX);
+#ifndef PROTO_WIRE_LINE
   reader->credit = WIRE_JUDGED_TIMES * WIRE_AHEAD;
+#endif
 }
 
 void proto_wire_reader_search(proto_wire_reader *reader, proto_wire_candidate *candidates, size_t count) {
@@ -69,10 +74,12 @@ size_t proto_wire_feed(proto_wire_reader *reader, const uint8_t *bytes, size_t s
     reader->head = 0;
     reader->end -= head;
     reader->searched = wire_moved(reader->searched, head);
+#ifndef PROTO_WIRE_LINE
     reader->confirmed = wire_moved(reader->confirmed, head);
     wire_move_candidate(&reader->arrived, head);
     for (size_t index = 0; index < reader->candidate_count; index++)
       wire_move_candidate(&reader->candidates[index], head);
+#endif
   }
   if (size > (size_t)(reader->room - reader->end)) size = (size_t)(reader->room - reader->end);
   if (size == 0) return 0;
@@ -556,6 +563,7 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
         wire_lose(reader, true, reader->cause);
       else
         wire_skip(reader, (ptrdiff_t)size);
+      if (code == PROTO_WIRE_NO_ROOM) return wire_report(call, code, 0);
     } else if (head < reader->confirmed || wire_is_whole(call, (ptrdiff_t)size)) {
       reader->has_frames = true;
       reader->head += (ptrdiff_t)size;
@@ -674,6 +682,7 @@ static proto_wire_code wire_next_on_line(const wire_call *call, const wire_line 
     if (!is_skipping) continue;
     reader->skipped += (uint64_t)(reader->head - head);
     reader->cause = code;
+    if (code == PROTO_WIRE_NO_ROOM) return code;
   }
 }
 

@@ -25,14 +25,18 @@ typedef struct {
   /** Why they have last skipped bytes. */
   proto_wire_code cause;
   uint8_t *buffer;
-  ptrdiff_t room, head, end, searched, confirmed, kept_size;
+  ptrdiff_t room, head, end, searched, kept_size;
+  bool is_refused, is_kept, is_paused, is_ended;
+#ifndef PROTO_WIRE_LINE
+  bool has_arrived, is_lost, is_within, has_frames;
+  ptrdiff_t confirmed;
   int64_t unwanted, credit;
   const void *family;
   proto_wire_finder finder;
   proto_wire_candidate *candidates;
   size_t candidates_max, candidate_count;
   proto_wire_candidate arrived;
-  bool has_arrived, is_lost, is_within, is_refused, is_kept, has_frames, is_paused, is_ended;
+#endif
 } proto_wire_reader;
 
 /** Prepares a reader. A frame that does not fit the buffer, as it is in the stream, is TOO_LARGE. */

@@ -34,7 +34,31 @@ const char *proto_wire_code_name(proto_wire_code code) {
   return name;
 }
 
-static ptrdiff_t wire_refuse(wire_codec *w, proto_wire_code code, ptrdiff_t at) {
+/** A copy at each check would take much flash. */
+#ifdef __GNUC__
+#define WIRE_SELDOM __attribute__((noinline, cold))
+#else
+#define WIRE_SELDOM
+#endif
+
+/** Some small processors have no division, and the compiler's own takes half a kilobyte of flash. */
+static inline size_t wire_quotient(size_t number, size_t divisor) {
+#if defined(__arm__) && !defined(__ARM_FEATURE_IDIV)
+  size_t quotient = 0;
+  int shift = 0;
+  while (number >> shift >> 1 >= divisor) shift++;
+  for (; shift >= 0; shift--) {
+    if (number >> shift < divisor) continue;
+    number -= divisor << shift;
+    quotient |= (size_t)1 << shift;
+  }
+  return quotient;
+#else
+  return number / divisor;
+#endif
+}
+
+WIRE_SELDOM static ptrdiff_t wire_refuse(wire_codec *w, proto_wire_code code, ptrdiff_t at) {
   w->code = code;
   if (w->error != NULL) {
     w->error->offset = (size_t)at;
@@ -64,7 +88,7 @@ static void wire_prepend(wire_codec *w, const char *text, size_t size, bool is_w
 #define wire_in(w, failed, path) (failed)
 #else
 /** Puts the path of the whole before that of a part. */
-static ptrdiff_t wire_in(wire_codec *w, ptrdiff_t failed, const char *path) {
+WIRE_SELDOM static ptrdiff_t wire_in(wire_codec *w, ptrdiff_t failed, const char *path) {
   wire_prepend(w, path, strlen(path), true);
   return failed;
 }
@@ -73,7 +97,7 @@ static ptrdiff_t wire_in(wire_codec *w, ptrdiff_t failed, const char *path) {
 #ifdef PROTO_WIRE_NO_PATHS
 #define wire_fail(w, code, at, path) wire_refuse(w, code, at)
 #else
-static ptrdiff_t wire_fail(wire_codec *w, proto_wire_code code, ptrdiff_t at, const char *path) {
+WIRE_SELDOM static ptrdiff_t wire_fail(wire_codec *w, proto_wire_code code, ptrdiff_t at, const char *path) {
   return wire_in(w, wire_refuse(w, code, at), path);
 }
 #endif
@@ -83,9 +107,13 @@ static ptrdiff_t wire_fail(wire_codec *w, proto_wire_code code, ptrdiff_t at, co
 #else
 static ptrdiff_t wire_in_element(wire_codec *w, ptrdiff_t failed, ptrdiff_t index) {
   wire_prepend(w, "]", 1, true);
-  size_t rest = (size_t)index;
-  do wire_prepend(w, &"0123456789"[rest % 10], 1, false);
-  while ((rest /= 10) > 0);
+  do {
+    // This needs no division, and takes less time than the elements before it did.
+    ptrdiff_t tens = 0;
+    for (; index >= 10; index -= 10) tens++;
+    wire_prepend(w, &"0123456789"[index], 1, false);
+    index = tens;
+  } while (index > 0);
   wire_prepend(w, "[", 1, false);
   return failed;
 }
@@ -185,7 +213,7 @@ static void *wire_take(wire_codec *w, size_t count, size_t size, size_t align) {
   // Small processors divide slowly, and these products cannot overflow.
   const bool is_small = (count | size) >> (sizeof count * 4) == 0;
   if (w->memory == NULL || start > w->top ||
-      (is_small ? count * size > w->top - start : count > (w->top - start) / size)) {
+      (is_small ? count * size > w->top - start : count > wire_quotient(w->top - start, size))) {
     w->code = PROTO_WIRE_NO_ROOM;
     return NULL;
   }
@@ -473,16 +501,17 @@ static size_t wire_character(const uint8_t *data, size_t left, uint32_t *charact
 static bool wire_is_utf8(const void *text, size_t size) {
   const uint8_t *data = text;
   uint32_t character;
-  for (size_t at = 0, step; at < size; at += step) {
+  size_t at = 0;
 #ifndef __OPTIMIZE_SIZE__
-    uint64_t word;
-    if (size - at >= (step = sizeof word)) {
-      memcpy(&word, data + at, sizeof word);
-      if ((word & UINT64_C(0x8080808080808080)) == 0) continue;
-    }
-#endif
-    if ((step = data[at] < 0x80 ? 1 : wire_character(data + at, size - at, &character)) == 0) return false;
+  // Most texts are ASCII, which words show faster than bytes. The last word overlaps the one before it.
+  for (uint32_t word; size >= sizeof word && at < size; at += sizeof word) {
+    if (size - at < sizeof word) at = size - sizeof word;
+    memcpy(&word, data + at, sizeof word);
+    if ((word & 0x80808080u) != 0) break;
   }
+#endif
+  for (size_t step; at < size; at += step)
+    if ((step = data[at] < 0x80 ? 1 : wire_character(data + at, size - at, &character)) == 0) return false;
   return true;
 }
 

@@ -38,7 +38,7 @@ function cOn(name: string, machine: Machine): CodecLanguage {
 
 export const c: CodecLanguage = cOn("C", sanitized);
 
-/** Both machines have 32 bits and a `char` without a sign, and the PowerPC is big-endian. */
+/** Both machines have 32 bits and a `char` without a sign. The ARM has no division, like a Cortex-M0, and the PowerPC is big-endian. */
 export const emulatedC: readonly CodecLanguage[] = [
   cOn("C on ARM", { compiler: ["arm-linux-gnueabihf-gcc", "-static", "-Os"], emulator: "qemu-arm" }),
   cOn("C on PowerPC", { compiler: ["powerpc-linux-gnu-gcc", "-static", "-O2"], emulator: "qemu-ppc" }),

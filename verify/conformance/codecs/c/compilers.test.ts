@@ -2,6 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { lowerSchema } from "../../../../codegen/model/lower.ts";
+import { dataSchema } from "../../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { seededRandom } from "../../../../test/support/seeded-random.ts";
 import { run } from "../../run-command.ts";
@@ -67,6 +69,43 @@ test.skipIf(lacks("arm-none-eabi-gcc", "--version"))(
         needed.filter((name) => !/^(?:mem(?:chr|cmp|cpy|move|set)|strlen|__aeabi_\w+|__gnu_thumb1_\w+)$/.test(name)),
         file,
       ).toEqual([]);
+    }
+  },
+);
+
+test.skipIf(lacks("gcc", "--version"))(
+  "a reader that skips says that an arena was too small, and goes on",
+  async () => {
+    const list = "List: { tag: 2, doc: Any., fields: { items: { type: 'list<u8, u8>', example: [1], doc: Any. } } }";
+    for (const [frame, bytes] of [
+      ["tag: u8, line: { escaping: slip }", "2, 3, 7, 8, 9, 0xc0, 1, 7, 8, 9, 10, 0xc0"],
+      ["head: { size: length<u8>, kind: tag<u8> }", "5, 2, 3, 7, 8, 9, 5, 1, 7, 8, 9, 10"],
+    ] as const) {
+      const document = dataSchema("small", frame, list);
+      const program = new Program(folder, {
+        file: "small.yaml",
+        document,
+        model: lowerSchema(document),
+        randomMessages: 0,
+      });
+      const user = `#include <stdio.h>
+      #include "${program.header}"
+      int main(void) {
+        uint8_t buffer[64], bytes[] = {${bytes}};
+        small_wire_reader reader;
+        small_packet_message message;
+        small_wire_reader_init(&reader, buffer, sizeof buffer);
+        ${frame.includes("line") ? "" : "small_wire_candidate all[8]; small_wire_reader_search(&reader, all, 8);"}
+        small_wire_feed(&reader, bytes, sizeof bytes);
+        small_wire_end(&reader);
+        for (small_wire_code code; (code = small_find_packet_message(&reader, NULL, &message, NULL)) != SMALL_WIRE_MORE;)
+          printf("%s ", small_wire_code_name(code));
+        printf("%d", (int)reader.skipped);
+      }\n`;
+      writeFileSync(join(program.folder, "user.c"), user);
+      await expectClean(program, "gcc", "-std=c11", "user.c", program.source, "-o", "user");
+      const { output } = await run(program.folder, [join(program.folder, "user")]);
+      expect(output, frame).toMatch(/^(ERR_WIRE_NO_ROOM )+OK 6$/);
     }
   },
 );
