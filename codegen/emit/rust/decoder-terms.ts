@@ -4,7 +4,7 @@ import { literalOf } from "../../plan/literals.ts";
 import { integerShape, type Shape } from "../../plan/shapes.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { binary, not, plus, receiver, reference } from "./expressions.ts";
-import { Scope, snakeCase, valueName } from "./names.ts";
+import { LocalScope, snakeCase, valueName } from "./names.ts";
 import { lengthOf, lengthType, offsetType, signedType, wideType } from "./numbers.ts";
 import { bytesText, quoted } from "./rust-text.ts";
 import { keyOf, type RustType } from "./rust-types.ts";
@@ -12,7 +12,7 @@ import { byteType, type Value } from "./spelling.ts";
 
 /** Spells the locals, expressions and errors of one function of a decoder. */
 export class DecoderTerms {
-  readonly scope: Scope = new Scope("data", "error", "one");
+  readonly scope: LocalScope = new LocalScope("data", "error", "one");
   /** The variable with the bytes that are read: the frame, or a copy of some. Values cannot borrow from a copy. */
   data = "data";
   readonly #file: CodecFile;

@@ -36,7 +36,15 @@ const head: Lines = [
   "// Every schema gets the same forms of functions and checks, also where a shorter one would do.",
   "#![allow(unreachable_code, unreachable_patterns, unused_assignments, unused_comparisons, unused_imports, unused_variables)]",
   `#![allow(${[
-    ...["absurd_extreme_comparisons", "approx_constant", "excessive_precision", "len_zero", "manual_range_contains"],
+    ...[
+      "absurd_extreme_comparisons",
+      "approx_constant",
+      "disallowed_names",
+      "excessive_precision",
+      "explicit_counter_loop",
+      "len_zero",
+      "manual_range_contains",
+    ],
     ...[
       "manual_range_patterns",
       "match_single_binding",

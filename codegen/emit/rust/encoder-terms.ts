@@ -2,7 +2,7 @@ import { planChecksum } from "../../plan/checksums.ts";
 import type { Refusal, Site, Term, Variable, WritePath } from "../../plan/encoder-program.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { binary, not, receiver, reference } from "./expressions.ts";
-import { Scope, snakeCase, valueName } from "./names.ts";
+import { LocalScope, snakeCase, valueName } from "./names.ts";
 import { lengthOf, lengthType, offsetType, signedType } from "./numbers.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import { bytesText, quoted } from "./rust-text.ts";
@@ -11,7 +11,7 @@ import type { Value } from "./spelling.ts";
 
 /** Spells the terms of one function of an encoder. The variable `out` has the frame. */
 export class EncoderTerms {
-  readonly scope: Scope = new Scope("out", "error", "memory", "used");
+  readonly scope: LocalScope = new LocalScope("out", "error", "memory", "used");
   readonly #file: CodecFile;
   readonly #pending: PendingWrites;
   readonly #values = new Map<Variable, Value>();

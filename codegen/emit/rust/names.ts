@@ -18,6 +18,13 @@ export class Scope {
   }
 }
 
+/** The variables of a function. None may hide a function of the codec, whose names begin with these words. */
+export class LocalScope extends Scope {
+  override declare(wanted: string): string {
+    return super.declare(/^(?:read_|write_|matches_pattern)/.test(wanted) ? `the_${wanted}` : wanted);
+  }
+}
+
 /** `sessionID` → `session_id` */
 export function snakeCase(name: string): string {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})|\W+/g, "_").toLowerCase();

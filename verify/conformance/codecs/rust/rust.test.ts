@@ -19,11 +19,13 @@ versions: { 1: { status: draft, packing: byte, doc: One. }, 2: { status: draft, 
 frame: { version: u8, tag: u8 }
 functions: ./own.ts
 types:
+  Pair: { doc: A pair., struct: { kind: Kind, state: State } }
   Kind: { doc: A kind., enum: u8, values: { Water: { tag: 1, doc: W. }, Gas: { tag: 2, doc: G. } } }
   State: { doc: A state., enum: u8, unknown: keep, values: { LowBattery: { tag: 1, doc: L. } } }
 messages:
   client:
     Ping: { tag: 1, doc: Asks. }
+    Hiding: { tag: 3, doc: Has fields with the names of functions., fields: { readPair: Pair, writePair: Pair?, foo: Pair } }
     Reading:
       tag: 2
       doc: A reading.

@@ -30,6 +30,8 @@ export const rust: CodecLanguage = {
     );
     writeFileSync(join(folder, "codecs.rs"), codecsOf(modules));
     for (const file of ["check.rs", "values.rs"]) copyFileSync(join(import.meta.dirname, file), join(folder, file));
+    // Clippy spares public items some lints, which a module of a program would get.
+    writeFileSync(join(folder, "clippy.toml"), "avoid-breaking-exported-api = false\n");
     const clippy = await run(folder, ["clippy-driver", "--edition=2021", "--crate-type=lib", "schemas.rs"]);
     if (clippy.status !== 0) throw new Error(`the codecs for Rust do not compile:\n${clippy.errors.slice(0, 8_000)}`);
     await runStep(folder, ["rustc", "--edition=2021", "--extern", "schemas=libschemas.rlib", "check.rs"]);
