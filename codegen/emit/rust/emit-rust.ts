@@ -88,11 +88,7 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
   return fileText(
     apart([
       docLines([`The messages of the protocol ${model.protocol}, and their bytes.`, model.doc], "//!"),
-      [
-        ...attributes,
-        "#![forbid(unsafe_code)]",
-        "#![allow(clippy::doc_lazy_continuation, clippy::module_inception, clippy::wrong_self_convention)]",
-      ],
+      [...attributes, "#![forbid(unsafe_code)]", "#![allow(clippy::doc_lazy_continuation, clippy::module_inception)]"],
       isModule ? [] : ["extern crate alloc;"],
       declarations,
       hasOwnFunctions ? ["pub mod functions;"] : [],
