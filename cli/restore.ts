@@ -1,4 +1,4 @@
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { ConsensusEngine } from "../runtime/engine/consensus.ts";
 import { roughDuration } from "../runtime/protocol/shared/rough-duration.ts";
@@ -10,19 +10,28 @@ import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } f
 export const restoreCommand: Command = {
   name: "restore",
   summary: "check a backup, and fill an empty store from it",
-  usage: `Checks a backup, and fills an empty store of any engine from it. Start the servers afterwards. All sessions then end,
-because their clients may have seen more than the backup has. If a restore fails or is killed, servers refuse the store
-until you have repeated it.
+  usage: `Fills an empty store of any engine from a backup, or from the archive of a continuous backup.
+Start the servers afterwards. All sessions then end, because their clients may have seen more than the backup has.
+If a restore fails or is killed, servers refuse the store until you have repeated it.
 
 Usage:
   hawser restore FILE --check
   hawser restore FILE --data DIR [--move | --end-sessions]
   hawser restore FILE --etcd URL,URL [--move | --end-sessions]
+  hawser restore ARCHIVE (--data DIR | --etcd URL,URL | --check) [--at TIME|ENTRY] [--chain NAME]
+  hawser restore ARCHIVE --list
+
+ARCHIVE is the directory or the s3:// address of BACKUP_TO. Its key is in HAWSER_BACKUP_KEY, or in HAWSER_BACKUP_KEY_FILE.
 
 Options:
   --check                 only check the backup, and say what it contains
   --move                  keep the sessions. It needs a backup from hawser backup --final
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
+  --at TIME|ENTRY         an earlier state than the newest: 2030-01-01T12:00:00Z, or the number of the last entry to keep
+  --chain NAME            choose a history, if several servers have written to the archive
+  --list                  show the chains of the archive, with the entries and times that each has
+  --if-empty              succeed and change nothing if the store has data, as a start script needs it
+  --if-archived           succeed and change nothing if the archive has no state yet, as at a first deployment
 ${storeUsage}
   --snapshots DIR         keep the snapshot out of etcd, in the empty snapshots.directory of one member
   --member NAME           the memberId of that member
@@ -32,8 +41,9 @@ ${storeUsage}
 
 Exit codes: 0 done; 1 the backup is damaged; 2 the command could not run.
 
-Example:
-  hawser restore shop.backup --data /var/lib/shop`,
+Examples:
+  hawser restore shop.backup --data /var/lib/shop
+  hawser restore s3://backups/shop --data /var/lib/shop --at 2030-01-01T12:00:00Z`,
 
   async run(args, output) {
     try {
@@ -49,6 +59,11 @@ Example:
 const options = {
   ...storeOptions,
   check: { type: "boolean" },
+  at: { type: "string" },
+  chain: { type: "string" },
+  list: { type: "boolean" },
+  "if-empty": { type: "boolean" },
+  "if-archived": { type: "boolean" },
   move: { type: "boolean" },
   "end-sessions": { type: "boolean" },
   snapshots: { type: "string" },
@@ -62,17 +77,55 @@ type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
 
 async function restore(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
   const { values, positionals } = parseOptions("restore", args, options);
-  const { check = false, move = false, "end-sessions": endsSessions = false } = values;
-  const [path, ...more] = positionals;
-  if (path === undefined || more.length > 0) throw usageError("restore needs the path of one backup");
+  const [source, ...more] = positionals;
+  if (source === undefined || more.length > 0) throw usageError("restore needs the path of one backup");
   const store = selectedStore(values);
-  if (!check && store === undefined) throw usageError("restore needs --data, --etcd or --check");
-  if (move && endsSessions) throw usageError("give either --move or --end-sessions, not both");
-  const engine = check || store === undefined ? undefined : await engineOf(store, values);
+  if (!values.check && !values.list && store === undefined) throw usageError("restore needs --data, --etcd or --check");
+  if (values.move && values["end-sessions"]) throw usageError("give either --move or --end-sessions, not both");
+  const engine = values.check || values.list || store === undefined ? undefined : await engineOf(store, values);
+  const skip = (): ExitCode => {
+    output.print("The store has data, so nothing is restored.");
+    return 0;
+  };
+  // The archive is not asked, so that a server can restart while it is away.
+  if (values["if-empty"] && engine !== undefined && store !== undefined && (await hasData(store))) return skip();
+  try {
+    if (!(await isArchive(source, values))) return await restoreFile(source, engine, values, output);
+    if (values.move) throw usageError("--move needs a file from hawser backup --final");
+    const { restoreArchive } = await import("./restore-archive.ts");
+    return await restoreArchive(source, engine, values, output);
+  } catch (error) {
+    // Another member's start script was faster.
+    if (values["if-empty"] && (error as { code?: unknown }).code === "ERR_STORE_NOT_EMPTY") return skip();
+    throw error;
+  }
+}
+
+async function hasData(store: SelectedStore): Promise<boolean> {
+  const inspection = await import("../runtime/engine/inspection/index.ts");
+  if (store.kind === "directory") return inspection.hasData(() => inspection.openDirectorySource(store.directory));
+  const { openEtcdSource } = await import("../runtime/engine/inspection/etcd-source.ts");
+  return inspection.hasData(() => openEtcdSource(store.options));
+}
+
+async function isArchive(source: string, values: Values): Promise<boolean> {
+  if (/^\w{2,}:\//.test(source)) return true;
+  if (values["if-archived"] && !existsSync(source)) return true;
+  if ((await stat(source)).isDirectory()) return true;
+  const stray = (["at", "chain", "list", "if-archived"] as const).find((name) => values[name] !== undefined);
+  if (stray !== undefined) throw usageError(`--${stray} needs an archive, and ${source} is a file`);
+  return false;
+}
+
+async function restoreFile(
+  path: string,
+  engine: ConsensusEngine | undefined,
+  { move = false, "end-sessions": endsSessions = false }: Values,
+  output: CommandOutput,
+): Promise<ExitCode> {
   const { verifyBackup } = await import("../runtime/server/backup/backup-file.ts");
   const { restoreBackup } = await import("../runtime/server/backup/restore.ts");
   const file = await stat(path);
-  if (file.isDirectory()) throw new CommandError(`${path} is a directory, and a backup is one file`);
   // A pipe can be read once only. Its damage is then found during the restore, which stays unfinished.
   const checksFirst = file.isFile() || engine === undefined;
   const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) => {

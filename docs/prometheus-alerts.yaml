@@ -172,6 +172,16 @@ groups:
         for: 15m
         annotations:
           description: Jobs keep waiting, because there are too few workers. The admin page names the capability.
+      - alert: BackupFallsBehind
+        expr: max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60
+        for: 5m
+        annotations:
+          description: A lost disk would cost more than a minute. The place of the continuous backup is slow, full or away.
+      - alert: BackupHasAProblem
+        expr: max by (job) (hawser_server_backup_problem) > 0
+        for: 2m
+        annotations:
+          description: The continuous backup fails, or has a second writer. The leader's event backupFailed has the cause.
       - alert: ClockDiffers
         expr: max by (job, member) (abs(hawser_server_time_ahead_seconds)) > 0
         for: 1m

@@ -68,7 +68,7 @@ export function problemOf(directory: string, error: unknown): string {
 }
 
 /** `mkdir` with `recursive` never returns below a directory such as /proc, where nothing can be created. */
-async function makeDirectory(directory: string): Promise<void> {
+export async function makeDirectory(directory: string): Promise<void> {
   const found = await stat(directory).catch((error: unknown) => {
     if (errorCodeOf(error) !== "ENOENT") throw error;
     return undefined;

@@ -16,6 +16,7 @@ export type OptionsFromSettings =
   | "members"
   | "curve"
   | "insecure"
+  | "continuousBackup"
   | "logFormatMax"
   | "acceptDivergence"
   | "refuseEntries";
@@ -91,6 +92,7 @@ const FROM_SETTINGS: readonly OptionsFromSettings[] = [
   "members",
   "curve",
   "insecure",
+  "continuousBackup",
   "logFormatMax",
   "acceptDivergence",
   "refuseEntries",

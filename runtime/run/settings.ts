@@ -192,6 +192,9 @@ function readFile(path: string, by: string): Buffer {
 
 const OPTIONS: OptionNames = {
   address: "address",
+  "continuousBackup.to": "backupTo",
+  "continuousBackup.key": "backupKey",
+  "continuousBackup.keepDays": "backupKeepDays",
   curve: "curveKeys",
   insecure: "insecure",
   members: "members",

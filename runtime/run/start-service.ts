@@ -1,4 +1,5 @@
 import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
+import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
 import { type PrometheusTelemetry, prometheus } from "../telemetry/prometheus.ts";
@@ -77,6 +78,7 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
         claims: credentials.claims(options),
         curve: credentials.curve(own.authorize !== undefined),
         insecure: settings.isOn("insecure"),
+        continuousBackup: continuousBackupOf(settings),
         // `createServer` refuses any other number.
         logFormatMax: settings.number("logFormatMax") as 1 | 2 | undefined,
         acceptDivergence: settings.number("acceptDivergence"),
@@ -117,6 +119,14 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
     };
     return { ...controls, start };
   });
+}
+
+function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undefined {
+  settings.require("backupTo", ["backupKeepDays"]);
+  const to = settings.text("backupTo");
+  return to === undefined
+    ? undefined
+    : { to, key: settings.text("backupKey"), keepDays: settings.number("backupKeepDays") };
 }
 
 /** The endpoint starts before the server, so that probes are answered while the state loads. */

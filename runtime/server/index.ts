@@ -93,6 +93,8 @@ export type {
   Transport,
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
+export type { ContinuousBackupOptions } from "./archive/options.ts";
+export type { ContinuousBackupStatus } from "./archive/shipper-core.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
 export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export type { TimeRepair } from "./backup/restored-time.ts";

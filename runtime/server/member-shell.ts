@@ -5,7 +5,13 @@ import type { ClientMessage, Member } from "../../generated/protocol/messages.ts
 import { GatedConnections } from "../access/connections.ts";
 import { Gate } from "../access/gate.ts";
 import { Stays } from "../access/stays.ts";
-import type { Application, Entry, SnapshotRef } from "../engine/consensus.ts";
+import {
+  type Application,
+  type Entry,
+  NotLeaderError,
+  type SnapshotRef,
+  UnavailableError,
+} from "../engine/consensus.ts";
 import { lent } from "../engine/lent-memory.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
 import { MemberCore } from "../protocol/member/member-core.ts";
@@ -32,6 +38,9 @@ import { limits as transportLimits } from "../transport/limits.ts";
 import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
 import { type Authorize, askHook, kindsOfWork } from "./access.ts";
+import { Shipper } from "./archive/shipper.ts";
+import { backupFrames } from "./backup/backup-file.ts";
+import { spooled } from "./backup/spool.ts";
 import { CommitProblems } from "./commit-problems.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
 import { GatewayDoor } from "./gateway-door.ts";
@@ -57,6 +66,7 @@ export class MemberShell {
   readonly stays: Stays;
   readonly monitor: ServiceMonitor;
   readonly loading: LoadWatch;
+  readonly shipper: Shipper | undefined;
   readonly commitProblems: CommitProblems = new CommitProblems();
   readonly traffic: Traffic = new Traffic();
   /** Rejects with the error that stops the member. */
@@ -128,6 +138,14 @@ export class MemberShell {
       serve: () => this.step({ type: "watchTurn" }),
       sentFrames: () => this.traffic.sentFrames,
     });
+    this.shipper =
+      options.continuousBackup &&
+      new Shipper(options.continuousBackup, {
+        replicated,
+        confirm: () => this.call({ type: "confirm" }),
+        backup: (see) => this.backup(see),
+        report: options.onReport,
+      });
     const received = () => this.traffic.receivedFrames;
     this.#alarm = new Alarm((asOf) => this.step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
   }
@@ -200,8 +218,37 @@ export class MemberShell {
     });
   }
 
+  /** Yields the bytes of a backup, and returns its last entry. `see` gets each chunk of its snapshot. */
+  async *backup(see?: (chunk: Uint8Array) => void): AsyncGenerator<Uint8Array, number, undefined> {
+    const term = this.#termAsLeader();
+    let index = 0;
+    yield* spooled(async (write) => {
+      ({ index } = await this.#copy(async (chunks) => {
+        for await (const frame of backupFrames(chunks, Date.now(), see)) {
+          // A follower's state can be replaced by a snapshot while it is read.
+          if (this.#termAsLeader() !== term) throw new NotLeaderError();
+          await write(frame);
+        }
+      }));
+    });
+    return index;
+  }
+
+  #termAsLeader(): number {
+    const { phase } = this.core;
+    const { leadership } = this.#options.engine;
+    if (phase !== "serving") throw new UnavailableError(`the server is ${phase}`);
+    if (leadership.role !== "leader") throw new NotLeaderError(leadership.leader);
+    return leadership.term;
+  }
+
+  /** A leader that stops goes on shipping, also after it has handed over. */
+  #updateShipper(): void {
+    if (this.core.phase === "serving") this.shipper?.setLeading(this.#options.engine.leadership.role === "leader");
+  }
+
   /** Passes the chunks of a state with everything that was answered to `store`. */
-  copy(store: Store): Promise<Answers["backup"]> {
+  #copy(store: Store): Promise<Answers["backup"]> {
     this.#lastId += 1;
     const copyId = this.#lastId;
     this.#copies.set(copyId, store);
@@ -259,6 +306,7 @@ export class MemberShell {
     const service = migratorOf(this.#state.stateMachine);
     if (service !== undefined && service.system === undefined) this.#options.logLackOfSystemTables?.();
     this.loading.ended();
+    this.#updateShipper();
     // This timer does not keep the process alive.
     this.#looking = setInterval(
       () => this.step({ type: "look" }),
@@ -312,6 +360,7 @@ export class MemberShell {
       onLeadership: (role) => {
         this.commitProblems.clear();
         this.step({ type: "role", role });
+        this.#updateShipper();
         if (isLedByStranger(role, this.members)) onReport({ type: "ledByStranger", leader: role.leader });
       },
       onFatal: (error) => this.step({ type: "failed", error }),
@@ -336,6 +385,7 @@ export class MemberShell {
   /** If this returns a promise, the next entry waits for it. */
   #apply(stored: Entry): void | Promise<void> {
     if (this.#reader.reading !== undefined) return this.#reader.reading.then(() => this.#apply(stored));
+    const ship = this.shipper?.applying(stored.payload);
     const entry = readLogEntry(stored, this.core.indexBase);
     const tracing = this.#telemetry?.tracing;
     tracing?.applying(entry.index, entry.records);
@@ -346,6 +396,8 @@ export class MemberShell {
     const { version } = replicated.service;
     this.step({ type: "entry", entry, byteLength: stored.payload.length });
     if (replicated.appliedIndex < entry.index) return this.#refused.promise;
+    this.#updateShipper();
+    ship?.();
     this.stays.applied(replicated.service.version === version ? replicated.changes : undefined);
     tracing?.applied(entry.records);
     return this.#reader.reading;
@@ -357,6 +409,7 @@ export class MemberShell {
     const watched = this.core.phase === "stopped" ? snapshot : this.loading.watching(this.#heap.guarding(snapshot));
     await restoreSnapshot(this.#state, watched);
     this.step({ type: "restored", engineIndex: snapshot.index });
+    this.shipper?.restored();
     this.stays.applied(undefined);
     if (this.core.phase !== "starting") this.loading.ended();
   }
@@ -502,8 +555,10 @@ export class MemberShell {
     this.#backlog.stop();
     this.#reader.stop();
     this.loading.ended();
+    const shipped = this.shipper?.stop();
     await this.#closeListener();
     if (this.#stopsEngine) await this.#options.engine.stop();
+    await shipped;
     this.#telemetry?.detach();
     this.#options.flushLog?.();
     this.ended.resolve();

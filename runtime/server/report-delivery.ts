@@ -107,6 +107,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return `this member cannot get the snapshot that it needs: ${report.problem}`;
     case "snapshotDamaged":
       return `the snapshot of entry ${report.index} on this member's disk was damaged, and is deleted`;
+    case "backupFailed":
+      return `the continuous backup has a problem: ${report.problem}`;
     case "engineProblem":
       return report.problem;
     default:

@@ -1,6 +1,7 @@
 import type { Leadership, LoadProgress } from "../engine/consensus.ts";
 import type { Member, MemberId, StoreIdentity } from "../protocol/index.ts";
 import type { SessionStatus } from "../protocol/server/session-status.ts";
+import type { ContinuousBackupStatus } from "./archive/shipper-core.ts";
 
 /** One session of a server, for operators. */
 export interface ServedSession extends SessionStatus {
@@ -56,6 +57,8 @@ export interface ServerStatus {
    * follows that clock.
    */
   readonly timeAheadMs?: number;
+  /** Left out unless the member leads, has the option `continuousBackup`, and has something to back up. */
+  readonly continuousBackup?: ContinuousBackupStatus;
   /** Index of the last log entry that the member has applied. */
   readonly appliedIndex: number;
   /** Index of the newest entry that the member knows to be committed; `undefined` if the engine cannot tell. */

@@ -156,6 +156,10 @@ export class ServerTelemetry {
     if (storageBytes !== undefined) observe("hawser.server.storage.size", storageBytes);
     if (storageQuotaBytes !== undefined) observe("hawser.server.storage.limit", storageQuotaBytes);
     observe("hawser.server.time.ahead", (status.timeAheadMs ?? 0) / 1e3);
+    if (status.continuousBackup !== undefined) {
+      observe("hawser.server.backup.age", status.continuousBackup.ageMs / 1e3, { kind: "continuous" });
+      observe("hawser.server.backup.problem", status.continuousBackup.problem === undefined ? 0 : 1);
+    }
     observe("hawser.server.loading", status.loading === undefined ? 0 : 1);
     const problems: Record<AttributesOf<"hawser.server.problems">["problem"], boolean | undefined> = {
       storage_full: status.commitProblem === "storageFull",
@@ -242,6 +246,7 @@ class ReportCounts {
     snapshotDamaged: 0,
     engineProblem: 0,
   };
+  #backedUpAt: number | undefined;
   readonly #divergences = { self: { count: 0, index: 0 }, other: { count: 0, index: 0 } };
   readonly #rateLimits = new Map<string, RateLimit>();
 
@@ -292,6 +297,9 @@ class ReportCounts {
         this.#rateLimited(report.rate, report.scope);
         if (report.scope === "client") this.#refusedShare(report.rate);
         return;
+      case "backupTaken":
+        this.#backedUpAt = performance.now();
+        return;
       case "diverged":
         this.#divergences.self.count += 1;
         this.#divergences.self.index ||= report.index;
@@ -319,6 +327,8 @@ class ReportCounts {
       observe("hawser.server.authorizations.refused", this.#unauthorized[reason], { reason });
     }
     for (const type of keysOf(this.#ofEngine)) observe("hawser.server.engine.reports", this.#ofEngine[type], { type });
+    if (this.#backedUpAt !== undefined)
+      observe("hawser.server.backup.age", (performance.now() - this.#backedUpAt) / 1e3, { kind: "file" });
     for (const subject of keysOf(this.#divergences)) {
       observe("hawser.server.divergences", this.#divergences[subject].count, { subject });
       observe("hawser.server.divergence.entry", this.#divergences[subject].index, { subject });

@@ -320,6 +320,13 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ leader, problem }) => ({ leader, problem }),
   },
   backupTaken: { level: "info", message: "a backup was given out", fields: ({ index }) => ({ index }) },
+  backupFailed: {
+    level: "error",
+    message: "the continuous backup has a problem",
+    fields: ({ problem }) => ({ problem: loggedText(problem) }),
+    isFrequent: true,
+  },
+  backupResumed: { level: "info", message: "the continuous backup works again" },
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },
   versionChanged: {
     level: "info",

@@ -304,6 +304,19 @@ export const serverMetrics = {
     description: "The size at which the store refuses commands: the quota of etcd, or what fits on the disk.",
     attributes: {},
   },
+  "hawser.server.backup.age": {
+    kind: "gauge",
+    unit: "s",
+    description:
+      "continuous: how long the oldest change has waited that a restore would lack; only the leader has it. file: the time since this process last gave out a backup.",
+    attributes: { kind: ["continuous", "file"] },
+  },
+  "hawser.server.backup.problem": {
+    kind: "gauge",
+    unit: "{problem}",
+    description: "1 while the leader cannot write its continuous backup, or another server writes to the same place.",
+    attributes: {},
+  },
   "hawser.server.time.ahead": {
     kind: "gauge",
     unit: "s",

@@ -111,6 +111,31 @@ export const alertScenarios: readonly AlertScenario[] = [
     silentAt: [9, 16, 29, 41],
   },
   {
+    alert: "BackupFallsBehind",
+    title: "the place is slow for a moment, and later for ten minutes; a backup in a file is old all the time",
+    series: {
+      'hawser_server_backup_age_seconds{job="kv",member="a",kind="continuous"}': level(
+        [5, 1],
+        [2, 90],
+        [5, 1],
+        [10, 300],
+        [5, 1],
+      ),
+      'hawser_server_backup_age_seconds{job="kv",member="a",kind="file"}': level([27, 9_000]),
+    },
+    labels: { job: "kv" },
+    heardAt: [18, 21],
+    silentAt: [6, 15, 24],
+  },
+  {
+    alert: "BackupHasAProblem",
+    title: "one request fails, and later the place refuses all",
+    series: { 'hawser_server_backup_problem{job="kv",member="a"}': level([5, 0], [1, 1], [4, 0], [6, 1], [4, 0]) },
+    labels: { job: "kv" },
+    heardAt: [13, 15],
+    silentAt: [5, 8, 18],
+  },
+  {
     alert: "ClockDiffers",
     title: "the clock of one member is a day ahead for some minutes",
     series: {

@@ -279,6 +279,20 @@ export const alerts: readonly Alert[] = [
     meaning: "Jobs keep waiting, because there are too few workers. The admin page names the capability.",
   },
   {
+    name: "BackupFallsBehind",
+    metric: "hawser.server.backup.age",
+    expression: 'max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60',
+    for: "5m",
+    meaning: "A lost disk would cost more than a minute. The place of the continuous backup is slow, full or away.",
+  },
+  {
+    name: "BackupHasAProblem",
+    metric: "hawser.server.backup.problem",
+    expression: "max by (job) (hawser_server_backup_problem) > 0",
+    for: "2m",
+    meaning: "The continuous backup fails, or has a second writer. The leader's event backupFailed has the cause.",
+  },
+  {
     name: "ClockDiffers",
     metric: "hawser.server.time.ahead",
     expression: "max by (job, member) (abs(hawser_server_time_ahead_seconds)) > 0",

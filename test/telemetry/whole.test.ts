@@ -418,6 +418,17 @@ test("a step of the wall clock shows", async () => {
   expect(watch.of("hawser.server.time.ahead")).toBeCloseTo(60, -1);
 });
 
+test("backups show their age, and a place that cannot be written", async () => {
+  const watch = new Watch();
+  const server = await watch.serve({ continuousBackup: { to: join(import.meta.filename, "archive") }, onReport() {} });
+  await watch.open(server.address);
+  await until(() => watch.of("hawser.server.backup.problem") === 1);
+  await until(() => watch.of("hawser.server.backup.age", { kind: "continuous" }) > 0);
+  expect(watch.of("hawser.server.backup.age", { kind: "file" })).toBe(0);
+  for await (const _bytes of server.backup());
+  expect(watch.of("hawser.server.backup.age", { kind: "file" })).toBeGreaterThan(0);
+});
+
 test("the rewriting of rows shows until it has ended", async () => {
   Object.assign(limits, { rowsRewrittenPerEntryMax: 1 });
   const { definition } = await buildService<AnyTypes<"items">>(`

@@ -11,7 +11,7 @@ import { type LmdbFiles, type LmdbPackage, loadLmdb } from "../lmdb/lmdb-files.t
 import { WriteAheadContent } from "../lmdb/write-ahead-content.ts";
 import { DirectoryDisk } from "../lmdb/write-ahead-disk.ts";
 import * as records from "../stored-records.ts";
-import type { LogSource, SourceSnapshot } from "./log-source.ts";
+import { type LogSource, NoStoreError, type SourceSnapshot } from "./log-source.ts";
 
 /**
  * Opens the log in a data directory for reading. Throws `EngineError`.
@@ -225,7 +225,7 @@ function present(bytes: Buffer | undefined): Buffer {
 }
 
 function noStore(directory: string): EngineError {
-  return new EngineError(
+  return new NoStoreError(
     "ERR_DATA_DIRECTORY_UNUSABLE",
     `${directory} has no store of hawser; give the directory of lmdbEngine`,
   );

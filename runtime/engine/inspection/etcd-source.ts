@@ -17,7 +17,7 @@ import {
 } from "../etcd/store/store-transactions.ts";
 import { clusterOf } from "../etcd/store-check.ts";
 import { type ClusterSnapshot, DamagedRecordError, decodeChunk } from "../stored-records.ts";
-import type { LogSource } from "./log-source.ts";
+import { type LogSource, NoStoreError } from "./log-source.ts";
 
 /**
  * Opens the log in etcd for reading. It sends only reads, so a user who may not write is enough. Throws `InvalidArgumentError` and
@@ -71,7 +71,7 @@ class Reader {
     const view = viewOf(await this.#ask(this.#transactions.page(noStoreId, 1, 1)));
     const { storeId, head = 0, snapshot } = view;
     if (storeId === undefined) {
-      throw new EngineError(
+      throw new NoStoreError(
         "ERR_STORE_REPLACED",
         `etcd has no store under the prefix ${this.#prefix}; check the prefix`,
       );

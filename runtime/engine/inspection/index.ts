@@ -4,6 +4,7 @@ export { extensionIn } from "../../protocol/replicated/work-extensions.ts";
 export { EngineError } from "../consensus.ts";
 export { openDirectorySource } from "./directory-source.ts";
 export {
+  hasData,
   type LogItem,
   type LogRecord,
   mayChangeState,

@@ -1,4 +1,7 @@
-import type { Entry } from "../consensus.ts";
+import { EngineError, type Entry } from "../consensus.ts";
+
+/** The directory or prefix has no store at all. */
+export class NoStoreError extends EngineError {}
 
 /** A stored log that is only read, whether a server uses it or not. All indexes are the engine's. */
 export interface LogSource {

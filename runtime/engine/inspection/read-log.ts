@@ -1,7 +1,7 @@
 import type { LogRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
 import { readLogEntry, readSnapshotChunk } from "../log-reading.ts";
-import type { LogSource } from "./log-source.ts";
+import { type LogSource, NoStoreError } from "./log-source.ts";
 
 export type { LogRecord, SnapshotRecord };
 
@@ -32,6 +32,18 @@ export async function* readLog(source: LogSource, from: number, to: number): Asy
 /** Yields the records of the snapshot's chunks. Throws `EngineError`. */
 export async function* readSnapshot(chunks: AsyncIterable<Uint8Array>, index: number): AsyncIterable<SnapshotRecord> {
   for await (const chunk of chunks) yield* readSnapshotChunk(chunk, index).records;
+}
+
+/** Whether there is a store with more than an unfinished restore. */
+export async function hasData(open: () => Promise<LogSource>): Promise<boolean> {
+  const source = await open().catch((error) => (error instanceof NoStoreError ? undefined : Promise.reject(error)));
+  try {
+    if (source === undefined || source.snapshot !== undefined) return source !== undefined;
+    const [first] = await source.entriesFrom(1);
+    return first !== undefined && readLogEntry(first).service?.[0]?.type !== "Restoring";
+  } finally {
+    await source?.close();
+  }
 }
 
 /** Other entries carry only checks and limits. They can follow the snapshot of a clean shutdown. */

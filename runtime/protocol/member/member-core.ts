@@ -211,6 +211,8 @@ export class MemberCore {
         return yield* this.#parts.orders.give(call.order, call.operator);
       case "backup":
         return yield* this.#backup(call.copyId);
+      case "confirm":
+        return yield* this.#confirm();
       case "retire":
         return yield* this.#retire();
       case "setTime":
@@ -229,6 +231,15 @@ export class MemberCore {
     time.clock.loaded(...member.options.clocks());
     leadership.loaded();
     notes.post();
+    return undefined;
+  }
+
+  *#confirm(): Procedure<undefined> {
+    const { member, commits } = this.#parts;
+    member.assertLeader();
+    yield* member.ask({ type: "readBarrier" });
+    const { format, identity } = member.replicated.service;
+    if (format > 1 && identity === undefined) yield* commits.commit();
     return undefined;
   }
 

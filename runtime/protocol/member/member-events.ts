@@ -119,6 +119,8 @@ export type MemberCall =
   | { readonly type: "order"; readonly order: Order; readonly operator: string }
   /** `copyId` comes back in the request `copyState`. */
   | { readonly type: "backup"; readonly copyId: number }
+  /** Succeeds if the member still leads. A log in format 2 has an identity afterwards. */
+  | { readonly type: "confirm" }
   | { readonly type: "retire" }
   | { readonly type: "setTime"; readonly force: boolean };
 
@@ -130,6 +132,7 @@ export interface Answers {
   readonly tryVersion: { readonly index: number; readonly version: number };
   readonly order: OrderDone;
   readonly backup: { readonly index: number };
+  readonly confirm: undefined;
   readonly retire: { readonly index: number };
   readonly setTime: { readonly index: number; readonly movedMs: number };
 }

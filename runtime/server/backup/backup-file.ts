@@ -40,7 +40,11 @@ export interface BackupPart {
 }
 
 /** Yields the bytes of a backup for the chunks of a snapshot. */
-export async function* backupFrames(chunks: AsyncIterable<Uint8Array>, takenAt: number): AsyncGenerator<Uint8Array> {
+export async function* backupFrames(
+  chunks: AsyncIterable<Uint8Array>,
+  takenAt: number,
+  see?: (chunk: Uint8Array) => void,
+): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
   const hashed = (message: BackupMessage) => {
     const frame = encodeBackupMessage(message);
@@ -48,7 +52,10 @@ export async function* backupFrames(chunks: AsyncIterable<Uint8Array>, takenAt: 
     return frame;
   };
   yield hashed({ type: "BackupStart", takenAt });
-  for await (const chunk of chunks) yield hashed({ type: "BackupChunk", chunk });
+  for await (const chunk of chunks) {
+    see?.(chunk);
+    yield hashed({ type: "BackupChunk", chunk });
+  }
   yield encodeBackupMessage({ type: "BackupEnd", digest: hash.digest() });
 }
 

@@ -1,12 +1,10 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { encodeLogMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
+import { encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
-import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
-import { readLogEntry } from "../../engine/log-reading.ts";
+import type { ConsensusEngine } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, flag, withMethods } from "../../shell/check-options.ts";
-import { limits } from "../limits.ts";
 import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
+import { fillStore } from "./fill-store.ts";
 import { restoredHead } from "./restored-head.ts";
 import { repaired, type TimeRepair, timeRepair } from "./restored-time.ts";
 
@@ -69,50 +67,9 @@ export async function restoreBackup(
       for (; next.done !== true; next = await parts.next()) yield chunkOf(next.value.records.map(counted));
       info = next.value as BackupInfo;
     }
-    await fill(engine, chunks());
+    await fillStore(engine, chunks());
     return { ...info, ...(repair && { timeRepair: repair }) };
   } finally {
     await parts.return(undefined);
   }
-}
-
-async function fill(engine: ConsensusEngine, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-  let failure: Error | undefined;
-  const record = { type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] } as const;
-  const mark = encodeLogMessage(record, 2);
-  await engine.start({
-    firstPayload: mark,
-    onEntry(entry) {
-      if (readLogEntry(entry).service?.[0]?.type !== "Restoring") throw notEmpty("it has entries");
-    },
-    onSnapshot: () => Promise.reject(notEmpty("it has a snapshot")),
-    snapshotNeedsEntry: () => false,
-    onLeadership() {},
-    onFatal(error) {
-      failure = error;
-    },
-  });
-  try {
-    // The leader may be an earlier restore that was killed. It is replaced after the election timeout.
-    const endsAt = performance.now() + limits.restoreLeadTimeoutMs;
-    while (engine.leadership.role !== "leader") {
-      if (failure !== undefined) throw failure;
-      if (performance.now() >= endsAt) throw notEmpty(`the server ${engine.leadership.leader ?? ""} runs on it`);
-      await delay(20);
-    }
-    // A store that was there before has no mark yet. The snapshot replaces the marks and names its own index, and servers
-    // add the difference, because engines count from 1.
-    const { index } = await engine.propose(mark);
-    await engine.readBarrier();
-    await engine.saveSnapshot(index, chunks);
-  } catch (error) {
-    throw failure ?? error;
-  } finally {
-    await engine.stop();
-  }
-}
-
-function notEmpty(problem: string): EngineError {
-  const advice = "restore into a new directory or under a new prefix, and start the servers afterwards";
-  return new EngineError("ERR_STORE_NOT_EMPTY", `the store is not empty, because ${problem}: ${advice}`);
 }

@@ -20,7 +20,7 @@ export function restoredHead(
   { index, takenAtUnixMs, service = serviceOfFormat1(index, takenAtUnixMs) }: BackupHead,
   { keepSessions, nowUnixMs }: { readonly keepSessions: boolean; readonly nowUnixMs: number },
 ): readonly SnapshotRecord[] {
-  const gap = keepSessions ? 0 : GAP_MIN + GAP_PER_MS * Math.max(0, nowUnixMs - takenAtUnixMs);
+  const gap = keepSessions ? 0 : idGapSince(takenAtUnixMs, nowUnixMs);
   const appliedIndex = index + gap;
   const owedGap = keepSessions ? service.owedGap : (service.owedGap ?? 0) + gap;
   // All members begin with this state, so there is nothing left to compare.
@@ -29,6 +29,11 @@ export function restoredHead(
     { type: "Start", appliedIndex },
     { ...service, ...checks, isRetired: false, owedGap },
   ];
+}
+
+/** More ids than the old store can have used since the state of that time. */
+export function idGapSince(thenUnixMs: number, nowUnixMs: number): number {
+  return GAP_MIN + GAP_PER_MS * Math.max(0, nowUnixMs - thenUnixMs);
 }
 
 /** In format 1 each entry uses up a wide range of ids, so the old store may be much further ahead than the gap. */

@@ -1,0 +1,73 @@
+import type { ContentMessage } from "../../../generated/archive/messages.ts";
+import { EngineError } from "../../engine/consensus.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { directoryPlace } from "./directory-place.ts";
+import { type Chain, type ChainFiles, chainsIn, filesIn, SNAPSHOT_PREFIX } from "./names.ts";
+import type { Place } from "./place.ts";
+import { s3Place } from "./s3-place.ts";
+import { damagedArchive, seal, unseal } from "./sealing.ts";
+
+/** The chains and files of a continuous backup. A failure of the place rejects with `ERR_STORE_UNAVAILABLE`. */
+export class Archive {
+  readonly name: string;
+  readonly #place: Place;
+  readonly #key: string | undefined;
+
+  /** `address` is a directory or `s3://…`. Throws `InvalidArgumentError`. */
+  constructor(address: string, key: string | undefined) {
+    const scheme = /^([a-z][\w+]+):\//i.exec(address)?.[1]?.toLowerCase();
+    if (scheme !== undefined && scheme !== "s3")
+      throw new InvalidArgumentError(`an archive is a directory or s3://BUCKET/PREFIX, and cannot be at ${scheme}://`);
+    this.#place = scheme === undefined ? directoryPlace(address) : s3Place(address);
+    this.#key = key;
+    this.name = this.#place.name;
+  }
+
+  /** Newest first. */
+  async chains(): Promise<readonly Chain[]> {
+    return chainsIn(await this.#place.folders().catch(this.#unavailable));
+  }
+
+  async filesOf(chain: Chain): Promise<ChainFiles> {
+    return filesIn(chain, await this.#place.files(chain.name).catch(this.#unavailable));
+  }
+
+  async hasSnapshot(chain: Chain): Promise<boolean> {
+    const names = await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable);
+    return filesIn(chain, names).snapshot !== undefined;
+  }
+
+  async write(path: string, content: ContentMessage): Promise<void> {
+    await this.#place.write(path, await seal(path, content, this.#key)).catch(this.#unavailable);
+  }
+
+  async read<Type extends ContentMessage["type"]>(
+    path: string,
+    type: Type,
+  ): Promise<ContentMessage & { readonly type: Type }> {
+    const bytes = await this.#place.read(path).catch(this.#unavailable);
+    if (bytes === undefined) throw damagedArchive(`${path} is missing`);
+    const content = await unseal(path, bytes, this.#key);
+    if (content.type !== type) throw damagedArchive(`${path} has another content than its name says`);
+    return content as ContentMessage & { readonly type: Type };
+  }
+
+  /** The mark of the snapshot goes first, so that a chain which is half removed does not look complete. */
+  async remove(chain: Chain): Promise<void> {
+    for (const prefix of [SNAPSHOT_PREFIX, ""]) {
+      const names = await this.#place.files(chain.name, prefix).catch(this.#unavailable);
+      await this.#place.remove(chain.name, names).catch(this.#unavailable);
+    }
+  }
+
+  close(): void {
+    this.#place.close();
+  }
+
+  readonly #unavailable = (cause: unknown): never => {
+    // A connection that was tried at several addresses fails with an empty message.
+    const problem = textOfThrown(cause instanceof AggregateError ? cause.errors[0] : cause);
+    throw new EngineError("ERR_STORE_UNAVAILABLE", `the archive ${this.name} cannot be used: ${problem}`, { cause });
+  };
+}

@@ -1,0 +1,105 @@
+/**
+ * The names in an archive. A folder is a *chain*: one snapshot and the entries after it, from one leadership. Its name is
+ * unique, so two servers never write the same file.
+ *
+ *     000017-20300101T120000Z-STORE-WRITER/
+ *       part-000001 …                                 the snapshot
+ *       snapshot-INDEX-EPOCH-TIME-PARTS               written last
+ *       log-FIRST-LAST-BEFORE-EPOCH-FIRSTTIME-TIME    entries of one epoch; BEFORE is the epoch of the entry before them
+ *
+ * Two stores with the same epoch at an index have the same entries up to there. So the names alone say which files continue
+ * each other, and files of two histories never fit together.
+ */
+
+export interface Chain {
+  readonly name: string;
+  /** Higher than that of all chains which the archive had when this one began. So the order depends on no clock. */
+  readonly number: number;
+  readonly beganAtUnixMs: number;
+  readonly storeId: string;
+  /** A random name of the leadership that writes it. */
+  readonly writer: string;
+}
+
+/** The state after an entry. */
+export interface Point {
+  readonly index: number;
+  readonly epoch: number;
+  readonly atUnixMs: number;
+}
+
+export interface SnapshotFile extends Point {
+  readonly chain: Chain;
+  readonly partCount: number;
+}
+
+/** The point is that of its last entry. */
+export interface LogFile extends Point {
+  readonly chain: Chain;
+  readonly firstIndex: number;
+  readonly firstAtUnixMs: number;
+  readonly epochBefore: number;
+}
+
+export function chainOf(number: number, nowUnixMs: number, storeId: string, writer: string): Chain {
+  const time = new Date(nowUnixMs).toISOString().replace(/[-:]|\.\d+/g, "");
+  const name = `${padded(number, 6)}-${time}-${storeId}-${writer}`;
+  return { name, number, beganAtUnixMs: Math.floor(nowUnixMs / 1_000) * 1_000, storeId, writer };
+}
+
+/** The chains among these names, newest first. */
+export function chainsIn(names: readonly string[]): readonly Chain[] {
+  const chains = names.flatMap((name): Chain[] => {
+    const [, number, time = "", storeId = "", writer = ""] = CHAIN.exec(name) ?? [];
+    const beganAtUnixMs = Date.parse(time.replace(/(....)(..)(..T..)(..)/, "$1-$2-$3:$4:"));
+    return Number.isNaN(beganAtUnixMs) ? [] : [{ name, number: Number(number), beganAtUnixMs, storeId, writer }];
+  });
+  return chains.sort((a, b) => b.number - a.number || (a.name < b.name ? 1 : -1));
+}
+
+export function partPath(chain: Chain, number: number): string {
+  return `${chain.name}/part-${padded(number, 6)}`;
+}
+
+export function snapshotPath({ chain, index, epoch, atUnixMs, partCount }: SnapshotFile): string {
+  return `${chain.name}/${SNAPSHOT_PREFIX}${[index, epoch, atUnixMs, partCount].join("-")}`;
+}
+
+export function logPath(file: LogFile): string {
+  const numbers = [file.index, file.epochBefore, file.epoch, file.firstAtUnixMs, file.atUnixMs];
+  return `${file.chain.name}/log-${padded(file.firstIndex, 12)}-${numbers.join("-")}`;
+}
+
+export interface ChainFiles {
+  readonly chain: Chain;
+  /** `undefined` if the snapshot is not complete. */
+  readonly snapshot: SnapshotFile | undefined;
+  /** In the order of their entries. */
+  readonly logs: readonly LogFile[];
+}
+
+/** Leaves out the names that no server writes, such as those of temporary files. */
+export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
+  const logs: LogFile[] = [];
+  let snapshot: SnapshotFile | undefined;
+  for (const name of names) {
+    const numbers = name.split("-").slice(1).map(Number);
+    if (!numbers.every((number) => Number.isSafeInteger(number))) continue;
+    if (/^snapshot(-\d+){4}$/.test(name)) {
+      const [index = 0, epoch = 0, atUnixMs = 0, partCount = 0] = numbers;
+      snapshot = { chain, index, epoch, atUnixMs, partCount };
+    } else if (/^log(-\d+){6}$/.test(name)) {
+      const [firstIndex = 0, index = 0, epochBefore = 0, epoch = 0, firstAtUnixMs = 0, atUnixMs = 0] = numbers;
+      if (firstIndex <= index) logs.push({ chain, firstIndex, index, epochBefore, epoch, firstAtUnixMs, atUnixMs });
+    }
+  }
+  return { chain, snapshot, logs: logs.sort((a, b) => a.firstIndex - b.firstIndex || a.index - b.index) };
+}
+
+export const SNAPSHOT_PREFIX = "snapshot-";
+
+function padded(number: number, digits: number): string {
+  return String(number).padStart(digits, "0");
+}
+
+const CHAIN = /^(\d{6,15})-(\d{8}T\d{6}Z)-([0-9a-f-]{36})-([0-9a-f]{12})$/;

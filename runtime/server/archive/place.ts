@@ -1,0 +1,17 @@
+/** Where an archive is: folders with files, one level deep. */
+export interface Place {
+  /** For messages. It has no secret. */
+  readonly name: string;
+  /** Stores a whole file durably, or nothing. */
+  write(path: string, bytes: Uint8Array): Promise<void>;
+  /** Resolves with `undefined` if there is no such file. */
+  read(path: string): Promise<Uint8Array | undefined>;
+  /** The names of the folders. A place that was never written has none. */
+  folders(): Promise<readonly string[]>;
+  /** The names of a folder's files that begin with `prefix`. */
+  files(folder: string, prefix?: string): Promise<readonly string[]>;
+  /** Removes these files of a folder, and the folder if that leaves it empty. */
+  remove(folder: string, names: readonly string[]): Promise<void>;
+  /** Ends the requests under way. */
+  close(): void;
+}

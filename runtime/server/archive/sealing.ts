@@ -1,0 +1,92 @@
+/** Compresses and encrypts the files of an archive, and checks them when they are read. */
+import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
+import { promisify } from "node:util";
+import { gunzip, gzip } from "node:zlib";
+import {
+  decodeContentMessage,
+  decodeFileMessage,
+  encodeContentMessage,
+  encodeFileMessage,
+} from "../../../generated/archive/codec.ts";
+import type { ContentMessage, FileMessage } from "../../../generated/archive/messages.ts";
+import { EngineError } from "../../engine/consensus.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { WireError } from "../../wire/index.ts";
+
+/** The path is sealed with the content, so a file that was renamed or replaced by another one is noticed. */
+export async function seal(path: string, content: ContentMessage, key: string | undefined): Promise<Uint8Array> {
+  // The fastest level halves most logs. With one long chunk, the thread pool seldom waits for a busy event loop.
+  const body = await promisify(gzip)(encodeContentMessage(content), { level: 1, chunkSize: CHUNK_BYTES });
+  if (key === undefined) return encodeFileMessage({ type: "Plain", digest: digestOf(path, body), body });
+  const salt = randomBytes(32);
+  const cipher = createCipheriv(CIPHER, ...secretsOf(key, salt)).setAAD(Buffer.from(path));
+  const encrypted = cipher.update(body);
+  cipher.final();
+  return encodeFileMessage({ type: "Encrypted", keyId: idOf(key), salt, mac: cipher.getAuthTag(), body: encrypted });
+}
+
+/** Rejects with `ERR_BACKUP_DAMAGED`, with `ERR_STORE_VERSION`, or with `InvalidArgumentError` if the key does not fit. */
+export async function unseal(path: string, bytes: Uint8Array, key: string | undefined): Promise<ContentMessage> {
+  const body = bodyOf(path, fileOf(path, bytes), key);
+  try {
+    return decodeContentMessage(await promisify(gunzip)(body, { maxOutputLength: FILE_BYTES_MAX }));
+  } catch (cause) {
+    throw damagedArchive(`the content of ${path} cannot be read`, cause);
+  }
+}
+
+export function damagedArchive(problem: string, cause?: unknown): EngineError {
+  return new EngineError("ERR_BACKUP_DAMAGED", `the archive cannot be used: ${problem}`, { cause });
+}
+
+function fileOf(path: string, bytes: Uint8Array): FileMessage {
+  try {
+    return decodeFileMessage(bytes);
+  } catch (cause) {
+    if (!(cause instanceof WireError)) throw cause;
+    if (!cause.path.endsWith("format") || bytes.length <= MAGIC_BYTES) throw changed(path, cause);
+    const message = `${path} has an unknown format: use the newer hawser that wrote it, unless it is damaged`;
+    throw new EngineError("ERR_STORE_VERSION", message, { cause });
+  }
+}
+
+function bodyOf(path: string, file: FileMessage, key: string | undefined): Uint8Array {
+  if (file.type === "Plain") {
+    // Otherwise anybody who can write to the place could replace an encrypted file.
+    if (key !== undefined) throw new InvalidArgumentError(`${path} is not encrypted: if you trust it, give no key`);
+    if (!digestOf(path, file.body).equals(file.digest)) throw changed(path);
+    return file.body;
+  }
+  if (key === undefined) throw new InvalidArgumentError(`${path} is encrypted: set HAWSER_BACKUP_KEY`);
+  if (!idOf(key).equals(file.keyId)) throw new InvalidArgumentError(`${path} is encrypted with another key`);
+  const decipher = createDecipheriv(CIPHER, ...secretsOf(key, file.salt));
+  decipher.setAAD(Buffer.from(path)).setAuthTag(file.mac);
+  try {
+    return Buffer.concat([decipher.update(file.body), decipher.final()]);
+  } catch (cause) {
+    throw changed(path, cause);
+  }
+}
+
+function changed(path: string, cause?: unknown): EngineError {
+  return damagedArchive(`${path} was changed, cut or renamed`, cause);
+}
+
+function digestOf(path: string, body: Uint8Array): Buffer {
+  return createHash("sha256").update(`${path}\0`).update(body).digest();
+}
+
+function secretsOf(key: string, salt: Uint8Array): readonly [key: Buffer, nonce: Buffer] {
+  const bytes = Buffer.from(hkdfSync("sha256", key, salt, "hawser archive file", 44));
+  return [bytes.subarray(0, 32), bytes.subarray(32)];
+}
+
+function idOf(key: string): Buffer {
+  return Buffer.from(hkdfSync("sha256", key, "", "hawser archive key id", 8));
+}
+
+/** The schema's `maxSize`. */
+const FILE_BYTES_MAX = 32 * 1024 * 1024;
+const CIPHER = "aes-256-gcm";
+const MAGIC_BYTES = 8;
+const CHUNK_BYTES = 256 * 1024;

@@ -1,0 +1,299 @@
+import type { ServerLimits } from "../limits.ts";
+import type { Chain, Point } from "./names.ts";
+
+/** An applied entry of the log. */
+export interface ShippedEntry extends Point {
+  readonly epochBefore: number;
+  readonly payload: Uint8Array;
+}
+
+export type ShipperEvent =
+  /** `changesVersion`: the entry puts another version in force, whose code may be unable to apply the earlier ones. */
+  | { readonly type: "entry"; readonly entry: ShippedEntry; readonly changesVersion: boolean }
+  /** The state was replaced by a snapshot, so the next entry does not follow the last one. */
+  | { readonly type: "restored" }
+  | { readonly type: "role"; readonly isLeading: boolean }
+  /** The server stops: what waits is shipped at once, and nothing else begins. */
+  | { readonly type: "stop" }
+  | { readonly type: "deadline" }
+  | { readonly type: "opened"; readonly task: Task; readonly chain: Chain }
+  | { readonly type: "snapshotStored"; readonly task: Task; readonly byteLength: number }
+  | { readonly type: "logStored"; readonly task: Task }
+  | { readonly type: "looked"; readonly task: Task; readonly hasRival: boolean }
+  | { readonly type: "failed"; readonly task: Task; readonly problem: string };
+
+/** `look`: see whether another server writes to the archive, and if none does, remove old chains. */
+export type Task =
+  | { readonly type: "open" }
+  | { readonly type: "storeSnapshot" | "look"; readonly chain: Chain }
+  | { readonly type: "storeLog"; readonly chain: Chain; readonly entries: readonly ShippedEntry[] };
+
+export type ShipperEffect =
+  | Task
+  | { readonly type: "backupFailed"; readonly problem: string }
+  | { readonly type: "backupResumed" };
+
+/**
+ * Decides what a leader ships to the archive, and when. It has no I/O and no clock; `now` is monotonic.
+ *
+ * Each leadership begins a chain, because its code may differ from that of the last one. Entries go on while the snapshot is
+ * stored, and the first of them repeat the last seconds, so they continue the chain of a leader that has died. For that, every
+ * member keeps the newest entries. If the place cannot keep up, the waiting entries are given up, and a new chain closes the gap.
+ */
+export class ShipperCore {
+  readonly #limits: ServerLimits;
+  #queue: { readonly entry: ShippedEntry; readonly since: number }[] = [];
+  /** The entries before this position are gone. */
+  #head = 0;
+  #queuedBytes = 0;
+  #term: Term | undefined;
+  #isStopping = false;
+
+  constructor(limits: ServerLimits) {
+    this.#limits = limits;
+  }
+
+  step(event: ShipperEvent, now: number): readonly ShipperEffect[] {
+    const effects: ShipperEffect[] = [];
+    if (event.type === "entry") this.#add(event, now, effects);
+    else if (event.type === "restored") this.#drop(Number.POSITIVE_INFINITY);
+    else if (event.type === "role") this.#term = event.isLeading ? new Term(now) : undefined;
+    else if (event.type === "stop") this.#isStopping = true;
+    else if (event.type !== "deadline") this.#settle(event, now, effects);
+    const term = this.#term;
+    if (term === undefined) return effects;
+    if (now >= this.#logDueAt(term) && term.chain !== undefined)
+      effects.push(term.logs.begin({ type: "storeLog", chain: term.chain, entries: this.#nextEntries() }));
+    if (now >= this.#choreDueAt(term)) effects.push(term.chores.begin(this.#nextChore(term, now)));
+    return effects;
+  }
+
+  get nextDeadline(): number | undefined {
+    const dueAt = this.#term ? Math.min(this.#logDueAt(this.#term), this.#choreDueAt(this.#term)) : NEVER;
+    return dueAt === NEVER ? undefined : dueAt;
+  }
+
+  /** Whether a stop has nothing left to wait for. */
+  get isSettled(): boolean {
+    const term = this.#term;
+    if (term === undefined || term.logs.problem !== undefined) return true;
+    const { task } = term.chores;
+    return (task === undefined || task.type === "look") && (term.chain === undefined || this.#isEmpty);
+  }
+
+  /** `undefined` unless this member leads. */
+  status(now: number): ContinuousBackupStatus | undefined {
+    const term = this.#term;
+    if (term === undefined) return undefined;
+    const since = term.unsafeSince ?? this.#queue[this.#head]?.since ?? now;
+    const problem = term.problem;
+    return { ageMs: Math.round(now - since), ...(problem !== undefined && { problem }) };
+  }
+
+  get #isEmpty(): boolean {
+    return this.#head === this.#queue.length;
+  }
+
+  #add(
+    { entry, changesVersion }: ShipperEvent & { readonly type: "entry" },
+    now: number,
+    effects: ShipperEffect[],
+  ): void {
+    const { archiveQueueBytesMax, archiveRepeatMs } = this.#limits;
+    this.#queue.push({ entry, since: now });
+    this.#queuedBytes += costOf(entry);
+    const term = this.#term;
+    if (term === undefined) {
+      for (let oldest = this.#queue[this.#head]; oldest !== undefined; oldest = this.#queue[this.#head]) {
+        const isRecent = oldest.entry.atUnixMs >= entry.atUnixMs - archiveRepeatMs;
+        if (isRecent && this.#queuedBytes <= archiveQueueBytesMax / 4) break;
+        this.#drop(oldest.entry.index);
+      }
+      return;
+    }
+    if (changesVersion) term.wantsChain = true;
+    if (this.#queuedBytes <= archiveQueueBytesMax) return;
+    const oldest = this.#queue[this.#head];
+    term.unsafeSince ??= oldest?.since;
+    term.wantsChain = true;
+    term.hasGap = true;
+    this.#drop(entry.index);
+    const problem = `the archive is too slow or away, so it will lack the entries ${oldest?.entry.index} to ${entry.index}; the next snapshot has their effects`;
+    effects.push({ type: "backupFailed", problem });
+  }
+
+  #drop(upToIndex: number): void {
+    for (let next = this.#queue[this.#head]; next && next.entry.index <= upToIndex; next = this.#queue[this.#head]) {
+      this.#queuedBytes -= costOf(next.entry);
+      this.#head += 1;
+    }
+    if (2 * this.#head < this.#queue.length) return;
+    this.#queue = this.#queue.slice(this.#head);
+    this.#head = 0;
+  }
+
+  #settle(event: ShipperEvent & { readonly task: Task }, now: number, effects: ShipperEffect[]): void {
+    const { task } = event;
+    const term = this.#term;
+    const lane = task.type === "storeLog" ? term?.logs : term?.chores;
+    // A task of an earlier leadership says nothing about this one.
+    if (term === undefined || lane?.task !== task) return;
+    const before = term.problem;
+    // Each attempt at a snapshot costs the server a copy of its state.
+    const pauseMaxMs = task.type === "storeSnapshot" ? SNAPSHOT_PAUSE_MAX_MS : PAUSE_MAX_MS;
+    lane.end(event.type === "failed" ? event.problem : undefined, now, pauseMaxMs);
+    if (event.type === "opened") term.open(event.chain, now);
+    else if (event.type === "snapshotStored") term.snapshotStored(event.byteLength, now);
+    else if (event.type === "looked") term.looked(event.hasRival, now, this.#limits);
+    else if (event.type === "failed" && task.type === "open") term.wantsChain = true;
+    else if (event.type === "logStored" && task.type === "storeLog") {
+      const bytes = task.entries.reduce((sum, entry) => sum + costOf(entry), 0);
+      term.logBytes += Math.max(bytes, FILE_COST_BYTES);
+      this.#drop(task.entries.at(-1)?.index ?? 0);
+    }
+    const { problem } = term;
+    if (problem !== before)
+      effects.push(problem === undefined ? { type: "backupResumed" } : { type: "backupFailed", problem });
+  }
+
+  #logDueAt({ logs, chain }: Term): number {
+    const oldest = this.#queue[this.#head];
+    if (oldest === undefined || chain === undefined || logs.task !== undefined) return NEVER;
+    const isUrgent = this.#isStopping || this.#queuedBytes >= LOG_FILE_BYTES;
+    return Math.max(logs.pausesUntil, isUrgent ? 0 : oldest.since + this.#limits.archiveEveryMs);
+  }
+
+  #nextEntries(): readonly ShippedEntry[] {
+    const entries: ShippedEntry[] = [];
+    for (let bytes = 0; bytes < LOG_FILE_BYTES; ) {
+      const entry = this.#queue[this.#head + entries.length]?.entry;
+      if (entry === undefined || entry.epoch !== (entries[0] ?? entry).epoch) break;
+      entries.push(entry);
+      bytes += costOf(entry);
+    }
+    return entries;
+  }
+
+  #choreDueAt(term: Term): number {
+    if (term.chores.task !== undefined || this.#isStopping) return NEVER;
+    const dueAt = term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.lookDueAt);
+    return Math.max(term.chores.pausesUntil, dueAt);
+  }
+
+  /** A restore applies a chain's entries, so they must not take much longer than its snapshot. */
+  #chainDueAt({ wantsChain, logBytes, snapshotBytes, openedAt }: Term): number {
+    if (wantsChain) return 0;
+    if (snapshotBytes === undefined) return NEVER;
+    const { archiveChainBytes, archiveChainMs } = this.#limits;
+    return logBytes >= Math.max(archiveChainBytes, snapshotBytes) ? 0 : openedAt + archiveChainMs;
+  }
+
+  #nextChore(term: Term, now: number): Task {
+    const { chain } = term;
+    if (chain === undefined || now >= this.#chainDueAt(term)) {
+      term.wantsChain = false;
+      return { type: "open" };
+    }
+    if (term.snapshotBytes !== undefined) return { type: "look", chain };
+    term.hasGap = false;
+    return { type: "storeSnapshot", chain };
+  }
+}
+
+/** How a leader's continuous backup is doing. */
+export interface ContinuousBackupStatus {
+  /** How long the oldest change has waited that a restore would lack. Until its first snapshot is stored, a leader counts from its start. */
+  readonly ageMs: number;
+  /** Why the archive cannot be written or trusted. Left out if all is well. */
+  readonly problem?: string;
+}
+
+/** What the core knows of the present leadership. */
+class Term {
+  readonly logs = new Lane();
+  /** Opening a chain, storing its snapshot, and looking at the others. */
+  readonly chores = new Lane();
+  chain: Chain | undefined;
+  openedAt = 0;
+  logBytes = 0;
+  /** `undefined` until the chain's snapshot is stored. */
+  snapshotBytes: number | undefined;
+  wantsChain = true;
+  /** Whether entries were given up since the last snapshot began. */
+  hasGap = false;
+  /** Set while the entries that were shipped are not known to continue a snapshot. */
+  unsafeSince: number | undefined;
+  lookDueAt = 0;
+  /** Set from a look that finds another writer until one finds none for long enough. */
+  #rivalSeenAt: number | undefined;
+  #retakenAt = Number.NEGATIVE_INFINITY;
+
+  constructor(now: number) {
+    this.unsafeSince = now;
+  }
+
+  get problem(): string | undefined {
+    return this.logs.problem ?? this.chores.problem ?? (this.#rivalSeenAt === undefined ? undefined : RIVAL);
+  }
+
+  open(chain: Chain, now: number): void {
+    this.chain = chain;
+    this.openedAt = now;
+    this.logBytes = 0;
+    this.snapshotBytes = undefined;
+  }
+
+  snapshotStored(byteLength: number, now: number): void {
+    this.snapshotBytes = byteLength;
+    this.lookDueAt = now;
+    if (!this.hasGap) this.unsafeSince = undefined;
+  }
+
+  /** A new chain makes this server's history the newest again. Two live writers would do that in turns, so it is rare. */
+  looked(hasRival: boolean, now: number, { archiveLookMs }: ServerLimits): void {
+    const quietMs = RIVAL_LOOKS * archiveLookMs;
+    this.lookDueAt = now + archiveLookMs;
+    if (hasRival) this.#rivalSeenAt = now;
+    else if (now >= (this.#rivalSeenAt ?? NEVER) + 2 * quietMs) this.#rivalSeenAt = undefined;
+    if (!hasRival || now < this.#retakenAt + quietMs) return;
+    this.#retakenAt = now;
+    this.wantsChain = true;
+  }
+}
+
+/** Runs one task at a time, and pauses for longer after each failure. */
+class Lane {
+  task: Task | undefined;
+  problem: string | undefined;
+  pausesUntil = 0;
+  #pauseMs = 0;
+
+  begin(task: Task): Task {
+    this.task = task;
+    return task;
+  }
+
+  end(problem: string | undefined, now: number, pauseMaxMs: number): void {
+    this.task = undefined;
+    this.problem = problem;
+    this.#pauseMs = problem === undefined ? 0 : Math.min(pauseMaxMs, 2 * this.#pauseMs || PAUSE_MIN_MS);
+    this.pausesUntil = now + this.#pauseMs;
+  }
+}
+
+/** Short entries take more memory, and more time in a restore, than their bytes say. */
+function costOf({ payload }: ShippedEntry): number {
+  return payload.length + ENTRY_COST_BYTES;
+}
+
+const RIVAL =
+  "another server writes to this archive, such as a copy of this store: stop it, or give it another place. A restore may ask for --chain";
+const NEVER = Number.POSITIVE_INFINITY;
+const LOG_FILE_BYTES = 4 * 1024 * 1024;
+const ENTRY_COST_BYTES = 256;
+/** A request takes about as long as these bytes. */
+const FILE_COST_BYTES = 16 * 1024;
+const PAUSE_MIN_MS = 250;
+const PAUSE_MAX_MS = 4_000;
+const SNAPSHOT_PAUSE_MAX_MS = 120_000;
+const RIVAL_LOOKS = 10;

@@ -1,0 +1,214 @@
+import { randomBytes } from "node:crypto";
+import { EngineError } from "../../engine/consensus.ts";
+import { readSnapshotChunk } from "../../engine/log-reading.ts";
+import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
+import type { ServerReport } from "../../protocol/server/server-events.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { Alarm } from "../../shell/alarm.ts";
+import { limits } from "../limits.ts";
+import type { Archive } from "./archive.ts";
+import { type Chain, chainOf, logPath, type Point, partPath, snapshotPath } from "./names.ts";
+import type { CheckedContinuousBackup } from "./options.ts";
+import {
+  type ContinuousBackupStatus,
+  type ShippedEntry,
+  ShipperCore,
+  type ShipperEvent,
+  type Task,
+} from "./shipper-core.ts";
+
+/** What the shipper needs of its member. */
+export interface ShippingMember {
+  readonly replicated: ReplicatedState;
+  /** Resolves if the member still leads, when its store has an identity. */
+  confirm(): Promise<unknown>;
+  /** Yields the bytes of a backup, and shows each chunk of its snapshot to `see`. */
+  backup(see: (chunk: Uint8Array) => void): AsyncIterable<Uint8Array>;
+  report(report: ServerReport): void;
+}
+
+/** Connects `ShipperCore` with a member and an archive. No command ever waits for it. */
+export class Shipper {
+  readonly #archive: Archive;
+  readonly #keepMs: number;
+  readonly #member: ShippingMember;
+  readonly #core = new ShipperCore(limits);
+  readonly #alarm = new Alarm(() => this.#step({ type: "deadline" }));
+  /** Set while the member leads. */
+  #writer: string | undefined;
+  #stepped = (): void => {};
+
+  constructor({ archive, keepMs }: CheckedContinuousBackup, member: ShippingMember) {
+    this.#archive = archive;
+    this.#keepMs = keepMs;
+    this.#member = member;
+  }
+
+  get status(): ContinuousBackupStatus | undefined {
+    return this.#core.status(performance.now());
+  }
+
+  /** Call this before an entry is applied, because the state machine may change its bytes. Call the result afterwards. */
+  applying(stored: Uint8Array): () => void {
+    const { replicated } = this.#member;
+    const { service } = replicated;
+    const [payload, epochBefore, { version }] = [Buffer.from(stored), service.epochs.at(-1)?.epoch ?? 0, service];
+    return () => {
+      // A restore must not retire its store, and format 1 cannot tell histories apart.
+      if (service.isRetired || service.format === 1) return;
+      const point = { index: replicated.appliedIndex, epoch: service.epochs.at(-1)?.epoch ?? 0 };
+      const entry = { ...point, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
+      this.#step({ type: "entry", entry, changesVersion: service.version !== version });
+    };
+  }
+
+  restored(): void {
+    this.#step({ type: "restored" });
+  }
+
+  /** An empty store has nothing to ship, and a retired one would be a rival of its successor. */
+  setLeading(leads: boolean): void {
+    const { appliedIndex, service } = this.#member.replicated;
+    const isLeading = leads && appliedIndex > 0 && !service.isRetired;
+    if (isLeading === (this.#writer !== undefined)) return;
+    this.#writer = isLeading ? randomBytes(6).toString("hex") : undefined;
+    this.#step({ type: "role", isLeading });
+  }
+
+  /** Ships what waits, for at most `archiveStopTimeoutMs`. */
+  async stop(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, limits.archiveStopTimeoutMs);
+      this.#stepped = () => {
+        if (!this.#core.isSettled) return;
+        clearTimeout(timer);
+        resolve();
+      };
+      this.#step({ type: "stop" });
+    });
+    const ageMs = this.status?.ageMs ?? 0;
+    if (ageMs > 0)
+      this.#member.report({
+        type: "backupFailed",
+        problem: `the server stops, and the archive may lack its last ${ageMs} ms`,
+      });
+    this.setLeading(false);
+    this.#alarm.clear();
+    this.#archive.close();
+  }
+
+  #step(event: ShipperEvent): void {
+    for (const effect of this.#core.step(event, performance.now())) {
+      if (effect.type === "backupFailed" || effect.type === "backupResumed") this.#member.report(effect);
+      else void this.#perform(effect);
+    }
+    this.#alarm.set(this.#core.nextDeadline);
+    this.#stepped();
+  }
+
+  async #perform(task: Task): Promise<void> {
+    this.#step(
+      await this.#outcomeOf(task).catch((error) => ({ type: "failed", task, problem: textOfThrown(error) }) as const),
+    );
+  }
+
+  async #outcomeOf(task: Task): Promise<ShipperEvent> {
+    switch (task.type) {
+      case "open":
+        return { type: "opened", task, chain: await this.#open() };
+      case "storeSnapshot":
+        return { type: "snapshotStored", task, byteLength: await this.#storeSnapshot(task.chain) };
+      case "look":
+        return { type: "looked", task, hasRival: await this.#look(task.chain) };
+      case "storeLog":
+        await this.#storeLog(task.chain, task.entries);
+        return { type: "logStored", task };
+    }
+  }
+
+  async #open(): Promise<Chain> {
+    const writer = this.#writer ?? "";
+    const chains = await this.#archive.chains();
+    // A deposed leader must not number a chain above those of its successor.
+    await this.#member.confirm();
+    const storeId = this.#member.replicated.service.identity?.storeId;
+    if (storeId === undefined) throw new Error("a log in format 1 cannot be archived: run hawser upgrade");
+    const foreign = chains.find((chain) => chain.storeId !== storeId);
+    if (foreign !== undefined) {
+      const advice = "if this server should have its data, stop it and restore; otherwise give it another place";
+      const problem = `${this.#archive.name} is the archive of the store ${foreign.storeId}, and this one is ${storeId}`;
+      throw new EngineError("ERR_STORE_NOT_EMPTY", `${problem}: ${advice}`);
+    }
+    return chainOf((chains[0]?.number ?? 0) + 1, Date.now(), storeId, writer);
+  }
+
+  async #storeSnapshot(chain: Chain): Promise<number> {
+    let point: Point | undefined;
+    let [partCount, byteLength] = [0, 0];
+    const bytes = this.#member.backup((chunk) => {
+      point ??= pointOf(chunk);
+    });
+    for await (const part of inParts(bytes)) {
+      if (chain.writer !== this.#writer) throw new Error("this member no longer leads");
+      partCount += 1;
+      byteLength += part.length;
+      await this.#archive.write(partPath(chain, partCount), { type: "BackupPart", bytes: part });
+    }
+    await this.#archive.write(snapshotPath({ ...(point as Point), chain, partCount }), { type: "BackupComplete" });
+    return byteLength;
+  }
+
+  #storeLog(chain: Chain, entries: readonly ShippedEntry[]): Promise<void> {
+    const [first, last] = [entries[0], entries.at(-1)] as [ShippedEntry, ShippedEntry];
+    const start = { firstIndex: first.index, firstAtUnixMs: first.atUnixMs, epochBefore: first.epochBefore };
+    const payloads = entries.map(({ payload }) => payload);
+    return this.#archive.write(logPath({ ...last, ...start, chain }), { type: "Entries", payloads });
+  }
+
+  /** Resolves with whether another server writes to the archive. */
+  async #look(own: Chain): Promise<boolean> {
+    const chains = await this.#archive.chains();
+    if (chains.some(({ number, writer }) => number >= own.number && writer !== own.writer)) {
+      await this.#member.confirm();
+      return true;
+    }
+    // The newest complete chain that began before the kept time stays, because a restore to that time needs it.
+    const old = chains.filter(
+      ({ number, beganAtUnixMs }) => number < own.number && beganAtUnixMs <= Date.now() - this.#keepMs,
+    );
+    for (const kept of old) {
+      if (!(await this.#archive.hasSnapshot(kept))) continue;
+      // A look removes only a few chains, so that a new snapshot does not wait for a long clean-up.
+      for (const chain of old
+        .filter(({ number }) => number < kept.number)
+        .slice(-CHAINS_REMOVED_MAX)
+        .reverse())
+        await this.#archive.remove(chain);
+      break;
+    }
+    return false;
+  }
+}
+
+/** The point of a snapshot, from its first chunk. */
+function pointOf(chunk: Uint8Array): Point {
+  const [start, service] = readSnapshotChunk(chunk, 0).records;
+  if (start?.type !== "Start" || service?.type !== "Service") throw new Error("the snapshot is in format 1");
+  return { index: start.appliedIndex, epoch: service.epochs?.at(-1)?.epoch ?? 0, atUnixMs: service.newestAt };
+}
+
+async function* inParts(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let [waiting, bytes]: [Uint8Array[], number] = [[], 0];
+  for await (const piece of pieces) {
+    if (bytes + piece.length > PART_BYTES) {
+      yield Buffer.concat(waiting);
+      [waiting, bytes] = [[], 0];
+    }
+    waiting.push(piece);
+    bytes += piece.length;
+  }
+  yield Buffer.concat(waiting);
+}
+
+const PART_BYTES = 4 * 1024 * 1024;
+const CHAINS_REMOVED_MAX = 8;

@@ -1,0 +1,58 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
+import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
+import { readLogEntry } from "../../engine/log-reading.ts";
+import { limits } from "../limits.ts";
+
+/**
+ * Gives an empty store a snapshot and the entries after it, and stops the engine. The log begins with a mark that servers
+ * refuse. The snapshot is stored last and replaces the mark, so a restore takes effect at once or not at all.
+ */
+export async function fillStore(
+  engine: ConsensusEngine,
+  chunks: AsyncIterable<Uint8Array>,
+  payloads: AsyncIterable<Uint8Array> | readonly Uint8Array[] = [],
+): Promise<void> {
+  let failure: Error | undefined;
+  /** Entries in the term of a mark belong to that restore. A server has a later term. */
+  let markTerm: number | undefined;
+  const record = { type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] } as const;
+  const mark = encodeLogMessage(record, 2);
+  await engine.start({
+    firstPayload: mark,
+    onEntry(entry) {
+      if (readLogEntry(entry).service?.[0]?.type === "Restoring") markTerm = entry.term;
+      else if (entry.term !== markTerm) throw notEmpty("it has entries");
+    },
+    onSnapshot: () => Promise.reject(notEmpty("it has a snapshot")),
+    snapshotNeedsEntry: () => false,
+    onLeadership() {},
+    onFatal(error) {
+      failure = error;
+    },
+  });
+  try {
+    // The leader may be an earlier restore that was killed. It is replaced after the election timeout.
+    const endsAt = performance.now() + limits.restoreLeadTimeoutMs;
+    while (engine.leadership.role !== "leader") {
+      if (failure !== undefined) throw failure;
+      if (performance.now() >= endsAt) throw notEmpty(`the server ${engine.leadership.leader ?? ""} runs on it`);
+      await delay(20);
+    }
+    // A store that was there before has no mark yet. The snapshot replaces the marks and names its own index, and servers
+    // add the difference, because engines count from 1.
+    const { index } = await engine.propose(mark);
+    for await (const payload of payloads) await engine.propose(payload);
+    await engine.readBarrier();
+    await engine.saveSnapshot(index, chunks);
+  } catch (error) {
+    throw failure ?? error;
+  } finally {
+    await engine.stop();
+  }
+}
+
+function notEmpty(problem: string): EngineError {
+  const advice = "restore into a new directory or under a new prefix, and start the servers afterwards";
+  return new EngineError("ERR_STORE_NOT_EMPTY", `the store is not empty, because ${problem}: ${advice}`);
+}

@@ -1,0 +1,275 @@
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { limits, type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { memoryEngine } from "hawser/server/memory";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { cleanup, open, serve } from "../support/admin-stage.ts";
+import { bytes, desk, text } from "../support/desk.ts";
+import { operator, order } from "../support/operator-stage.ts";
+import { until } from "../support/until.ts";
+
+/** Continuous backups to a directory, and restores by the operator's command. */
+const KEY = "0123456789abcdef0123456789abcdef";
+const saying = (code: number, part: string) => ({ code, printed: expect.stringContaining(part) });
+let { at, restore } = {} as ReturnType<typeof operator>;
+
+beforeEach(() => {
+  ({ at, restore } = operator());
+  const usual = { ...limits };
+  Object.assign(limits, { archiveEveryMs: 1, archiveStopTimeoutMs: 60_000 });
+  cleanup(() => Object.assign(limits, usual));
+  cleanup(() => vi.unstubAllEnvs());
+});
+
+async function start(data: string, more: Partial<ServerOptions> = {}) {
+  const reports: ServerReport[] = [];
+  const options = {
+    stateMachine: desk({ version: 1 }),
+    engine: lmdbEngine({ directory: at(data) }),
+    continuousBackup: { to: at("archive") },
+  };
+  const served = await serve({}, { ...options, onReport: (report) => reports.push(report), ...more });
+  const client = await open(served);
+  const shipped = () => until(() => served.server.status().continuousBackup?.ageMs === 0 && hasAll());
+  const hasAll = () =>
+    files().some((path) => new RegExp(`/(snapshot|log-\\d+)-${served.server.appliedIndex}-`).test(path));
+  const ship = async (command: string) => {
+    const answer = await order(client, command);
+    await shipped();
+    return answer;
+  };
+  const stop = () => client.close().then(() => served.server.stop());
+  return { ...served, client, reports, ship, stop };
+}
+
+function files(): string[] {
+  const chains = existsSync(at("archive")) ? readdirSync(at("archive")).sort() : [];
+  const paths = chains.flatMap((chain) =>
+    readdirSync(at(`archive/${chain}`))
+      .sort()
+      .map((name) => at(`archive/${chain}/${name}`)),
+  );
+  return paths.filter((path) => !path.endsWith(".new"));
+}
+
+async function commandsIn(data: string): Promise<string> {
+  const { client, stop } = await start(data, { continuousBackup: undefined });
+  const commands = text(await client.query(bytes("")));
+  await stop();
+  return commands;
+}
+
+async function restored(...args: string[]): Promise<string> {
+  rmSync(at("restored"), { recursive: true, force: true });
+  expect(await restore(at("archive"), "--data", at("restored"), ...args)).toEqual(
+    saying(0, "The store has the state after entry"),
+  );
+  return commandsIn("restored");
+}
+
+test("a restore gives the newest state, that of an entry, and that of a time", async () => {
+  const first = await start("data");
+  await first.ship("a");
+  const { index } = await first.ship("b");
+  const time = new Date();
+  await until(() => Date.now() > time.getTime() + 2);
+  await first.ship("c");
+  await first.stop();
+  const second = await start("data");
+  await order(second.client, "d");
+  await second.stop();
+  expect(await restored()).toBe("a,b,c,d");
+  expect(await restored("--at", String(index))).toBe("a,b");
+  expect(await restored("--at", time.toISOString())).toBe("a,b");
+  expect(await restore(at("archive"), "--check")).toEqual(saying(0, "its files are whole"));
+  expect((await restore(at("archive"), "--list")).printed).toMatch(
+    /^000001-.*\n {2}snapshot of entry \d+, .*\n {2}entries 1 to \d+, .*\n000002-/,
+  );
+  for (const wrong of ["2030-01-01 12:00", "2030-02-30T12:00:00Z", "yesterday"])
+    expect(await restore(at("archive"), "--check", "--at", wrong)).toEqual(saying(2, "a time with a zone"));
+});
+
+test("a restored store ends the sessions, gives no id again, and goes on in the same archive", async () => {
+  const old = await start("data");
+  const { index } = await old.ship("kept");
+  const lost = await old.ship("work");
+  await old.client.disconnect();
+  await old.server.stop();
+  await restore(at("archive"), "--data", at("new"), "--at", String(index));
+  const renewed = await start("new");
+  expect(renewed.server.sessionCount).toBe(1);
+  const next = await renewed.ship("work");
+  expect(next.id).toBeGreaterThan(lost.id);
+  expect(next.workId).toBeGreaterThan(lost.workId);
+  await order(renewed.client, "later");
+  await renewed.stop();
+  expect(await restored()).toBe("kept,work,later");
+  expect(await restored("--chain", "1")).toBe("kept,work");
+});
+
+describe("damage", () => {
+  test.each([
+    [
+      "a changed byte",
+      (path: string) =>
+        writeFileSync(
+          path,
+          readFileSync(path).map((byte, at, all) => (at === all.length - 9 ? ~byte : byte)),
+        ),
+      "was changed",
+    ],
+    ["a cut file", (path: string) => writeFileSync(path, readFileSync(path).subarray(0, 30)), "was changed"],
+    ["an empty file", (path: string) => writeFileSync(path, ""), "was changed"],
+    [
+      "a file in the place of another",
+      (path: string) => cpSync(files().find((one) => one.includes("/part-")) ?? "", path),
+      "was changed",
+    ],
+    ["a missing file", (path: string) => rmSync(path), "it lacks entry"],
+  ])("%s is named, with and without a key, and the state before it can be restored", async (_, damage, problem) => {
+    for (const key of [undefined, KEY]) {
+      for (const folder of ["archive", "data", "restored"]) rmSync(at(folder), { recursive: true, force: true });
+      vi.stubEnv("HAWSER_BACKUP_KEY", key);
+      const { ship, stop } = await start("data", { continuousBackup: { to: at("archive"), key } });
+      const { index } = await ship("a");
+      const next = await ship("b");
+      await ship("c");
+      await stop();
+      const logs = files().filter((path) => path.includes("/log-"));
+      damage(logs.findLast((path) => Number(/\/log-(\d+)/.exec(path)?.[1]) <= next.index) ?? "");
+      expect(await restore(at("archive"), "--check")).toEqual(saying(1, problem));
+      expect(await restore(at("archive"), "--data", at("restored"))).toEqual(saying(1, problem));
+      // The failed restore is repeated into the same store.
+      expect((await restore(at("archive"), "--data", at("restored"), "--if-empty", "--at", String(index))).code).toBe(
+        0,
+      );
+      expect(await commandsIn("restored")).toBe("a");
+    }
+  });
+
+  test("servers refuse a store whose restore has failed after some entries", async () => {
+    const { ship, stop } = await start("data");
+    for (const command of "abcd") await ship(command);
+    await stop();
+    writeFileSync(files().findLast((path) => path.includes("/log-")) ?? "", "");
+    expect((await restore(at("archive"), "--data", at("half"))).code).toBe(1);
+    await expect(start("half")).rejects.toMatchObject({ code: "ERR_RESTORE_UNFINISHED" });
+  });
+});
+
+test("a restore says whether its key is missing, wrong or needless, and creates no store then", async () => {
+  const { ship, stop } = await start("data", { continuousBackup: { to: at("archive"), key: KEY } });
+  await ship("a");
+  await stop();
+  const attempt = () => restore(at("archive"), "--data", at("restored"));
+  expect(await attempt()).toEqual(saying(2, "is encrypted: set HAWSER_BACKUP_KEY"));
+  vi.stubEnv("HAWSER_BACKUP_KEY", KEY.toUpperCase());
+  expect(await attempt()).toEqual(saying(2, "with another key"));
+  expect(existsSync(at("restored"))).toBe(false);
+  vi.stubEnv("HAWSER_BACKUP_KEY", undefined);
+  writeFileSync(at("key"), `\uFEFF${KEY}\r\n`);
+  vi.stubEnv("HAWSER_BACKUP_KEY_FILE", at("key"));
+  expect(await restored()).toBe("a");
+  const plain = await start("data");
+  await plain.ship("b");
+  await plain.stop();
+  expect(await restore(at("archive"), "--check")).toEqual(saying(2, "is not encrypted"));
+});
+
+test("one line of a start script fits the first start, a restart, a lost disk, and an archive that is away", async () => {
+  const script = () => restore(at("archive"), "--data", at("data"), "--if-empty", "--if-archived");
+  expect(await script()).toEqual(saying(0, "no state of a continuous backup, so nothing is restored"));
+  const { ship, stop } = await start("data");
+  await ship("a");
+  expect(await script()).toEqual(saying(0, "The store has data"));
+  await stop();
+  rmSync(at("data"), { recursive: true });
+  mkdirSync(at("data"));
+  expect(await script()).toEqual(saying(0, "The store has the state"));
+  renameSync(at("archive"), at("elsewhere"));
+  expect(await script()).toEqual(saying(0, "The store has data"));
+  expect(await commandsIn("data")).toBe("a");
+  expect(await restore(at("elsewhere"), "--data", at("data"))).toEqual(saying(2, "the store is not empty"));
+});
+
+test("a server that begins empty leaves the archive of the lost store alone", async () => {
+  const lost = await start("data");
+  await lost.ship("a");
+  await lost.stop();
+  const before = files();
+  const { server, client, stop } = await start("empty");
+  await order(client, "b");
+  await expect
+    .poll(() => server.status().continuousBackup?.problem)
+    .toMatch(/is the archive of the store .* stop it and restore/);
+  await stop();
+  expect(files()).toEqual(before);
+  expect(await restored()).toBe("a");
+});
+
+test("a place that cannot be written delays no command, shows in the metrics, and catches up", async () => {
+  const { server, client, ship, reports, telemetry, stop } = await start("data");
+  await ship("a");
+  await until(() => files().length > 2);
+  renameSync(at("archive"), at("aside"));
+  writeFileSync(at("archive"), "");
+  await order(client, "b");
+  await until(() => reports.some(({ type }) => type === "backupFailed"));
+  expect(telemetry.text()).toContain('hawser_server_backup_problem{member="a"} 1\n');
+  rmSync(at("archive"));
+  renameSync(at("aside"), at("archive"));
+  await ship("c");
+  await until(() => server.status().continuousBackup?.problem === undefined);
+  await stop();
+  expect(await restored()).toBe("a,b,c");
+});
+
+test("old chains are removed, but not the one that a restore to the oldest kept time needs", async () => {
+  const numbers = () =>
+    readdirSync(at("archive"))
+      .map((name) => Number(name.slice(0, 6)))
+      .sort();
+  const real = Date.now;
+  for (const daysAgo of [30, 20, 10, 5]) {
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => real() - daysAgo * 86_400_000);
+    cleanup(() => clock.mockRestore());
+    const { ship, stop } = await start("data", { continuousBackup: { to: at("archive"), keepDays: 100 } });
+    await ship(`${daysAgo}`);
+    await stop();
+    clock.mockRestore();
+  }
+  // The chain of ten days ago has no snapshot, so the one before it must stay.
+  rmSync(files().find((path) => /000003-.*\/snapshot-/.test(path)) ?? "");
+  writeFileSync(at("archive/notes.txt"), "not hawser's");
+  const { stop } = await start("data");
+  await until(() => !numbers().includes(1));
+  await stop();
+  rmSync(at("archive/notes.txt"));
+  expect(numbers()).toEqual([2, 3, 4, 5]);
+  expect(await restored("--at", new Date(Date.now() - 7 * 86_400_000).toISOString())).toBe("30,20,10");
+});
+
+test("a copy of the store that writes to the same place is reported", async () => {
+  Object.assign(limits, { archiveLookMs: 20 });
+  const first = await start("data");
+  await first.ship("a");
+  await first.stop();
+  cpSync(at("data"), at("copy"), { recursive: true });
+  const both = [await start("data"), await start("copy")];
+  await expect
+    .poll(() => both.map(({ server }) => server.status().continuousBackup?.problem).join())
+    .toContain("another server writes");
+});
+
+test.each([
+  [{ to: "" }, "continuousBackup.to"],
+  [{ to: "gs://bucket" }, "cannot be at gs://"],
+  [{ to: "s3://id:secret@bucket/shop" }, "Credentials belong into AWS_ACCESS_KEY_ID"],
+  [{ to: "s3://bucket/shop?endpont=x" }, "s3://BUCKET/PREFIX"],
+  [{ to: join("a", "b"), key: "short" }, "needs 32 characters"],
+  [{ to: "a", keepDays: 0 }, "a whole number from 1"],
+])("the option %j is refused", async (continuousBackup, problem) => {
+  const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), stateMachine: desk() };
+  await expect(startServer({ ...options, continuousBackup })).rejects.toThrow(problem);
+});

@@ -1,0 +1,287 @@
+import { describe, expect, test } from "vitest";
+import {
+  type Chain,
+  type ChainFiles,
+  chainOf,
+  chainsIn,
+  filesIn,
+  logPath,
+  snapshotPath,
+} from "../../runtime/server/archive/names.ts";
+import { type Listing, planRestore, type Wanted } from "../../runtime/server/archive/restore-plan.ts";
+import {
+  type ShippedEntry,
+  ShipperCore,
+  type ShipperEffect,
+  type ShipperEvent,
+  type Task,
+} from "../../runtime/server/archive/shipper-core.ts";
+import { ServerLimits } from "../../runtime/server/limits.ts";
+import { anySeed } from "../support/seed.ts";
+import { seededRandom } from "../support/seeded-random.ts";
+
+/** The real shipper and the real planner on a place in memory, with a clock that the test moves. */
+const STORE = "00000001-0000-8000-8000-000000000000";
+const START = Date.UTC(2030, 0, 1);
+
+class World implements Listing {
+  now = 0;
+  isAway = false;
+  readonly paths = new Set<string>();
+  #count = 0;
+
+  next(): number {
+    return ++this.#count;
+  }
+
+  async chains(): Promise<readonly Chain[]> {
+    return this.chainsNow();
+  }
+
+  chainsNow(): readonly Chain[] {
+    return chainsIn([...new Set([...this.paths].map((path) => path.split("/")[0] ?? ""))]);
+  }
+
+  async filesOf(chain: Chain): Promise<ChainFiles> {
+    const own = [...this.paths].filter((path) => path.startsWith(`${chain.name}/`));
+    return filesIn(
+      chain,
+      own.map((path) => path.split("/")[1] ?? ""),
+    );
+  }
+
+  /** The epoch of each entry that a restore would apply, after those of its snapshot. */
+  async restored(wanted: Wanted = {}) {
+    const plan = await planRestore(this, wanted);
+    const entries = plan?.logs.flatMap(({ file, from, to }) =>
+      Array.from({ length: to - from + 1 }, (_, at) => ({ index: from + at, epoch: file.epoch })),
+    );
+    return plan && entries && [{ index: plan.snapshot.index, epoch: plan.snapshot.epoch }, ...entries];
+  }
+}
+
+/** One leadership of a store, which begins by applying the log that it has. */
+class Leader {
+  readonly core: ShipperCore;
+  readonly log: ShippedEntry[];
+  readonly reports: ShipperEffect[] = [];
+  readonly #world: World;
+  readonly #epoch: number;
+  #tasks: { readonly task: Task; readonly endsAt: number; readonly state: ShippedEntry | undefined }[] = [];
+
+  constructor(world: World, log: readonly ShippedEntry[] = [], more: Partial<ServerLimits> = {}) {
+    this.#world = world;
+    this.#epoch = world.next();
+    this.log = [...log];
+    this.core = new ShipperCore({ ...new ServerLimits(), ...more });
+    for (const entry of log) this.step({ type: "entry", entry, changesVersion: false });
+    if (log.length === 0) this.write();
+    this.step({ type: "role", isLeading: true });
+  }
+
+  write(changesVersion = false): void {
+    const point = { index: this.log.length + 1, epoch: this.#epoch, atUnixMs: START + this.#world.now };
+    const entry = { ...point, epochBefore: this.log.at(-1)?.epoch ?? 0, payload: new Uint8Array(100) };
+    this.log.push(entry);
+    this.step({ type: "entry", entry, changesVersion });
+  }
+
+  /** A snapshot takes 3 s, and all else 100 ms. */
+  step(event: ShipperEvent): void {
+    for (const task of this.core.step(event, this.#world.now)) {
+      if (task.type === "backupFailed" || task.type === "backupResumed") this.reports.push(task);
+      else
+        this.#tasks.push({
+          task,
+          endsAt: this.#world.now + (task.type === "storeSnapshot" ? 3_000 : 100),
+          state: this.log.at(-1),
+        });
+    }
+  }
+
+  tick(): void {
+    const { now } = this.#world;
+    const due = this.#tasks.filter(({ endsAt }) => endsAt <= now);
+    this.#tasks = this.#tasks.filter(({ endsAt }) => endsAt > now);
+    for (const { task, state } of due) this.step(this.#outcomeOf(task, state as ShippedEntry));
+    if ((this.core.nextDeadline ?? Number.POSITIVE_INFINITY) <= now) this.step({ type: "deadline" });
+  }
+
+  #outcomeOf(task: Task, state: ShippedEntry): ShipperEvent {
+    const world = this.#world;
+    const writer = this.#epoch.toString(16).padStart(12, "0");
+    if (world.isAway) return { type: "failed", task, problem: "away" };
+    if (task.type === "open") {
+      const number = (world.chainsNow()[0]?.number ?? 0) + 1;
+      return { type: "opened", task, chain: chainOf(number, START + world.now, STORE, writer) };
+    }
+    if (task.type === "storeLog") {
+      const [first, last] = [task.entries[0], task.entries.at(-1)] as [ShippedEntry, ShippedEntry];
+      const start = { firstIndex: first.index, firstAtUnixMs: first.atUnixMs, epochBefore: first.epochBefore };
+      world.paths.add(logPath({ ...last, ...start, chain: task.chain }));
+      return { type: "logStored", task };
+    }
+    if (task.type === "look") {
+      const hasRival = world.chainsNow().some((chain) => chain.number >= task.chain.number && chain.writer !== writer);
+      return { type: "looked", task, hasRival };
+    }
+    world.paths.add(snapshotPath({ ...state, chain: task.chain, partCount: 1 }));
+    return { type: "snapshotStored", task, byteLength: 1_000 };
+  }
+}
+
+/** Lets time pass. The leaders in `busy` write an entry each 100 ms. */
+function pass(world: World, ms: number, busy: readonly Leader[], idle: readonly Leader[] = []): void {
+  for (const endsAt = world.now + ms; world.now < endsAt; ) {
+    world.now += 100;
+    for (const leader of busy) leader.write();
+    for (const leader of [...busy, ...idle]) leader.tick();
+  }
+}
+
+/** Checks that a restore gives a beginning of this log, without a hole, and returns its length. */
+async function restoredOf(world: World, log: readonly ShippedEntry[], wanted?: Wanted): Promise<number> {
+  const points = (await world.restored(wanted)) ?? [];
+  const from = (points[0]?.index ?? 1) - 1;
+  expect(points).toEqual(log.slice(from, from + points.length).map(({ index, epoch }) => ({ index, epoch })));
+  return from + points.length;
+}
+
+test("over kills and restores, the archive gives the newest history, and lacks at most two seconds", async () => {
+  const random = seededRandom(anySeed());
+  for (let round = 0; round < 6; round++) {
+    const world = new World();
+    const limits = { archiveChainBytes: 200_000 };
+    let leader = new Leader(world, [], limits);
+    pass(world, 4_000, [leader]);
+    for (let turn = 0; turn < 10; turn++) {
+      pass(world, 1_500 + random() * 15_000, [leader]);
+      const length = await restoredOf(world, leader.log);
+      expect(leader.log.length - length).toBeLessThanOrEqual(20);
+      const choice = random();
+      if (choice < 0.3) continue;
+      // The next leader has the whole log after a kill, and what the archive had after a lost disk.
+      const kept = choice < 0.6 ? leader.log.length : choice < 0.8 ? length : Math.ceil(length * (0.5 + random() / 2));
+      world.now += 1_000;
+      leader = new Leader(world, leader.log.slice(0, kept), limits);
+      if (choice >= 0.8) pass(world, 4_000, [leader]);
+    }
+  }
+});
+
+describe("a place that is away", () => {
+  test("is reported once, shows as the age, and gets everything later", async () => {
+    const world = new World();
+    const leader = new Leader(world);
+    pass(world, 5_000, [leader]);
+    expect(leader.core.status(world.now)?.ageMs).toBeLessThanOrEqual(1_100);
+    world.isAway = true;
+    pass(world, 30_000, [leader]);
+    expect(leader.core.status(world.now)).toEqual({ ageMs: expect.closeTo(30_500, -3.2), problem: "away" });
+    world.isAway = false;
+    pass(world, 6_000, [], [leader]);
+    expect(leader.reports).toEqual([{ type: "backupFailed", problem: "away" }, { type: "backupResumed" }]);
+    expect(leader.core.status(world.now)).toEqual({ ageMs: 0 });
+    expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
+    expect(world.chainsNow()).toHaveLength(1);
+  });
+
+  test("for too long leaves a gap that is reported, and a new snapshot closes it", async () => {
+    const world = new World();
+    const leader = new Leader(world, [], { archiveQueueBytesMax: 100 * 356 });
+    pass(world, 5_000, [leader]);
+    world.isAway = true;
+    pass(world, 15_000, [leader]);
+    expect(leader.reports).toContainEqual({
+      type: "backupFailed",
+      problem: expect.stringMatching(/lack the entries \d+ to \d+/),
+    });
+    expect(leader.core.status(world.now)?.ageMs).toBeGreaterThan(15_000);
+    world.isAway = false;
+    pass(world, 10_000, [], [leader]);
+    expect(leader.core.status(world.now)).toEqual({ ageMs: 0 });
+    expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
+    expect(await restoredOf(world, leader.log, { index: 30 })).toBe(30);
+    await expect(world.restored({ index: 100 })).rejects.toThrow("no state for that entry");
+    await expect(world.restored({ index: 170 })).rejects.toThrow(/it lacks entry 1[45]\d/);
+  });
+});
+
+test("a new version, a long log and a day each begin a chain", () => {
+  const world = new World();
+  const leader = new Leader(world, [], { archiveChainBytes: 20 * 16_384, archiveChainMs: 100_000 });
+  const chainsAfter = (ms: number, isBusy: boolean) => {
+    pass(world, ms, isBusy ? [leader] : [], isBusy ? [] : [leader]);
+    return world.chainsNow().length;
+  };
+  expect(chainsAfter(10_000, false)).toBe(1);
+  leader.write(true);
+  expect([
+    chainsAfter(5_000, false),
+    chainsAfter(30_000, true),
+    chainsAfter(60_000, false),
+    chainsAfter(40_000, false),
+  ]).toEqual([2, 3, 3, 4]);
+});
+
+test("a stop ships what waits at once", async () => {
+  const world = new World();
+  const leader = new Leader(world);
+  pass(world, 5_500, [leader]);
+  leader.step({ type: "stop" });
+  expect(leader.core.isSettled).toBe(false);
+  pass(world, 200, [], [leader]);
+  expect(leader.core.isSettled).toBe(true);
+  expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
+});
+
+test("after a restore to an earlier entry, each time gives the history that the service had then", async () => {
+  const world = new World();
+  const first = new Leader(world);
+  pass(world, 60_000, [first]);
+  world.now += 10_000;
+  const second = new Leader(world, first.log.slice(0, 200));
+  pass(world, 10_000, [second]);
+  expect(await restoredOf(world, second.log)).toBeGreaterThan(280);
+  expect(await restoredOf(world, first.log, { atUnixMs: START + 40_000 })).toBeGreaterThanOrEqual(401);
+  expect(await restoredOf(world, second.log, { atUnixMs: START + 75_000 })).toBeGreaterThanOrEqual(250);
+  expect(await restoredOf(world, second.log, { index: 250 })).toBe(250);
+  expect(await restoredOf(world, first.log, { index: 250, chain: "1" })).toBe(250);
+  await expect(world.restored({ atUnixMs: START - 1 })).rejects.toThrow("no state for that entry or time");
+});
+
+test("two writers notice each other, and a restore asks which one is right", async () => {
+  const world = new World();
+  const service = new Leader(world);
+  pass(world, 10_000, [service]);
+  const copy = new Leader(world, service.log);
+  pass(world, 10_000, [service, copy]);
+  await expect(world.restored()).rejects.toThrow("two servers with different histories");
+  expect(await restoredOf(world, service.log, { chain: "1" })).toBeGreaterThan(180);
+  expect(await restoredOf(world, copy.log, { chain: "2" })).toBeGreaterThan(180);
+  pass(world, 130_000, [], [service, copy]);
+  for (const { core } of [service, copy]) expect(core.status(world.now)?.problem).toContain("another server writes");
+  await expect(world.restored()).rejects.toThrow("two servers with different histories");
+  pass(world, 1_900_000, [], [service]);
+  expect(service.core.status(world.now)).toEqual({ ageMs: 0 });
+  expect(world.chainsNow().length).toBeLessThan(7);
+});
+
+test("any names give chains and files, or are left out", () => {
+  const random = seededRandom(anySeed());
+  const chain = chainOf(17, START, STORE, "0123456789ab");
+  const log = { chain, firstIndex: 3, index: 9, epochBefore: 1, epoch: 2, firstAtUnixMs: 5, atUnixMs: 6 };
+  const name = logPath(log).split("/")[1] ?? "";
+  expect(chainsIn(["lost+found", ".DS_Store", chain.name, `${chain.name} (copy)`])).toEqual([chain]);
+  expect(filesIn(chain, [name, `${name}.new`, "part-000001"])).toEqual({ chain, snapshot: undefined, logs: [log] });
+  const changed = (text: string) =>
+    text.replace(/./g, (one) =>
+      random() < 0.05 ? (["", "-", "9999999999", "é", "."][Math.floor(random() * 5)] ?? "") : one,
+    );
+  for (let count = 0; count < 2_000; count++) {
+    for (const { beganAtUnixMs, number } of chainsIn([changed(chain.name)]))
+      expect([beganAtUnixMs, number].every(Number.isSafeInteger)).toBe(true);
+    for (const { firstIndex, index } of filesIn(chain, [changed(name)]).logs)
+      expect(Number.isSafeInteger(index) && firstIndex <= index).toBe(true);
+  }
+});
