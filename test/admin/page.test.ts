@@ -47,9 +47,7 @@ describeWithBrowser("the page", () => {
     const cutOff = "[...document.querySelectorAll('figure text')].filter((text) => text.getBBox().x < 0).length";
     expect(await page.evaluate(cutOff)).toBe(0);
     expect(await page.locator("figure").count()).toBe(21);
-    expect(
-      await page.locator("figure svg").evaluateAll((all) => all.every((svg) => svg.innerHTML.includes("<text"))),
-    ).toBe(true);
+    expect(await page.locator("figure svg:not(:has(text))").count()).toBe(0);
   });
 
   test("shows timers, keys, watches, unfinished work and failed attempts, with a worker's text as text", async () => {
@@ -183,10 +181,10 @@ describeWithBrowser("the page", () => {
     await phone.getByText("What the columns mean").tap();
     await phone.getByText("Requests of the service that the client has not acknowledged.").waitFor();
 
-    const explanations = await page.locator("figure .meaning").evaluateAll((all) => all.map((one) => one.textContent));
+    const explanations = await page.locator("figure .meaning").allTextContents();
     expect(explanations).toHaveLength(21);
-    for (const text of explanations) expect(text?.length).toBeGreaterThan(40);
-    const heads = await page.getByRole("columnheader").evaluateAll((all) => all.map((one) => one.textContent));
+    for (const text of explanations) expect(text.length).toBeGreaterThan(40);
+    const heads = await page.getByRole("columnheader").allTextContents();
     expect(await page.locator(".columns dt").allTextContents()).toEqual(heads);
   });
 
