@@ -374,7 +374,7 @@ export class MemberProcess extends SimulatedProcess {
     for (const { settle } of this.#barriers.splice(0)) settle({ error: new NotLeaderError() });
   }
 
-  /** Writes a snapshot job by job, as the real server does, while later entries are applied. */
+  /** Writes a snapshot chunk by chunk, as the real server does, while later entries are applied. */
   #save(settle: Settle): void {
     const { appliedIndex: index } = this.replicated;
     const { format } = this.replicated.service;
