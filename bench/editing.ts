@@ -8,6 +8,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symli
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
@@ -29,9 +30,10 @@ writeFileSync(at("shelves.jsonl"), Array.from({ length: ROWS }, (_, row) => `{"i
 
 let query: object = { item: "0" };
 const url = `http://127.0.0.1:${await freePort()}`;
-const env = { ...process.env, ADDRESS: "tcp://127.0.0.1:0", ADMIN_ADDRESS: "http://127.0.0.1:0", HTTP_ADDRESS: url };
+const env = { ...process.env, NO_COLOR: "1", ADDRESS: "tcp://127.0.0.1:0", ADMIN_ADDRESS: "http://127.0.0.1:0", HTTP_ADDRESS: url };
 const args = [join(root, "dist/cli/main.js"), "dev", "--seed", "shelves.jsonl"];
-const dev = spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", "ignore", "inherit"] });
+const dev = spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
+const lines = createInterface(dev.stdout)[Symbol.asyncIterator]();
 try {
   const start = await measure("the start", 1, () => (answer) => answer["count"] === 0);
   const handler = await measure("a handler", SAVES, (turn) => {
@@ -49,8 +51,7 @@ try {
   });
   report("editing", { rows: [handler, schema, start] });
 } finally {
-  dev.kill();
-  await once(dev, "close");
+  if (dev.kill()) await once(dev, "exit");
   rmSync(folder, { recursive: true });
 }
 
@@ -66,25 +67,32 @@ async function measure(
   for (let turn = 1; turn <= count; turn++) {
     const [began, cpuBefore] = [performance.now(), cpuMs()];
     const isNew = save(turn);
-    while (!isNew(await ask())) {
-      if (dev.exitCode !== null || performance.now() - began > 120_000)
-        throw new Error("hawser dev gives no new answer");
-      await delay(25);
-    }
+    await untilReady();
+    if (!isNew(await ask())) throw new Error("the answer is not that of the new code");
     const [elapsedMs, cpuAtAnswer] = [performance.now() - began, cpuMs()];
     // A person needs a while for the next edit, in which the command loads its next process.
-    for (let before = 0; cpuMs() - before > 30; await delay(1_000)) before = cpuMs();
+    for (let [before, seconds] = [0, 0]; cpuMs() - before > 30 && seconds < 8; seconds++) {
+      before = cpuMs();
+      await delay(1_000);
+    }
     turns.push({ elapsedMs, cpuMs: cpuAtAnswer - cpuBefore, laterCpuMs: cpuMs() - cpuAtAnswer });
   }
   const middle = (name: keyof (typeof turns)[number]) => median(turns.map((turn) => turn[name]));
   return { what, elapsedMs: middle("elapsedMs"), cpuMs: middle("cpuMs"), laterCpuMs: middle("laterCpuMs") };
 }
 
+/** Questions during the wait would add their own processor time. */
+async function untilReady(): Promise<void> {
+  const timer = setTimeout(() => dev.kill(), 120_000);
+  for (let line = await lines.next(); !String(line.value).startsWith("Ready"); line = await lines.next())
+    if (line.done) throw new Error("hawser dev has not become ready");
+  clearTimeout(timer);
+}
+
 async function ask(): Promise<Answer> {
-  const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(query) };
-  return fetch(`${url}/queries/Read`, request)
-    .then((response) => response.json() as Promise<Answer>)
-    .catch(() => ({}));
+  const headers = { "Content-Type": "application/json" };
+  const response = await fetch(`${url}/queries/Read`, { method: "POST", headers, body: JSON.stringify(query) });
+  return (await response.json()) as Answer;
 }
 
 function edit(name: string, old: RegExp, text: string): void {

@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, isAbsolute, join, parse, resolve, sep } from "node:path";
 import { text } from "node:stream/consumers";
+import { pathToFileURL } from "node:url";
 import { ts } from "ts-morph";
 import { devFolder } from "./dev-folder.ts";
 
@@ -19,11 +20,13 @@ export interface TypeCheck {
  * hold the server back. Returns `undefined` if the project lacks either.
  */
 export async function checkTypes(entry: string, isColourful: boolean): Promise<TypeCheck | undefined> {
-  const compiler = compilerPath();
-  if (compiler === undefined || !existsSync("tsconfig.json")) return undefined;
+  const [program, ...first] = await compilerCommand();
+  if (program === undefined || !existsSync("tsconfig.json")) return undefined;
   const configs = writeConfig(entry);
-  const args = [compiler, "--project", devFolder.tsconfig, "--listFiles", "--pretty", String(isColourful)];
-  const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const args = [...first, "--project", devFolder.tsconfig, "--listFiles", "--pretty", String(isColourful)];
+  // TypeScript 7 is written in Go, whose collector takes a quarter of the time by default.
+  const env = { GOGC: "400", ...process.env };
+  const child = spawn(program, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   const [printed, [exitCode]] = await Promise.all([text(child.stdout), once(child, "close")]);
   const lines = printed.split(/\r?\n/);
   const files = new Set(lines.filter((line) => isAbsolute(line) && /\.([cm]?[jt]sx?|json)$/.test(line)));
@@ -50,8 +53,8 @@ function writeConfig(entry: string): readonly string[] {
     noEmit: true,
     emitDeclarationOnly: false,
     composite: false,
-    incremental: true,
-    tsBuildInfoFile: "tsconfig.tsbuildinfo",
+    incremental: false,
+    tsBuildInfoFile: null,
     // The default would be the folder of this configuration.
     rootDir: parse(own).root,
   };
@@ -60,11 +63,20 @@ function writeConfig(entry: string): readonly string[] {
   return [...configs];
 }
 
-function compilerPath(): string | undefined {
+/** Empty if the project has no compiler. */
+async function compilerCommand(): Promise<readonly string[]> {
+  let folder: string;
   try {
-    return join(dirname(createRequire(resolve("package.json")).resolve("typescript/package.json")), "bin", "tsc");
+    folder = dirname(createRequire(resolve("package.json")).resolve("typescript/package.json"));
   } catch {
-    return undefined;
+    return [];
+  }
+  try {
+    // The script of TypeScript 7 only starts a native program, and takes half as long as the whole check for that.
+    const { default: nativePath } = await import(pathToFileURL(join(folder, "lib", "getExePath.js")).href);
+    return [nativePath()];
+  } catch {
+    return [process.execPath, join(folder, "bin", "tsc")];
   }
 }
 
