@@ -30,7 +30,13 @@ writeFileSync(at("shelves.jsonl"), Array.from({ length: ROWS }, (_, row) => `{"i
 
 let query: object = { item: "0" };
 const url = `http://127.0.0.1:${await freePort()}`;
-const env = { ...process.env, NO_COLOR: "1", ADDRESS: "tcp://127.0.0.1:0", ADMIN_ADDRESS: "http://127.0.0.1:0", HTTP_ADDRESS: url };
+const env = {
+  ...process.env,
+  NO_COLOR: "1",
+  ADDRESS: "tcp://127.0.0.1:0",
+  ADMIN_ADDRESS: "http://127.0.0.1:0",
+  HTTP_ADDRESS: url,
+};
 const args = [join(root, "dist/cli/main.js"), "dev", "--seed", "shelves.jsonl"];
 const dev = spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
 const lines = createInterface(dev.stdout)[Symbol.asyncIterator]();

@@ -42,9 +42,7 @@ export function possibleImports(modules: readonly string[]): readonly string[] {
   const found = new Set(modules);
   for (const module of found) {
     if (!/\.[cm]?[jt]sx?$/.test(module)) continue;
-    for (const [, path = ""] of textIfAny(module).matchAll(
-      /(?:from|import)[\s(]*["'](\.\.?\/[^"'\n\0]+)["']/g,
-    )) {
+    for (const [, path = ""] of textIfAny(module).matchAll(/(?:from|import)[\s(]*["'](\.\.?\/[^"'\n\0]+)["']/g)) {
       const file = resolve(dirname(module), path);
       const stem = file.replace(/\.m?js$/, "");
       for (const one of [file, `${stem}.ts`, `${stem}.tsx`, `${stem}.mts`]) found.add(one);
