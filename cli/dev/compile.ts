@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, parse, resolve } from "node:path";
-import { type BuildFailure, build, formatMessages } from "esbuild";
+import { type BuildFailure, build, formatMessages, stop } from "esbuild";
 import { textIfAny } from "./file-watch.ts";
 import type { Program } from "./program.ts";
 
@@ -32,7 +32,11 @@ export async function compile(entry: string, isColourful: boolean): Promise<Omit
     return { entry: main, modules, imports: Object.fromEntries(imports), othersDigest: others.digest("hex") };
   } catch (error) {
     const { errors } = error as Partial<BuildFailure>;
-    if (errors === undefined) throw error;
+    if (errors === undefined) {
+      // Ctrl+C reaches esbuild's process too. After `stop` the next build starts a new one.
+      await stop();
+      return `hawser: cannot compile: ${(error as Error).message}`;
+    }
     return (await formatMessages(errors, { kind: "error", color: isColourful })).join("").trim();
   }
 }

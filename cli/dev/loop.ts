@@ -78,6 +78,7 @@ class Loop {
   #spare: ChildProcess | undefined;
   #serving: Serving | undefined;
   #seeding: Promise<void> = Promise.resolve();
+  #firstSignalAt: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   #end = (): void => {};
   #fail = (_: unknown): void => {};
@@ -85,22 +86,23 @@ class Loop {
   constructor(options: LoopOptions, output: CommandOutput) {
     this.#options = options;
     this.#output = output;
-    this.#builder = new Builder(options.entry, output);
+    // Ctrl+C also ends the compilers of a build, which is no error of the project.
+    const printError = (line: string) => this.#firstSignalAt === undefined && output.printError(line);
+    this.#builder = new Builder(options.entry, { ...output, printError });
     this.#reporter = new Reporter(output, this.#tokenOptions);
   }
 
   async run(): Promise<void> {
-    let firstSignalAt: number | undefined;
     const quit = () => {
       // Ctrl+C comes twice under npm: from the terminal, and from npm.
-      const isEcho = firstSignalAt !== undefined && performance.now() - firstSignalAt < 1_000;
-      firstSignalAt ??= performance.now();
+      const isEcho = this.#firstSignalAt !== undefined && performance.now() - this.#firstSignalAt < 1_000;
+      this.#firstSignalAt ??= performance.now();
       if (!isEcho) this.#step({ type: "quit" });
     };
     for (const signal of SIGNALS) process.on(signal, quit);
     // An npm that is killed passes no signal on.
     const parent = process.env["npm_lifecycle_event"] === undefined ? undefined : process.ppid;
-    const isOrphan = () => parent !== undefined && process.ppid !== parent && firstSignalAt === undefined;
+    const isOrphan = () => parent !== undefined && process.ppid !== parent && this.#firstSignalAt === undefined;
     const orphanWatch = setInterval(() => isOrphan() && quit(), 500);
     try {
       await new Promise<void>((resolve, reject) => {

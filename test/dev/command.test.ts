@@ -92,7 +92,8 @@ test("a client and its watch go on while handlers and rows change, and errors le
   project.save("src/parts/extra.ts", "export const extra = 300;");
   await expect.poll(() => seen.at(-1)).toBe(308);
 
-  const library = (type: string) => `doc: Places.\ntypes:\n  Place: { type: ${type}, example: 1, doc: "Numbers a place." }\n`;
+  const library = (type: string) =>
+    `doc: Places.\ntypes:\n  Place: { type: ${type}, example: 1, doc: "Numbers a place." }\n`;
   project.save("places.yaml", library("u8"));
   project.edit("schema.yaml", "\ntypes:", "\nimports: { ./places.yaml: [Place] }\n\ntypes:");
   project.edit("schema.yaml", "place: Item?", "place: Place?");
@@ -100,6 +101,7 @@ test("a client and its watch go on while handlers and rows change, and errors le
   project.save("places.yaml", library("u64"));
   await expect.poll(() => project.read("src/generated/messages.ts")).toMatch(/Place = bigint/);
 
+  // The build for that save is still under way.
   expect(await dev.pressCtrlC()).toBe(0);
   expect(existsSync(project.path("data"))).toBe(false);
 });
