@@ -93,7 +93,7 @@ function serviceReport(directory: string, archive: string, languages: readonly O
   return `${directory} has a server, a client and a test, and this copy of hawser in ${archive}.
 
 Install it and start the server:
-  ${installAnd(directory, "npm start")}
+  ${installAnd(directory, "npm run dev")}
 
 In a second terminal, there:
   npm run client -- apples 5${languages.map((language) => `\n  npm run client:${language} -- apples 5`).join("")}

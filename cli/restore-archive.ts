@@ -22,6 +22,7 @@ export async function restoreArchive(
   output: CommandOutput,
 ): Promise<ExitCode> {
   const wanted = { ...wantedAt(choices.at), chain: choices.chain };
+  // The key is read as the server reads it, so that the same variable or file gives the same key.
   const { HAWSER_BACKUP_KEY, HAWSER_BACKUP_KEY_FILE } = process.env;
   const key = new Settings([], { HAWSER_BACKUP_KEY, HAWSER_BACKUP_KEY_FILE }, {}).text("backupKey");
   const archive = new Archive(source, key);

@@ -70,7 +70,7 @@ test("init says what it has written, and what comes next", () => {
   expect(made.stdout).toMatch(
     /^Compiling and packing .*\n.*mein Lager ü has a server, .* in vendor\/hawser-.*\.tgz\.\n/,
   );
-  expect(made.stdout).toContain(`\n  cd '${service}' && npm install && npm start\n`);
+  expect(made.stdout).toContain(`\n  cd '${service}' && npm install && npm run dev\n`);
   expect(readdirSync(service).sort()).toEqual([
     ".dockerignore",
     ".gitignore",
