@@ -75,8 +75,13 @@ class Printer {
     const operations = flattened(this.#planned.body).toReversed();
     for (const one of operations) if (one.op === "return") this.#place(one.value, this.#result);
     for (const one of operations) if (one.op === "newList") this.#prepareList(one);
+    // The operations go backwards, so the first one that has a local stays in the map.
+    const firstAt = new Map(operations.map((one, at) => ["into" in one ? one.into?.id : undefined, -at]));
+    const isEarlier = (value: Expression, other: Local) =>
+      value.kind === "local" && (firstAt.get(value.id) ?? 0) < (firstAt.get(other.id) ?? 0);
     for (const one of operations) {
-      if (one.op === "set") this.#place(one.value, this.#own(one.into));
+      // A value cannot live in a local that is declared after it.
+      if (one.op === "set" && !isEarlier(one.value, one.into)) this.#place(one.value, this.#own(one.into));
       if (one.op === "append") for (const [local, place] of this.#entry(one)) this.#place(local, place);
     }
     this.#writer.line("const uint8_t *data = w->data;");

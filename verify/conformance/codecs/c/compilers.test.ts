@@ -3,13 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
+import { someCombined } from "../../../../test/support/combinations.ts";
 import { dataSchema } from "../../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { seededRandom } from "../../../../test/support/seeded-random.ts";
 import { run } from "../../run-command.ts";
 import { awkwardSchemas } from "../awkward-schemas.ts";
 import { complaintsOf, lacks } from "../language.ts";
-import { checkedSchemas, root } from "../schemas.ts";
+import { checkedSchemas, combinedSchemas, root } from "../schemas.ts";
 import { withoutPatterns } from "./c.ts";
 import { Program, warnings } from "./program.ts";
 
@@ -17,7 +18,11 @@ import { Program, warnings } from "./program.ts";
 const folder = mkdtempSync(join(tmpdir(), "hawser-c-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const subjects = [...checkedSchemas(0), ...awkwardSchemas(seededRandom(anySeed()), 3)].map((schema) => ({
+const subjects = [
+  ...checkedSchemas(0),
+  ...awkwardSchemas(seededRandom(anySeed()), 3),
+  ...combinedSchemas([someCombined(seededRandom(2), 300)]),
+].map((schema) => ({
   file: schema.file,
   program: new Program(folder, withoutPatterns(schema)),
   noPaths: `-D${schema.model.protocol.toUpperCase()}_WIRE_NO_PATHS`,
