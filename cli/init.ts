@@ -26,7 +26,7 @@ The project contains hawser: this copy is packed into DIR/vendor, so the project
 Exit codes: 0 written; 2 DIR is not empty, or cannot be written.
 
 Example:
-  hawser init warehouse && cd warehouse && npm install && npm start
+  hawser init warehouse && cd warehouse && npm install && npm run dev
   hawser init warehouse --with python,go
   hawser init sensors --protocol && cd sensors && npm install && npm test`,
 

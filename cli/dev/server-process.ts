@@ -86,7 +86,7 @@ async function prepare(order: LoadOrder, options: ProgramOptions, settings: Sett
 
 /** Returns the names of the settings that would have led to other data. */
 function useDevStore(settings: Settings, token: string): readonly string[] {
-  const others: readonly SettingName[] = ["mustExist", "etcd", ...CLUSTER_SETTINGS];
+  const others: readonly SettingName[] = ["mustExist", "backupTo", "backupKeepDays", "etcd", ...CLUSTER_SETTINGS];
   const ignored = others.filter((name) => settings.text(name) !== undefined).concat(settings.has("data") ? "data" : []);
   if ((settings.text("operatorToken") ?? token) !== token) ignored.push("operatorToken");
   const names = ignored.map((name) => settings.nameOf(name));

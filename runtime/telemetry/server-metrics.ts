@@ -308,7 +308,7 @@ export const serverMetrics = {
     kind: "gauge",
     unit: "s",
     description:
-      "continuous: how long the oldest change has waited that a restore would lack; only the leader has it. file: the time since this process last gave out a backup.",
+      "The age of the backup. continuous: how long the oldest change has waited that a restore would lack; only the leader has it. file: the time since this process last gave out a backup.",
     attributes: { kind: ["continuous", "file"] },
   },
   "hawser.server.backup.problem": {

@@ -191,9 +191,9 @@ test("the command uses no data but its own, and waits for a port that is taken",
   onTestFinished(() => void taker.close());
   await once(taker, "listening");
   const etcd = `http://127.0.0.1:${await freePort()}`;
-  const dev = project.dev(["--", "--must-exist"], { DATA: "data", ETCD: etcd, MEMBER: "a" });
+  const dev = project.dev(["--", "--must-exist"], { DATA: "data", ETCD: etcd, MEMBER: "a", BACKUP_TO: "archive" });
   const printed = await dev.prints("No server runs. The next save tries again.");
-  expect(printed).toContain("hawser dev ignores --must-exist, ETCD, MEMBER, DATA.");
+  expect(printed).toContain("hawser dev ignores --must-exist, BACKUP_TO, ETCD, MEMBER, DATA.");
   expect(printed).toContain(new URL(project.settings.HTTP_ADDRESS).port);
   await new Promise((resolve) => taker.close(resolve));
   project.save(HANDLERS, project.read(HANDLERS));

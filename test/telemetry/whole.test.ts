@@ -549,7 +549,7 @@ test("a service is told at its start if it loses its failures, by no report and 
   };
   const work = { Mail: { done() {}, failed() {} } };
   expect(await told(clubOf(await build(schemaOf(1, 0)), { work }))).toEqual([
-    expect.stringMatching(/^info this service loses timers and jobs .*tables.md#switching-to-system-tables$/),
+    expect.stringMatching(/^info this service loses timers and jobs .*old-peers.md#services-without-system-tables$/),
   ]);
   expect(await told(clubOf(await build(schemaOf(1))))).toEqual([]);
   expect(await told(new Notebook())).toEqual([]);
