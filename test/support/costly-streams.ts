@@ -49,6 +49,12 @@ export const costlyStreams: readonly CostlyStream[] = [
   { name: "noise with pauses", protocol: "mqtt", bytes: noise, chunkBytes: 5, pauses: true },
   { name: "long headers", protocol: "mqtt", bytes: repeated("30ffff01"), chunkBytes: 5, pauses: true },
   { name: "pings behind damage", protocol: "mqtt", bytes: framed("00", "c000", "00"), chunkBytes: whole },
+  {
+    name: "damage behind each run of pings",
+    protocol: "mqtt",
+    bytes: repeated(`00 ${"d000".repeat(70)}`),
+    chunkBytes: whole,
+  },
   { name: "damage behind each frame", protocol: "mqtt", bytes: repeated(`${publish} 0000`), chunkBytes: whole },
   {
     name: "damage behind each fourth frame",

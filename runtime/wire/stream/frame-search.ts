@@ -27,6 +27,10 @@
  *
  * Frames without any point are believed if that chain ends exactly with the stream, or if at most four of them fill
  * the rest of a segment from an expected place. One frame from the reader's place may have begun in an earlier segment.
+ *
+ * A link that carries only heartbeats or equal acks earns no points. So the search also measures the *run* that ends at each
+ * place: the bytes of listed frames of up to four bytes that follow one another. It believes a run of 128 bytes. Runs are
+ * kept apart from chains, because the rules above end a chain of weak frames, or replace it with a better one.
  */
 
 import { WireError } from "../wire-error.ts";
@@ -74,6 +78,8 @@ export class FrameSearch {
   #next: number;
   /** The best chain that ends at the next place. */
   #arrived: Chain | undefined;
+  /** The bytes of the longest run that ends at the next place. */
+  #run = 0;
   /** Where the segment begins that has the last place tried, and where later ones do. */
   #segmentStart = -1;
   readonly #laterSegments = new Set<number>();
@@ -108,8 +114,9 @@ export class FrameSearch {
       while (this.#next < window.offset + window.bytes.length && !this.#isExhausted()) {
         this.#tryPlace(window);
         const chain = this.#completeFrames(++this.#next, window);
-        if (chain === undefined) continue;
-        if (this.#isBelieved(chain, 0) || (this.#laterSegments.has(this.#next) && this.findAt("segment"))) return chain;
+        if (chain !== undefined && this.#isBelieved(chain, 0)) return chain;
+        if (this.#laterSegments.has(this.#next) && this.findAt("segment")) return chain;
+        if (this.#run >= runBytesNeeded && this.#options.across === undefined) return this.#chainOfRun();
       }
       return undefined;
     } finally {
@@ -131,6 +138,13 @@ export class FrameSearch {
     return cut.find((one) => one.start >= this.neededFrom && this.#isBelieved(one, 2));
   }
 
+  /** The run's frames, with the frames before them if those have points. */
+  #chainOfRun(): Chain {
+    const [chain, start] = [this.#arrived, this.#next - this.#run];
+    if (chain !== undefined && chain.points > 0 && chain.start < start) return chain;
+    return { ...emptyChain(start, "anywhere"), end: this.#next };
+  }
+
   /** Whether no chain is left that could cross the place `across`. */
   #isExhausted(): boolean {
     const { across = Number.POSITIVE_INFINITY } = this.#options;
@@ -149,12 +163,13 @@ export class FrameSearch {
     if (place === across || (place > across && this.#arrived === undefined)) return;
     const own = emptyChain(place, place === this.#segmentStart ? "segment" : "anywhere");
     const before = this.#arrived !== undefined && !isBetter(own, this.#arrived) ? this.#arrived : own;
+    const isGuess = before === own && own.origin === "anywhere" && this.#run === 0;
     for (const format of formats) {
-      const isSpared = place >= guessesUpTo && before === own && own.origin === "anywhere" && !format.framing.marker;
+      const isSpared = place >= guessesUpTo && isGuess && !format.framing.marker;
       if (isSpared || lacksMarker(format.framing, window, place)) continue;
       // A frame above `maxSize` is refused, and so only joins the reader's chain.
       const maxSize = before.origin === "reader" ? Number.MAX_SAFE_INTEGER : format.framing.maxSize;
-      this.#measure({ format, before, sizeOf: format.framing.measurer(maxSize) }, window);
+      this.#measure({ format, before, run: this.#run, sizeOf: format.framing.measurer(maxSize) }, window);
     }
   }
 
@@ -179,12 +194,15 @@ export class FrameSearch {
 
   #completeFrames(end: number, window: Window): Chain | undefined {
     this.#arrived = undefined;
+    this.#run = 0;
     const candidates = this.#waiting.get(end);
     if (candidates === undefined) return undefined;
     this.#waiting.delete(end);
-    for (const { format, before } of candidates) {
-      const isRecent = before.start >= this.neededFrom;
-      const chain = longerChain(isRecent ? before : emptyChain(before.end, "anywhere"), end, format, window);
+    for (const { format, before, run } of candidates) {
+      const frame = frameBetween(before.end, end, format, window);
+      const size = frame.bytes.length;
+      if (frame.decoded?.isUnlisted === false && size <= shortBytesMax) this.#run = Math.max(this.#run, run + size);
+      const chain = longerChain(before.start >= this.neededFrom ? before : emptyChain(before.end, "anywhere"), frame);
       if (chain !== undefined && (this.#arrived === undefined || isBetter(chain, this.#arrived))) this.#arrived = chain;
     }
     return this.#arrived;
@@ -195,6 +213,8 @@ export class FrameSearch {
 interface Candidate {
   readonly format: StreamFormat;
   readonly before: Chain;
+  /** The bytes of the run that ends where the frame begins. */
+  readonly run: number;
   readonly sizeOf: ReturnType<Framing["measurer"]>;
 }
 
@@ -210,18 +230,33 @@ function isBetter(chain: Chain, other: Chain): boolean {
   return (lead || other.start - chain.start) > 0;
 }
 
-/** The chain with the frame up to `end`; `undefined` if it cannot go on so. */
-function longerChain(before: Chain, end: number, format: StreamFormat, { offset, bytes }: Window): Chain | undefined {
+/** A candidate whose last byte has come. */
+interface CompleteFrame {
+  readonly bytes: Uint8Array;
+  /** Up to four bytes before the frame. */
+  readonly earlier: Uint8Array;
+  /** `undefined` if the frame is refused. */
+  readonly decoded: Decoded | undefined;
+  readonly checkedBits: number;
+}
+
+function frameBetween(start: number, end: number, format: StreamFormat, { offset, bytes }: Window): CompleteFrame {
   const { prefixBytes, maxSize, checkedBits } = format.framing;
-  const at = before.end - offset;
+  const at = start - offset;
   const frame = bytes.subarray(at, end - offset);
   const decoded =
     frame.length - prefixBytes > maxSize ? undefined : orWireError(() => format.decode(frame.subarray(prefixBytes)));
-  if (decoded === undefined || decoded instanceof WireError) {
+  const earlier = bytes.subarray(Math.max(0, at - shortBytesMax), at);
+  return { bytes: frame, earlier, decoded: decoded instanceof WireError ? undefined : decoded, checkedBits };
+}
+
+/** The chain with the frame behind it; `undefined` if it cannot go on so. */
+function longerChain(before: Chain, { bytes: frame, earlier, decoded, checkedBits }: CompleteFrame): Chain | undefined {
+  const end = before.end + frame.length;
+  if (decoded === undefined) {
     const isChance = before.weak > 0 && before.refused > 0;
     return before.origin === "reader" && !isChance ? { ...before, end, refused: before.refused + 1 } : undefined;
   }
-  const earlier = bytes.subarray(Math.max(0, at - shortBytesMax), at);
   const points =
     pointsOf(frame, decoded, checkedBits, earlier) || (decoded.isUnlisted && before.origin === "reader" ? 1 : 0);
   const isLongRun = before.origin !== "reader" && before.points === 0 && before.weak >= weakFramesMax;
@@ -248,6 +283,8 @@ function lacksMarker({ marker }: Framing, { offset, bytes }: Window, place: numb
 }
 
 const pointsNeeded = 6;
+/** A payload can hold some dozens of equal samples that look like a short frame, so a run must be longer. */
+const runBytesNeeded = 128;
 const weakFramesMax = 4;
 const shortBytesMax = 4;
 /** A frame of at most this size is always weak. */

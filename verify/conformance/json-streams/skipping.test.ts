@@ -11,6 +11,7 @@ import { tries } from "../../../test/support/effort.ts";
 import { dataSchema } from "../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
+import { shortFrames, shortStreams } from "../../../test/support/short-frames.ts";
 import { packageFolder } from "../codecs/language.ts";
 import { type CheckedSchema, checkedSchema, root } from "../codecs/schemas.ts";
 import { chunksOf, damagedStream } from "./hostile-input.ts";
@@ -44,6 +45,7 @@ const schemas = [
     schemaOf(kind.slice(0, 4), `tag: u8, maxSize: "20", line: { escaping: ${kind} }`),
   ),
   ...Object.entries(costlyFrames).map(([protocol, frame]) => schemaOf(protocol, frame)),
+  ...Object.entries(shortFrames).map(([protocol, parts]) => schemaOf(protocol, ...parts)),
   schemaOf("turns", "heads: { packet: { size: length<u8>, kind: tag<u8> }, reply: { kind: tag<u16> } }", "", reply),
   schemaOf("slipturns", "tag: u8, line: { escaping: slip }", "", reply),
   ...Object.entries(openingFrames).map(([name, frame]) =>
@@ -109,6 +111,13 @@ for (const schema of schemas) {
           expect(answerOf(task, subjects)).toEqual(expected);
         });
       }
+  }
+  for (const { name, chunks, skipped, frames } of shortStreams.filter((one) => one.protocol === protocol)) {
+    const task = { protocol, chunks, skips: true, expected: [`0+${skipped}`, ...frames] };
+    tasks.push(task);
+    test(`TypeScript searches among short frames: ${name}`, () => {
+      expect(answerOf(task, subjects)).toEqual(task.expected);
+    });
   }
   for (let run = 0; run < tries(100); run++) {
     const turns = Array.from({ length: 8 }, (_, index) => subjects[index % subjects.length] as Subject);

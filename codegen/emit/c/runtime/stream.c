@@ -298,6 +298,12 @@ typedef struct {
 
 #define WIRE_POINTS 6
 
+/**
+ * Heartbeats earn no points, so the search also believes a run of so many bytes: listed frames of up to four bytes that
+ * follow one another. The reader has the run up to the searched place, and a candidate has the run up to its frame.
+ */
+#define WIRE_RUN_BYTES 128
+
 /** Says what begins at a place: a valid frame, MORE for an unfinished one, or an error. `size` is -1 if it is unknown.
  */
 static proto_wire_code wire_look(const wire_call *call, ptrdiff_t at, ptrdiff_t end, int64_t size_max, int64_t *size) {
@@ -336,6 +342,7 @@ static void wire_begin_search(proto_wire_reader *reader, ptrdiff_t from, bool is
   reader->searched = from;
   reader->is_within = false;
   reader->candidate_count = 0;
+  reader->run = 0;
   reader->arrived = wire_chain_at(from);
   reader->has_arrived = reader->arrived.is_expected = is_expected;
 }
@@ -364,6 +371,7 @@ static void wire_try_place(const wire_search *search) {
   proto_wire_candidate chain = wire_chain_at(reader->searched);
   if (reader->has_arrived && !wire_is_better(&chain, &reader->arrived)) chain = reader->arrived;
   chain.frame_end = -1;
+  chain.run = reader->run;
   if (!wire_measure_candidate(search, &chain)) return;
   if (reader->candidate_count < reader->candidates_max) {
     reader->candidates[reader->candidate_count++] = chain;
@@ -379,9 +387,9 @@ static void wire_try_place(const wire_search *search) {
   *worst = chain;
 }
 
-/** Adds the frame that ends at the searched place to a chain. Returns whether the chain can go on so. */
+/** Adds the frame that ends at the searched place to a chain and its run. Returns whether the chain can go on so. */
 static bool wire_lengthen(const wire_call *call, proto_wire_candidate *chain) {
-  const proto_wire_reader *reader = call->reader;
+  proto_wire_reader *reader = call->reader;
   const proto_wire_candidate before = *chain;
   const ptrdiff_t size = reader->searched - before.end;
   chain->end = reader->searched;
@@ -392,6 +400,7 @@ static bool wire_lengthen(const wire_call *call, proto_wire_candidate *chain) {
   const uint8_t *frame = reader->buffer + before.end;
   const ptrdiff_t earlier = before.end - reader->head < 4 ? before.end - reader->head : 4;
   const bool is_unlisted = call->family->is_unlisted != NULL && call->family->is_unlisted(call->message);
+  if (size <= 4 && !is_unlisted && before.run + size > reader->run) reader->run = (uint8_t)(before.run + size);
   const int bits = call->family->checked_bits;
   uint8_t points = size > 4 ? 2 : size > 2 && (size > earlier || memcmp(frame - size, frame, (size_t)size) != 0);
   if (is_unlisted) points = before.is_expected;
@@ -416,6 +425,7 @@ static void wire_advance(const wire_call *call) {
   size_t kept = 0;
   reader->searched++;
   reader->has_arrived = false;
+  reader->run = 0;
   for (size_t index = 0; index < reader->candidate_count; index++) {
     proto_wire_candidate chain = reader->candidates[index];
     if (chain.frame_end != reader->searched)
@@ -426,6 +436,17 @@ static void wire_advance(const wire_call *call) {
     }
   }
   reader->candidate_count = kept;
+}
+
+/** Returns the run's frames, with the frames before them if those have points and are still in the buffer. */
+static const proto_wire_candidate *wire_chain_of_run(proto_wire_reader *reader) {
+  const ptrdiff_t start = reader->searched - reader->run;
+  proto_wire_candidate *chain = &reader->arrived;
+  if (!reader->has_arrived || chain->points == 0 || chain->start >= start || chain->start < reader->head) {
+    *chain = wire_chain_at(reader->searched);
+    chain->start = start;
+  }
+  return chain;
 }
 
 /** Returns the chain that the search believes, or NULL. */
@@ -446,6 +467,7 @@ static const proto_wire_candidate *wire_find_chain(const wire_call *call, ptrdif
       break;
     wire_advance(call);
     if (reader->has_arrived && wire_is_believed(&search, last, 0)) return last;
+    if (reader->run >= WIRE_RUN_BYTES && across < 0) return wire_chain_of_run(reader);
   }
   if (limit < reader->end || !(reader->is_paused || reader->is_ended)) return NULL;
   if (reader->has_arrived && last->end > last->start && (last->is_expected || wire_is_believed(&search, last, 4)))
@@ -467,14 +489,16 @@ static void wire_lose(proto_wire_reader *reader, bool is_expected, proto_wire_co
   reader->confirmed = 0;
 }
 
-/** Makes room in a full buffer: it skips the bytes up to the next place at which a chain or its last frame begins. */
+/** Makes room in a full buffer: it skips the bytes up to the next start of a run, a chain or its last frame. */
 static void wire_make_room(proto_wire_reader *reader) {
-  ptrdiff_t next = reader->end;
+  ptrdiff_t next = reader->end - reader->run > reader->head ? reader->end - reader->run : reader->end;
   for (size_t index = 0; index <= reader->candidate_count; index++) {
     const bool is_last = index == reader->candidate_count;
     const proto_wire_candidate *chain = is_last ? &reader->arrived : &reader->candidates[index];
     const ptrdiff_t place = chain->start > reader->head ? chain->start : chain->end;
     if ((!is_last || reader->has_arrived) && place > reader->head && place < next) next = place;
+    const ptrdiff_t run_start = chain->end - chain->run;
+    if (!is_last && run_start > reader->head && run_start < next) next = run_start;
   }
   wire_skip(reader, next - reader->head);
 }

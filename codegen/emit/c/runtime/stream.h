@@ -14,7 +14,7 @@ typedef struct {
 typedef struct {
   ptrdiff_t start, end, frame_end;
   uint16_t refused;
-  uint8_t points, weak;
+  uint8_t points, weak, run;
   bool is_expected;
 } proto_wire_candidate;
 
@@ -29,6 +29,7 @@ typedef struct {
   bool is_refused, is_kept, is_paused, is_ended;
 #ifndef PROTO_WIRE_LINE
   bool has_arrived, is_lost, is_within, has_frames;
+  uint8_t run;
   ptrdiff_t confirmed;
   int64_t unwanted, credit;
   const void *family;

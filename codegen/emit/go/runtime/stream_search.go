@@ -234,6 +234,9 @@ type wireStreamChain struct {
 	start, end int64
 
 	reader, points, weak, refused int
+
+	// run is the search's run at the chain's end, while the chain waits for its next frame.
+	run int64
 }
 
 func (c wireStreamChain) isBetter(other wireStreamChain) bool {
@@ -254,6 +257,9 @@ type wireStreamSearch struct {
 	next, across int64
 
 	arrived *wireStreamChain
+
+	// run counts the bytes of listed frames of up to four bytes that follow one another up to next.
+	run int64
 
 	// waiting has the chains by the end of the frame behind them. opened numbers these ends, because a map has no order.
 	waiting map[int64][]wireStreamChain
@@ -284,10 +290,10 @@ func (s *wireStreamSearch) find(limit int64) (found wireStreamChain, isFound boo
 			s.tryPlace(limit)
 		}
 		s.next++
-		s.arrived = nil
+		s.arrived, s.run = nil, 0
 		for _, before := range s.waiting[s.next] {
 			if before.start < s.next-wireStreamCandidateBytes {
-				before = wireStreamChain{start: before.end, end: before.end}
+				before = wireStreamChain{start: before.end, end: before.end, run: before.run}
 			}
 			if chain, goesOn := s.longer(before); goesOn && (s.arrived == nil || chain.isBetter(*s.arrived)) {
 				s.arrived = &chain
@@ -297,6 +303,9 @@ func (s *wireStreamSearch) find(limit int64) (found wireStreamChain, isFound boo
 		delete(s.opened, s.next)
 		if s.arrived != nil && s.isBelieved(*s.arrived, 0) {
 			return *s.arrived, true
+		}
+		if s.run >= wireStreamRunBytes && s.across == -1 {
+			return s.chainOfRun(), true
 		}
 	}
 	if w := s.walk; limit < w.end() || !(w.isPaused || w.isEnded) {
@@ -325,6 +334,18 @@ func (s *wireStreamSearch) find(limit int64) (found wireStreamChain, isFound boo
 	return found, isFound
 }
 
+// wireStreamRunBytes is the run that a search believes without points, which heartbeats do not earn.
+const wireStreamRunBytes = 128
+
+// chainOfRun returns the run's frames, with the frames before them if those have points.
+func (s *wireStreamSearch) chainOfRun() wireStreamChain {
+	start := s.next - s.run
+	if s.arrived != nil && s.arrived.points > 0 && s.arrived.start < start {
+		return *s.arrived
+	}
+	return wireStreamChain{start: start, end: s.next}
+}
+
 func (s *wireStreamSearch) isBelieved(chain wireStreamChain, endPoints int) bool {
 	return chain.points > 0 && chain.end > s.across && chain.points+2*chain.reader+endPoints >= wireStreamPoints
 }
@@ -339,6 +360,7 @@ func (s *wireStreamSearch) tryPlace(limit int64) {
 	if s.arrived != nil && !before.isBetter(*s.arrived) {
 		before = *s.arrived
 	}
+	before.run = s.run
 	if before.reader == 1 {
 		maxSize = maxSafe
 	}
@@ -366,7 +388,7 @@ func (s *wireStreamSearch) measure(candidate wireStreamCandidate, limit int64) {
 	}
 }
 
-// longer returns the chain with the frame up to the next place, if it can go on so.
+// longer returns the chain with the frame up to the next place, if it can go on so. The frame can also lengthen a run.
 func (s *wireStreamSearch) longer(before wireStreamChain) (wireStreamChain, bool) {
 	w, chain := s.walk, before
 	chain.end = s.next
@@ -380,6 +402,9 @@ func (s *wireStreamSearch) longer(before wireStreamChain) (wireStreamChain, bool
 	if !isValid {
 		chain.refused++
 		return chain, before.reader == 1 && (before.weak == 0 || before.refused == 0)
+	}
+	if len(frame) <= 4 && !isUnlisted {
+		s.run = max(s.run, before.run+int64(len(frame)))
 	}
 	points := 0
 	switch bits := w.family.checkedBits; {

@@ -1,6 +1,7 @@
 """Finds the next frame of a damaged stream, by the rules of hawser's frame-walk.ts and frame-search.ts.
 
 The search tries every place, joins frames that follow one another to chains, and believes the first with 6 points.
+Heartbeats earn no points, so it also believes a run: 128 bytes of listed frames of up to four bytes.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ _CANDIDATE_BYTES_MAX = 4 << 20
 _AHEAD = 128 << 10
 _JUDGED_TIMES_MAX = 16
 _POINTS = 6
+_RUN_BYTES = 128
 _OVERRUN = "the length of the frame there leads into other frames"
 
 
@@ -36,6 +38,8 @@ class _Chain(NamedTuple):
     points: int = 0
     weak: int = 0
     refused: int = 0
+    # While the chain waits for its next frame: the bytes of the run that ends where that frame begins.
+    run: int = 0
 
 
 class _Start:
@@ -212,6 +216,7 @@ class _Search:
         self._walk = walk
         self._next = start
         self._across = across
+        self._run = 0
         self._arrived = _Chain(start, start, True) if is_reader_place else None
         self._waiting: dict[int, list[_Chain]] = {}
         self._unmeasured: list[tuple[_Chain, _Start]] = []
@@ -229,13 +234,16 @@ class _Search:
             if self._next < across or (self._next > across and self._arrived):
                 self._try_place(limit)
             self._next += 1
-            self._arrived = None
+            self._arrived, self._run = None, 0
             for before in self._waiting.pop(self._next, ()):
-                chain = self._longer(before if before.start >= self.needed_from else _Chain(before.end, before.end))
+                is_recent = before.start >= self.needed_from
+                chain = self._longer(before if is_recent else _Chain(before.end, before.end, run=before.run))
                 if chain and (self._arrived is None or _rank(chain) > _rank(self._arrived)):
                     self._arrived = chain
             if self._arrived and self._is_believed(self._arrived, 0):
                 return self._arrived
+            if self._run >= _RUN_BYTES and self._across is None:
+                return self._chain_of_run()
         last = self._arrived
         if end != "arrival" and last and last.end > last.start and (last.is_reader or self._is_believed(last, 4)):
             return last
@@ -243,6 +251,11 @@ class _Search:
             return None
         cut = [one for chains in self._waiting.values() for one in chains] + [one for one, _ in self._unmeasured]
         return next((one for one in cut if one.start >= self.needed_from and self._is_believed(one, 2)), None)
+
+    def _chain_of_run(self) -> _Chain:
+        """The run's frames, with the frames before them if those have points."""
+        chain, start = self._arrived, self._next - self._run
+        return chain if chain and chain.points > 0 and chain.start < start else _Chain(start, self._next)
 
     def _is_believed(self, chain: _Chain, end_points: int) -> bool:
         crosses = self._across is None or chain.end > self._across
@@ -257,6 +270,8 @@ class _Search:
                 return
         own = _Chain(place, place)
         before = self._arrived if self._arrived and _rank(self._arrived) >= _rank(own) else own
+        if before.run != self._run:
+            before = before._replace(run=self._run)
         self._measure(before, _Start(walk, place, sys.maxsize if before.is_reader else walk.format.max_size), limit)
 
     def _measure(self, before: _Chain, start: _Start, limit: int) -> None:
@@ -273,7 +288,7 @@ class _Search:
             self._waiting.setdefault(place + start.size, []).append(before)
 
     def _longer(self, before: _Chain) -> _Chain | None:
-        """The chain with the frame up to the next place, if it can go on so."""
+        """The chain with the frame up to the next place, if it can go on so. The frame can also lengthen a run."""
         walk, end = self._walk, self._next
         size, format = end - before.end, walk.format
         message = None if size > format.max_size else walk.decoded(before.end, end)
@@ -281,6 +296,8 @@ class _Search:
             goes_on = before.is_reader and not (before.weak and before.refused)
             return before._replace(end=end, refused=before.refused + 1) if goes_on else None
         is_unlisted = type(message[0] if isinstance(message, tuple) else message) is format.unlisted
+        if size <= 4 and not is_unlisted:
+            self._run = max(self._run, before.run + size)
         earlier, frame = walk.between(before.end - 4, before.end), walk.between(before.end, min(end, before.end + 4))
         if format.signs["checkedBits"] >= (32 if is_unlisted else 16):
             points = _POINTS

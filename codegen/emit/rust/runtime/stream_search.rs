@@ -18,6 +18,8 @@ const AHEAD_BYTES: i64 = 128 << 10;
 /// How often the walk may search each byte, on average, to judge valid frames.
 const JUDGED_TIMES: i64 = 16;
 const POINTS: u32 = 6;
+/// A search believes a run of so many bytes without points, which heartbeats do not earn.
+const RUN_BYTES: i64 = 128;
 /// A limit that no frame reaches.
 const ANY_SIZE: i64 = BEYOND / 8 - 1;
 const OVERRUN: &str = "the length of the frame there leads into other frames";
@@ -263,6 +265,8 @@ struct Chain {
     /// The frames without points, and those that the decoder refuses.
     weak: u32,
     refused: u32,
+    /// The search's run at the chain's end, while the chain waits for its next frame.
+    run: i64,
 }
 
 impl Chain {
@@ -298,6 +302,8 @@ struct Search {
     across: Option<i64>,
     /// The best chain that ends at `next`.
     arrived: Option<Chain>,
+    /// The bytes of listed frames of up to four bytes that follow one another up to `next`.
+    run: i64,
     /// The chains by the end of the frame behind them. The ends are numbered in the order in which they were found.
     waiting: BTreeMap<i64, (u64, Vec<Chain>)>,
     ends_found: u64,
@@ -316,6 +322,7 @@ impl Search {
             next,
             across,
             arrived,
+            run: 0,
             waiting: BTreeMap::new(),
             ends_found: 0,
             unmeasured: Vec::new(),
@@ -335,11 +342,15 @@ impl Search {
             }
             self.next += 1;
             let (_, chains) = self.waiting.remove(&self.next).unwrap_or_default();
+            self.run = 0;
             let longer = chains.into_iter().filter_map(|before| {
                 self.longer(
                     queue,
                     if before.start < self.next - CANDIDATE_BYTES {
-                        Chain::empty(before.end)
+                        Chain {
+                            run: before.run,
+                            ..Chain::empty(before.end)
+                        }
                     } else {
                         before
                     },
@@ -352,6 +363,9 @@ impl Search {
                 .is_some_and(|chain| self.is_believed(&chain, 0))
             {
                 return self.arrived;
+            }
+            if self.run >= RUN_BYTES && self.across.is_none() {
+                return Some(self.chain_of_run());
             }
         }
         if limit < queue.end() || queue.sender == Sender::Active {
@@ -380,6 +394,17 @@ impl Search {
             .map(|(_, chain)| chain)
     }
 
+    /// The run's frames, with the frames before them if those have points.
+    fn chain_of_run(&self) -> Chain {
+        let start = self.next - self.run;
+        self.arrived
+            .filter(|chain| chain.points > 0 && chain.start < start)
+            .unwrap_or(Chain {
+                start,
+                ..Chain::empty(self.next)
+            })
+    }
+
     fn is_believed(&self, chain: &Chain, end_points: u32) -> bool {
         let points = chain.points + 2 * u32::from(chain.is_from_reader) + end_points;
         chain.points > 0 && chain.end > self.across.unwrap_or(-1) && points >= POINTS
@@ -393,10 +418,11 @@ impl Search {
             .starts_with(queue.between(at, limit.min(at + family.marker.len() as i64)))
         {
             let empty = Chain::empty(self.next);
-            let before = self
+            let mut before = self
                 .arrived
                 .filter(|arrived| !empty.is_better(arrived))
                 .unwrap_or(empty);
+            before.run = self.run;
             self.measure(
                 queue,
                 before,
@@ -442,8 +468,8 @@ impl Search {
         }
     }
 
-    /// The chain with the frame up to the next place, if it can go on so.
-    fn longer(&self, queue: &Queue, before: Chain) -> Option<Chain> {
+    /// The chain with the frame up to the next place, if it can go on so. The frame can also lengthen a run.
+    fn longer(&mut self, queue: &Queue, before: Chain) -> Option<Chain> {
         let Wanted { family, max_size } = self.wanted;
         let chain = Chain {
             end: self.next,
@@ -461,6 +487,9 @@ impl Search {
                 ..chain
             });
         };
+        if frame.len() <= 4 && !is_unlisted {
+            self.run = self.run.max(before.run + frame.len() as i64);
+        }
         let points = match (family.checked_bits, is_unlisted) {
             (32.., _) | (16.., false) => POINTS,
             (_, true) => u32::from(before.is_from_reader),

@@ -11,6 +11,7 @@ import { tries } from "../../../../test/support/effort.ts";
 import { dataSchema } from "../../../../test/support/line-schemas.ts";
 import { anySeed } from "../../../../test/support/seed.ts";
 import { seededRandom } from "../../../../test/support/seeded-random.ts";
+import { shortFrames, shortStreams } from "../../../../test/support/short-frames.ts";
 import { chunksOf, damagedStream } from "../../json-streams/hostile-input.ts";
 import { sampleSchema } from "../../json-streams/sample.ts";
 import { inStream, outcome, randomFrames, type Subject, subjectsOf } from "../../json-streams/subjects.ts";
@@ -50,6 +51,7 @@ const schemas = [
   ),
   schemaOf("short", 'tag: u8, maxSize: "20", line: { escaping: hdlc, escaped: [0..0x1f] }'),
   ...Object.entries(costlyFrames).map(([protocol, frame]) => schemaOf(protocol, frame)),
+  ...Object.entries(shortFrames).map(([protocol, parts]) => schemaOf(protocol, ...parts)),
   ...turning,
 ];
 
@@ -107,9 +109,9 @@ function withQuietNan({ turns: [subject, other] }: Stream, sent: Found[number]):
   return sentAgain(subject, subject.stream?.decoder().push(Buffer.from(sent, "hex")).read());
 }
 
-function taskOf({ turns, skips, chunks }: Stream, candidates: number): string {
+function taskOf({ turns, skips, chunks }: Stream, candidates: number, bufferBytes = room): string {
   const families = turns.map(({ schema, family }) => schema.model.all.families.indexOf(family));
-  const numbers = [...families, Number(skips), room, candidates].map((number) => number.toString(16));
+  const numbers = [...families, Number(skips), bufferBytes, candidates].map((number) => number.toString(16));
   return `S ${[...numbers, ...chunks.map((chunk) => `"${hex(chunk)}"`)].join(" ")}`;
 }
 
@@ -144,6 +146,16 @@ describe.skipIf(lacks("gcc", "--version"))(`HAWSER_SEED=${seed}`, () => {
         found[index]?.found.slice(1).map((one) => withQuietNan(stream, one)),
         taskOf(stream, room),
       ).toEqual(foundByTypeScript(stream));
+
+    for (const { name, protocol, chunks, skipped, frames } of shortStreams) {
+      if (protocol !== schema.model.protocol) continue;
+      const bytes = chunks.map((chunk) => Buffer.from(chunk, "hex"));
+      const stream = { turns: pairs[0] as Stream["turns"], skips: true, chunks: bytes };
+      const [large, small] = await answers([taskOf(stream, room), taskOf(stream, 8, 16)]);
+      expect(large?.found.slice(1), name).toEqual([skipped, ...frames]);
+      // A buffer that cannot hold the 128 bytes of a run loses these frames, and no others.
+      if (frames.length === 1000) expect(small?.found.slice(1), name).toEqual([skipped + 128, ...frames.slice(32)]);
+    }
 
     for (const { name, bytes, chunkBytes, pauses } of costlyStreams.filter(
       ({ protocol }) => protocol === schema.model.protocol,
