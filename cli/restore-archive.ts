@@ -45,6 +45,15 @@ export async function restoreArchive(
     output.print(
       `Reading the snapshot of entry ${snapshot.index} in ${snapshot.chain.name}; files of entries: ${logs.length}.`,
     );
+    const later = logs.find(
+      ({ file }) =>
+        file.chain !== snapshot.chain && file.epoch !== file.epochBefore && file.firstIndex > snapshot.index,
+    );
+    if (later !== undefined) {
+      const { firstIndex } = later.file;
+      const advice = `If that was a release, no code may start this store; --at ${firstIndex - 1} then gives the state before it.`;
+      output.print(`A new leader began at entry ${firstIndex}, and its snapshot is missing. ${advice}`);
+    }
     const reached = await (engine === undefined ? verifyPlan(archive, plan) : restorePlan(engine, archive, plan));
     const state = `the state after entry ${reached.index} of ${timeOf(reached.atUnixMs)}`;
     if (engine === undefined) output.print(`The archive has ${state}, and its files are whole.`);

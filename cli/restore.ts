@@ -78,7 +78,7 @@ type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
 async function restore(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
   const { values, positionals } = parseOptions("restore", args, options);
   const [source, ...more] = positionals;
-  if (source === undefined || more.length > 0) throw usageError("restore needs the path of one backup");
+  if (!source || more.length > 0) throw usageError("restore needs the path of one backup");
   const store = selectedStore(values);
   if (!values.check && !values.list && store === undefined) throw usageError("restore needs --data, --etcd or --check");
   if (values.move && values["end-sessions"]) throw usageError("give either --move or --end-sessions, not both");

@@ -250,13 +250,68 @@ test("old chains are removed, but not the one that a restore to the oldest kept 
   expect(await restored("--at", new Date(Date.now() - 7 * 86_400_000).toISOString())).toBe("30,20,10");
 });
 
+test("an old copy of the store does not become the newest state, also if the store was once restored", async () => {
+  const first = await start("data");
+  await first.ship("a");
+  await first.stop();
+  await restore(at("archive"), "--data", at("new"));
+  for (const command of ["b", "c"]) {
+    const { ship, stop } = await start("new");
+    await ship(command);
+    await stop();
+    if (command === "b") cpSync(at("new"), at("copy"), { recursive: true });
+  }
+  for (const data of ["data", "copy"]) {
+    const { server, stop } = await start(data);
+    await expect
+      .poll(() => server.status().continuousBackup?.problem)
+      .toContain("this store lacks entries of the chain");
+    await stop();
+  }
+  expect(await restored()).toBe("a,b,c");
+});
+
+test("files that vanish under a running server are reported, and a new chain replaces them", async () => {
+  Object.assign(limits, { archiveLookMs: 20 });
+  const { ship, stop, reports } = await start("data");
+  await ship("a");
+  rmSync(files().find((path) => path.includes("/part-")) ?? "");
+  await until(() => reports.some(({ type }) => type === "backupResumed"));
+  expect(reports).toContainEqual({
+    type: "backupFailed",
+    problem: expect.stringContaining("are gone from the archive"),
+  });
+  await stop();
+  expect(await restored()).toBe("a");
+});
+
+test("a restore names the entry before a start whose snapshot is missing", async () => {
+  for (const command of ["a", "b"]) {
+    const { ship, stop } = await start("data");
+    await ship(command);
+    await stop();
+  }
+  rmSync(files().findLast((path) => path.includes("/snapshot-")) ?? "");
+  const [, index = ""] =
+    /its snapshot is missing.* --at (\d+)/.exec((await restore(at("archive"), "--check")).printed) ?? [];
+  expect([await restored(), await restored("--at", index)]).toEqual(["a,b", "a"]);
+});
+
 test("a copy of the store that writes to the same place is reported", async () => {
   Object.assign(limits, { archiveLookMs: 20 });
   const first = await start("data");
   await first.ship("a");
   await first.stop();
   cpSync(at("data"), at("copy"), { recursive: true });
-  const both = [await start("data"), await start("copy")];
+  const both: Awaited<ReturnType<typeof serve>>[] = [];
+  for (const data of ["data", "copy"]) {
+    const options = {
+      engine: lmdbEngine({ directory: at(data) }),
+      continuousBackup: { to: at("archive") },
+      onReport() {},
+    };
+    both.push(await serve({}, { ...options, stateMachine: desk({ version: 1 }) }));
+  }
   await expect
     .poll(() => both.map(({ server }) => server.status().continuousBackup?.problem).join())
     .toContain("another server writes");

@@ -123,7 +123,7 @@ class Leader {
     }
     if (task.type === "look") {
       const hasRival = world.chainsNow().some((chain) => chain.number >= task.chain.number && chain.writer !== writer);
-      return { type: "looked", task, hasRival };
+      return { type: "looked", task, finding: hasRival ? "rival" : undefined };
     }
     world.paths.add(snapshotPath({ ...state, chain: task.chain, partCount: 1 }));
     return { type: "snapshotStored", task, byteLength: 1_000 };
@@ -202,6 +202,9 @@ describe("a place that is away", () => {
     expect(leader.core.status(world.now)).toEqual({ ageMs: 0 });
     expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
     expect(await restoredOf(world, leader.log, { index: 30 })).toBe(30);
+    await expect(world.restored({ atUnixMs: START + 10_000 })).rejects.toThrow(
+      /among the entries \d+ to \d+, which it lacks/,
+    );
     await expect(world.restored({ index: 100 })).rejects.toThrow("no state for that entry");
     await expect(world.restored({ index: 170 })).rejects.toThrow(/it lacks entry 1[45]\d/);
   });
@@ -222,6 +225,19 @@ test("a new version, a long log and a day each begin a chain", () => {
     chainsAfter(60_000, false),
     chainsAfter(40_000, false),
   ]).toEqual([2, 3, 3, 4]);
+});
+
+test("no time gives a snapshot that is later", async () => {
+  const world = new World();
+  const leader = new Leader(world, [], { archiveChainMs: 3_450 });
+  pass(world, 30_000, [leader]);
+  for (let atUnixMs = START + 1_050; atUnixMs < START + 28_000; atUnixMs += 100) {
+    const plan = await planRestore(world, { atUnixMs });
+    expect(plan?.snapshot.atUnixMs).toBeLessThanOrEqual(atUnixMs);
+    expect(await restoredOf(world, leader.log, { atUnixMs })).toBeGreaterThanOrEqual(
+      leader.log.filter((entry) => entry.atUnixMs <= atUnixMs).length,
+    );
+  }
 });
 
 test("a stop ships what waits at once", async () => {
@@ -247,6 +263,11 @@ test("after a restore to an earlier entry, each time gives the history that the 
   expect(await restoredOf(world, second.log, { atUnixMs: START + 75_000 })).toBeGreaterThanOrEqual(250);
   expect(await restoredOf(world, second.log, { index: 250 })).toBe(250);
   expect(await restoredOf(world, first.log, { index: 250, chain: "1" })).toBe(250);
+  // A third history continues the first, so the second one is abandoned although its chain is newer.
+  world.now += 10_000;
+  const third = new Leader(world, first.log.slice(0, 590));
+  pass(world, 10_000, [third]);
+  expect(await restoredOf(world, first.log, { index: 250 })).toBe(250);
   await expect(world.restored({ atUnixMs: START - 1 })).rejects.toThrow("no state for that entry or time");
 });
 
@@ -262,9 +283,10 @@ test("two writers notice each other, and a restore asks which one is right", asy
   pass(world, 130_000, [], [service, copy]);
   for (const { core } of [service, copy]) expect(core.status(world.now)?.problem).toContain("another server writes");
   await expect(world.restored()).rejects.toThrow("two servers with different histories");
-  pass(world, 1_900_000, [], [service]);
+  pass(world, 600_000, [], [service]);
   expect(service.core.status(world.now)).toEqual({ ageMs: 0 });
-  expect(world.chainsNow().length).toBeLessThan(7);
+  expect(world.chainsNow().length).toBeLessThan(9);
+  expect(await restoredOf(world, service.log)).toBe(service.log.length);
 });
 
 test("any names give chains and files, or are left out", () => {

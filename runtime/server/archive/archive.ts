@@ -33,6 +33,11 @@ export class Archive {
     return filesIn(chain, await this.#place.files(chain.name).catch(this.#unavailable));
   }
 
+  async pathsOf(chain: Chain): Promise<ReadonlySet<string>> {
+    const names = await this.#place.files(chain.name).catch(this.#unavailable);
+    return new Set(names.map((name) => `${chain.name}/${name}`));
+  }
+
   async hasSnapshot(chain: Chain): Promise<boolean> {
     const names = await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable);
     return filesIn(chain, names).snapshot !== undefined;

@@ -42,7 +42,7 @@ export async function planRestore(listing: Listing, wanted: Wanted): Promise<Res
   }
   const earlier = chains.slice(chains.indexOf(end.chain));
   if (wanted.chain === undefined) await refuseRivals(chains, end.chain, filesOf);
-  return { ...(await leadingTo(end, earlier, filesOf)), untilUnixMs: wanted.atUnixMs ?? Number.POSITIVE_INFINITY };
+  return leadingTo(end, earlier, filesOf, wanted.atUnixMs ?? Number.POSITIVE_INFINITY);
 }
 
 /** The last point of a chain. */
@@ -69,21 +69,33 @@ async function endOf(
   { index, atUnixMs }: Wanted,
 ): Promise<End | undefined> {
   if (atUnixMs !== undefined) return endAt(chains, filesOf, atUnixMs);
+  if (index !== undefined) return endOfEntry(chains, filesOf, index);
   let end: End | undefined;
   for (const chain of chains) {
     const files = await filesOf(chain);
-    if (index !== undefined) {
-      const log = files.logs.find((file) => file.firstIndex <= index && index <= file.index);
-      const file = files.snapshot?.index === index ? files.snapshot : log;
-      if (file !== undefined) return { ...file, index };
-      continue;
-    }
     // A leader that died early may have shipped only repetitions, or nothing.
     const tip = tipOf(files);
     if (end === undefined || (tip?.epoch === end.epoch && tip.index > end.index)) end = tip;
     if (files.snapshot !== undefined) break;
   }
   return end;
+}
+
+/** After a restore several histories have the same index. The newest one counts, if it is known to have the entry. */
+async function endOfEntry(chains: readonly Chain[], filesOf: FilesOf, index: number): Promise<End | undefined> {
+  const trail = new Trail(await endOf(chains, filesOf, {}));
+  const ends: End[] = [];
+  for (const chain of chains) {
+    const files = await filesOf(chain);
+    const log = files.logs.find((file) => file.firstIndex <= index && index <= file.index);
+    const file = files.snapshot?.index === index ? files.snapshot : log;
+    if (file !== undefined) ends.push({ ...file, index });
+    trail.extend(files);
+    const own = ends.find((end) => trail.has(end));
+    if (own !== undefined) return own;
+  }
+  if (new Set(ends.map(({ epoch }) => epoch)).size > 1) throw ambiguous(`several histories have entry ${index}`);
+  return ends[0];
 }
 
 /** The service's last change up to a time, also if a restore has abandoned that history since. */
@@ -94,8 +106,13 @@ async function endAt(chains: readonly Chain[], filesOf: FilesOf, atUnixMs: numbe
     chains.findLastIndex(({ beganAtUnixMs }) => beganAtUnixMs > atUnixMs),
   );
   let best: { readonly end: End; readonly knownUnixMs: number } | undefined;
+  /** The times after `atUnixMs` at which the archive goes on, each with the last entry that must be known before. */
+  const later: { readonly atUnixMs: number; readonly after: number }[] = [];
   for (const chain of chains.slice(from)) {
     const { snapshot, logs } = await filesOf(chain);
+    const next = logs.find(({ firstAtUnixMs }) => firstAtUnixMs > atUnixMs);
+    if (next !== undefined) later.push({ atUnixMs: next.firstAtUnixMs, after: next.firstIndex - 1 });
+    if (snapshot !== undefined && snapshot.atUnixMs > atUnixMs) later.push({ ...snapshot, after: snapshot.index });
     const begun = logs.filter(({ firstAtUnixMs }) => firstAtUnixMs <= atUnixMs);
     for (const end of snapshot && snapshot.atUnixMs <= atUnixMs ? [snapshot, ...begun] : begun) {
       const knownUnixMs = Math.min(end.atUnixMs, atUnixMs);
@@ -104,7 +121,13 @@ async function endAt(chains: readonly Chain[], filesOf: FilesOf, atUnixMs: numbe
     }
     if (snapshot !== undefined && chain.beganAtUnixMs + SECOND_MS <= atUnixMs && best !== undefined) break;
   }
-  return best?.end;
+  const [next] = later.sort((a, b) => a.atUnixMs - b.atUnixMs || a.after - b.after);
+  if (best === undefined || best.end.atUnixMs > atUnixMs || next === undefined || next.after <= best.end.index)
+    return best?.end;
+  const { index } = best.end;
+  throw damagedArchive(
+    `that time may lie among the entries ${index + 1} to ${next.after}, which it lacks. --at ${index} gives the state before them`,
+  );
 }
 
 /** Refuses a chain that was written at the same time as one of another history, because either may be the service's. */
@@ -127,40 +150,75 @@ async function refuseRivals(chains: readonly Chain[], chosen: Chain, filesOf: Fi
   }
 }
 
-/** Follows the entries back from `end` to a snapshot. */
+/** Follows the entries back from `end` to a snapshot that is not later than `untilUnixMs`. */
 async function leadingTo(
   end: End,
   chains: readonly Chain[],
   filesOf: FilesOf,
-): Promise<Omit<RestorePlan, "untilUnixMs">> {
-  /** Newest first. They lead from `epoch` and `index` to the end. */
-  const path: RestorePlan["logs"][number][] = [];
-  let { epoch, index } = end;
-  const known: { readonly files: ChainFiles; readonly byEnd: ReadonlyMap<number, LogFile> }[] = [];
-  const holds = (file: LogFile | undefined) => file?.epoch === epoch && file.firstIndex <= index && index <= file.index;
-  const holder = (): LogFile | undefined =>
-    known.map(({ byEnd }) => byEnd.get(index)).find(holds) ?? known.flatMap(({ files }) => files.logs).find(holds);
-  const isOnPath = (point: Point | undefined): boolean =>
-    (point?.epoch === epoch && point.index === index) ||
-    path.some(({ file, from, to }) => file.epoch === point?.epoch && from <= point.index && point.index <= to);
+  untilUnixMs: number,
+): Promise<RestorePlan> {
+  const trail = new Trail(end);
+  const snapshots: SnapshotFile[] = [];
   for (const chain of chains) {
     const files = await filesOf(chain);
-    known.push({ files, byEnd: new Map(files.logs.map((log) => [log.index, log])) });
-    for (let file = holder(); file !== undefined; file = holder()) {
-      path.push({ file, from: file.firstIndex, to: index });
-      [epoch, index] = [file.epochBefore, file.firstIndex - 1];
-    }
-    const snapshot = known.map((one) => one.files.snapshot).find(isOnPath);
+    trail.extend(files);
+    if (files.snapshot !== undefined && files.snapshot.atUnixMs <= untilUnixMs) snapshots.push(files.snapshot);
+    const snapshot = snapshots.find((one) => trail.has(one));
     if (snapshot === undefined) continue;
-    const after = path.filter(({ to }) => to > snapshot.index).reverse();
-    return { snapshot, logs: after.map((log) => ({ ...log, from: Math.max(log.from, snapshot.index + 1) })) };
+    const after = trail.logs.filter(({ to }) => to > snapshot.index).reverse();
+    return {
+      snapshot,
+      logs: after.map((log) => ({ ...log, from: Math.max(log.from, snapshot.index + 1) })),
+      untilUnixMs,
+    };
   }
-  const lack = index === 0 ? "a snapshot" : `entry ${index}, and any snapshot from there`;
+  const lack =
+    trail.index === 0 ? "a snapshot" : `entry ${trail.index}, perhaps some before it, and any snapshot from there`;
   throw damagedArchive(`it lacks ${lack} up to entry ${end.index}. --list shows what --at can restore`);
 }
 
+/** The files that lead to a point, as far back as the chains that were added allow. */
+class Trail {
+  /** Newest first. */
+  readonly logs: RestorePlan["logs"][number][] = [];
+  /** The entry before the oldest of `logs`. */
+  index: number;
+  #epoch: number | undefined;
+  readonly #known: { readonly logs: readonly LogFile[]; readonly byEnd: ReadonlyMap<number, LogFile> }[] = [];
+
+  constructor(end: Point | undefined) {
+    this.index = end?.index ?? 0;
+    this.#epoch = end?.epoch;
+  }
+
+  extend({ logs }: ChainFiles): void {
+    this.#known.push({ logs, byEnd: new Map(logs.map((log) => [log.index, log])) });
+    for (let file = this.#holder(); file !== undefined; file = this.#holder()) {
+      this.logs.push({ file, from: file.firstIndex, to: this.index });
+      this.#epoch = file.epochBefore;
+      this.index = file.firstIndex - 1;
+    }
+  }
+
+  has({ epoch, index }: Point): boolean {
+    if (epoch === this.#epoch && index === this.index) return true;
+    return this.logs.some(({ file, from, to }) => file.epoch === epoch && from <= index && index <= to);
+  }
+
+  /** Within a chain each file ends where the next begins, so the search through all files is rare. */
+  #holder(): LogFile | undefined {
+    const { index } = this;
+    const holds = (file: LogFile | undefined) =>
+      file !== undefined && file.epoch === this.#epoch && file.firstIndex <= index && index <= file.index;
+    return (
+      this.#known.map(({ byEnd }) => byEnd.get(index)).find(holds) ??
+      this.#known.flatMap(({ logs }) => logs).find(holds)
+    );
+  }
+}
+
 function twoWriters(one: Chain, other: Chain): InvalidArgumentError {
-  return ambiguous(`two servers with different histories have written ${one.name} and ${other.name} at the same time`);
+  return ambiguous(`two servers with different histories have written ${one.name} and ${other.name} side by side`);
 }
 
 function ambiguous(problem: string): InvalidArgumentError {

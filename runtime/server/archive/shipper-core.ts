@@ -19,10 +19,13 @@ export type ShipperEvent =
   | { readonly type: "opened"; readonly task: Task; readonly chain: Chain }
   | { readonly type: "snapshotStored"; readonly task: Task; readonly byteLength: number }
   | { readonly type: "logStored"; readonly task: Task }
-  | { readonly type: "looked"; readonly task: Task; readonly hasRival: boolean }
+  | { readonly type: "looked"; readonly task: Task; readonly finding: Finding }
   | { readonly type: "failed"; readonly task: Task; readonly problem: string };
 
-/** `look`: see whether another server writes to the archive, and if none does, remove old chains. */
+/** `rival`: another server writes to the archive. `loss`: files of this chain are gone. */
+export type Finding = "rival" | "loss" | undefined;
+
+/** `look`: examine the archive, and if all is well, remove old chains. */
 export type Task =
   | { readonly type: "open" }
   | { readonly type: "storeSnapshot" | "look"; readonly chain: Chain }
@@ -144,7 +147,7 @@ export class ShipperCore {
     lane.end(event.type === "failed" ? event.problem : undefined, now, pauseMaxMs);
     if (event.type === "opened") term.open(event.chain, now);
     else if (event.type === "snapshotStored") term.snapshotStored(event.byteLength, now);
-    else if (event.type === "looked") term.looked(event.hasRival, now, this.#limits);
+    else if (event.type === "looked") term.looked(event.finding, now, this.#limits);
     else if (event.type === "failed" && task.type === "open") term.wantsChain = true;
     else if (event.type === "logStored" && task.type === "storeLog") {
       const bytes = task.entries.reduce((sum, entry) => sum + costOf(entry), 0);
@@ -226,6 +229,7 @@ class Term {
   lookDueAt = 0;
   /** Set from a look that finds another writer until one finds none for long enough. */
   #rivalSeenAt: number | undefined;
+  #hasLoss = false;
   #retakenAt = Number.NEGATIVE_INFINITY;
 
   constructor(now: number) {
@@ -233,7 +237,8 @@ class Term {
   }
 
   get problem(): string | undefined {
-    return this.logs.problem ?? this.chores.problem ?? (this.#rivalSeenAt === undefined ? undefined : RIVAL);
+    const found = this.#hasLoss ? LOSS : this.#rivalSeenAt === undefined ? undefined : RIVAL;
+    return this.logs.problem ?? this.chores.problem ?? found;
   }
 
   open(chain: Chain, now: number): void {
@@ -246,18 +251,29 @@ class Term {
   snapshotStored(byteLength: number, now: number): void {
     this.snapshotBytes = byteLength;
     this.lookDueAt = now;
+    this.#hasLoss = false;
     if (!this.hasGap) this.unsafeSince = undefined;
   }
 
-  /** A new chain makes this server's history the newest again. Two live writers would do that in turns, so it is rare. */
-  looked(hasRival: boolean, now: number, { archiveLookMs }: ServerLimits): void {
-    const quietMs = RIVAL_LOOKS * archiveLookMs;
+  /** A new chain replaces lost files, and makes this server's history the newest again. */
+  looked(finding: Finding, now: number, { archiveLookMs }: ServerLimits): void {
+    const turnMs = RIVAL_LOOKS * archiveLookMs;
     this.lookDueAt = now + archiveLookMs;
-    if (hasRival) this.#rivalSeenAt = now;
-    else if (now >= (this.#rivalSeenAt ?? NEVER) + 2 * quietMs) this.#rivalSeenAt = undefined;
-    if (!hasRival || now < this.#retakenAt + quietMs) return;
-    this.#retakenAt = now;
-    this.wantsChain = true;
+    if (finding === "loss") {
+      this.#hasLoss = true;
+      this.unsafeSince ??= this.openedAt;
+      this.wantsChain = true;
+    } else if (finding === "rival") {
+      this.#rivalSeenAt = now;
+      // Two live writers take turns, and each turn costs a snapshot.
+      if (now < this.#retakenAt + turnMs) return;
+      this.#retakenAt = now;
+      this.wantsChain = true;
+    } else if (now >= (this.#rivalSeenAt ?? NEVER) + 3 * turnMs) {
+      // Two chains in a row from one writer tell a restore that the rival is gone.
+      this.#rivalSeenAt = undefined;
+      this.wantsChain = true;
+    }
   }
 }
 
@@ -287,7 +303,8 @@ function costOf({ payload }: ShippedEntry): number {
 }
 
 const RIVAL =
-  "another server writes to this archive, such as a copy of this store: stop it, or give it another place. A restore may ask for --chain";
+  "another server writes to this archive, such as a copy of this store: stop it, or give it another place. Until some minutes after that, a restore asks for --chain";
+const LOSS = "files that this server has written are gone from the archive, so it begins a new chain";
 const NEVER = Number.POSITIVE_INFINITY;
 const LOG_FILE_BYTES = 4 * 1024 * 1024;
 const ENTRY_COST_BYTES = 256;
@@ -296,4 +313,4 @@ const FILE_COST_BYTES = 16 * 1024;
 const PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 4_000;
 const SNAPSHOT_PAUSE_MAX_MS = 120_000;
-const RIVAL_LOOKS = 10;
+const RIVAL_LOOKS = 2;

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import type { ContentMessage } from "../../../generated/archive/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { readSnapshotChunk } from "../../engine/log-reading.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
@@ -11,11 +12,13 @@ import { type Chain, chainOf, logPath, type Point, partPath, snapshotPath } from
 import type { CheckedContinuousBackup } from "./options.ts";
 import {
   type ContinuousBackupStatus,
+  type Finding,
   type ShippedEntry,
   ShipperCore,
   type ShipperEvent,
   type Task,
 } from "./shipper-core.ts";
+import { chainAhead } from "./succession.ts";
 
 /** What the shipper needs of its member. */
 export interface ShippingMember {
@@ -36,6 +39,10 @@ export class Shipper {
   readonly #alarm = new Alarm(() => this.#step({ type: "deadline" }));
   /** Set while the member leads. */
   #writer: string | undefined;
+  /** The writer whose store is known to continue the archive. */
+  #successor: string | undefined;
+  /** The paths of the files that were stored since the last chain began. */
+  #written: string[] = [];
   #stepped = (): void => {};
 
   constructor({ archive, keepMs }: CheckedContinuousBackup, member: ShippingMember) {
@@ -119,7 +126,7 @@ export class Shipper {
       case "storeSnapshot":
         return { type: "snapshotStored", task, byteLength: await this.#storeSnapshot(task.chain) };
       case "look":
-        return { type: "looked", task, hasRival: await this.#look(task.chain) };
+        return { type: "looked", task, finding: await this.#look(task.chain) };
       case "storeLog":
         await this.#storeLog(task.chain, task.entries);
         return { type: "logStored", task };
@@ -139,6 +146,16 @@ export class Shipper {
       const problem = `${this.#archive.name} is the archive of the store ${foreign.storeId}, and this one is ${storeId}`;
       throw new EngineError("ERR_STORE_NOT_EMPTY", `${problem}: ${advice}`);
     }
+    const { history, service } = this.#member.replicated;
+    const ahead =
+      this.#successor === writer ? undefined : await chainAhead(this.#archive, history, service.owedGap !== undefined);
+    if (ahead !== undefined) {
+      const advice =
+        "if this store is a copy, give it no such backup; if it is the service, restore it from the archive, or give it another place";
+      throw new EngineError("ERR_STORE_NOT_EMPTY", `this store lacks entries of the chain ${ahead.name}: ${advice}`);
+    }
+    this.#successor = writer;
+    this.#written = [];
     return chainOf((chains[0]?.number ?? 0) + 1, Date.now(), storeId, writer);
   }
 
@@ -152,9 +169,9 @@ export class Shipper {
       if (chain.writer !== this.#writer) throw new Error("this member no longer leads");
       partCount += 1;
       byteLength += part.length;
-      await this.#archive.write(partPath(chain, partCount), { type: "BackupPart", bytes: part });
+      await this.#write(partPath(chain, partCount), { type: "BackupPart", bytes: part });
     }
-    await this.#archive.write(snapshotPath({ ...(point as Point), chain, partCount }), { type: "BackupComplete" });
+    await this.#write(snapshotPath({ ...(point as Point), chain, partCount }), { type: "BackupComplete" });
     return byteLength;
   }
 
@@ -162,15 +179,22 @@ export class Shipper {
     const [first, last] = [entries[0], entries.at(-1)] as [ShippedEntry, ShippedEntry];
     const start = { firstIndex: first.index, firstAtUnixMs: first.atUnixMs, epochBefore: first.epochBefore };
     const payloads = entries.map(({ payload }) => payload);
-    return this.#archive.write(logPath({ ...last, ...start, chain }), { type: "Entries", payloads });
+    return this.#write(logPath({ ...last, ...start, chain }), { type: "Entries", payloads });
   }
 
-  /** Resolves with whether another server writes to the archive. */
-  async #look(own: Chain): Promise<boolean> {
+  async #write(path: string, content: ContentMessage): Promise<void> {
+    await this.#archive.write(path, content);
+    this.#written.push(path);
+  }
+
+  async #look(own: Chain): Promise<Finding> {
+    const written = this.#written.filter((path) => path.startsWith(own.name));
+    const present = await this.#archive.pathsOf(own);
+    if (!written.every((path) => present.has(path))) return "loss";
     const chains = await this.#archive.chains();
     if (chains.some(({ number, writer }) => number >= own.number && writer !== own.writer)) {
       await this.#member.confirm();
-      return true;
+      return "rival";
     }
     // The newest complete chain that began before the kept time stays, because a restore to that time needs it.
     const old = chains.filter(
@@ -186,7 +210,7 @@ export class Shipper {
         await this.#archive.remove(chain);
       break;
     }
-    return false;
+    return undefined;
   }
 }
 

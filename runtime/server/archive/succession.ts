@@ -1,0 +1,34 @@
+import type { History } from "../../../generated/protocol/messages.ts";
+import { hasReached } from "../../protocol/shared/history.ts";
+import type { Chain } from "./names.ts";
+import { type Listing, tipOf } from "./restore-plan.ts";
+
+/**
+ * Returns the chain that a store must not follow, because the store lacks its entries: an old copy would otherwise become the newest
+ * state. A store that was restored since may follow any chain.
+ */
+export async function chainAhead(
+  listing: Listing,
+  history: History,
+  isBeingRestored: boolean,
+): Promise<Chain | undefined> {
+  if (isBeingRestored) return undefined;
+  const { epochs, restoreIndex } = history;
+  const restoreEpoch = epochs.find(
+    ({ index }, at) => index <= restoreIndex && restoreIndex < (epochs[at + 1]?.index ?? Infinity),
+  )?.epoch;
+  let ahead: Chain | undefined;
+  for (const chain of await listing.chains()) {
+    const files = await listing.filesOf(chain);
+    const tip = tipOf(files);
+    if (ahead === undefined && tip !== undefined) {
+      if (hasReached({ ...history, restoreIndex: 0 }, tip)) return undefined;
+      ahead = chain;
+    }
+    // The restore is no news if the archive has its entry.
+    const isKnown =
+      restoreEpoch === undefined || [files.snapshot, ...files.logs].some((file) => file?.epoch === restoreEpoch);
+    if (ahead !== undefined && isKnown) return ahead;
+  }
+  return undefined;
+}
