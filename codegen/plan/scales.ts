@@ -48,6 +48,12 @@ export function namedScales(all: VersionModel): readonly (readonly [name: string
   });
 }
 
+/** The named scales, but only the first of those that are equal and that a language spells alike, as `EngineSpeed` and `Engine.speed`. */
+export function distinctScales(all: VersionModel, spell: (name: string) => string): ReturnType<typeof namedScales> {
+  const seen = new Set<string>();
+  return namedScales(all).filter(([name, { parameters }]) => seen.size < seen.add(`${spell(name)} ${parameters}`).size);
+}
+
 function contentOf(step: Step): Step {
   return step.kind === "optional" || step.kind === "scope" ? contentOf(step.step) : step;
 }

@@ -102,3 +102,75 @@ test.each([
   expect(text("small.c")).toContain("  wire_put8(w, *flag ? '}' : 0);\n  return true;\n}\n");
   expect(text("small.c")).toContain("void wire_put8(");
 });
+
+const byte = '{ type: u8, example: 1, doc: "A." }';
+const message = (name: string, tag: number) => `    ${name}: { tag: ${tag}, doc: "A." }`;
+const scaled = (scale: number) => `{ type: u8, scale: ${scale}, example: 0, doc: "A." }`;
+
+test.each([
+  [
+    "c",
+    {
+      types: 'Motor: { doc: "A.", enum: u8, values: { Stop: { tag: 1, doc: "A." } } }',
+      fields: "motor: Motor",
+      more: message("MotorStop", 2),
+    },
+    "in C, SMALL_MOTOR_STOP would be both the value Motor.Stop and the message MotorStop of ClientMessage; rename the newer one",
+  ],
+  ...["c", "rust"].flatMap((emit) => [
+    [
+      emit,
+      { types: `PingRate: ${scaled(0.5)}`, fields: `rate: ${scaled(0.1)}\nother: PingRate` },
+      "would be both the scale of PingRate and the scale of Ping.rate",
+    ] as const,
+    [
+      emit,
+      {
+        types: 'Part: { doc: "A.", union: u8, size: u8, unknown: keep, cases: { Unknown: { tag: 1, doc: "A." } } }',
+        fields: "part: Part",
+      },
+      "and the unknown case of Part",
+    ] as const,
+  ]),
+])("%s refuses two things with one name: %#", async (emit, parts, refusal) => {
+  const { status, errors, names } = await generated(minimalSchema(parts), emit);
+  expect({ status, names }).toEqual({ status: 2, names: [] });
+  expect(errors).toContain(refusal);
+});
+
+test("usual names do not clash with those that the generator derives", async () => {
+  const { errors, text } = await generated(
+    minimalSchema({
+      types: `Text: { doc: "A.", struct: { a: ${byte} } }
+        TextList: { type: "list<u8, Text>", doc: "A." }
+        ClientMessageType: ${byte}
+        PingRate: ${scaled(0.5)}`,
+      fields: `all: TextList
+        words: { type: "list<u8, string<u8>>", example: [a], doc: "A." }
+        kind: ClientMessageType
+        rate: PingRate
+        saHandler: ${byte}`,
+      more: [message("V2", 2), message("DecodeClientMessage", 3)].join("\n"),
+    }),
+  );
+  expect(errors).toBe("");
+  for (const line of [
+    "typedef small_list_of_text_ small_text_list;",
+    "small_list_of_text words;",
+    "typedef uint8_t small_client_message_type;",
+    "small_type_of_client_message type;",
+    "uint8_t sa_handler_;",
+    "SMALL_V2_,",
+    "struct small_decode_client_message_ {",
+    "small_decode_client_message(",
+  ])
+    expect(text("small.h")).toContain(line);
+  expect(text("small.h").match(/#define SMALL_PING_RATE_SCALE/g)).toHaveLength(1);
+});
+
+test("bytes that are filled can have a shorter example", async () => {
+  const fields = (more: string) => minimalSchema({ fields: `name: { type: "bytes[3]", ${more}, doc: "A." }` });
+  expect((await generated(fields("fill: 32, example: a"), "vectors")).errors).toBe("");
+  expect((await generated(fields("fill: 32, example: abcd"))).errors).toContain("has 3 bytes, this has 4");
+  expect((await generated(fields("example: a"))).errors).toContain("has 3 bytes, this has 1");
+});

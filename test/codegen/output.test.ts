@@ -84,6 +84,19 @@ describe("writeOutput", () => {
     expect(await compareOutput(directory, files)).toEqual([]);
   });
 
+  test("leaves alone C and Rust of another protocol whose schema has the same name, and removes its own", async () => {
+    const others = ["lamp.c", "lamp.h", "lamp/Cargo.toml", "lamp/lib.rs"];
+    const removed = ["fan.c", "fan/lib.rs", "lamp/codec.go"];
+    await writeOutput(
+      directory,
+      [...others, ...removed].map((name) => ({ name, text: header })),
+    );
+    const changes = await writeOutput(directory, files, "fan");
+    expect(changes.filter(({ kind }) => kind === "leftover").map(({ path }) => path)).toEqual(
+      removed.map((name) => join(directory, name)),
+    );
+  });
+
   test("is not stopped by a file that is too long to be read", async () => {
     await mkdir(join(directory, "vectors"));
     for (const name of ["dump.bin", "vectors/dump.json"]) {

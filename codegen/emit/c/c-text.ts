@@ -86,10 +86,20 @@ export function integerText(value: bigint | number): string {
   return number >= 2n ** 63n ? `${number}u` : `${number}`;
 }
 
+/** With `-fsingle-precision-constant` a plain `0.1` is a float, so a number that no float holds is an integer or a long double. */
 export function floatText(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "WIRE_NAN" : `${value < 0 ? "-" : ""}WIRE_INFINITY`;
+  if (Math.fround(value) !== value) return `(double)${Number.isSafeInteger(value) ? value : `${hexadecimal(value)}L`}`;
   const text = Object.is(value, -0) ? "-0" : String(value);
   return /[.e]/.test(text) ? text : `${text}.0`;
+}
+
+/** Unlike decimal digits, these are not rounded on the way through a long double. */
+function hexadecimal(value: number): string {
+  let [digits, exponent] = [Math.abs(value), 0];
+  for (; digits >= 2; exponent++) digits /= 2;
+  for (; digits < 1; exponent--) digits *= 2;
+  return `${value < 0 ? "-" : ""}0x${digits.toString(16)}p${exponent}`;
 }
 
 /** Code without its string literals and comments. It has as many lines. */

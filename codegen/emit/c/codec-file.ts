@@ -9,12 +9,12 @@ import { planDecoder } from "../../plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../plan/plan-encoder-program.ts";
 import type { ScalePlan } from "../../plan/scales.ts";
 import type { Shape } from "../../plan/shapes.ts";
+import { Unsupported } from "../unsupported.ts";
 import { bareCode, CWriter, floatText, quoted, wrapped } from "./c-text.ts";
 import { checksumParameters, printChecksum } from "./checksums.ts";
 import { CLiterals } from "./literals.ts";
 import { type CNames, checksumName } from "./names.ts";
 import { sizeOf } from "./numbers.ts";
-import { Unsupported } from "./unsupported.ts";
 import type { CTypes } from "./value-types.ts";
 
 /** Collects the functions and constants of the source, and the declarations of the public ones. Each is there only if something uses it. */

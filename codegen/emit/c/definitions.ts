@@ -50,7 +50,7 @@ export function wordsIn(code: string): readonly string[] {
 
 /** The definitions that some code needs, directly or through others. Compilers warn of unused ones, and devices have little flash. */
 export function neededBy(code: string, definitions: readonly Definition[]): ReadonlySet<Definition> {
-  const words = new Set(wordsIn(bareCode(code)));
+  const words = new Set(wordsIn(bareCode(code).replaceAll(/(?:\.|->)\w+/g, "")));
   const needed = new Set<Definition>();
   for (let size = -1; size < needed.size; ) {
     size = needed.size;

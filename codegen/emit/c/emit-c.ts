@@ -5,14 +5,15 @@ import { customFunctions } from "../custom-functions.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { runtimeSource } from "../runtime-source.ts";
-import { CWriter } from "./c-text.ts";
+import { Unsupported } from "../unsupported.ts";
+import { bareCode, CWriter } from "./c-text.ts";
 import { CodecFile } from "./codec-file.ts";
-import { type Definition, definitionsIn, neededBy } from "./definitions.ts";
+import { type Definition, definitionsIn, neededBy, wordsIn } from "./definitions.ts";
+import { emitDefaults } from "./emit-defaults.ts";
 import { emitBounds, emitDecode, emitEncode, emitFieldBounds, emitScales, emitVersions } from "./emit-entries.ts";
 import { emitStreams } from "./emit-streams.ts";
 import { emitTypes } from "./emit-types.ts";
 import { CNames, checksumName, fileName, valueNames } from "./names.ts";
-import { Unsupported } from "./unsupported.ts";
 import { CTypes } from "./value-types.ts";
 
 /** Emits a header and a source of C with the name of the protocol. Throws `Unsupported` for what C cannot do. */
@@ -33,6 +34,7 @@ export function emitC(
     emitEncode(file, family);
   }
   emitFieldBounds(file);
+  const defaults = emitDefaults(file);
   const slots = emitStreams(file);
   const offered = [
     ...["code_name", "bytes", "text", "TEXT"],
@@ -41,7 +43,9 @@ export function emitC(
     ...(slots > 0 && model.line === undefined ? ["reader_search", "pause"] : []),
   ].map((name) => (name === "TEXT" ? file.code(name) : file.runtime(name)));
   const [inHeader, inSource] = [runtimeOf(model, "h", slots), runtimeOf(model, "c", slots)];
-  const code = [...offered, declarations, file.header, ...file.definitions].join("\n");
+  // The other words of the declarations are members, which can have the name of a function of the runtime.
+  const usedTypes = wordsIn(bareCode(declarations)).filter((word) => word.startsWith(`${model.protocol}_`));
+  const code = [...offered, ...usedTypes, file.header, ...defaults, ...file.definitions].join("\n");
   const needed = neededBy(code, [...inHeader, ...inSource, ...own]);
   const texts = (all: readonly Definition[]) => all.filter((one) => needed.has(one)).map(({ text }) => text);
   const isPublic = ({ names }: Definition) => names.some((name) => name.startsWith(`${model.protocol}_`));
@@ -60,6 +64,7 @@ export function emitC(
     `#include "${name}.h"\n\n#include <string.h>`,
     ...texts(inSource),
     ...own.filter((one) => !isPublic(one) && (needed.has(one) || one.names.length === 0)).map(({ text }) => text),
+    ...defaults,
     ...file.definitions,
   ];
   return Object.entries({ h: header, c: source }).map(([extension, parts]) => ({
@@ -70,10 +75,10 @@ export function emitC(
 
 /** The spelling of a schema's types. `functions` is the source of its own functions. */
 export function typesOf(model: Model, functions: string | undefined): CTypes {
-  const taken = [...runtimeOf(model, "h", 1), ...runtimeOf(model, "c", 1), ...definitionsIn(functions ?? "")];
+  const runtime = [...runtimeOf(model, "h", 1), ...runtimeOf(model, "c", 1)].flatMap(({ names }) => names);
+  const own = definitionsIn(functions ?? "").flatMap(({ names }) => names);
   const others = [`${model.protocol}_wire_to_line`, `${model.protocol}_wire_h`.toUpperCase()];
-  const reserved = new Set([...taken.flatMap(({ names }) => names), ...others]);
-  return new CTypes(shapesOf(model.all), new CNames(model.protocol, reserved));
+  return new CTypes(shapesOf(model.all), new CNames(model.protocol, [...runtime, ...others], own));
 }
 
 function runtimeOf({ protocol, line }: Model, extension: "h" | "c", slots: number): readonly Definition[] {

@@ -5,11 +5,12 @@ import type { DecoderFunction } from "../../plan/decoder-operations.ts";
 import type { EncoderEntry } from "../../plan/encoder-program.ts";
 import { headerOf } from "../../plan/frame-header.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { namedScales } from "../../plan/scales.ts";
+import { distinctScales } from "../../plan/scales.ts";
 import type { Shape } from "../../plan/shapes.ts";
 import { byteCount } from "../../stream/frame-ends.ts";
 import { address, floatText, sized, target } from "./c-text.ts";
 import type { CodecFile } from "./codec-file.ts";
+import { snakeCase } from "./names.ts";
 import { narrowed, type Place } from "./places.ts";
 import { printDecoder } from "./print-decoder.ts";
 import { printEncoder } from "./print-encoder.ts";
@@ -18,8 +19,8 @@ import type { CTypes } from "./value-types.ts";
 /** The public names of a family. */
 export function familyNames(types: CTypes, { typeName }: Family): Readonly<Record<FamilyName, string>> {
   const { names } = types;
-  const verb = (name: string) => names.lower(`${name} ${typeName}`, `${name}_${typeName}`);
-  const macro = (name: string) => names.upper(`${name} ${typeName}`, `${typeName}_${name}`);
+  const verb = (name: string) => names.lower(`the function ${name} of ${typeName}`, `${name}_${typeName}`);
+  const macro = (name: string) => names.upper(`the ${name} of ${typeName}`, `${typeName}_${name}`);
   return {
     type: types.text({ kind: "union", name: typeName }),
     ...{
@@ -51,7 +52,7 @@ type FamilyName =
   | "arenaMax";
 
 export function versionType({ names }: CTypes): string {
-  return names.lower("version", "protocol_version");
+  return names.lower("the type of versions", "protocol_version");
 }
 
 /** The last parameters of a function that gives a message. */
@@ -77,13 +78,15 @@ export function emitVersions(file: CodecFile): void {
 }
 
 function versionName({ names }: CodecFile, number: number): string {
-  return names.upper(`version ${number}`, `v${number}`);
+  return names.upper(`the version ${number}`, `v${number}`);
 }
 
 /** Emits the constants through which programs reach raw numbers. */
 export function emitScales(file: CodecFile): void {
-  for (const [name, { parameters, formula }] of namedScales(file.model.all)) {
-    const macro = file.names.upper(`scale ${name}`, `${name.replace(".", "_")}_scale`);
+  for (const [name, { parameters, formula }] of distinctScales(file.model.all, (name) =>
+    snakeCase(name.replace(".", "_")),
+  )) {
+    const macro = file.names.upper(`the scale of ${name}`, `${name.replace(".", "_")}_scale`);
     file.header.line("");
     file.header.doc(`Initializes the ${file.runtime("scale")} of ${name}, whose value is ${formula}.`);
     file.header.line(`#define ${macro} {${parameters.map(floatText).join(", ")}}`);
@@ -104,7 +107,7 @@ export function emitFieldBounds({ header, model, names, types }: CodecFile): voi
         header.line("");
         header.doc(`${record.name}.${name} has at most so many ${unit}.`);
         header.line(
-          `#define ${names.upper(`${kind} ${record.name} ${name}`, `${record.name}_${name}_${kind}_max`)} ${most}u`,
+          `#define ${names.upper(`the greatest ${kind} of ${record.name}.${name}`, `${record.name}_${name}_${kind}_max`)} ${most}u`,
         );
       }
     }

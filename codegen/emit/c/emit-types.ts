@@ -2,9 +2,9 @@ import { describeLifetime, describeTag, wireLine } from "../../model/documentati
 import type { Plain } from "../../model/model.ts";
 import { isTag } from "../../plan/framed-messages.ts";
 import type { EnumDeclaration, RecordDeclaration, Shape } from "../../plan/shapes.ts";
+import { Unsupported } from "../unsupported.ts";
 import { partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
 import { CWriter, integerText } from "./c-text.ts";
-import { Unsupported } from "./unsupported.ts";
 import type { CTypes, Member } from "./value-types.ts";
 
 /** Emits the types of the header, with the schema's docs. */

@@ -2,8 +2,8 @@ import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { Shape } from "../../plan/shapes.ts";
+import { Unsupported } from "../unsupported.ts";
 import { address, cast, floatText, integerText, joined, member, operand, quoted, sized } from "./c-text.ts";
-import { Unsupported } from "./unsupported.ts";
 import type { CTypes, Member } from "./value-types.ts";
 
 export type Comparison = "<" | ">" | ">=" | "==" | "!=";
@@ -23,10 +23,12 @@ export class CLiterals {
     const slot = ({ isBoxed, shape: type }: Member, one: Literal) =>
       (isBoxed ? `&(const ${types.text(type)})` : "") + this.initializer(one);
     const array = (items: readonly string[]) =>
-      items.length === 0 ? "{0}" : `{(const ${types.itemText(shape)}[]){${items.join(", ")}}, ${items.length}}`;
+      items.length === 0
+        ? "{.count = 0}"
+        : `{(const ${types.itemText(shape)}[]){${items.join(", ")}}, ${items.length}}`;
     switch (literal.kind) {
       case "none":
-        return "{0}";
+        return "{.has_value = false}";
       case "some":
         return `{true, ${slot(types.value(shape), literal.of)}}`;
       case "variant": {
@@ -40,8 +42,7 @@ export class CLiterals {
       case "map":
         return array(literal.entries.map(([key, item]) => `{{${sized(key)}}, ${slot(types.value(shape), item)}}`));
       case "record": {
-        const given = literal.entries.filter(([, one]) => one.kind !== "none");
-        const fields = given.map(([name, one]) => [types.field(shape, name), one] as const);
+        const fields = literal.entries.map(([name, one]) => [types.field(shape, name), one] as const);
         return `{${fields.map(([field, one]) => `.${field.name} = ${slot(field, one)}`).join(", ") || "0"}}`;
       }
       case "untyped":

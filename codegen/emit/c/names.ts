@@ -1,3 +1,5 @@
+import { PublicNames } from "../public-names.ts";
+
 /** Gives each thing a name that nothing else in its scope has. */
 export class Scope {
   readonly #taken = new Set<string>();
@@ -31,25 +33,39 @@ export class Scope {
   }
 }
 
-/** The names of a header and its source. */
+/** The names of a header and its source. A public name depends only on what it names, never on the rest of the schema. */
 export class CNames {
   readonly prefix: string;
   readonly #scope: Scope;
+  readonly #public = new PublicNames("C");
+  readonly #given = new Map<string, string>();
 
-  /** `reserved` has the names of the runtime, and of the schema's own functions. */
-  constructor(protocol: string, reserved: ReadonlySet<string>) {
+  /** `runtime` has the names that the runtime defines, and `own` those of the schema's own functions. */
+  constructor(protocol: string, runtime: readonly string[], own: readonly string[]) {
+    const reserved = new Set([...runtime, ...own]);
     this.prefix = protocol;
     this.#scope = new Scope((name) => reserved.has(name));
+    for (const name of own) this.#public.claim(name, "a definition among the schema's functions");
   }
 
-  /** A public type or function. */
-  lower(identity: string, name: string): string {
-    return this.#scope.of(identity, `${this.prefix}_${snakeCase(name)}`);
+  /** A public type, function or object. `owner` describes it for people, and the same owner always gets the same name. */
+  lower(owner: string, name: string): string {
+    return this.#publicName(owner, `${this.prefix}_${snakeCase(name)}`);
   }
 
   /** A public constant or macro. */
-  upper(identity: string, name: string): string {
-    return this.#scope.of(identity, `${this.prefix}_${snakeCase(name)}`.toUpperCase());
+  upper(owner: string, name: string): string {
+    return this.#publicName(owner, `${this.prefix}_${snakeCase(name)}`.toUpperCase());
+  }
+
+  #publicName(owner: string, wanted: string): string {
+    const known = this.#given.get(owner);
+    if (known !== undefined) return known;
+    // C++ reserves names with two underscores in a row.
+    const name = this.#public.claim(wanted.replaceAll(/_+/g, "_"), owner);
+    const free = this.#scope.fresh(this.#scope.has(name) ? `${name}_` : name);
+    this.#given.set(owner, free);
+    return free;
   }
 
   /** A function or constant of the source. Its name has one of the prefixes that `localName` avoids. */
@@ -72,6 +88,14 @@ export class CNames {
 /** `userID` → `user_id` */
 export function snakeCase(name: string): string {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "_").toLowerCase();
+}
+
+/** A name from the schema. It ends with `_` if it has the form of a version or of a family's function, which a schema can gain. */
+export function schemaName(name: string): string {
+  const snake = snakeCase(name);
+  return /^(?:v\d+|protocol_version|(?:decode|encode|next|find|open_with)_\w+_message)$/.test(snake)
+    ? `${snake}_`
+    : snake;
 }
 
 /** The functions and constants of the source get their names later than some locals, so locals keep away from their prefixes. */
@@ -98,7 +122,7 @@ function isKeyword(name: string): boolean {
   return keywords.has(name) || /^(?:u?int\w*|size|ptrdiff|wchar|char\d+|max_align)_t$/.test(name);
 }
 
-/** Those of C and C++, what their libraries and compilers define as macros, and what generated code calls. */
+/** Those of C and C++, what their libraries, POSIX and compilers define as macros, and what generated code calls. */
 const keywords: ReadonlySet<string> = new Set(
   `alignas alignof and and_eq asm auto bitand bitor bool break case catch char class co_await co_return co_yield compl concept const
   const_cast consteval constexpr constinit continue decltype default delete do double dynamic_cast else enum explicit export extern
@@ -106,7 +130,11 @@ const keywords: ReadonlySet<string> = new Set(
   public register reinterpret_cast requires restrict return short signed sizeof static static_assert static_cast struct switch template
   this thread_local throw true try typedef typeid typename typeof typeof_unqual union unsigned using virtual void volatile while xor
   xor_eq complex imaginary noreturn errno stdin stdout stderr linux unix i386 mips sparc sun powerpc memchr memcmp memcpy memmove memset
-  strlen SIZE_MAX`.split(/\s+/),
+  strlen SIZE_MAX sa_handler sa_sigaction si_addr si_addr_lsb si_arch si_band si_call_addr si_fd si_int si_lower si_overrun si_pid si_pkey
+  si_ptr si_status si_stime si_syscall si_timerid si_uid si_upper si_utime si_value sigev_notify_attributes sigev_notify_function
+  st_atime st_ctime st_mtime d_fileno h_addr h_errno s6_addr s6_addr16 s6_addr32 sched_priority math_errhandling ifa_broadaddr
+  ifa_dstaddr ifc_buf ifc_req ifr_addr ifr_bandwidth ifr_broadaddr ifr_data ifr_dstaddr ifr_flags ifr_hwaddr ifr_ifindex ifr_map
+  ifr_metric ifr_mtu ifr_name ifr_netmask ifr_newname ifr_qlen ifr_slave`.split(/\s+/),
 );
 
 const libraryHeaders: ReadonlySet<string> = new Set(

@@ -1,6 +1,6 @@
 import type { Declaration, IntegerShape, Shape, Shapes, UnionDeclaration } from "../../plan/shapes.ts";
 import { member, target } from "./c-text.ts";
-import { type CNames, snakeCase, valueNames } from "./names.ts";
+import { type CNames, schemaName, snakeCase, valueNames } from "./names.ts";
 
 /** A member of a struct. It is a pointer if `isBoxed`. */
 export interface Member {
@@ -23,7 +23,6 @@ export class CTypes {
   readonly #members = new Map<string, ReadonlyMap<string, Member>>();
   readonly #layouts = new Map<string, Layout>();
 
-  /** The schema's own names come first, so that they are the ones without a number. */
   constructor(shapes: Shapes, names: CNames) {
     this.shapes = shapes;
     this.names = names;
@@ -46,7 +45,7 @@ export class CTypes {
 
   /** A value that an earlier field chooses is named after the first place that has it. */
   #nameChoices(shape: Shape, name: string): void {
-    if (shape.kind === "chosen") this.names.lower(`type ${this.key(shape)}`, name);
+    if (shape.kind === "chosen") this.names.lower(`the type ${this.key(shape)}`, name);
     for (const inner of shape.kind === "chosen" ? shape.among : "of" in shape ? [shape.of] : [])
       this.#nameChoices(inner, `${name}_inner`);
   }
@@ -66,16 +65,18 @@ export class CTypes {
     return isCircular ? name : this.#circularName(of);
   }
 
-  /** What the names of other types call a shape: `u8`, `member_list`. */
+  /** What the names of other types call a shape: `u8`, `list_of_member`. */
   #label(wanted: Shape): string {
     const shape = this.shapes.resolved(wanted);
     const inner = (one: Shape) => snakeCase(this.#circularName(one) ?? this.#label(one));
     if (shape.kind === "integer") return `${shape.isSigned ? "i" : "u"}${shape.bits}`;
     if (shape.kind === "float") return `f${shape.bits}`;
     if (shape.kind === "chosen") return this.text(shape).slice(this.names.prefix.length + 1);
-    if ("of" in shape)
-      return shape.kind === "option" ? `optional_${inner(shape.of)}` : `${inner(shape.of)}_${shape.kind}`;
-    return snakeCase("name" in shape ? shape.name : shape.kind);
+    if ("of" in shape) return `${shape.kind === "option" ? "optional" : `${shape.kind}_of`}_${inner(shape.of)}`;
+    if (shape.kind === "custom") return valueNames(shape.name)[0];
+    if (!("name" in shape)) return snakeCase(shape.kind);
+    // A struct `Text` is not the text of the language.
+    return snakeCase(shape.name).replace(/^(?:[uif]\d+|bool|bytes|text|uuid|ipv[46]|unknown_case)$/, "$&_");
   }
 
   text(shape: Shape): string {
@@ -94,14 +95,14 @@ export class CTypes {
       case "list":
       case "map":
       case "option":
-        return names.lower(`type ${this.key(shape)}`, this.#label(shape));
+        return names.lower(`the type ${this.key(shape)}`, this.#label(shape));
       case "chosen":
-        return names.lower(`type ${this.key(shape)}`, "choice");
+        return names.lower(`the type ${this.key(shape)}`, "choice");
       case "custom":
         return `${names.prefix}_${valueNames(shape.name)[0]}`;
       default:
         return "name" in shape
-          ? names.lower(`type ${shape.name}`, shape.name)
+          ? names.lower(`the type ${shape.name}`, schemaName(shape.name))
           : `${names.prefix}_wire_${snakeCase(shape.kind)}`;
     }
   }
@@ -109,13 +110,14 @@ export class CTypes {
   /** The type of the elements of a list, or of the entries of a map. */
   itemText(wanted: Shape): string {
     const shape = this.shapes.resolved(wanted);
-    if (shape.kind === "map") return this.names.lower(`entry ${this.key(shape)}`, `${this.#label(shape)}_entry`);
+    if (shape.kind === "map")
+      return this.names.lower(`the entry of ${this.key(shape)}`, `entry_of_${this.#label(shape)}`);
     return this.text(this.shapes.resolved(this.shapes.inside(shape)));
   }
 
   /** The type of the member `type`. */
   selectorText(shape: Shape): string {
-    return this.names.lower(`selector ${this.key(shape)}`, `${this.#label(shape)}_type`);
+    return this.names.lower(`the selector of ${this.key(shape)}`, `type_of_${this.#label(shape)}`);
   }
 
   isScalar(shape: Shape): boolean {
@@ -124,7 +126,7 @@ export class CTypes {
 
   constant(shape: Shape, name: string): string {
     const owner = this.shapes.declared("enum", shape).name;
-    return this.names.upper(`value ${owner} ${name}`, `${owner}_${name}`);
+    return this.names.upper(`the value ${owner}.${name}`, schemaName(`${owner}_${name}`));
   }
 
   field(record: Shape, name: string): Member {
@@ -166,21 +168,36 @@ export class CTypes {
   }
 
   #cases(owner: Shape, nameOf: (name: string) => string): readonly Alternative[] {
-    const alternative = (shape: Shape, name: string, constant: string, isBoxed: boolean) => ({
+    const alternative = (shape: Shape, title: string, name: string, constant: string, isBoxed: boolean) => ({
       name: nameOf(name),
-      constant: this.names.upper(`case ${this.key(owner)} ${this.key(shape)}`, constant),
+      constant: this.names.upper(
+        `the ${title} of ${"name" in owner ? owner.name : this.key(owner)}`,
+        schemaName(constant),
+      ),
       ...{ shape, isBoxed },
     });
     if (owner.kind === "chosen")
       return [...new Map(owner.among.map((one) => [this.key(one), one])).values()].map((one) =>
-        alternative(one, this.#label(one), `${this.#label(owner)}_${this.#label(one)}`, this.isBoxed(one)),
+        alternative(
+          one,
+          `case ${this.key(one)}`,
+          this.#label(one),
+          `${this.#label(owner)}_${this.#label(one)}`,
+          this.isBoxed(one),
+        ),
       );
-    const { variants, isOpen, name }: UnionDeclaration = this.shapes.declared("union", owner);
+    const { variants, isOpen, name, family }: UnionDeclaration = this.shapes.declared("union", owner);
     return [
       ...variants.map((one) =>
-        alternative({ kind: "record", name: one.record.name }, one.name, one.record.name, false),
+        alternative(
+          { kind: "record", name: one.record.name },
+          `${family ? "message" : "case"} ${one.name}`,
+          one.name,
+          one.record.name,
+          false,
+        ),
       ),
-      ...(isOpen ? [alternative({ kind: "unknownCase" }, "unknown", `${name}Unknown`, false)] : []),
+      ...(isOpen ? [alternative({ kind: "unknownCase" }, "unknown case", "unknown", `${name}Unknown`, false)] : []),
     ];
   }
 

@@ -24,8 +24,8 @@ export function emitMessages(model: Model, types: RustTypes): RustModule {
 }
 
 const allowed = `#![allow(${[
-  ...["approx_constant", "doc_lazy_continuation", "enum_variant_names", "excessive_precision"],
-  ...["large_enum_variant", "type_complexity", "upper_case_acronyms"],
+  ...["approx_constant", "disallowed_names", "doc_lazy_continuation", "enum_variant_names", "excessive_precision"],
+  ...["large_enum_variant", "too_many_arguments", "type_complexity", "upper_case_acronyms"],
 ]
   .map((lint) => `clippy::${lint}`)
   .join(", ")})]`;
@@ -79,19 +79,33 @@ class ItemPrinter {
       const docs = isTag(part)
         ? [tagDoc(this.#tags.get(declared.name) ?? [])]
         : [part.doc, inCode(partWireLine(part, declared.lifetime))];
-      return [...docLines(docs), `pub ${name}: ${spelling.type(own)},`];
+      const lines = docLines(docs);
+      return [...(lines.length > 0 ? lines : docLines([this.#docOf(own)])), `pub ${name}: ${spelling.type(own)},`];
     });
     const hasDefault = this.#hasDefault(type);
-    const defaults = new Map(
-      members.map((one, index) => [one, hasDefault ? this.#defaultOf(one, declared.fields[index]) : undefined]),
+    const defaults = new Map(members.map((one, index) => [one, this.#defaultOf(one, declared.fields[index])]));
+    const needed = members.filter(
+      (one, index) => declared.fields[index]?.part.default === undefined && !this.#hasDefault(one.type),
     );
     const isDerived = hasDefault && [...defaults.values()].every((text) => text === undefined);
-    const ownDefault = () => {
-      const value = spelling.struct(type, (one) => defaults.get(one) ?? `${spelling.std("Default")}::default()`);
-      return block(
-        `impl ${spelling.std("Default")} for ${spelling.type(type, "'_")}`,
-        block("fn default() -> Self", [value]),
+    const value = () =>
+      spelling.struct(type, (one) =>
+        needed.includes(one) ? one.name : (defaults.get(one) ?? `${spelling.std("Default")}::default()`),
       );
+    const ownDefault = () =>
+      block(
+        `impl ${spelling.std("Default")} for ${spelling.type(type, "'_")}`,
+        block("fn default() -> Self", [value()]),
+      );
+    const maker = () => {
+      const parameters = needed.map((one) => `${one.name}: ${spelling.type(one.type)}`).join(", ");
+      const head = needed.some((one) => this.#types.borrows(one.type))
+        ? `impl<'a> ${spelling.type(type)}`
+        : `impl ${spelling.type(type, "'_")}`;
+      return block(head, [
+        "/// Takes the fields whose types have no `Default`. The others get their defaults.",
+        ...block(`pub fn new(${parameters}) -> Self`, [value()]),
+      ]);
     };
     const owned = (field: Member) => spelling.owned({ text: `self.${field.name}`, type: field.type });
     return [
@@ -101,8 +115,16 @@ class ItemPrinter {
         ...block(`pub struct ${spelling.type(type)}`, fields),
       ],
       hasDefault && !isDerived ? ownDefault() : [],
+      hasDefault ? [] : maker(),
       this.#intoOwned(type, () => [spelling.struct(type, owned)]),
     ];
+  }
+
+  /** A field needs no doc in the schema if its type has one. */
+  #docOf(type: RustType): string {
+    if (type.alias === undefined && "of" in type) return this.#docOf(type.of);
+    const item = this.#types.item(type.alias === undefined ? type : { kind: "item", name: type.alias });
+    return item?.declared?.doc || "See its type.";
   }
 
   /** Nothing says which case a union would have, or what a function's value would be. */

@@ -1,15 +1,16 @@
 import type { Model } from "../../model/model.ts";
-import { namedScales } from "../../plan/scales.ts";
+import { distinctScales } from "../../plan/scales.ts";
 import { customFunctions } from "../custom-functions.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
+import { PublicNames } from "../public-names.ts";
 import { runtimeSource } from "../runtime-source.ts";
 import { CodecFile, scaleText } from "./codec-file.ts";
 import { emitCodec } from "./emit-codec.ts";
 import { emitJson } from "./emit-json.ts";
 import { emitMessages } from "./emit-messages.ts";
 import { emitStreams } from "./emit-streams.ts";
-import { constantName, packageName, Scope } from "./names.ts";
+import { constantName, packageName } from "./names.ts";
 import { apart, docLines, fileText, type RustModule } from "./rust-text.ts";
 import { RustTypes } from "./rust-types.ts";
 
@@ -36,7 +37,7 @@ export function emitRust(
   const isModule = rust.isModule === true;
   const files = [
     { name: isModule ? "mod" : "lib", text: rootOf(model, modules, isModule) },
-    ...modules.map((one) => ({ ...one, text: isModule ? withAlloc(one.text) : one.text })),
+    ...modules.map((one) => ({ ...one, text: isModule ? withAlloc(withTraits(one.text)) : one.text })),
   ].map((one) => ({
     name: `${name}/${one.name}.rs`,
     text: `// ${generatedHeader(sourceName)}\n\n${one.text.trimEnd()}\n`,
@@ -97,6 +98,19 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
   );
 }
 
+/** A module has the edition of its crate, and the prelude of 2018 lacks these traits. */
+function withTraits(text: string): string {
+  const traits = {
+    "::try_from": "convert::TryFrom",
+    ".try_into": "convert::TryInto",
+    "::from_iter": "iter::FromIterator",
+  };
+  const imports = Object.entries(traits).flatMap(([call, path]) =>
+    text.includes(call) ? [`use core::${path} as _;\n`] : [],
+  );
+  return text.replace(/^(?=(?:#\[.*\n)*use )|(?![\s\S])/m, imports.join(""));
+}
+
 /** Only the root of a crate can import `alloc` for all files. */
 function withAlloc(text: string): string {
   return /\balloc::/.test(text) && !text.includes("extern crate alloc;")
@@ -106,12 +120,12 @@ function withAlloc(text: string): string {
 
 /** Emits `scales.rs`, through which programs reach raw numbers. */
 function emitScales({ model, runtime }: CodecFile): readonly RustModule[] {
-  const [scales, scope] = [namedScales(model.all), new Scope()];
+  const [scales, scope] = [distinctScales(model.all, constantName), new PublicNames("Rust")];
   if (scales.length === 0) return [];
   runtime.add("scale");
   const constants = scales.map(([name, plan]) => [
     `/// The scale of \`${name}\`: \`${plan.formula}\`.`,
-    `pub const ${scope.declare(constantName(name))}: Scale = ${scaleText(plan)};`,
+    `pub const ${scope.claim(constantName(name), `the scale of ${name}`)}: Scale = ${scaleText(plan)};`,
   ]);
   const head = [
     "//! Converts between physical values and the raw numbers on the wire.",

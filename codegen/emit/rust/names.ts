@@ -41,6 +41,15 @@ export function constantName(name: string): string {
   return snakeCase(name).toUpperCase();
 }
 
+/** The name of a type. It ends with `_` if Rust or the runtime has it. */
+export function typeName(name: string): string {
+  return ["Self", "UnknownCase", "WireError", "WireErrorCode"].includes(name) ? `${name}_` : name;
+}
+
+export function variantName(name: string): string {
+  return name === "Self" ? "Self_" : name;
+}
+
 /** The name of the crate or module: the protocol, with a suffix if Rust has a keyword or a crate of that name. */
 export function packageName(protocol: string): string {
   const isSpecial =

@@ -79,14 +79,17 @@ export function outermost(code: string): string {
     });
 }
 
-/** Paragraphs as a doc comment. rustdoc would run indented or fenced lines as tests, and take `<` and `[` for tags and links. */
+/** Paragraphs as a doc comment. rustdoc would run indented or fenced lines as tests, take `<` and `[` for tags and links, and warn of a bare URL. */
 export function docLines(paragraphs: readonly (string | undefined)[], mark = "///"): Lines {
   const text = paragraphs
     .map((paragraph = "") => paragraph.trim())
     .filter((paragraph) => paragraph !== "")
     .join("\n\n")
     .replaceAll(/(?![\t-\r])[\p{Cc}\p{Cs}\p{Bidi_Control}\ufeff]/gu, escaped)
-    .replaceAll(/(?<!`)`[^`\n]+`(?!`)|```|~~~|[<[]/g, (found) => (/^`[^`]/.test(found) ? found : `\\${found}`));
+    .replaceAll(/(?<!`)`[^`\n]+`(?!`)|```|~~~|[<[]|(https?:\/\/[^\s<>`]*[\w/=#])/g, (found, url) => {
+      if (url !== undefined) return `<${url}>`;
+      return /^`[^`]/.test(found) ? found : `\\${found}`;
+    });
   const lines = text === "" ? [] : text.split(/\r?\n/).flatMap((line) => wrapped(line.trim().split(/\s+/), 88));
   return lines.map((line) => `${mark} ${line}`.trimEnd());
 }

@@ -11,7 +11,8 @@ import {
   shapesOf,
   type UnionDeclaration,
 } from "../../plan/shapes.ts";
-import { constantName, Scope, valueName } from "./names.ts";
+import { PublicNames } from "../public-names.ts";
+import { constantName, typeName, valueName, variantName } from "./names.ts";
 
 /** A type of Rust. Declarations call it by its `alias`, if the schema has one. */
 export type RustType = { readonly alias?: string | undefined } & (
@@ -49,8 +50,7 @@ export interface Member extends Variant {
 export class RustTypes {
   readonly shapes: Shapes;
   readonly #items = new Map<string, Item>();
-  readonly #scope = new Scope("Self", "ProtocolVersion", "UnknownCase", "WireError", "WireErrorCode");
-  readonly #names = new Map<string, string>();
+  readonly #scope = new PublicNames("Rust");
   /** The unions of the records that are cases or messages. */
   readonly #unions = new Map<string, { readonly union: string; readonly key: string }>();
   /** The enums of chosen values, by their types. */
@@ -65,7 +65,7 @@ export class RustTypes {
       for (const { name, record } of one.variants) this.#unions.set(record.name, { union: one.name, key: name });
       return [one, ...one.variants.map(({ record }) => record).filter(({ fields }) => fields.length > 0)];
     });
-    for (const { name } of declarations) this.#names.set(name, this.#scope.declare(name));
+    for (const { name } of declarations) this.#scope.claim(typeName(name), `the type ${name}`);
     // A chosen value takes the name of its alias rather than that of a field.
     for (const one of declarations) if (one.kind === "alias" && !one.isCircular) this.of(one);
     for (const one of declarations) {
@@ -97,25 +97,27 @@ export class RustTypes {
     return { union, variant: this.member(union, found.key) as Variant };
   }
 
-  /** `wanted` is the name for the enum of a chosen value, if it has none yet. */
-  of(shape: Shape, wanted = "Choice"): RustType {
+  /** The enum of a chosen value is named after its `place`, such as `Record.data`, if it has no name yet. */
+  of(shape: Shape, place = "Choice"): RustType {
     switch (shape.kind) {
       case "list":
       case "map":
       case "option":
-        return { kind: shape.kind, of: this.of(shape.of, wanted) };
+        return { kind: shape.kind, of: this.of(shape.of, place) };
       case "chosen":
-        return this.#chosen(shape.among, () => this.#scope.declare(wanted));
+        return this.#chosen(shape.among, () =>
+          this.#scope.claim(typeName(place.split(".").map(pascalCase).join("")), `the choice of ${place}`),
+        );
       case "alias": {
-        const [{ of, isCircular }, name] = [this.shapes.declared("alias", shape), this.#nameOf(shape)];
+        const [{ of, isCircular }, name] = [this.shapes.declared("alias", shape), typeName(shape.name)];
         if (isCircular) return { kind: "item", name };
-        const type = of.kind === "chosen" ? this.#chosen(of.among, () => name) : this.of(of, `${name}Value`);
+        const type = of.kind === "chosen" ? this.#chosen(of.among, () => name) : this.of(of, `${shape.name}.value`);
         return type.kind === "item" && type.name === name ? type : { ...type, alias: name };
       }
       case "record":
       case "union":
       case "enum":
-        return { kind: "item", name: this.#nameOf(shape) };
+        return { kind: "item", name: typeName(shape.name) };
       default:
         return shape as RustType;
     }
@@ -147,35 +149,44 @@ export class RustTypes {
     return this.#items.has(name);
   }
 
-  #nameOf({ name }: { readonly name: string }): string {
-    return this.#names.get(name) ?? name;
-  }
-
   #declare(declared: Declaration): Item | undefined {
-    const [name, scope] = [this.#nameOf(declared), new Scope("Self")];
+    const [name, scope] = [typeName(declared.name), new PublicNames("Rust")];
+    const claim = (own: string, key: string) => scope.claim(own, `${declared.name}.${key}`);
     switch (declared.kind) {
       case "record": {
         const members = declared.fields.map(({ name: key, shape }) => {
-          return { key, name: scope.declare(valueName(key)), type: this.of(shape, name + pascalCase(key)) };
+          return { key, name: claim(valueName(key), key), type: this.of(shape, `${declared.name}.${key}`) };
         });
         return { kind: "struct", name, declared, members };
       }
       case "union": {
         const members: Variant[] = declared.variants.map(({ name: key, record }) => {
-          return { key, name: scope.declare(key), type: record.fields.length === 0 ? undefined : this.of(record) };
+          return {
+            key,
+            name: claim(variantName(key), key),
+            type: record.fields.length === 0 ? undefined : this.of(record),
+          };
         });
-        if (declared.isOpen) members.push({ key: "", name: scope.declare("Unknown"), type: { kind: "unknownCase" } });
+        if (declared.isOpen)
+          members.push({
+            key: "",
+            name: scope.claim("Unknown", `the unknown case of ${declared.name}`),
+            type: { kind: "unknownCase" },
+          });
         return { kind: "union", name, declared, members };
       }
       case "enum": {
         const { keepsUnknown, names = [] } = declared.step;
         const isOpen = keepsUnknown === true;
-        const members = names.map(({ name: key }) => ({ key, name: scope.declare(isOpen ? constantName(key) : key) }));
+        const members = names.map(({ name: key }) => ({
+          key,
+          name: claim(isOpen ? constantName(key) : variantName(key), key),
+        }));
         return { kind: "enum", name, declared, isOpen, members };
       }
       case "alias": {
         if (this.#items.has(name)) return undefined;
-        const members = [{ key: "", name: "0", type: this.of(declared.of, `${name}Value`) }] as const;
+        const members = [{ key: "", name: "0", type: this.of(declared.of, `${declared.name}.value`) }] as const;
         return { kind: declared.isCircular ? "newtype" : "alias", name, declared, members };
       }
     }
@@ -191,8 +202,12 @@ export class RustTypes {
     const identity = [...types].map(([key, type]) => `${key} ${type.alias}`).join();
     const name = this.#choices.get(identity) ?? declare();
     if (!this.#choices.has(identity)) {
-      const scope = new Scope("Self");
-      const members = [...types].map(([key, type]) => ({ key, name: scope.declare(wordFor(type)), type }));
+      const scope = new PublicNames("Rust");
+      const members = [...types].map(([key, type]) => ({
+        key,
+        name: scope.claim(wordFor(type), `the case ${key} of ${name}`),
+        type,
+      }));
       this.#choices.set(identity, name);
       this.#items.set(name, { kind: "union", name, declared: undefined, members });
     }

@@ -1,6 +1,7 @@
 import type { Values } from "../../model/conditions.ts";
 import { pascalCase } from "../../model/naming.ts";
 import type { Literal } from "../../plan/literals.ts";
+import { Unsupported } from "../unsupported.ts";
 import { binary, cast, not, receiver, reference } from "./expressions.ts";
 import { bytesText, floatText, type Lines, quoted } from "./rust-text.ts";
 import { keyOf, type Member, numberType, type RustType, type RustTypes } from "./rust-types.ts";
@@ -111,7 +112,7 @@ export class Spelling {
         return this.struct(type, (field) => this.literal(given.get(field.key) as Literal, field.type));
       }
       case "untyped":
-        throw new Error(`the shape ${literal.shape.kind} has no default`);
+        throw new Unsupported("Rust cannot spell a default or constant whose type a function or another field decides");
       case "plain":
         return item === undefined ? this.#plain(literal.value, type) : `${this.path(type)}(${literal.value})`;
     }
@@ -298,6 +299,7 @@ const imported = {
   Vec: "alloc::vec",
   Ipv4Addr: "core::net",
   Ipv6Addr: "core::net",
+  TryFrom: "core::convert",
   UnknownCase: "super::wire",
 } as const;
 
@@ -310,5 +312,4 @@ const prelude = {
   Err: "core::result::Result",
   Default: "core::default",
   From: "core::convert",
-  TryFrom: "core::convert",
 } as const;

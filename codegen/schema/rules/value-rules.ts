@@ -228,7 +228,8 @@ function matches(pattern: string, value: string): boolean {
 function lengthProblems(at: ValueSite, byteCount: number): ValueProblem[] {
   const { type } = at.base;
   if (type.kind === "fixedBytes") {
-    if (byteCount === type.byteCount) return [];
+    const isFilled = at.base.constraints.some((one) => "fill" in one);
+    if (byteCount === type.byteCount || (isFilled && byteCount < type.byteCount)) return [];
     const message = `${typeText(type)} has ${type.byteCount} bytes, this has ${byteCount}`;
     return [{ rule: "E003", pointer: at.pointer, message, hint: 'in hexadecimal: { hex: "00 ff" }' }];
   }

@@ -1,4 +1,6 @@
 import { stringify } from "yaml";
+import { emitC } from "../../../codegen/emit/c/emit-c.ts";
+import { Unsupported } from "../../../codegen/emit/unsupported.ts";
 import { generate } from "../../../codegen/generate.ts";
 import { lowerSchema } from "../../../codegen/model/lower.ts";
 import { pascalCase } from "../../../codegen/model/naming.ts";
@@ -65,12 +67,23 @@ function awkwardDocument(random: Random, protocol: string, words: readonly strin
       messages: { client: { ...schema.messages.client, ...message } },
     };
     const loaded = load({ ...schema, ...grown });
-    if (!loaded.ok) continue;
+    if (!loaded.ok || hasClash(loaded.document)) continue;
     Object.assign(schema, grown);
     document = loaded.document;
   }
   if (document === undefined) throw new Error(`the rules have refused every message:\n${reasons.join("\n")}`);
   return document;
+}
+
+/** C refuses two things with one name, such as the value `Wire.Error` and the message `WireError`. */
+function hasClash(document: SchemaDocument): boolean {
+  try {
+    emitC(lowerSchema(document), { sourceName: "awkward.yaml" });
+    return false;
+  } catch (error) {
+    if (error instanceof Unsupported && error.message.includes("would be both")) return true;
+    throw error;
+  }
 }
 
 /** An enum, a struct, a union and two aliases, and values of these and of the plain types. */

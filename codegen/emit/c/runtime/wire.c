@@ -350,7 +350,7 @@ static inline uint64_t wire_bits64(double value) {
 #define WIRE_NAN __builtin_nan("")
 #define WIRE_INFINITY __builtin_inf()
 #else
-#define WIRE_INFINITY (1e300 * 1e300)
+#define WIRE_INFINITY ((double)1e300L * (double)1e300L)
 #define WIRE_NAN (WIRE_INFINITY * 0)
 #endif
 

@@ -1,4 +1,0 @@
-/** The schema has something that a codec in C cannot do. The message names it. */
-export class Unsupported extends Error {
-  override readonly name = "Unsupported";
-}
