@@ -89,7 +89,7 @@ impl<F: Family, S: FnMut(Skipped<'_>)> StreamDecoder<F, S> {
     /// If that family is an opening and the next bytes are none, they give an error even with `on_skip`, and stay.
     pub fn read_as<G: Family>(&mut self) -> Result<Option<G::Decoded<'_>>, WireError> {
         self.cut(G::framing())?
-            .map(|frame| G::decode_frame(self.cutter.bytes(frame)))
+            .map(move |frame| G::decode_frame(self.cutter.bytes(frame)))
             .transpose()
     }
 
@@ -112,7 +112,7 @@ impl<F: Family, S: FnMut(Skipped<'_>)> StreamDecoder<F, S> {
 
     pub(super) fn cut(&mut self, family: &'static Framing) -> Result<Option<Frame>, WireError> {
         let mut report = self.on_skip.as_mut().map(|on_skip| {
-            |count: i64, offset: i64, reason: &str| {
+            move |count: i64, offset: i64, reason: &str| {
                 on_skip(Skipped {
                     count: count as u64,
                     offset: offset as u64,

@@ -55,7 +55,7 @@ impl<R: Read, F: Family, S: FnMut(Skipped<'_>)> MessageReader<R, F, S> {
     pub fn read_as<G: Family>(&mut self) -> io::Result<Option<G::Decoded<'_>>> {
         let decoded = self
             .cut(G::framing())?
-            .map(|frame| G::decode_frame(self.decoder.cutter.bytes(frame)));
+            .map(move |frame| G::decode_frame(self.decoder.cutter.bytes(frame)));
         decoded
             .transpose()
             .map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
