@@ -37,7 +37,7 @@ fn compress(state: [u32; 8], block: &[u8]) -> [u32; 8] {
         words[at] = sum(&[words[at - 16], early, words[at - 7], late]);
     }
     let mut next = state;
-    for (word, constant) in words.into_iter().zip(ROUND_CONSTANTS) {
+    for (word, constant) in words.iter().copied().zip(ROUND_CONSTANTS) {
         let [a, b, c, d, e, f, g, h] = next;
         let (choice, majority) = ((e & f) ^ (!e & g), (a & b) ^ (a & c) ^ (b & c));
         let first = sum(&[
