@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
 import { generateCommand } from "../../cli/generate.ts";
 import { processOutput } from "../../cli/process-output.ts";
-import { minimalSchema } from "./minimal-schema.ts";
+import { minimalSchema, type SchemaParts } from "./minimal-schema.ts";
 
 /** `npm run verify -- conformance` runs the codecs in C. These tests are about the command and the texts of its files. */
 const parent = mkdtempSync(join(tmpdir(), "hawser-c-"));
@@ -107,7 +107,7 @@ const byte = '{ type: u8, example: 1, doc: "A." }';
 const message = (name: string, tag: number) => `    ${name}: { tag: ${tag}, doc: "A." }`;
 const scaled = (scale: number) => `{ type: u8, scale: ${scale}, example: 0, doc: "A." }`;
 
-test.each([
+test.each<readonly [emit: string, parts: SchemaParts, refusal: string]>([
   [
     "c",
     {

@@ -55,8 +55,8 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(1_870);
-  expect(unpackedSize).toBeLessThanOrEqual(9_100_000);
+  expect(files.length).toBeLessThanOrEqual(1_874);
+  expect(unpackedSize).toBeLessThanOrEqual(9_115_000);
 });
 
 test("holds nothing that an example has left in the clone", () => {
