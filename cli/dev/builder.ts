@@ -3,7 +3,7 @@ import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
 import { OutputError } from "../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { readTextFile } from "../schema-file.ts";
-import { compile, possibleImports } from "./compile.ts";
+import { compile, linkedImports, possibleImports } from "./compile.ts";
 import { textIfAny } from "./file-watch.ts";
 import { Generator } from "./generator.ts";
 import type { Program } from "./program.ts";
@@ -25,10 +25,20 @@ export class Builder {
 
   /** The files whose change calls for another build. Generated files are not among them, or each build would cause the next. */
   get inputs(): readonly string[] {
-    const outs = this.#generator.tasks.map(({ out }) => resolve(out));
-    const isGenerated = (file: string) => outs.includes(dirname(file)) && isFromGenerator(file);
-    const sources = [resolve(this.#entry), ...this.#sources].filter((file) => !isGenerated(file));
+    const sources = [resolve(this.#entry), ...this.#sources].filter((file) => !this.#isGenerated(file));
     return [resolve("package.json"), resolve("tsconfig.json"), ...this.#generator.inputs, ...sources];
+  }
+
+  /** The folders of the outputs, and the generated files that the server imports. */
+  get outputs(): readonly string[] {
+    return [
+      ...this.#generator.tasks.map(({ out }) => resolve(out)),
+      ...this.#sources.filter((file) => this.#isGenerated(file)),
+    ];
+  }
+
+  #isGenerated(file: string): boolean {
+    return this.#generator.tasks.some(({ out }) => resolve(out) === dirname(file)) && isFromGenerator(file);
   }
 
   /** Returns `undefined` after it has printed the errors. */
@@ -60,7 +70,8 @@ export class Builder {
       printError(types?.errors ?? String(compiled));
       return undefined;
     }
-    this.#sources = [...Object.keys(compiled.imports).map((path) => resolve(path)), ...(types?.inputs ?? [])];
+    const modules = Object.keys(compiled.imports).map((path) => resolve(path));
+    this.#sources = [...modules, ...linkedImports(modules), ...(types?.inputs ?? [])];
     // Only runService takes the store from hawser dev. Another program would use its real data.
     if (!Object.values(compiled.modules).some((code) => /\brunService\b/.test(code)))
       throw new CommandError(`${this.#entry} does not call runService, so hawser dev cannot give it a store`);

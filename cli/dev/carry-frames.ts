@@ -2,7 +2,8 @@ import type { KeyField, KeyType, Message, ServiceDefinition, ServiceFamily } fro
 import { type Layout, misreading } from "../../runtime/service/layouts.ts";
 import { timerName, timerNamed } from "../../runtime/service/timer-names.ts";
 import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
-import { fitted } from "./fit-json.ts";
+import { type FitField, fitted } from "./fit-json.ts";
+import { fitShapes } from "./schema-changes.ts";
 
 /** The families whose layouts and JSON a catalog has. */
 export type StoredFamily = "row" | "work" | "workResult";
@@ -14,12 +15,14 @@ export class FrameCarrier {
   readonly #shapes: readonly [from: JsonShapes, to: JsonShapes];
   readonly #note: (text: string) => void;
   readonly #renames = new Map<Layout, readonly string[] | undefined>();
+  /** The new fields whose constraints refuse the empty value. */
+  #exampleFields: ReadonlySet<FitField> = new Set();
 
   /** `note` gets each change of a value, once for each frame. */
   constructor(from: ServiceDefinition, to: ServiceDefinition, note: (text: string) => void) {
     this.#from = from;
     this.#to = to;
-    this.#shapes = [JSON.parse(from.catalog?.json ?? "{}"), JSON.parse(to.catalog?.json ?? "{}")];
+    this.#shapes = [JSON.parse(from.catalog?.json ?? "{}"), fitShapes(from, to)];
     this.#note = note;
   }
 
@@ -95,16 +98,49 @@ export class FrameCarrier {
     const { type: _, ...fields } = JSON.parse(jsonCodec<Message>(before, union, () => []).toJson(message));
     const shape = after[(after[union] as JsonUnionShape).cases[type] ?? ""] as JsonShape;
     const field = (path: string) => (family === "row" ? path.replace(/^row\./, "") : path);
-    const json = fitted(fields, shape, after, {
-      dropped: (path) => notes.push(`lose the field ${field(path)}`),
-      filled: (path, value) => notes.push(`get ${JSON.stringify(value)} in the field ${field(path)}`),
-    });
     const codec = codecOf(this.#to, family);
     const check = {
       encode: (one: Message) => codec.encode(one, version),
       decode: (bytes: Uint8Array) => codec.decode(bytes).message,
     };
-    return check.encode(jsonCodec<Message>(after, union, () => [check]).fromJsonValue({ type, ...(json as object) }));
+    const filled = new Set<FitField>();
+    return this.#withExamples(filled, (exampleFields) => {
+      notes.length = 0;
+      const json = fitted(fields, shape, after, {
+        dropped: (path) => notes.push(`lose the field ${field(path)}`),
+        renamed: (former, path) => notes.push(`keep the values of ${field(former)} as ${field(path)}`),
+        filled(path, value, own) {
+          filled.add(own);
+          notes.push(`get ${JSON.stringify(value)} in the field ${field(path)}`);
+        },
+        needsExample: (own) => exampleFields.has(own),
+      });
+      return check.encode(jsonCodec<Message>(after, union, () => [check]).fromJsonValue({ type, ...(json as object) }));
+    });
+  }
+
+  /** Only the encoder knows all constraints, so trials find out which of the fields that `write` has `filled` need their examples. */
+  #withExamples(
+    filled: ReadonlySet<FitField>,
+    write: (exampleFields: ReadonlySet<FitField>) => Uint8Array,
+  ): Uint8Array {
+    try {
+      return write(this.#exampleFields);
+    } catch {
+      const needed = new Set([...this.#exampleFields, ...filled]);
+      // An error of this trial is about the stored values.
+      write(needed);
+      for (const field of filled) {
+        needed.delete(field);
+        try {
+          write(needed);
+        } catch {
+          needed.add(field);
+        }
+      }
+      this.#exampleFields = needed;
+      return write(needed);
+    }
   }
 }
 

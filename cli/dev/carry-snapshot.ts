@@ -5,9 +5,10 @@ import { rowName } from "../../runtime/service/row-fit.ts";
 import { bytesOf, textOf } from "../../runtime/service/row-text.ts";
 import { ServiceMessages } from "../../runtime/service/service-messages.ts";
 import type { StoredTable } from "../../runtime/service/stored-table.ts";
-import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
 import { restored, viewOf } from "../../runtime/service/table-snapshots.ts";
 import { FrameCarrier } from "./carry-frames.ts";
+import { changedMessages } from "./schema-changes.ts";
+import { jobOfTimer, versionIn } from "./snapshot-facts.ts";
 
 /** A snapshot for the new schema, and how it differs from the old one. */
 export interface Carried {
@@ -21,6 +22,7 @@ export interface Carried {
 /** The new state of the schema. */
 export interface CarryTarget {
   readonly definition: ServiceDefinition;
+  readonly version: number;
   schemaVersionOf(version: number): number;
 }
 
@@ -34,7 +36,7 @@ export async function carrySnapshot(
     for (const record of records) if (record.type === "State") yield record.chunk;
   }
   const old = await restored(from, chunks(), undefined);
-  const version = records.find((record) => record.type === "Service")?.version ?? 1;
+  const version = versionIn(records);
   return new Carry(old, to.definition, to.schemaVersionOf(version)).run(records, version);
 }
 
@@ -53,6 +55,8 @@ class Carry {
   /** The new name of each timer, or `undefined` if it is left out. A timer can be in the snapshot and in three system tables. */
   readonly #timers = new Map<string, string | undefined>();
   readonly #timerNames = new Set<string>();
+  /** The answers of the commands whose bytes have another meaning now. */
+  readonly #doubtfulAnswers: ReadonlySet<string>;
 
   constructor(old: Database, to: ServiceDefinition, schemaVersion: number) {
     this.#old = old;
@@ -60,6 +64,11 @@ class Carry {
     this.#new = new Database(to);
     this.#schemaVersion = schemaVersion;
     this.#frames = new FrameCarrier(old.definition, to, (text) => this.#changes.add(text));
+    const commands = changedMessages(old.definition, to).filter(({ family }) => family === "command");
+    const flows = old.definition.flows.filter(
+      ({ kind, ask }) => kind === "command" && commands.some(({ name }) => name === ask),
+    );
+    this.#doubtfulAnswers = new Set(flows.flatMap(({ answers, refusals }) => [...answers, ...refusals]));
   }
 
   run(records: readonly SnapshotRecord[], version: number): Carried {
@@ -208,8 +217,8 @@ class Carry {
   }
 
   #isOfDroppedJob(timer: string): boolean {
-    const workId = Number(/\d+$/.exec(timer)?.[0]);
-    return this.#droppedJobs.has(workId) && jobTimer(workId) === timer;
+    const workId = jobOfTimer(timer);
+    return workId !== undefined && this.#droppedJobs.has(workId);
   }
 
   #other(record: SnapshotRecord): readonly SnapshotRecord[] {
@@ -226,7 +235,8 @@ class Carry {
         // The record stays without its answer, so that a repetition is still not applied.
         const kept = record.type === "Key" ? "idempotency keys" : "commands of sessions";
         const lost = `${kept} lose their kept answers, so a repetition gets an error`;
-        return [{ ...record, result: record.result && this.#plain("result", record.result, lost) }];
+        const own = record.type === "Key" ? this.#key(record) : record;
+        return [{ ...own, result: record.result && this.#plain("result", record.result, lost) }];
       }
       case "ServerRequest": {
         // The numbers of a session's server requests have no gaps.
@@ -236,6 +246,18 @@ class Carry {
       default:
         return [record];
     }
+  }
+
+  /**
+   * A key knows its command only by a hash of the bytes, which another command may have now. The kept answer tells which commands it
+   * can be from. If one of them has changed, the key gets a hash that matches nothing.
+   */
+  #key(key: SnapshotRecord & { readonly type: "Key" }): SnapshotRecord & { readonly type: "Key" } {
+    if (this.#doubtfulAnswers.size === 0 || key.fingerprint === NO_COMMAND) return key;
+    const answer = key.result && this.#oldMessages.tryDecode("result", key.result)?.message.type;
+    if (answer !== undefined && !this.#doubtfulAnswers.has(answer)) return key;
+    this.#changes.add("idempotency keys may be those of a changed command, so a repetition gets an error");
+    return { ...key, fingerprint: NO_COMMAND };
   }
 
   #plain(family: "result" | "serverRequest", frame: Uint8Array, change: string): Uint8Array | undefined {
@@ -274,3 +296,5 @@ class Tally {
     return [...this.#found].map(([text, { count, example }]) => `${text} (${count})${example ? `; ${example}` : ""}`);
   }
 }
+
+const NO_COMMAND = 0;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, parse, resolve } from "node:path";
 import { type BuildFailure, build, formatMessages, stop } from "esbuild";
 import { textIfAny } from "./file-watch.ts";
@@ -53,4 +53,9 @@ export function possibleImports(modules: readonly string[]): readonly string[] {
     }
   }
   return [...found];
+}
+
+/** The imports that lead through a symbolic link. The compiler names only their targets, which stay the same when a link is changed. */
+export function linkedImports(modules: readonly string[]): readonly string[] {
+  return possibleImports(modules).filter((path) => existsSync(path) && realpathSync(path) !== path);
 }

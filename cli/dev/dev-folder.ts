@@ -8,7 +8,7 @@ const ROOT = ".hawser";
 
 /** The paths of all that `hawser dev` keeps in a project. They are absolute, because a program may change its working directory. */
 export const devFolder: Readonly<
-  Record<"root" | "data" | "carried" | "uncarried" | "previous" | "unseeded" | "tsconfig" | "token", string>
+  Record<"root" | "data" | "carried" | "uncarried" | "unseeded" | "tsconfig" | "token", string>
 > = {
   root: resolve(ROOT),
   data: resolve(ROOT, "data"),
@@ -16,8 +16,6 @@ export const devFolder: Readonly<
   carried: resolve(ROOT, "data-carried"),
   /** The store as it was, until a server has started on the copy. */
   uncarried: resolve(ROOT, "data-uncarried"),
-  /** The store before the last change of the schema that has changed or dropped a value. */
-  previous: resolve(ROOT, "previous"),
   /** An empty file that is there from the creation of a store until its seed is in it. */
   unseeded: resolve(ROOT, "unseeded"),
   tsconfig: resolve(ROOT, "tsconfig.json"),

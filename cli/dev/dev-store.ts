@@ -15,12 +15,24 @@ import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { loaderOf } from "./load-program.ts";
+import { keepAsPrevious, type Previous } from "./previous-stores.ts";
 import { type Program, storedProgram, storeProgram } from "./program.ts";
+import { type ChangedMessage, changedMessages } from "./schema-changes.ts";
+import { type Stalled, stalledIn, versionIn } from "./snapshot-facts.ts";
 
 /** What a store needs before a program can start on it. */
 export type Preparation =
   | { readonly type: "needsReplay" }
-  | ({ readonly type: "refused" | "ready" } & Pick<Carried, "changes" | "misfits">);
+  | { readonly type: "refused"; readonly misfits: readonly string[] }
+  /** The store has run `version` of the service, and the program has only an older one. */
+  | { readonly type: "tooNew"; readonly version: number }
+  | Ready;
+
+export interface Ready extends Pick<Carried, "changes" | "misfits"> {
+  readonly type: "ready";
+  readonly changedMessages: readonly ChangedMessage[];
+  readonly stalled: Stalled;
+}
 
 /**
  * Prepares the store for a program. A changed schema gets a new store with the same indexes, so clients find their sessions and the
@@ -34,34 +46,39 @@ export async function prepareStore(
   const { data, carried: copy, uncarried } = devFolder;
   undoCarry();
   const former = storedProgram(data);
-  const ready = { type: "ready", changes: [], misfits: [] } as const;
-  if (isDeepStrictEqual(former, program)) return ready;
   const from = former && service && (await changedDefinition(former, program, service.definition));
   const stored = former && (await readStore(from !== undefined));
+  // The same program needs the replay too, because the last entry may be the one that has ended it.
   if (stored?.lastChange !== undefined) return { type: "needsReplay" };
+  const version = versionIn(stored?.records ?? []);
+  if (service !== undefined && version > service.version) return { type: "tooNew", version };
+  const ready = {
+    type: "ready",
+    changedMessages: from && service ? changedMessages(from, service.definition) : [],
+  } as const;
   if (from === undefined || service === undefined || !stored?.records.length) {
     mkdirSync(data, { recursive: true });
-    storeProgram(data, program);
-    return ready;
+    if (!isDeepStrictEqual(former, program)) storeProgram(data, program);
+    return { ...ready, changes: [], misfits: [], stalled: stalledIn(stored?.records ?? []) };
   }
   const { records, changes, misfits } = await carrySnapshot(stored.records, from, service);
-  if (misfits.length > 0 && !acceptsLoss) return { type: "refused", changes, misfits };
+  if (misfits.length > 0 && !acceptsLoss) return { type: "refused", misfits };
   await writeStore(copy, records, stored.tail);
   storeProgram(copy, program);
   renameSync(data, uncarried);
   renameSync(copy, data);
-  return { type: "ready", changes, misfits };
+  return { ...ready, changes, misfits, stalled: stalledIn(records) };
 }
 
-/** Ends a carry when the server serves. `keepsPrevious`: whether the store from before stays for the user to look at. */
-export function keepStore(keepsPrevious: boolean): void {
-  const { uncarried, previous, carried } = devFolder;
-  if (!existsSync(uncarried)) return;
+/** Ends a carry when the server serves. The store from before stays if the carry has made `changes`. */
+export function keepStore(changes: readonly string[]): Previous | undefined {
+  const { uncarried, root, carried } = devFolder;
+  if (!existsSync(uncarried)) return undefined;
+  if (changes.length > 0) return keepAsPrevious(uncarried, root, changes);
   // The rename comes first, because a kill must not leave half of a store that the next start would put back.
   renameSync(uncarried, carried);
-  if (keepsPrevious) remove(previous);
-  if (keepsPrevious) renameSync(carried, previous);
-  else remove(carried);
+  remove(carried);
+  return undefined;
 }
 
 /** Puts the store back if no server has started on its copy. */
@@ -95,15 +112,15 @@ async function changedDefinition(
   return isDeepStrictEqual(from?.catalog, own.catalog) ? undefined : from;
 }
 
-async function readStore(needsRecords: boolean) {
+async function readStore(needsRows: boolean) {
   if (!existsSync(`${devFolder.data}/${dataFile}`)) return undefined;
   const source = await openDirectorySource(devFolder.data);
   try {
     const { index = 0, chunks } = source.snapshot ?? {};
     const records: SnapshotRecord[] = [];
     for await (const record of chunks === undefined ? [] : readSnapshot(chunks(), index)) {
+      if (!needsRows && record.type === "State") break;
       records.push(record);
-      if (!needsRecords) break;
     }
     // The engine of a carried store counts from 1, and its snapshot names the index that the service has.
     const base = records[0]?.type === "Start" ? records[0].appliedIndex - index : 0;

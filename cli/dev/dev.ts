@@ -15,7 +15,7 @@ generates what the scripts generate and generate:NAME there generate. The data i
 Options:
   --seed PATH     fills a new store from TABLE.jsonl, as hawser rows prints it, or from a folder of such files; can be repeated
   --reset         begins with a new store
-  --accept-loss   leaves out the rows, timers and jobs that a changed schema cannot hold, instead of refusing the change
+  --accept-loss   at the first start, leaves out the rows, timers and jobs that a changed schema cannot hold
   --inspect       lets a debugger attach to the server at 127.0.0.1:9229
 
 Example:

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 
 /**
  * Notices saves by looking at a list of files again and again. Events of the system would be a little faster, but they do not
@@ -7,6 +7,7 @@ import { readFileSync, statSync } from "node:fs";
 export class FileWatch {
   readonly #onSave: () => void;
   #stamps = new Map<string, string>();
+  #required: readonly string[] = [];
   #isUnsettled = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -27,6 +28,11 @@ export class FileWatch {
     this.#stamps = new Map([...paths].map((path) => [path, this.#stamps.get(path) ?? stampBefore(path)]));
   }
 
+  /** Replaces the list of the files that a build writes. Only their removal counts as a save. */
+  require(paths: readonly string[]): void {
+    this.#required = paths.filter((path) => existsSync(path));
+  }
+
   close(): void {
     clearTimeout(this.#timer);
   }
@@ -34,7 +40,9 @@ export class FileWatch {
   /** A save counts when one more look finds no change, because editors write in several steps, and formatters follow them. */
   #poll(): void {
     const began = performance.now();
-    let hasChanged = false;
+    const { length } = this.#required;
+    this.require(this.#required);
+    let hasChanged = this.#required.length < length;
     for (const [path, before] of this.#stamps) {
       const stamp = stampOf(path);
       if (stamp !== before) this.#stamps.set(path, stamp);

@@ -1,14 +1,24 @@
 import type { JsonRecordShape, JsonShape, JsonShapes } from "../../runtime/wire/index.ts";
 
+/** A field of the new schema, with what its JSON shape does not say. */
+export type FitField = JsonRecordShape["fields"][number] & {
+  readonly formerName?: string | undefined;
+  example?(): unknown;
+};
+
 /** What `fitted` has done to a value. A path names a field, such as `address.zip`. */
 export interface FitListener {
   dropped(path: string): void;
-  filled(path: string, value: unknown): void;
+  renamed(formerPath: string, path: string): void;
+  filled(path: string, value: unknown, field: FitField): void;
+  /** Whether the constraints of a new field refuse the empty value of its type. */
+  needsExample(field: FitField): boolean;
 }
 
 /**
  * Gives the JSON of a value the fields of another shape, by their names. A new field stays absent if it is optional or has a
- * default, and otherwise gets the empty value of its type. Whatever else does not fit stays, so that the reader of JSON names it.
+ * default, and otherwise gets the empty value of its type, or else its example. Whatever else does not fit stays, so that the reader of
+ * JSON names it.
  */
 export function fitted(json: unknown, shape: JsonShape, shapes: JsonShapes, listener: FitListener, path = ""): unknown {
   const inner = (value: unknown, own: JsonShape | undefined, step = "") =>
@@ -44,21 +54,27 @@ export function fitted(json: unknown, shape: JsonShape, shapes: JsonShapes, list
 
 function fittedRecord(
   json: Readonly<Record<string, unknown>>,
-  { fields }: JsonRecordShape,
+  { fields }: { readonly fields: readonly FitField[] },
   shapes: JsonShapes,
   listener: FitListener,
   path: string,
 ): object {
   const pathOf = (name: string) => (path === "" ? name : `${path}.${name}`);
   for (const name of Object.keys(json))
-    if (!fields.some((field) => field.name === name)) listener.dropped(pathOf(name));
+    if (!fields.some((field) => field.name === name || field.formerName === name)) listener.dropped(pathOf(name));
   return Object.fromEntries(
-    fields.flatMap(({ name, shape, isOptional, default: usual }) => {
-      if (Object.hasOwn(json, name)) return [[name, fitted(json[name], shape, shapes, listener, pathOf(name))]];
-      const empty = isOptional || usual !== undefined ? undefined : emptyOf(shape, shapes);
-      if (empty === undefined) return [];
-      listener.filled(pathOf(name), empty);
-      return [[name, empty]];
+    fields.flatMap((field) => {
+      const { name, formerName = name, shape, isOptional, default: usual } = field;
+      if (Object.hasOwn(json, formerName)) {
+        if (formerName !== name) listener.renamed(pathOf(formerName), pathOf(name));
+        return [[name, fitted(json[formerName], shape, shapes, listener, pathOf(name))]];
+      }
+      if (isOptional || usual !== undefined) return [];
+      const empty = listener.needsExample(field) ? undefined : emptyOf(shape, shapes);
+      const value = empty === undefined ? field.example?.() : empty;
+      if (value === undefined) return [];
+      listener.filled(pathOf(name), value, field);
+      return [[name, value]];
     }),
   );
 }

@@ -8,7 +8,7 @@ import { CommandError, type CommandOutput, onlySchema, parseOptions } from "../c
 import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "../generate.ts";
 import { readTextFile } from "../schema-file.ts";
 import { stampOf } from "./file-watch.ts";
-import { generateArguments } from "./script-commands.ts";
+import { generateArguments, generatingScripts } from "./script-commands.ts";
 
 /** Checks the schemas of a project and generates their outputs, unless nothing has changed since the last time. */
 export class Generator {
@@ -53,9 +53,8 @@ export class Generator {
 
 /** The scripts are the one place where a project says what it generates. */
 function tasksOf(scripts: Readonly<Record<string, unknown>>): readonly GenerateTask[] {
-  const tasks = Object.entries(scripts).flatMap(([name, script]) => {
-    if (name !== "generate" && !name.startsWith("generate:")) return [];
-    const commands = generateArguments(String(script));
+  const tasks = generatingScripts(scripts).flatMap((name) => {
+    const commands = generateArguments(String(scripts[name]));
     if (commands === undefined)
       throw new CommandError(`the script ${name} needs a shell for the arguments of hawser generate: write them out`);
     return commands.flatMap((args) => {
@@ -66,7 +65,7 @@ function tasksOf(scripts: Readonly<Record<string, unknown>>): readonly GenerateT
   });
   if (tasks.length > 0) return tasks;
   throw new CommandError(
-    'package.json needs a script such as "generate": "hawser generate schema.yaml --out src/generated"',
+    'package.json needs a script generate that calls hawser generate, such as "generate": "hawser generate schema.yaml --out src/generated"',
   );
 }
 

@@ -28,7 +28,16 @@ export type LoopEffect =
   | { readonly type: "ready" }
   | { readonly type: "exit" };
 
-export type News = "keepsOld" | "waits" | "goesBack" | "isBack" | "crashed" | "hangs" | "replays" | "cannotReplay";
+export type News =
+  | "keepsOld"
+  | "waits"
+  | "goesBack"
+  | "isBack"
+  | "crashed"
+  | "crashesOften"
+  | "hangs"
+  | "replays"
+  | "cannotReplay";
 
 interface Running {
   readonly process: number;
@@ -79,6 +88,11 @@ export class LoopCore {
     if (owner?.stage !== "starting" && owner?.stage !== "stopping") return undefined;
     const isAwaited = owner.purpose !== "serve" || owner.stage === "stopping" || this.#next !== undefined;
     return isAwaited || this.#isQuitting ? owner.heardAt + SILENCE_MAX_MS : undefined;
+  }
+
+  /** Whether no server has served yet. `--accept-loss` covers only that start, or a later typo would drop data. */
+  get isFirstStart(): boolean {
+    return this.#good === undefined;
   }
 
   /** Whether a process has this program, or may get it again. */
@@ -162,7 +176,7 @@ export class LoopCore {
 
   #crashed(): void {
     this.#crashes = [...this.#crashes.filter((at) => at > this.#now - CRASH_WINDOW_MS), this.#now];
-    if (this.#good === undefined || this.#crashes.length >= CRASHES_MAX) this.#say("waits");
+    if (this.#good === undefined || this.#crashes.length >= CRASHES_MAX) this.#say("crashesOften");
     else {
       this.#say("crashed");
       this.#launchNext(this.#good, true);
@@ -242,5 +256,5 @@ export class LoopCore {
 
 /** A process gives a sign of life each second. One that is silent for this long is taken to be in an endless loop. */
 export const SILENCE_MAX_MS = 8_000;
-const CRASHES_MAX = 3;
+export const CRASHES_MAX = 3;
 const CRASH_WINDOW_MS = 60_000;

@@ -132,9 +132,11 @@ class Loop {
   }
 
   #perform(effect: LoopEffect): void {
+    const acceptsLoss = this.#options.acceptsLoss && this.#core.isFirstStart;
     if (effect.type === "build") this.#build().catch(this.#fail);
     else if (effect.type === "launch") this.#launch(effect.process, effect.program);
-    else if (effect.type === "start") this.#tell(effect.process, { type: "start", purpose: effect.purpose });
+    else if (effect.type === "start")
+      this.#tell(effect.process, { type: "start", purpose: effect.purpose, acceptsLoss });
     else if (effect.type === "stop") this.#tell(effect.process, { type: "stop" });
     else if (effect.type === "kill") this.#processes.get(effect.process)?.kill("SIGKILL");
     else if (effect.type === "say") this.#reporter.say(effect.news);
@@ -148,6 +150,7 @@ class Loop {
     const program = await this.#builder.build();
     const seeds = existsSync(devFolder.unseeded) ? this.#options.seeds : [];
     this.#watch.watch([...this.#builder.inputs, ...seeds, ...seedFilesIfAny(seeds)], began);
+    this.#watch.require(this.#builder.outputs);
     this.#step({ type: "built", program: program && this.#idOf(program) });
   }
 
@@ -175,14 +178,15 @@ class Loop {
     this.#spare = undefined;
     this.#processes.set(id, child);
     child.on("message", (news: ServerNews) => this.#hear(id, news));
-    child.once("exit", (_, signal) => {
+    child.once("exit", (code, signal) => {
       this.#processes.delete(id);
+      this.#reporter.ended(code);
       if (signal !== null && !child.killed && signal !== "SIGINT") this.#output.printError(`The server got ${signal}.`);
       this.#step({ type: "ended", process: id });
     });
-    const { args, acceptsLoss, inspect } = this.#options;
+    const { args, inspect } = this.#options;
     if (program === undefined) child.kill("SIGKILL");
-    else this.#tell(id, { type: "load", program, args, token: this.#token, acceptsLoss, inspect });
+    else this.#tell(id, { type: "load", program, args, token: this.#token, inspect });
   }
 
   #hear(process: number, news: ServerNews): void {

@@ -1,7 +1,8 @@
 import { relative } from "node:path";
 import type { CommandOutput } from "../command.ts";
 import { devFolder } from "./dev-folder.ts";
-import { type News, SILENCE_MAX_MS } from "./loop-core.ts";
+import type { Ready } from "./dev-store.ts";
+import { CRASHES_MAX, type News, SILENCE_MAX_MS } from "./loop-core.ts";
 import type { ServerNews, Serving } from "./server-messages.ts";
 
 /** Words what happens in the loop. It says each lasting fact once. */
@@ -11,8 +12,9 @@ export class Reporter {
   readonly #said = new Set<string>();
   #savedAt = 0;
   #serving: Serving | undefined;
-  /** What a carry has changed. It counts only if the server then serves. */
-  #carried: readonly string[] = [];
+  /** What the preparation of the store has found. It counts only if the server then serves. */
+  #prepared: Ready | undefined;
+  #exitCode: number | null = null;
 
   constructor(output: CommandOutput, tokenOptions: readonly string[]) {
     this.#output = output;
@@ -23,23 +25,56 @@ export class Reporter {
     this.#savedAt = performance.now();
   }
 
+  /** A process has ended. A signal leaves no code. */
+  ended(exitCode: number | null): void {
+    this.#exitCode = exitCode;
+  }
+
   say(news: News): void {
-    this.#output.printError(TEXTS[news]);
+    const code = this.#exitCode === null ? "" : ` with the exit code ${this.#exitCode}`;
+    this.#output.printError(TEXTS[news].replace("{code}", code));
   }
 
   hear(news: ServerNews): void {
-    const { print, printError } = this.#output;
+    const { printError } = this.#output;
     if (news.type === "loaded" && news.ignored.length > 0) this.#once(`hawser dev ignores ${news.ignored.join(", ")}.`);
     else if (news.type === "refusesEntry")
       printError(`Entry ${news.index} of the log ends that code, and is left out.`);
     else if (news.type === "refused")
       printError(list("The stored data does not fit the schema:", news.misfits, ADVICE));
-    else if (news.type === "ready")
-      this.#carried = [...news.changes, ...news.misfits.map((text) => `left out: ${text}`)];
+    else if (news.type === "tooNew")
+      printError(
+        `The store has run version ${news.version}, which this code lacks. Put that version back, or start hawser dev with --reset.`,
+      );
+    else if (news.type === "ready") this.#prepared = news;
+    else if (news.type === "needsReplay") this.#prepared = undefined;
     else if (news.type === "serving") {
-      const previous = `${relative(".", devFolder.previous)} has the store as it was.`;
-      if (this.#carried.length > 0) print(list("The stored data has followed the schema:", this.#carried, previous));
-      [this.#serving, this.#carried] = [news, []];
+      if (this.#prepared !== undefined) this.#served(this.#prepared, news);
+      [this.#serving, this.#prepared] = [news, undefined];
+    }
+  }
+
+  #served({ changes, misfits, changedMessages, stalled }: Ready, { previous, adminAddress }: Serving): void {
+    const { print, printError } = this.#output;
+    if (previous !== undefined) {
+      const carried = [...changes, ...misfits.map((text) => `left out: ${text}`)];
+      const kept = `${relative(".", previous.store)} has the store as it was.`;
+      print(list("The stored data has followed the schema:", carried, kept));
+      for (const { field, store } of previous.earlier)
+        print(`${relative(".", store)} has the former values of ${field}.`);
+    }
+    if (changedMessages.length > 0) {
+      const names = changedMessages.map(({ family, name }) => `${family} ${name}`);
+      printError(list("These messages now mean something else to clients and workers that still run:", names, RESTART));
+    }
+    const access = [adminAddress ?? "URL", ...this.#tokenOptions].join(" ");
+    for (const [noun, command, names] of [
+      ["timers", "timers", stalled.timers],
+      ["jobs", "work", stalled.jobs.map(String)],
+    ] as const) {
+      const retry = `When the handlers are mended, run: hawser ${command} ${access} --retry --failed`;
+      if (names.length > 0)
+        printError(list(`These ${noun} stay failed, because their handlers have ended the server:`, names, retry));
     }
   }
 
@@ -70,14 +105,16 @@ function list(head: string, items: readonly string[], tail: string): string {
 }
 
 const ADVICE =
-  "Change the schema, for example by making a new field optional. Or start hawser dev with --accept-loss, which leaves this data out, or with --reset.";
+  "Change the schema, for example by making a new field optional. Or start hawser dev again with --accept-loss, which leaves this data out, or with --reset.";
+const RESTART = "Start those programs again. Until then their calls and watches can be misread without an error.";
 
 const TEXTS: Readonly<Record<News, string>> = {
   keepsOld: "The last good server keeps running.",
   waits: "No server runs. The next save tries again.",
   goesBack: "The new server did not start, so the last good one starts again.",
   isBack: "The last good server runs again.",
-  crashed: "The server has ended, and starts again.",
+  crashed: "The server has ended{code}, and starts again.",
+  crashesOften: `The server has ended{code}. After ${CRASHES_MAX} ends in a minute it waits for the next save.`,
   hangs: `The server has been silent for ${SILENCE_MAX_MS / 1_000} s, and is killed.`,
   replays: "The store had no clean shutdown, so the code that has written it repeats its log first.",
   cannotReplay: "That code cannot repeat its log, so no server runs. hawser dev --reset begins with a new store.",

@@ -18,4 +18,14 @@ export function generateArguments(script: string): readonly (readonly string[])[
   return found.map((words) => words.map((word) => word.replace(QUOTED, (quoted) => quoted.slice(1, -1))));
 }
 
+/** The names of the scripts `generate` and `generate:NAME`, and of those that they run through a package manager. */
+export function generatingScripts(scripts: Readonly<Record<string, unknown>>): readonly string[] {
+  const names = new Set(Object.keys(scripts).filter((name) => name === "generate" || name.startsWith("generate:")));
+  for (const name of names)
+    for (const [, other = ""] of String(scripts[name]).matchAll(RUN))
+      if (Object.hasOwn(scripts, other)) names.add(other);
+  return [...names];
+}
+
+const RUN = /\b(?:npm|pnpm|yarn|bun) +(?:(?:run|run-script|-\S+) +)*([^\s&|;]+)/g;
 const QUOTED = /"[^"]*"|'[^']*'/g;

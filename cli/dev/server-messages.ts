@@ -1,9 +1,13 @@
 import type { Preparation } from "./dev-store.ts";
 import type { Purpose } from "./loop-core.ts";
+import type { Previous } from "./previous-stores.ts";
 import type { Program } from "./program.ts";
 
 /** What `hawser dev` tells a process of its own. */
-export type ServerOrder = LoadOrder | { readonly type: "start"; readonly purpose: Purpose } | { readonly type: "stop" };
+export type ServerOrder =
+  | LoadOrder
+  | { readonly type: "start"; readonly purpose: Purpose; readonly acceptsLoss: boolean }
+  | { readonly type: "stop" };
 
 export interface LoadOrder {
   readonly type: "load";
@@ -11,7 +15,6 @@ export interface LoadOrder {
   readonly args: readonly string[];
   /** The operator's token for the admin endpoint. */
   readonly token: string;
-  readonly acceptsLoss: boolean;
   readonly inspect: boolean;
 }
 
@@ -29,4 +32,5 @@ export interface Serving {
   readonly address: string;
   readonly httpAddress: string | undefined;
   readonly adminAddress: string | undefined;
+  readonly previous: Previous | undefined;
 }

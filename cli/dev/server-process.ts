@@ -2,6 +2,8 @@
  * The process in which `hawser dev` runs a program. It loads hawser before it is needed, then takes a program, and holds it in
  * `runService` until the former server has stopped.
  */
+import type { ChildProcess } from "node:child_process";
+import { subscribe } from "node:diagnostics_channel";
 import { on } from "node:events";
 import { register } from "node:module";
 import { resolve } from "node:path";
@@ -24,14 +26,15 @@ import type { LoadOrder, ServerNews, ServerOrder } from "./server-messages.ts";
 const orders = on(process, "message");
 const tell = (news: ServerNews): unknown => process.connected && process.send?.(news, undefined, {}, () => {});
 let stage: "waiting" | "serving" | "stopping" = "waiting";
-let keepsPrevious = false;
+let changes: readonly string[] = [];
 
 register(besideThis("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
 process.on("disconnect", stop).on("message", (order: ServerOrder) => order.type === "stop" && stop());
 setInterval(() => tell({ type: "alive" }), 1_000).unref();
+endChildrenAtExit();
 // A missing package is reported by the start of the server.
 await loadLmdb(devFolder.data).catch(() => {});
-await run((await nextOrder("load")) as LoadOrder);
+await run(await nextOrder("load"));
 
 async function run(order: LoadOrder): Promise<void> {
   const { program, args } = order;
@@ -40,8 +43,7 @@ async function run(order: LoadOrder): Promise<void> {
     serves({ server, httpAddress, adminAddress }) {
       stage = "serving";
       for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => (stage = "stopping"));
-      keepStore(keepsPrevious);
-      tell({ type: "serving", address: server.address, httpAddress, adminAddress });
+      tell({ type: "serving", address: server.address, httpAddress, adminAddress, previous: keepStore(changes) });
     },
   };
   process.argv = [process.execPath, resolve(program.entry), ...args];
@@ -62,16 +64,16 @@ async function prepare(order: LoadOrder, options: ProgramOptions, settings: Sett
   const service = "definition" in stateMachine ? (stateMachine as unknown as CarryTarget) : undefined;
   for (;;) {
     const start = await nextOrder("start");
-    if (start.type === "start" && start.purpose !== "serve") {
+    if (start.purpose !== "serve") {
       await useNoAddress(settings, start.purpose === "replayButLast");
       return options;
     }
-    const preparation = await prepareStore(order.program, service, order.acceptsLoss);
+    const preparation = await prepareStore(order.program, service, start.acceptsLoss);
     tell(preparation);
     if (preparation.type === "needsReplay") continue;
-    if (preparation.type === "refused")
+    if (preparation.type !== "ready")
       return new Promise(() => process.send?.({ type: "alive" }, () => process.exit(2)));
-    keepsPrevious = preparation.changes.length + preparation.misfits.length > 0;
+    changes = [...preparation.changes, ...preparation.misfits];
     if (order.inspect) (await import("node:inspector")).open();
     return {
       ...options,
@@ -113,11 +115,23 @@ async function useNoAddress(settings: Settings, refusesLast: boolean): Promise<v
   });
 }
 
-async function nextOrder(type: ServerOrder["type"]): Promise<ServerOrder> {
+async function nextOrder<Type extends ServerOrder["type"]>(type: Type): Promise<ServerOrder & { readonly type: Type }> {
   for (;;) {
     const [order] = (await orders.next()).value as [ServerOrder];
-    if (order.type === type) return order;
+    if (order.type === type) return order as ServerOrder & { readonly type: Type };
   }
+}
+
+/** Otherwise each restart would leave the processes that the program has spawned. */
+function endChildrenAtExit(): void {
+  const children = new Set<ChildProcess>();
+  subscribe("child_process", (message) => {
+    const child = (message as { readonly process: ChildProcess }).process;
+    children.add(child.once("close", () => children.delete(child)));
+  });
+  process.on("exit", () => {
+    for (const child of children) if (child.pid !== undefined) child.kill();
+  });
 }
 
 /** Windows has no signal for a clean shutdown, so this calls the handlers itself. A second call would end the shutdown. */

@@ -1,18 +1,25 @@
 import { replay } from "hawser/testing";
 import { expect, test } from "vitest";
 import { carrySnapshot } from "../../cli/dev/carry-snapshot.ts";
+import { changedMessages } from "../../cli/dev/schema-changes.ts";
+import { stalledIn } from "../../cli/dev/snapshot-facts.ts";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import { readSnapshotChunk } from "../../runtime/engine/log-reading.ts";
 import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
 import { snapshotChunks, viewOf } from "../../runtime/server/snapshot.ts";
+import { NEVER } from "../../runtime/service/system/failures.ts";
+import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
 import { build, clubOf, count, mail, type Own, runner, START, schemaOf } from "../support/club.ts";
 
 /** Stores data with one schema, carries it to an edited one, and starts the new code on the result. */
-const SCHEMA = schemaOf(1);
+const SCHEMA = schemaOf(1).replace("function., fields: { n: N }", "function., fields: { n: N, up: N?, down: N? }");
 const built = await build(SCHEMA);
 const USER = "struct: { id: N, mail: Text }";
 const MAIL = "fields: { to: Text, from: Text? }";
+
+/** The number in the command that has the key. */
+let first = 0;
 
 /** A store with rows, a timer, a timer that repeats, a failed job with another one in its line, a waiting job and a key. */
 const stored = await (async () => {
@@ -22,7 +29,10 @@ const stored = await (async () => {
     expectedErrors: /./,
   });
   const session = await machine.session();
-  await runner((command) => session.submit(command, { idempotencyKey: "once" }))(({ tables, timers, work }) => {
+  await runner((command) => {
+    first = command.n;
+    return session.submit(command, { idempotencyKey: "once" });
+  })(({ tables, timers, work }) => {
     for (const id of [1, 300]) tables.users.put({ id, mail: "ann@example.com" });
     tables.counts.put(count(1, { paid: 500, mail: "a" }));
     timers.tick.set(1, START + 1_000);
@@ -36,9 +46,15 @@ const stored = await (async () => {
   return records;
 })();
 
-async function carry(edits: readonly (readonly [string, string])[], own: Own = {}) {
+type Edits = readonly (readonly [string, string])[];
+
+function edited(edits: Edits) {
   for (const [old] of edits) expect(SCHEMA).toContain(old);
-  const next = await build(edits.reduce((text, [old, now]) => text.replaceAll(old, () => now), SCHEMA));
+  return build(edits.reduce((text, [old, now]) => text.replaceAll(old, () => now), SCHEMA));
+}
+
+async function carry(edits: Edits, own: Own = {}) {
+  const next = await edited(edits);
   const { records, changes, misfits } = await carrySnapshot(stored, built.definition, clubOf(next, own));
   async function* chunks() {
     yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 2);
@@ -49,7 +65,7 @@ async function carry(edits: readonly (readonly [string, string])[], own: Own = {
   const session = await machine.session().then(() => machine.session());
   const run = runner((command) => session.submit(command));
   const rows = (table: string) => run(({ tables }) => tables[table as "users"].range());
-  return { changes, misfits, records, machine, session, run, rows };
+  return { next, changes, misfits, records, machine, session, run, rows };
 }
 
 test("fields are found by their names, and new ones are absent or get an empty value", async () => {
@@ -84,6 +100,7 @@ test("a renamed field, table or job keeps its data, and tables that swap their t
     },
   );
   expect(await renamed.rows("counts")).toMatchObject([{ spent: 500 }]);
+  expect(changedMessages(built.definition, renamed.next.definition)).toEqual([]);
   expect(await renamed.rows("people")).toHaveLength(2);
   expect((await renamed.session.takeWork("Letter"))?.piece).toEqual({ type: "Letter", to: "waiting" });
   expect(renamed.changes).toEqual([
@@ -99,6 +116,64 @@ test("a renamed field, table or job keeps its data, and tables that swap their t
     2,
     1,
     [],
+  ]);
+});
+
+test("a field that is renamed beside new ones keeps its values, unless several new fields have its type", async () => {
+  const { changes, rows } = await carry([
+    ["  Text:", "  Name: { type: string<u32>, example: a, doc: A name. }\n  Text:"],
+    [USER, "struct: { id: N, name: Name, address: Text, note: Text? }"],
+    ["paid: N, owed: N", "left: N, right: N, owed: N"],
+  ]);
+  expect(await rows("users")).toEqual([1, 300].map((id) => ({ id, name: "", address: "ann@example.com" })));
+  expect(changes).toEqual([
+    'rows of users get "" in the field name (2)',
+    "rows of users keep the values of mail as address (2)",
+    "rows of counts lose the field paid (1)",
+    "rows of counts get 0 in the field left (1)",
+    "rows of counts get 0 in the field right (1)",
+  ]);
+});
+
+test("a new field gets its example only if it cannot be empty", async () => {
+  const code = "code: { type: uuid, example: 0191b2c4-7a00-7000-8000-000000000001, doc: A code. }";
+  const { misfits, rows } = await carry([
+    ["  Text:", "  Name: { type: string<u8>, length: 1.., example: Ann, doc: A name. }\n  Text:"],
+    [USER, `struct: { id: N, mail: Text, name: Name, age: N, rank: { type: N, range: 3.., example: 4 }, ${code} }`],
+  ]);
+  expect(misfits).toEqual([]);
+  const filled = { name: "Ann", age: 0, rank: 4, code: "0191b2c4-7a00-7000-8000-000000000001" };
+  expect(await rows("users")).toMatchObject([filled, filled]);
+});
+
+test("messages whose bytes get another meaning are named", async () => {
+  const next = await edited([
+    ["up: N?, down: N?", "down: N?, up: N?"],
+    ["Done: { tag: 1", "Done: { tag: 2"],
+    ["Refused: { tag: 2", "Refused: { tag: 1"],
+    ["number., fields: { n: N }", "number., fields: { n: N, more: N }"],
+    ["fields: { table: Text }", "fields: { name: Text }"],
+  ]);
+  expect(changedMessages(built.definition, next.definition).map(({ family, name }) => `${family} ${name}`)).toEqual([
+    "command Run",
+    "result Done",
+    "result Refused",
+    "queryResult Seen",
+  ]);
+});
+
+test("a key answers its command again, but not another one that has got the same bytes", async () => {
+  const repeat = async (edit: readonly [string, string]) => {
+    const { session, changes } = await carry([edit]);
+    const answer = await session
+      .submit({ type: "Run", n: first }, { idempotencyKey: "once" })
+      .catch(({ code }) => code);
+    return [answer, changes];
+  };
+  expect(await repeat(["up: N?", "yes: N?"])).toEqual([{ type: "Done" }, []]);
+  expect(await repeat(["up: N?, down: N?", "down: N?, up: N?"])).toEqual([
+    "ERR_IDEMPOTENCY_KEY_REUSED",
+    ["idempotency keys may be those of a changed command, so a repetition gets an error (1)"],
   ]);
 });
 
@@ -172,4 +247,9 @@ test("a job that does not fit takes its line with it", async () => {
     "jobs wait in the line of a job that is dropped (1)",
   ]);
   expect((await session.takeWork("Mail"))?.piece).toEqual({ type: "Mail", to: "waiting" });
+});
+
+test("only the timers and jobs that wait for an operator count as stalled", () => {
+  const timers = ['["tick",7]', "session 7", jobTimer(7)].map((name) => ({ type: "Timer", name, at: NEVER }) as const);
+  expect(stalledIn([...stored, ...timers])).toEqual({ timers: ['["tick",7]', "session 7"], jobs: [7] });
 });

@@ -60,6 +60,7 @@ test("a client and its watch go on while handlers and rows change, and errors le
     .toBe('{"count":7,"item":"plums"}\n');
   await expect.poll(() => listed(project, "work").catch(String)).toContain('{"type":"Fetch","count":3,"item":"figs"}');
   await dev.prints(READY);
+  await expect.poll(() => dev.printed).toContain("that still run:\n  work Fetch\nStart those programs again.");
   await client.submit({ type: "Add", item: "plums", count: 1 });
   await expect.poll(() => seen.at(-1)).toBe(108);
   expect(client.sessionId).toBe(sessionId);
@@ -121,8 +122,14 @@ test("data that does not fit is named and kept, until the user accepts its loss"
   const second = project.dev(["--accept-loss"]);
   expect(await second.prints(READY)).toContain("left out: rows of shelves do not fit (1)");
   expect([await read(project, "apples"), await read(project, "plums")]).toEqual([0, 5]);
-  const previous = await runHawser(["rows", project.path(".hawser/previous"), "shelves", "apples"]);
+  const previous = await runHawser(["rows", project.path(".hawser/previous-1"), "shelves", "apples"]);
   expect(previous.stdout).toBe('{"item":"apples","count":500}\n');
+
+  const fitting = project.read("schema.yaml");
+  project.edit("schema.yaml", small("u8"), '{ type: u8, range: 6.., example: 6, doc: "How many." }');
+  expect(await second.prints("The last good server runs again.")).toContain("The stored data does not fit");
+  project.save("schema.yaml", fitting);
+  await second.prints(READY);
 
   // The server fails only after the rows were carried, so the store from before comes back.
   project.edit("src/server.ts", "(), api }", '(), api, defaults: { logFormatMax: "9" } }');
@@ -174,6 +181,53 @@ test("answered commands survive a crash, an endless loop and a kill of the comma
   await hangs();
   second.child.kill("SIGKILL");
   await second.closed;
+});
+
+test("the server comes back after handlers that end it, and the command says what is left to do", async () => {
+  const project = await DevProject.create();
+  const TIMER = "const reservation = reservations.get(id);";
+  project.edit(HANDLERS, ADD, `${ADD} if (item === "exit") process.exit(3);`);
+  project.edit(HANDLERS, TIMER, `${TIMER} if (id) Promise.reject(new Error("late"));`);
+  project.edit(HANDLERS, "60_000", "300");
+  // The output closes only when this child has ended.
+  const child = 'spawn(process.execPath, ["-e", "setTimeout(() => {}, 600_000)"], { stdio: "inherit" });';
+  project.edit(
+    "src/server.ts",
+    "await runService",
+    `import { spawn } from "node:child_process";\n${child}\nawait runService`,
+  );
+  const dev = project.dev();
+  await dev.prints(READY);
+  await add(project, "apples", 5);
+  await add(project, "exit", 1).catch(() => {});
+  expect(await dev.prints("The last good server runs again.")).toContain("ended with the exit code 3, and starts");
+  await project.call("commands/Reserve", { item: "apples", count: 2 }).catch(() => {});
+  await dev.prints("The last good server runs again.");
+  project.edit(HANDLERS, 'if (id) Promise.reject(new Error("late"));', "");
+  await dev.prints(READY);
+  await expect
+    .poll(() => dev.printed.match(/\n {2}\["reservationEnds",\d+\]\n.*hawser timers .* --retry --failed\n/g))
+    .toHaveLength(2);
+  expect(await read(project, "apples")).toBe(3);
+  await listed(project, "timers", "--retry", "--failed");
+  await expect.poll(() => read(project, "apples")).toBe(5);
+
+  rmSync(project.path("src/generated"), { recursive: true });
+  await dev.prints(READY);
+  expect(existsSync(project.path("src/generated/service.ts"))).toBe(true);
+
+  const schema = project.read("schema.yaml");
+  project.edit(
+    "schema.yaml",
+    'release." }',
+    'release." }\n  2: { status: draft, packing: byte, doc: "The next one." }',
+  );
+  await dev.prints(READY);
+  project.save("schema.yaml", schema);
+  expect(await dev.prints("The last good server runs again.")).toContain(
+    "The store has run version 2, which this code lacks. Put that version back, or start hawser dev with --reset.",
+  );
+  expect(await dev.pressCtrlC()).toBe(0);
 });
 
 test("the command uses no data but its own, and waits for a port that is taken", async () => {

@@ -6,13 +6,17 @@ import { LoopCore, type LoopEffect, type LoopEvent, SILENCE_MAX_MS } from "../..
 function conversation(...before: readonly string[]): (line: string, now?: number) => string {
   const core = new LoopCore();
   const step = (line: string, now = 0) => {
-    const [type, number] = line.split(" ");
-    const value = number === undefined ? undefined : Number(number);
-    const effects = core.step({ type, program: value, process: value } as LoopEvent, now);
+    const effects = core.step(eventOf(line), now);
     return effects.map((effect) => Object.values(effect).join(" ")).join(", ");
   };
   for (const line of before) step(line);
   return step;
+}
+
+function eventOf(line: string): LoopEvent {
+  const [type, number] = line.split(" ");
+  const value = number === undefined ? undefined : Number(number);
+  return { type, program: value, process: value } as LoopEvent;
 }
 
 /** Process 1 serves program 1. */
@@ -70,7 +74,37 @@ test("a server that crashes starts again, but not for ever", () => {
     step(`loaded ${process + 1}`);
     expect(step(`serving ${process + 1}`)).toBe("say isBack");
   }
-  expect(step("ended 3")).toBe("say waits");
+  expect(step("ended 3")).toBe("say crashesOften");
+});
+
+test("a server that a command has ended comes back without a save", () => {
+  const step = conversation(...SERVING, "ended 1", "loaded 2");
+  expect(step("needsReplay 2")).toBe("say replays, launch 3 stored");
+  for (const line of ["loaded 3", "ended 3"]) step(line);
+  expect(step("loaded 4")).toBe("start 4 replayButLast");
+  step("serving 4");
+  expect(step("ended 4")).toBe("start 2 serve");
+  expect(step("serving 2")).toBe("say isBack");
+});
+
+test("the first start lasts through a replay, and ends when a server serves", () => {
+  const core = new LoopCore();
+  const lines = [
+    "saved",
+    "built 1",
+    "loaded 1",
+    "needsReplay 1",
+    "loaded 2",
+    "serving 2",
+    "ended 2",
+    "serving 1",
+    "ended 1",
+  ];
+  const isFirst = lines.map((line) => {
+    core.step(eventOf(line), 0);
+    return core.isFirstStart;
+  });
+  expect(isFirst).toEqual([true, true, true, true, true, true, true, false, false]);
 });
 
 test("a silent server is killed only while it is waited for", () => {

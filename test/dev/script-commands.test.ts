@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { generateArguments } from "../../cli/dev/script-commands.ts";
+import { generateArguments, generatingScripts } from "../../cli/dev/script-commands.ts";
 
 test.each([
   ["hawser check a.yaml && hawser generate a.yaml --out src/g", [["a.yaml", "--out", "src/g"]]],
@@ -18,6 +18,12 @@ test.each([
   ["hawser generate a --out x > log", undefined],
 ])("%s", (script, expected) => {
   expect(generateArguments(script)).toEqual(expected);
+});
+
+test("the scripts that generate runs count too, each once", () => {
+  const generate = "pnpm run gen && npm run -s generate:go;yarn docs && npm run missing";
+  const scripts = { generate, "generate:go": "", gen: "npm run generate", docs: "", test: "npm run other", other: "" };
+  expect(generatingScripts(scripts)).toEqual(["generate", "generate:go", "gen", "docs"]);
 });
 
 test("quoted words come back as they are", () => {

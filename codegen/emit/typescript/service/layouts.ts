@@ -7,8 +7,8 @@ import { type FormedStep, formOf, type Refer, roleForm, valuesForm } from "./for
 export const storedFamilies = ["row", "work", "workResult"] as const;
 
 /** It has the shape of `Layout` in hawser/service, which explains the paths. */
-export interface Layout {
-  readonly kind: (typeof storedFamilies)[number] | "timer";
+export interface Layout<Kind = (typeof storedFamilies)[number] | "timer"> {
+  readonly kind: Kind;
   readonly id: string;
   readonly name: string;
   readonly version: number;
@@ -19,9 +19,19 @@ type Value = readonly [path: string, form: string];
 
 /** The layouts of all that a service stores. */
 export function layoutsOf(model: Model): readonly Layout[] {
+  const timers = Object.entries(model.timers ?? {}).map(([name, { key }]): Layout => {
+    const parts = [timerKeyOf(key, model.all)].flat();
+    const values = parts.flatMap((part) => keyValues("name" in part ? String(part.name) : "key", part));
+    return { kind: "timer", id: name, name, version: 0, values };
+  });
+  return [...frameLayoutsOf(model, storedFamilies), ...timers];
+}
+
+/** The layouts of the messages of these families, in all versions. */
+export function frameLayoutsOf<Kind extends string>(model: Model, families: readonly Kind[]): readonly Layout<Kind>[] {
   const tables = new Map(Object.entries(model.tables ?? {}).map(([name, { message }]) => [message, name]));
-  const frames = model.versions.flatMap((version) =>
-    storedFamilies.flatMap((kind) => {
+  return model.versions.flatMap((version) =>
+    families.flatMap((kind) => {
       const family = version.families.find(({ name }) => name === kind);
       if (family === undefined) return [];
       return framesOf(family).flatMap(({ ids, message, head }) => {
@@ -34,12 +44,6 @@ export function layoutsOf(model: Model): readonly Layout[] {
       });
     }),
   );
-  const timers = Object.entries(model.timers ?? {}).map(([name, { key }]): Layout => {
-    const parts = [timerKeyOf(key, model.all)].flat();
-    const values = parts.flatMap((part) => keyValues("name" in part ? String(part.name) : "key", part));
-    return { kind: "timer", id: name, name, version: 0, values };
-  });
-  return [...frames, ...timers];
 }
 
 /** A timer's name has the parts of its key as JSON, so their widths do not matter. */

@@ -1,0 +1,104 @@
+import { frameLayoutsOf } from "../../codegen/emit/typescript/service/layouts.ts";
+import { ExampleValues } from "../../codegen/interpret/example-values.ts";
+import { valueText } from "../../codegen/json/defaults.ts";
+import { type JsonRecord, recordsOf } from "../../codegen/json/records.ts";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { Model, Part } from "../../codegen/model/model.ts";
+import { propertiesOf } from "../../codegen/plan/fields.ts";
+import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
+import { loadStoredSchema } from "../../codegen/schema/stored-schema.ts";
+import type { ServiceDefinition } from "../../runtime/service/definition.ts";
+import { misreading } from "../../runtime/service/layouts.ts";
+import type { JsonShapes } from "../../runtime/wire/index.ts";
+import type { FitField } from "./fit-json.ts";
+
+/** A message whose bytes a client of the former schema and the new server no longer agree on. */
+export interface ChangedMessage {
+  readonly family: (typeof SENT | typeof RECEIVED)[number];
+  /** The name in the former schema. */
+  readonly name: string;
+}
+
+/** Compares the messages of clients and workers. A new name alone changes no bytes, and old clients send no new message. */
+export function changedMessages(from: ServiceDefinition, to: ServiceDefinition): readonly ChangedMessage[] {
+  return [...SENT, ...RECEIVED].flatMap((family) => {
+    const [before, after] = [frameLayoutsOf(modelOf(from), [family]), frameLayoutsOf(modelOf(to), [family])];
+    const changed = before.filter((old) => {
+      const own = after.find(({ id, version }) => id === old.id && version === old.version);
+      if (own === undefined) return true;
+      const hasMoved = before.some(({ name }) => name === own.name) || after.some(({ name }) => name === old.name);
+      if (own.name !== old.name && hasMoved) return true;
+      // Only the values count, whatever the kind.
+      const [was, is] = [
+        { ...old, kind: "work" },
+        { ...own, kind: "work" },
+      ] as const;
+      return (SENT.some((one) => one === family) ? misreading(was, is) : misreading(is, was)) !== undefined;
+    });
+    return [...new Set(changed.map(({ name }) => name))].map((name) => ({ family, name }));
+  });
+}
+
+/** The shapes of what the new schema stores, in which each field is a `FitField`. */
+export function fitShapes(from: ServiceDefinition, to: ServiceDefinition): JsonShapes {
+  const byName = (definition: ServiceDefinition) =>
+    new Map(recordsOf(modelOf(definition).all).map((record) => [record.typeName, record]));
+  const [before, after] = [byName(from), byName(to)];
+  const shapes: JsonShapes = JSON.parse(to.catalog?.json ?? "{}");
+  return Object.fromEntries(
+    Object.entries(shapes).map(([name, shape]) => {
+      const [old, own] = [before.get(name), after.get(name)];
+      if (shape.kind !== "record" || own === undefined) return [name, shape];
+      const parts = propertiesOf(own.step);
+      const formerNames = renamesBetween(old === undefined ? [] : propertiesOf(old.step), parts);
+      const fields = shape.fields.map((field): FitField => {
+        const part = parts.find((one) => one.name === field.name);
+        return { ...field, formerName: formerNames.get(field.name), example: () => part && exampleOf(part, own) };
+      });
+      return [name, { ...shape, fields }];
+    }),
+  );
+}
+
+/** The former name of each new field that is the only new one of its type, if exactly one field of that type is gone. */
+function renamesBetween(before: readonly Part[], after: readonly Part[]): ReadonlyMap<unknown, string | undefined> {
+  const without = (parts: readonly Part[], others: readonly Part[]) =>
+    parts.filter(({ name }) => !others.some((other) => other.name === name));
+  const [gone, added] = [without(before, after), without(after, before)];
+  return new Map(
+    added.map((part) => {
+      const isAlike = (other: Part) => typeOf(other) === typeOf(part);
+      const candidates = gone.filter(isAlike);
+      return [
+        part.name,
+        candidates.length === 1 && added.filter(isAlike).length === 1 ? candidates[0]?.name : undefined,
+      ];
+    }),
+  );
+}
+
+function typeOf({ step }: Part): string {
+  return JSON.stringify(step, (_, value) => (typeof value === "bigint" ? String(value) : value));
+}
+
+function exampleOf({ step, example }: Part, { all, family }: JsonRecord): unknown {
+  const examples = new ExampleValues(all);
+  const value = example === undefined ? examples.ofStep(step, family?.name ?? "row") : examples.given(step, example);
+  return value === undefined ? undefined : JSON.parse(valueText(value, false));
+}
+
+function modelOf(definition: ServiceDefinition): Model {
+  const known = models.get(definition);
+  if (known !== undefined) return known;
+  const loaded = loadStoredSchema(definition.catalog?.schema ?? "");
+  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
+  const model = lowerSchema(loaded.document);
+  models.set(definition, model);
+  return model;
+}
+
+const models = new WeakMap<ServiceDefinition, Model>();
+
+/** The families that clients send, and those that they receive. */
+const SENT = ["command", "query", "workResult"] as const;
+const RECEIVED = ["result", "queryResult", "work", "serverRequest"] as const;

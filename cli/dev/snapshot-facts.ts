@@ -1,0 +1,28 @@
+import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
+import { NEVER } from "../../runtime/service/system/failures.ts";
+import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
+
+/** The version of the service that is in force. */
+export function versionIn(records: readonly SnapshotRecord[]): number {
+  return records.find((record) => record.type === "Service")?.version ?? 1;
+}
+
+/** The timers and jobs whose handlers have ended the process. Only an operator starts their next try. */
+export interface Stalled {
+  readonly timers: readonly string[];
+  readonly jobs: readonly number[];
+}
+
+export function stalledIn(records: readonly SnapshotRecord[]): Stalled {
+  const names = records.flatMap((record) => (record.type === "Timer" && record.at === NEVER ? record.name : []));
+  return {
+    timers: names.filter((name) => jobOfTimer(name) === undefined),
+    jobs: names.flatMap((name) => jobOfTimer(name) ?? []),
+  };
+}
+
+/** The job whose next try this timer starts; `undefined` for all other timers. */
+export function jobOfTimer(name: string): number | undefined {
+  const workId = Number(/\d+$/.exec(name)?.[0]);
+  return jobTimer(workId) === name ? workId : undefined;
+}
