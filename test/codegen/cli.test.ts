@@ -115,7 +115,8 @@ describe("hawser", () => {
     const bare = mkdtempSync(join(tmpdir(), "hawser-bare-"));
     try {
       // Copies the project without generated files, because the generator must run before they exist.
-      for (const part of ["cli", "codegen", "runtime"]) cpSync(join(root, part), join(bare, part), { recursive: true });
+      for (const part of ["cli", "codegen", "runtime", "schema"])
+        cpSync(join(root, part), join(bare, part), { recursive: true });
       cpSync(join(root, "package.json"), join(bare, "package.json"));
       symlinkSync(join(root, "node_modules"), join(bare, "node_modules"));
       const outcome = runProgram(join(bare, "cli/main.ts"), ["check", join(directory, "small.yaml")], bare);
