@@ -21,13 +21,13 @@ Usage:
   hawser restore ARCHIVE (--data DIR | --etcd URL,URL | --check) [--at TIME|ENTRY] [--chain NAME]
   hawser restore ARCHIVE --list
 
-ARCHIVE is the directory or the s3:// address of BACKUP_TO. Its key is in HAWSER_BACKUP_KEY, or in HAWSER_BACKUP_KEY_FILE.
+ARCHIVE is the directory or the s3:// address of BACKUP_TO. HAWSER_BACKUP_KEY or HAWSER_BACKUP_KEY_FILE has its key.
 
 Options:
   --check                 only check the backup, and say what it contains
   --move                  keep the sessions. It needs a backup from hawser backup --final
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
-  --at TIME|ENTRY         an earlier state than the newest: 2030-01-01T12:00:00Z, or the number of the last entry to keep
+  --at TIME|ENTRY         an earlier state: 2030-01-01T12:00:00Z, or the number of the last entry to keep
   --chain NAME            choose a history, if several servers have written to the archive
   --list                  show the chains of the archive, with the entries and times that each has
   --if-empty              succeed and change nothing if the store has data, as a start script needs it

@@ -13,10 +13,14 @@ frame:
   byteOrder: big
   maxSize: 32MiB
   trailing: reject
-  head:
-    magic: { type: "bytes[8]", value: { hex: 68 61 77 73 65 72 61 72 }, doc: "`hawserar` in ASCII." }
-    format: { type: u8, value: 1, doc: "The version of this schema." }
-    tag: { type: tag<u8>, doc: "What the frame is." }
+  heads:
+    file:
+      magic: { type: "bytes[8]", value: { hex: 68 61 77 73 65 72 61 72 }, doc: "`hawserar` in ASCII." }
+      format: { type: u8, value: 1, doc: "The version of this schema." }
+      tag: { type: tag<u8>, doc: "How the body is protected." }
+    content:
+      format: { type: u8, value: 1, doc: "The same version, where the digest or the encryption covers it." }
+      tag: { type: tag<u8>, doc: "What the content is." }
 
 types:
   Bytes32:

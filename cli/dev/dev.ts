@@ -3,17 +3,19 @@ import { type Command, CommandError, parseOptions } from "../command.ts";
 export const devCommand: Command = {
   name: "dev",
   summary: "run a service, and start it again after each save",
-  usage: `Runs the server of a project until Ctrl+C. After each save it checks the schema, generates, compiles, and starts the server
-again. Clients go on, and stored rows follow the schema. After an error the last good server keeps running.
+  usage: `Runs the server of a project until Ctrl+C. After each save it checks the schema, generates, compiles, and starts the
+server again. Clients go on, and stored rows follow the schema. After an error the last good server keeps running.
 
 Usage:
-  hawser dev [SERVER] [--seed PATH] [--reset] [--accept-loss] [--inspect] [-- FLAGS]
+  hawser dev SERVER [--seed PATH] [--reset] [--accept-loss] [--inspect] [-- FLAGS]
 
-SERVER is the module that calls runService, by default src/server.ts. It gets the FLAGS. Run the command beside package.json: it
-generates what the scripts generate and generate:NAME there generate. The data is in .hawser, whatever DATA and ETCD say.
+SERVER is the module that calls runService, and gets the FLAGS. Without SERVER that is src/server.ts. Run the command
+beside package.json: it generates what the scripts generate and generate:NAME there generate. The data is in .hawser,
+whatever DATA and ETCD say.
 
 Options:
-  --seed PATH     fills a new store from TABLE.jsonl, as hawser rows prints it, or from a folder of such files; can be repeated
+  --seed PATH     fills a new store from TABLE.jsonl, as hawser rows prints it, or from a folder of such files;
+                  can be repeated
   --reset         begins with a new store
   --accept-loss   at the first start, leaves out the rows, timers and jobs that a changed schema cannot hold
   --inspect       lets a debugger attach to the server at 127.0.0.1:9229

@@ -192,7 +192,7 @@ describe("a worker that dies", () => {
   });
 });
 
-test("pieces whose worker reports too late are not taken for killers", () => {
+test("jobs whose worker reports too late are not taken for killers", () => {
   const stage = withWorker(3);
   stage.add(3, { ...POLICY, attemptsMax: 2 });
   stage.wake(100);

@@ -148,7 +148,7 @@ describe("a session that ends", () => {
 });
 
 describe("limits", () => {
-  test("on the number of pieces", () => {
+  test("on the number of jobs", () => {
     const site = siteOf();
     for (let count = 1; count <= limits.workPendingMax; count++) site.add();
     expect(site.add()).toBeUndefined();

@@ -64,7 +64,7 @@ def send(request: service.Request) -> bytes:
 
 class Payments:
     def charge(self, job: tickets.Charge) -> tickets.Charged:
-        return tickets.Charged(f"r{piece.order_id}")
+        return tickets.Charged(f"r{job.order_id}")
 
 client = service.Client(send)
 held: tickets.Held | tickets.SeatTaken | tickets.TooManyHeld = client.submit(tickets.Hold("C7"), idempotency_key="k")
@@ -78,7 +78,7 @@ print(awkward.service.Client(lambda _: bytes([2])).submit(awkward.Client()))
 `,
   );
 
-  test("a call gives its answers and no others, and a worker gets its pieces", () => {
+  test("a call gives its answers and no others, and a worker gets its jobs", () => {
     expect(outputOf("python3", "main.py").split("\n")).toEqual([
       "command Hold 0101024337 k",
       "query GetSeats 0101 None",
@@ -98,7 +98,7 @@ print(awkward.service.Client(lambda _: bytes([2])).submit(awkward.Client()))
   });
 });
 
-test.runIf(needs("go", "version"))("Go: a call gives its answers and no others, and a worker gets its pieces", () => {
+test.runIf(needs("go", "version"))("Go: a call gives its answers and no others, and a worker gets its jobs", () => {
   write("go.mod", "module app\n\ngo 1.24\n");
   write(
     "main.go",

@@ -66,7 +66,7 @@ export class Attempts {
       check(
         length <= (this.#workMax.get(sessionId) ?? length),
         "worker's limit",
-        () => `${sessionId} has ${length} pieces`,
+        () => `${sessionId} has ${length} jobs`,
       );
     }
   }
