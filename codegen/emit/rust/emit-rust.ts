@@ -82,14 +82,18 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
     ? [
         "// A program need not use all of the protocol, or have all features.",
         "#![allow(dead_code, unexpected_cfgs, unused_imports)]",
-        "// `to_vec` and `to_json` take a reference, also if a family happens to be `Copy`.",
-        "#![allow(clippy::wrong_self_convention)]",
       ]
     : ["#![no_std]"];
   return fileText(
     apart([
       docLines([`The messages of the protocol ${model.protocol}, and their bytes.`, model.doc], "//!"),
-      [...attributes, "#![forbid(unsafe_code)]", "#![allow(clippy::doc_lazy_continuation, clippy::module_inception)]"],
+      [
+        ...attributes,
+        "#![forbid(unsafe_code)]",
+        "#![allow(clippy::doc_lazy_continuation, clippy::module_inception)]",
+        "// `to_vec` and `to_json` take a reference, also if a family happens to be `Copy`.",
+        "#![allow(clippy::wrong_self_convention)]",
+      ],
       isModule ? [] : ["extern crate alloc;"],
       declarations,
       hasOwnFunctions ? ["pub mod functions;"] : [],
