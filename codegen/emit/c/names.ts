@@ -122,7 +122,10 @@ function isKeyword(name: string): boolean {
   return keywords.has(name) || /^(?:u?int\w*|size|ptrdiff|wchar|char\d+|max_align)_t$/.test(name);
 }
 
-/** Those of C and C++, what their libraries, POSIX and compilers define as macros, and what generated code calls. */
+/**
+ * A field or type must not get one of these names, because the code would not compile. They are the keywords of C and C++, the
+ * macros of their libraries, of POSIX and of compilers, and the functions that generated code calls.
+ */
 const keywords: ReadonlySet<string> = new Set(
   `alignas alignof and and_eq asm auto bitand bitor bool break case catch char class co_await co_return co_yield compl concept const
   const_cast consteval constexpr constinit continue decltype default delete do double dynamic_cast else enum explicit export extern

@@ -274,7 +274,7 @@ class Printer {
     const room = at && this.#rooms.get(at);
     if (at !== undefined) this.#rooms.delete(at);
     const isHeld = room !== undefined && this.#pending.has(room);
-    // What is pending comes after a room that is written already, so it can go on waiting.
+    // If the number's room is written already, the printer keeps the pending bytes back, because they come after that room.
     const before = () => (room === undefined ? this.#pending.flush() : isHeld ? this.#pending.flushBefore(room) : []);
     if (step.kind === "float" || !isVarint(step)) {
       const number =

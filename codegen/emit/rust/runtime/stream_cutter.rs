@@ -26,7 +26,7 @@ pub struct Framing {
 /// Hears the count and the offset of bytes that are no message, and the reason.
 pub type OnSkip<'a> = &'a mut dyn FnMut(i64, i64, &str);
 
-/// What is known about the sender after the last byte.
+/// The state of the sender after its last byte.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Sender {
     #[default]
