@@ -36,6 +36,7 @@ export function expectedReading(
 ): { readonly [id: string]: Reading } {
   const opening = family.frame.parts.flatMap(({ name = "", role }): [string, Reading][] => {
     if (role?.kind === "magic") return [[name, hex(Buffer.from(role.value))]];
+    if (role?.kind === "constant") return [[fieldId(name), constant(role.value)]];
     return role?.kind === "version" ? [[name, String(role.value)]] : [];
   });
   const choice = family.frame.parts.at(-1)?.step;
@@ -188,6 +189,11 @@ class Expectation {
       [fieldId(name, "low")]: String(unsigned(bytes.subarray(4))),
     };
   }
+}
+
+/** A constant of a head, which is a number or `{ hex }`. */
+function constant(value: unknown): Reading {
+  return typeof value === "number" ? String(value) : `x${String((value as Fields)["hex"]).replaceAll(" ", "")}`;
 }
 
 function isBool(step: BaseStep): boolean {
