@@ -268,6 +268,20 @@ test("a part that only some messages have as a constant is not called one for al
   expect(rows).toContainEqual(["dataType", "u8", "always 0", "Reserved."]);
 });
 
+test("a head that has only a tag keeps its doc", () => {
+  const schema = `
+protocol: bell
+doc: A bell.
+versions: { 1: { status: draft, packing: byte, doc: First. } }
+frame:
+  heads:
+    button: { tag: { type: tag<u8>, doc: What was pressed. } }
+    chime: { tag: { type: tag<u8>, doc: What has sounded. } }
+messages: { button: { Press: { tag: 1, doc: Asks. } }, chime: { Ring: { tag: 1, doc: Answers. } } }
+`;
+  expect(new Manual(documentOf(schema, "bell.yaml")).markdownText).toMatch(/What was pressed.*What has sounded/s);
+});
+
 test("the order of bytes is that of the schema, even if the first number has another one", async () => {
   expect((await protocolManual("sbe")).markdownText).toContain("Numbers are little-endian");
   expect((await protocolManual("ntp")).markdownText).toContain("Numbers are big-endian");

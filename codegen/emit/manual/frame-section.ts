@@ -45,14 +45,16 @@ export function headerGroups({ model }: ManualSource): readonly (readonly Family
   const keyOf = (family: Family) => {
     const { opening, choice, following, tail } = headerOf(family);
     const parts = [...opening, ...following, ...tail].map((part) => [part?.name, part?.doc, part?.step.notation]);
-    return JSON.stringify([parts, choice?.by.kind === "prefix" ? [choice.by.name, choice.by.tag.notation] : []]);
+    const by = choice?.by;
+    return JSON.stringify([parts, by?.kind === "prefix" ? [by.name, by.doc, by.tag.notation] : []]);
   };
   return [...groupBy(headed, keyOf).values()];
 }
 
 function isClassic({ opening, choice, shared }: FrameHead): boolean {
-  const isNamedTag = choice?.by.kind === "prefix" && choice.by.name !== undefined && choice.by.name !== "tag";
-  return !isNamedTag && shared.length === opening.filter(({ place }) => place === undefined).length;
+  const tag = choice?.by.kind === "prefix" ? choice.by : undefined;
+  const isOwnTag = (tag?.name ?? "tag") !== "tag" || tag?.doc !== undefined;
+  return !isOwnTag && shared.length === opening.filter(({ place }) => place === undefined).length;
 }
 
 function isLength({ role }: Part): boolean {
