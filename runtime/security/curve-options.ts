@@ -11,6 +11,11 @@ export interface CurveOptions {
   /** This side's own keys. */
   readonly keys: KeyPair;
   /**
+   * For a server with the transport `zmtp`: its next or its previous keys. It proves whichever key a client expects, so the keys
+   * can be changed without a gap.
+   */
+  readonly otherKeys?: KeyPair | undefined;
+  /**
    * For a client: the public key of the servers, either one key for all or one for each address: `{
    * "tcp://10.0.0.1:7000": key }`. The client talks only to a server that proves this key, and refuses an address
    * without a key.
@@ -27,15 +32,17 @@ export interface CurveOptions {
 /** Checked options. */
 export interface CurveSettings {
   readonly keys: KeyPair;
+  readonly otherKeys?: KeyPair;
   readonly serverKey: string | ReadonlyMap<string, string> | undefined;
   readonly clientKeys: ReadonlySet<string> | "any" | undefined;
 }
 
 /** Throws `InvalidArgumentError` for the first wrong option. The message never contains the text of a key. */
 export function checkCurveOptions(options: CurveOptions): CurveSettings {
-  checkKeys(options, ["keys", "serverKey", "clientKeys"], "curve");
+  checkKeys(options, ["keys", "serverKey", "clientKeys", "otherKeys"], "curve");
   return {
-    keys: checkedKeys(options.keys),
+    keys: checkedKeys("curve.keys", options.keys),
+    ...(options.otherKeys !== undefined && { otherKeys: checkedKeys("curve.otherKeys", options.otherKeys) }),
     serverKey: checkedServerKey(options.serverKey),
     clientKeys: checkedClientKeys(options.clientKeys),
   };
@@ -65,17 +72,14 @@ export function clientKeysOf({ clientKeys }: CurveSettings): ReadonlySet<string>
   );
 }
 
-function checkedKeys(keys: KeyPair): KeyPair {
+function checkedKeys(name: string, keys: KeyPair): KeyPair {
   if (typeof keys !== "object" || keys === null) {
-    throw wrongOption(
-      "curve.keys",
-      `is ${describeKind(keys)}, it must be a key pair, such as readKeyPair("server.key") gives`,
-    );
+    throw wrongOption(name, `is ${describeKind(keys)}, it must be a key pair, such as readKeyPair("server.key") gives`);
   }
-  keyBytes("curve.keys.publicKey", keys.publicKey);
-  keyBytes("curve.keys.secretKey", keys.secretKey).fill(0);
+  keyBytes(`${name}.publicKey`, keys.publicKey);
+  keyBytes(`${name}.secretKey`, keys.secretKey).fill(0);
   if (publicKeyOf(keys.secretKey) === keys.publicKey) return keys;
-  throw wrongOption("curve.keys.publicKey", "does not belong to curve.keys.secretKey: give both of one pair");
+  throw wrongOption(`${name}.publicKey`, `does not belong to ${name}.secretKey: give both of one pair`);
 }
 
 function checkedServerKey(serverKey: CurveOptions["serverKey"]): CurveSettings["serverKey"] {

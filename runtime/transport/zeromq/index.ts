@@ -1,4 +1,5 @@
 import { parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
+import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { type CurveOptions, checkCurveOptions, clientKeysOf, serverKeyFor } from "../../security/curve-options.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
@@ -43,6 +44,8 @@ export interface ZeromqOptions {
 /** Creates a transport like `zeromq`, with keys or other limits. Throws `InvalidArgumentError` for invalid keys. */
 export function createZeromqTransport(options: ZeromqOptions = {}): Transport {
   const curve = options.curve === undefined ? undefined : checkCurveOptions(options.curve);
+  if (curve?.otherKeys)
+    throw wrongOption("curve.otherKeys", 'needs the transport "zmtp", because libzmq takes one key');
   const settings: ZeromqSettings = {
     curve,
     frameBytesMax: options.frameBytesMax,

@@ -63,7 +63,8 @@ export function createZmtpTransport(options: ZmtpOptions = {}): Transport {
     linkMembers() {
       const keys = curve?.admitOwnKey();
       const own = keys && { curve: { keys, serverKey: keys.publicKey } };
-      return { publicKey: keys?.publicKey, connect: createZmtpTransport({ ...options, ...own }).connect };
+      const { connect } = createZmtpTransport({ ...options, ...own });
+      return { publicKey: keys?.publicKey, otherPublicKey: curve?.settings.otherKeys?.publicKey, connect };
     },
     async listen(address, handlers) {
       const parsed = parseTcpAddress(address, "listen");

@@ -6,11 +6,11 @@ import {
   clientKeysOf,
   serverKeyFor,
 } from "../../../security/curve-options.ts";
-import { keyBytes } from "../../../security/key-pair.ts";
+import { type KeyPair, keyBytes } from "../../../security/key-pair.ts";
 import type { MechanismMaker } from "../mechanism.ts";
 import { CurveClient } from "./client-mechanism.ts";
 import { CookieJar } from "./cookie-jar.ts";
-import { CurveServer } from "./server-mechanism.ts";
+import { CurveServer, type KeyBytes } from "./server-mechanism.ts";
 import { loadSodium, type Sodium } from "./sodium.ts";
 
 /**
@@ -20,15 +20,14 @@ import { loadSodium, type Sodium } from "./sodium.ts";
 export class Curve {
   readonly settings: CurveSettings;
   readonly #sodium: Sodium;
-  readonly #keys: { readonly publicKey: Uint8Array; readonly secretKey: Uint8Array };
+  readonly #keys: KeyBytes;
   #admitsOwnKey = false;
 
   /** Throws `InvalidArgumentError` for wrong options, and if the package `sodium-native` is not installed. */
   constructor(options: CurveOptions) {
     this.settings = checkCurveOptions(options);
     this.#sodium = loadSodium();
-    const { publicKey, secretKey } = this.settings.keys;
-    this.#keys = { publicKey: keyBytes("the public key", publicKey), secretKey: keyBytes("the secret key", secretKey) };
+    this.#keys = bytesOf(this.settings.keys);
   }
 
   /**
@@ -47,11 +46,13 @@ export class Curve {
    */
   serverMechanism(): MechanismMaker {
     const listed = clientKeysOf(this.settings);
-    const isOwn = (publicKey: string) => this.#admitsOwnKey && publicKey === this.settings.keys.publicKey;
+    const { otherKeys } = this.settings;
+    const own = [this.settings.keys.publicKey, otherKeys?.publicKey];
+    const isOwn = (publicKey: string) => this.#admitsOwnKey && own.includes(publicKey);
     const clientKeys =
       listed === "any" ? listed : { has: (publicKey: string) => listed.has(publicKey) || isOwn(publicKey) };
     const cookies = new CookieJar(this.#sodium, () => performance.now());
-    const keys = { ...this.#keys, clientKeys, cookies };
+    const keys = { ...this.#keys, other: otherKeys && bytesOf(otherKeys), clientKeys, cookies };
     return (properties) => new CurveServer(this.#sodium, keys, properties);
   }
 
@@ -66,4 +67,8 @@ export class Curve {
     const { clientKeys } = this.settings;
     return clientKeys instanceof ClientKeys ? (removed) => clientKeys.watch(removed) : undefined;
   }
+}
+
+function bytesOf({ publicKey, secretKey }: KeyPair): KeyBytes {
+  return { publicKey: keyBytes("the public key", publicKey), secretKey: keyBytes("the secret key", secretKey) };
 }

@@ -9,10 +9,15 @@ import type { CookieContent, CookieJar } from "./cookie-jar.ts";
 import { CurveSeal } from "./curve-seal.ts";
 import type { Sodium } from "./sodium.ts";
 
-/** The data that all connections of a listener share. Keys are bytes; `CurveServer` does not wipe them. */
-export interface CurveServerKeys {
+export interface KeyBytes {
   readonly publicKey: Uint8Array;
   readonly secretKey: Uint8Array;
+}
+
+/** The data that all connections of a listener share. Keys are bytes; `CurveServer` does not wipe them. */
+export interface CurveServerKeys extends KeyBytes {
+  /** A second pair, for clients that expect it. */
+  readonly other?: KeyBytes | undefined;
   /** The admitted public keys in Z85. The set is read at each handshake. */
   readonly clientKeys: { has(publicKey: string): boolean } | "any";
   readonly cookies: CookieJar;
@@ -29,11 +34,14 @@ export class CurveServer implements Mechanism {
   readonly #sodium: Sodium;
   readonly #keys: CurveServerKeys;
   readonly #properties: Properties;
+  /** The pair that this connection proves. */
+  #proven: KeyBytes;
   #cookieNonce: Uint8Array | undefined;
 
   constructor(sodium: Sodium, keys: CurveServerKeys, properties: Properties) {
     this.#sodium = sodium;
     this.#keys = keys;
+    this.#proven = keys;
     this.#properties = properties;
   }
 
@@ -53,12 +61,16 @@ export class CurveServer implements Mechanism {
   #receiveHello(command: Uint8Array): MechanismStep {
     const sodium = this.#sodium;
     const { clientTransientKey, nonce: helloNonce, box: helloBox } = readCommand("Hello", command);
-    const key = boxKey(sodium, clientTransientKey, this.#keys.secretKey);
+    const key = boxKey(sodium, clientTransientKey, this.#proven.secretKey);
     if (key === undefined) throw new ZmtpError("the transient key of the client is none");
     const hello = { box: helloBox, nonce: shortNonce("CurveZMQHELLO---", helloNonce), key };
     if (openContent(sodium, hello, "HelloContent") === undefined) {
       sodium.sodium_memzero(key);
-      return { type: "refuse", reason: "this server has another key than the client expects" };
+      const { other } = this.#keys;
+      if (other === undefined || other === this.#proven)
+        return { type: "refuse", reason: "this server has another key than the client expects" };
+      this.#proven = other;
+      return this.#receiveHello(command);
     }
     const own = newTransientKeys(sodium);
     const cookie = this.#keys.cookies.make({ clientTransientKey, serverTransientSecretKey: own.secretKey });
@@ -111,7 +123,7 @@ export class CurveServer implements Mechanism {
     return (
       vouch !== undefined &&
       sodium.sodium_memcmp(vouch.clientTransientKey, clientTransientKey) &&
-      sodium.sodium_memcmp(vouch.serverKey, this.#keys.publicKey)
+      sodium.sodium_memcmp(vouch.serverKey, this.#proven.publicKey)
     );
   }
 
