@@ -10,6 +10,7 @@ import { listenOn } from "../network/listen.ts";
 import { listenError } from "../network/listen-error.ts";
 import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { checkKeyFits } from "../security/tls-pair.ts";
 import { warn } from "../shell/harmless.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
@@ -42,12 +43,14 @@ export class HttpListener {
   readonly #newest = new WeakMap<Duplex, ServerResponse>();
   #address: string;
   #webSocketPath: string | undefined;
+  #isShedding = false;
   #onIdle: (() => void) | undefined;
 
   /** Throws `InvalidArgumentError`. */
   constructor({ address, tls }: ListenOptions, answer: Answer) {
     this.#address = address;
     this.#place = placeOf(address, tls !== undefined);
+    checkKeyFits(tls);
     const settings = {
       headersTimeout: limits.httpReceiveTimeoutMs,
       requestTimeout: limits.httpReceiveTimeoutMs,
@@ -64,7 +67,11 @@ export class HttpListener {
       this.#note(request, response);
       void serve(answer, request, response);
     });
-    if (tls) this.#http2 = besideHttp1(this.#http, answer);
+    if (tls === undefined) return;
+    this.#http2 = besideHttp1(this.#http, (request, response) => {
+      if (this.#isShedding) http2StreamOf(response)?.session?.close();
+      return answer(request, response);
+    });
   }
 
   /** The address, with the actual port once the server listens. */
@@ -134,15 +141,21 @@ export class HttpListener {
   }
 
   /** New connections get this certificate. Throws `InvalidArgumentError`, and then changes nothing. */
-  replaceCertificate(tls: SecureContextOptions | undefined): void {
+  replaceCertificate(tls: SecureContextOptions): void {
     const http = this.#http;
-    if (tls !== undefined && http instanceof TlsServer) usable(() => http.setSecureContext(tls));
+    if (http instanceof TlsServer) usable(() => http.setSecureContext(tls));
+  }
+
+  /** From now on each connection ends after its next answer. A connection that is closed while idle can cut a request off. */
+  shedConnections(): void {
+    this.#isShedding = true;
+    for (const response of this.#open) response.shouldKeepAlive = false;
   }
 
   /** Accepts no more connections, and waits at most `limits.httpStopTimeoutMs` for the present answers. */
   async stop(): Promise<void> {
     this.#http.close();
-    for (const response of this.#open) response.shouldKeepAlive = false;
+    this.shedConnections();
     const answered = new Promise<void>((resolve) => {
       if (this.#open.size === 0) setTimeout(resolve, 0);
       else this.#onIdle = resolve;
@@ -153,6 +166,7 @@ export class HttpListener {
   }
 
   #note(request: IncomingMessage, response: ServerResponse): void {
+    if (this.#isShedding) response.shouldKeepAlive = false;
     this.#open.add(response);
     this.#newest.set(request.socket, response);
     whenOver(request, response, () => {

@@ -11,6 +11,7 @@ import { checkAdmissionRules } from "../../access/admission.ts";
 import type { FindUser, Visitor, WebSocketUser } from "../../access/visitor.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
+import { checkKeyFits } from "../../security/tls-pair.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { Transport } from "../transport.ts";
 import { webSocket } from "./client.ts";
@@ -75,6 +76,7 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
   const ws = loadWs();
   const settings = { WebSocketServer: ws.WebSocketServer, user, origins, proxies, isLocalOnly };
   const routed = noServer ? new RoutedUpgrades(settings) : undefined;
+  checkKeyFits(tls);
   const isEncrypted = tls !== undefined || server instanceof TlsServer;
   return {
     ...webSocket({ WebSocket: corkedSocketOf(ws) }),

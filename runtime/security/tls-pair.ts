@@ -1,0 +1,81 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+import type { SecureContextOptions } from "node:tls";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { keyFileText } from "./key-file-text.ts";
+
+/** A file, and the words by which messages call it. */
+type NamedFile = readonly [bytes: Uint8Array, name: string];
+
+/** A chain of certificates and its key in PEM, with the times of the first certificate. */
+export interface TlsPair {
+  readonly cert: string;
+  readonly key: string;
+  readonly fromUnixMs: number;
+  readonly untilUnixMs: number;
+}
+
+/**
+ * Reads a chain and its key, each in PEM or DER. OpenSSL compares only keys of one type, and accepts any other pair, with which
+ * every handshake then fails. Throws `InvalidArgumentError`.
+ */
+export function parseTlsPair(certFile: NamedFile, keyFile: NamedFile): TlsPair {
+  const chain = parseCertificates(certFile);
+  const key = parseKey(keyFile);
+  const own = chain.find((certificate) => certificate.checkPrivateKey(key));
+  if (own === undefined) {
+    throw new InvalidArgumentError(`${keyFile[1]} does not have the key of the certificate in ${certFile[1]}`);
+  }
+  if (own !== chain[0]) {
+    throw new InvalidArgumentError(`${certFile[1]} has its chain in the wrong order: put the own certificate first`);
+  }
+  return {
+    cert: chain.join(""),
+    key: key.export({ type: "pkcs8", format: "pem" }).toString(),
+    fromUnixMs: Date.parse(own.validFrom),
+    untilUnixMs: Date.parse(own.validTo),
+  };
+}
+
+/** Reads one or more certificates. Throws `InvalidArgumentError`. */
+export function parseCertificates([bytes, name]: NamedFile): readonly X509Certificate[] {
+  const text = keyFileText(bytes);
+  const blocks = text.split(/(?=-----BEGIN )/).filter((block) => /^-----BEGIN [\w ]*CERTIFICATE-/.test(block));
+  try {
+    return (blocks.length === 0 ? [bytes] : blocks).map((block) => new X509Certificate(block));
+  } catch (cause) {
+    const other = text.includes("PRIVATE KEY") ? "a key, but no certificate" : "no certificate in PEM or DER";
+    const content = blocks.length === 0 ? other : "a certificate that is damaged or cut short";
+    throw new InvalidArgumentError(`${name} has ${content}`, { cause });
+  }
+}
+
+/** The same check for a program's option `tls`. Lists of pairs, and all other mistakes, are left to OpenSSL. */
+export function checkKeyFits({ cert, key, passphrase }: SecureContextOptions = {}): void {
+  if (cert === undefined || key === undefined || Array.isArray(cert) || Array.isArray(key)) return;
+  try {
+    if (new X509Certificate(cert).checkPrivateKey(createPrivateKey({ key, passphrase: passphrase ?? "" }))) return;
+  } catch {
+    return;
+  }
+  throw wrongOption("tls", "cannot be used: its key does not belong to its first certificate");
+}
+
+function parseKey([bytes, name]: NamedFile): KeyObject {
+  const text = keyFileText(bytes);
+  if (/BEGIN ENCRYPTED|4,ENCRYPTED/.test(text)) {
+    throw new InvalidArgumentError(`${name} has a key with a passphrase: remove that by openssl pkey`);
+  }
+  const inDer = DER_TYPES.map((type) => ({ key: Buffer.from(bytes), format: "der", type }) as const);
+  for (const form of [text, ...inDer]) {
+    try {
+      return createPrivateKey(form);
+    } catch {
+      // The file may have the next form.
+    }
+  }
+  const content = text.includes("CERTIFICATE-") ? "a certificate, but no private key" : "no private key in PEM or DER";
+  throw new InvalidArgumentError(`${name} has ${content}`);
+}
+
+const DER_TYPES = ["pkcs8", "pkcs1", "sec1"] as const;
