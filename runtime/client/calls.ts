@@ -74,6 +74,7 @@ export class Calls {
       promise = new Promise(keepSettler);
       call = new Call(type, this.#lastCallId + 1, payload, timeoutMs, settleNewest);
       call.extras = extras;
+      call.trace = extras?.trace;
       if (options?.signal !== undefined || this.#handlers.watch !== undefined) this.#attach(call, options?.signal);
     } catch (error) {
       return Promise.reject(error);

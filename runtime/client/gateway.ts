@@ -6,6 +6,7 @@ import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
 import { mistakeDetail } from "../protocol/shared/mistake-detail.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { refusalsCapability } from "../protocol/shared/shortage.ts";
+import type { TraceContext } from "../protocol/shared/trace-context.ts";
 import { recallNotice, workKeyOf } from "../protocol/shared/work-notices.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { Client } from "./client.ts";
@@ -65,12 +66,13 @@ export class Gateway {
   async submit(
     command: Uint8Array,
     options: SubmitOptions,
+    trace?: TraceContext,
   ): Promise<{ readonly result: Uint8Array; readonly isRepeated: boolean }> {
     let isRepeated = false;
     const repeated = (): void => {
       isRepeated = true;
     };
-    const result = await this.client.request(command, options, { repeated });
+    const result = await this.client.request(command, options, { repeated, trace });
     return { result, isRepeated };
   }
 

@@ -14,8 +14,8 @@ export interface LinkHandlers {
 }
 
 /**
- * The one session by which a member passes its callers' requests to the leader. It begins at the first request, so an API that
- * nobody calls writes nothing to the log.
+ * The one session by which a member passes its callers' requests to the leader. It begins at the first request, or at a follower's
+ * first probe, so an API that nobody calls writes nothing to the log.
  */
 export class ClusterLink {
   readonly #route: GatewayRoute;
@@ -53,6 +53,12 @@ export class ClusterLink {
     const gateway = await withTimeout(this.#opening, this.timeoutMs);
     if (gateway === undefined) throw this.#closing.signal.aborted ? stopping() : noLeader(this.#problem);
     return gateway;
+  }
+
+  /** Whether the link has a session, or gets one within the time of a probe. */
+  async hasSession(): Promise<boolean> {
+    this.#opening ??= this.#open();
+    return (await withTimeout(this.#opening, PROBE_WAIT_MS)) !== undefined;
   }
 
   async close(): Promise<void> {
@@ -117,6 +123,8 @@ const SESSION = {
   connectTimeoutMs: 6_000,
 } as const;
 
+/** Kubernetes gives a probe one second. */
+const PROBE_WAIT_MS = 800;
 const RETRY_MS = 250;
 /** The second note in a row counts, and by then an attempt to connect has ended with its reason. */
 const NOTE_EVERY_MS = 3_500;

@@ -57,6 +57,9 @@ export class HttpApi implements AsyncDisposable {
     else await sendToNode(await this.#responder.answer(incomingOfNode(request, response)), response);
   };
 
+  /** @internal Whether the API has a session with the leader, or gets one within the time of a probe. */
+  readonly isLinked = (): Promise<boolean> => this.#responder.isLinked();
+
   /**
    * Serves the API by an HTTP server of its own. Resolves with the address, which has the actual port. Rejects with `ListenError`,
    * or with `InvalidArgumentError`, also if other machines could call without users or without TLS.

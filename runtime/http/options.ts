@@ -4,6 +4,7 @@ import type { FindUser } from "../access/visitor.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
+import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
 import type { ApiDefinition } from "./api-definition.ts";
 import { limits } from "./limits.ts";
 
@@ -38,16 +39,18 @@ export interface HttpApiOptions {
   readonly basePath?: string | undefined;
   /** The greatest rate of one caller's requests. `Infinity` removes the limit. Default: 10,000. */
   readonly requestsPerSecond?: number | undefined;
+  /** Gets a line for each request, with its route, status, duration, address and user. Default: none. */
+  readonly requestLogger?: Logger | undefined;
   /** Lets other machines call without users, or without TLS. Default: false. */
   readonly insecure?: boolean | undefined;
 }
 
 /** The options, with every default filled in. */
 export type CheckedHttpApiOptions = {
-  readonly [Key in keyof Required<HttpApiOptions>]: Key extends "user"
+  readonly [Key in Exclude<keyof HttpApiOptions, "requestLogger">]: Key extends "user"
     ? FindUser | undefined
     : NonNullable<HttpApiOptions[Key]>;
-};
+} & Pick<HttpApiOptions, "requestLogger">;
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOptions {
@@ -69,7 +72,9 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
     throw wrongOption("workers", (name, the) => `${name} has names of users, but there are no users (${the("user")})`);
   }
   assertProtected({ isLocal: true, isEncrypted: false }, access);
-  return { server, api, ...access, workers, basePath: basePath.replace(/\/$/, ""), requestsPerSecond };
+  if (options.requestLogger !== undefined) withMethods("requestLogger", options.requestLogger, ["info"]);
+  const requestLogger = options.requestLogger && harmlessLogger(options.requestLogger);
+  return { server, api, requestLogger, ...access, workers, basePath: basePath.replace(/\/$/, ""), requestsPerSecond };
 }
 
 const KEYS: readonly (keyof HttpApiOptions)[] = [
@@ -81,5 +86,6 @@ const KEYS: readonly (keyof HttpApiOptions)[] = [
   "proxies",
   "basePath",
   "requestsPerSecond",
+  "requestLogger",
   "insecure",
 ];

@@ -49,6 +49,13 @@ export class Routes {
     return route;
   }
 
+  /** The path of a target as the OpenAPI document has it; `undefined` if there is no such route. */
+  templateOf(target: string): string | undefined {
+    const path = this.#pathOf(target);
+    if (this.#fixed.has(path)) return path;
+    return this.#aboutAttempt(path) && path.replace(/\/\d+\/\d+\//, "/{workId}/{attempt}/");
+  }
+
   #pathOf(target: string): string {
     const [path = ""] = target.replace(wholeUrl, "").split("?", 1);
     return path.startsWith(this.#basePath) ? path.slice(this.#basePath.length) : "";

@@ -43,7 +43,7 @@ function harmlessTracer(
       const span = attempt(() => tracer.startSpan(name, options), NO_SPAN);
       return {
         context: attempt(() => span.context, undefined),
-        end: (error) => harmlessly(() => span.end(error), undefined, failed),
+        end: (...outcome) => harmlessly(() => span.end(...outcome), undefined, failed),
       };
     },
   };

@@ -1,4 +1,5 @@
 import { clientMetrics } from "./client-metrics.ts";
+import { httpMetrics } from "./http-metrics.ts";
 import { processMetrics, serverMetrics } from "./server-metrics.ts";
 import { serviceMetrics } from "./service-metrics.ts";
 
@@ -17,7 +18,7 @@ export interface Metric {
   readonly description: string;
   /**
    * The attributes that distinguish the metric's figures, each with all of its possible values. An empty list stands
-   * for the names in a service's schema.
+   * for the names in a service's schema, or for the statuses of HTTP.
    */
   readonly attributes: Readonly<Record<string, readonly string[]>>;
 }
@@ -42,6 +43,7 @@ export type AttributesOf<Name extends MetricName> = {
 export const metrics: Readonly<Record<MetricName, Metric>> = {
   ...serverMetrics,
   ...serviceMetrics,
+  ...httpMetrics,
   ...clientMetrics,
   ...processMetrics,
 };
@@ -69,7 +71,11 @@ export function prometheusName(name: MetricName): string {
 /** Every metric with its exact kind and attributes. */
 export interface Catalogue extends MetricTables {}
 
-type MetricTables = typeof serverMetrics & typeof serviceMetrics & typeof clientMetrics & typeof processMetrics;
+type MetricTables = typeof serverMetrics &
+  typeof serviceMetrics &
+  typeof httpMetrics &
+  typeof clientMetrics &
+  typeof processMetrics;
 
 /** The names of the metrics of some kinds. */
 export type NameOfKind<Kind extends MetricKind> = {

@@ -132,7 +132,8 @@ class ApiTracer implements Tracer {
     const { ERROR } = this.#api.SpanStatusCode;
     return {
       context: (spanContext.traceFlags & SAMPLED) === 0 ? undefined : bytesOf(spanContext),
-      end(error) {
+      end(error, attributes) {
+        if (attributes !== undefined) span.setAttributes(attributes);
         if (error !== undefined) {
           span.setAttribute("error.type", error);
           span.setStatus({ code: ERROR });

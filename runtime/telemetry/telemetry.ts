@@ -63,6 +63,6 @@ export interface SpanOptions {
 export interface Span {
   /** Identifies the span for other processes; `undefined` if the span is not sampled. */
   readonly context: TraceContext | undefined;
-  /** Ends the span. `error`: the code of the error if the operation failed. Call this once. */
-  end(error?: string): void;
+  /** Ends the span. `error`: the code of the error if the operation failed. `attributes` are added. Call this once. */
+  end(error?: string, attributes?: SpanOptions["attributes"]): void;
 }

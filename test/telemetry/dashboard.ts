@@ -49,6 +49,7 @@ const groups: readonly { readonly title: string; readonly names: () => readonly 
     title: "Work, timers, keys and watches",
     names: () => ofServer(/^(work|time|deadlines|idempotency|watches|memory)/),
   },
+  { title: "HTTP and certificates", names: () => ofServer(/^(http|certificate)/) },
   { title: "Connections", names: () => ofServer(/^(connections|frames|io|send_queue)/) },
   { title: "Clients", names: () => namesOf("hawser.client.") },
   { title: "Process", names: () => namesOf("hawser.process.") },

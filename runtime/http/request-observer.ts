@@ -1,0 +1,87 @@
+import type { TraceContext } from "../protocol/shared/trace-context.ts";
+import type { Logger } from "../telemetry/logging.ts";
+import type { Observe, Recorder, Span, Telemetry } from "../telemetry/telemetry.ts";
+import type { Incoming, Reply } from "./exchange.ts";
+import { parseTraceparent } from "./traceparent.ts";
+
+/** What is known of a request until its answer. */
+export interface ObservedRequest {
+  readonly method: string;
+  readonly route: string;
+  readonly begunAt: number;
+  readonly parent: TraceContext | undefined;
+  readonly span: Span | undefined;
+  address: string | undefined;
+  user: string | undefined;
+}
+
+/** Counts, times, traces and logs the requests of one HTTP API. It never sees a URL or a request's body, which have callers' data. */
+export class RequestObserver {
+  readonly open = { watch: 0, poll: 0 };
+  readonly #member: string;
+  readonly #recorder: Recorder | undefined;
+  readonly #logger: Logger | undefined;
+  readonly #routes = new Map<string, RouteFigures>();
+
+  constructor(member: string, telemetry: Telemetry | undefined, logger: Logger | undefined) {
+    this.#member = member;
+    this.#logger = logger;
+    this.#recorder = telemetry?.attach({ attributes: { member }, collect: (observe) => this.#collect(observe) });
+  }
+
+  /** All unknown paths share one route, so that callers cannot add series. */
+  begin({ method, headers, peer }: Incoming, route = "other"): ObservedRequest {
+    const tracer = this.#recorder?.tracer;
+    const parent = (tracer ?? this.#logger) && parseTraceparent(headers["traceparent"]);
+    const span = tracer?.startSpan(`${method} ${route}`, {
+      kind: "server",
+      parent,
+      isRemote: true,
+      attributes: { "http.request.method": method, "http.route": route },
+    });
+    return { method, route, begunAt: performance.now(), parent, span, address: peer.address, user: undefined };
+  }
+
+  end({ method, route, begunAt, parent, span, address, user }: ObservedRequest, reply: Reply): void {
+    const { status } = reply;
+    const elapsedMs = performance.now() - begunAt;
+    const { counts, time } = this.#routes.get(route) ?? this.#add(route);
+    counts.set(status, (counts.get(status) ?? 0) + 1);
+    time?.(elapsedMs / 1_000);
+    span?.end(status >= 500 ? codeOf(reply) : undefined, { "http.response.status_code": status });
+    if (this.#logger === undefined) return;
+    const trace = span?.context ?? parent;
+    const traceId = trace && Buffer.from(trace.traceId).toString("hex");
+    const fields = { method, route, status, code: codeOf(reply), durationMs: Number(elapsedMs.toFixed(2)) };
+    const line = { member: this.#member, event: "request", ...fields, address, user, traceId };
+    this.#logger.info(line, "a request was answered");
+  }
+
+  detach(): void {
+    this.#recorder?.detach();
+  }
+
+  #add(route: string): RouteFigures {
+    const time = this.#recorder?.histogram("hawser.server.http.request.duration", { route });
+    const figures: RouteFigures = { counts: new Map(), time };
+    this.#routes.set(route, figures);
+    return figures;
+  }
+
+  #collect(observe: Observe): void {
+    for (const kind of ["watch", "poll"] as const) observe("hawser.server.http.open", this.open[kind], { kind });
+    for (const [route, { counts }] of this.#routes) {
+      for (const [status, count] of counts)
+        observe("hawser.server.http.requests", count, { route, status: `${status}` });
+    }
+  }
+}
+
+interface RouteFigures {
+  readonly counts: Map<number, number>;
+  readonly time: ((seconds: number) => void) | undefined;
+}
+
+function codeOf({ headers, body }: Reply): string | undefined {
+  return headers["content-type"] === "application/problem+json" ? JSON.parse(`${body}`).code : undefined;
+}
