@@ -96,6 +96,7 @@ function useDevStore(settings: Settings, token: string): readonly string[] {
     ...Object.fromEntries(others.map((name) => [name, undefined])),
     data: devFolder.data,
     operatorToken: token,
+    shutdownDelayMs: "0",
     ...(!settings.has("logLevel") && { logLevel: "warn" }),
   });
   return names;
@@ -106,10 +107,11 @@ async function useNoAddress(settings: Settings, refusesLast: boolean): Promise<v
   undoCarry();
   const refused = refusesLast ? await lastChangeInStore() : undefined;
   if (refused !== undefined) tell({ type: "refusesEntry", index: refused });
-  const scheme = (name: SettingName) => settings.text(name)?.replace(/:\/\/.*/, "://127.0.0.1:0");
+  const scheme = settings.text("httpCert") === undefined ? "http" : "https";
   settings.override({
     address: "tcp://127.0.0.1:0",
-    httpAddress: scheme("httpAddress"),
+    httpAddress: settings.isOff("httpAddress") ? "off" : `${scheme}://127.0.0.1:0`,
+    httpPort: undefined,
     adminAddress: "off",
     refuseEntries: refused?.toString(),
   });

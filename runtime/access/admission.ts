@@ -3,6 +3,7 @@ import type { ClientIdentity } from "../protocol/server/client-identity.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { describe } from "../shell/check-options.ts";
+import { warn } from "../shell/harmless.ts";
 import type { Finding } from "./gate.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 
@@ -40,6 +41,8 @@ export function checkWorkers(workers: readonly string[], hasRules: boolean): rea
 
 /** Pages of apps and browser extensions have schemes of their own, such as `capacitor://localhost`. */
 function checkOrigin(origin: unknown): void {
+  if (typeof origin === "string" && origin.includes("://*"))
+    warn(`the origin ${describe(origin)} admits no page, because * matches nothing`);
   const url = typeof origin === "string" && URL.canParse(origin) ? new URL(origin) : undefined;
   if (url !== undefined && url.host !== "" && `${url.protocol}//${url.host}` === origin) return;
   throw wrongOption("origins", `has ${describe(origin)}, an origin is written like https://example.com`);

@@ -2,9 +2,8 @@ import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
 import type { Server } from "../server/server.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
-import type { AdminStatus, Health, MemberStatus, Readiness, SessionsAnswer } from "./answers.ts";
+import type { AdminStatus, MemberStatus, Readiness, SessionsAnswer } from "./answers.ts";
 import { limits } from "./limits.ts";
-import { readinessOf } from "./readiness.ts";
 import { Sampler } from "./sampler.ts";
 import { seriesIds } from "./series.ts";
 import { serviceAnswer } from "./service-answer.ts";
@@ -33,15 +32,6 @@ export class AdminAnswers {
     this.#sampler.take(this.#telemetry.figures(), Date.now(), performance.now());
   }
 
-  health(): Health {
-    const { phase, loading, appliedIndex } = this.#server.status();
-    return loading === undefined ? { phase } : { phase, loading: { ...loading, appliedIndex } };
-  }
-
-  readiness(): Readiness {
-    return readinessOf(this.#server.status());
-  }
-
   /** Every figure for Prometheus, with its media type; `undefined` without a telemetry. */
   metrics(): { readonly text: string; readonly contentType: string } | undefined {
     const telemetry = this.#telemetry;
@@ -49,7 +39,7 @@ export class AdminAnswers {
   }
 
   /** The server's status, with the samples after the one with this number. */
-  status(afterSample: number): AdminStatus {
+  status(afterSample: number, readiness: Readiness): AdminStatus {
     const intervalMs = limits.adminSampleIntervalMs;
     return {
       instanceId: this.#instanceId,
@@ -57,7 +47,7 @@ export class AdminAnswers {
       startedAtUnixMs: this.#startedAtUnixMs,
       nowUnixMs: Date.now(),
       member: this.#memberStatus(),
-      readiness: this.readiness(),
+      readiness,
       service: serviceAnswer(this.#server.serviceStatus()),
       samples: this.#telemetry ? { intervalMs, series: seriesIds, samples: this.#sampler.after(afterSample) } : null,
     };

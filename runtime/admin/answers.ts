@@ -2,7 +2,8 @@ import type { SeriesId } from "./series.ts";
 
 /**
  * The endpoint's answers in JSON. This file contains only types, which the endpoint and the page share. Each server
- * delivers its own page, so these types can change with any release. Other programs should read `/metrics`.
+ * delivers its own page, so these types can change with any release, except for the fields that `hawser status`
+ * reads. Other programs should read `/metrics`.
  */
 
 /** The answer of `/api/status`. */

@@ -49,12 +49,13 @@ export class AdminEndpoint implements AsyncDisposable {
 
   /** Use `startAdminEndpoint` instead of this constructor. */
   constructor(options: CheckedAdminOptions, isLocal: boolean) {
-    const { server, token, operatorToken, telemetry } = options;
+    const { server, token, operatorToken, telemetry, probes } = options;
     this.#options = options;
     this.#address = options.address;
     this.#answers = new AdminAnswers(server, telemetry);
     const handler = new RequestHandler({
       answers: this.#answers,
+      probes,
       token,
       operatorRoutes: { ...operatorRoutes(server), ...stateRoutes(server) },
       operatorToken,

@@ -5,6 +5,7 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, text, withMethods } from "../shell/check-options.ts";
 import type { PrometheusTelemetry } from "../telemetry/prometheus.ts";
+import { Probes } from "./probes.ts";
 import { Token } from "./token.ts";
 
 /** Options of `startAdminEndpoint`. */
@@ -35,6 +36,8 @@ export interface AdminOptions {
    * neither exists.
    */
   readonly telemetry?: PrometheusTelemetry | undefined;
+  /** @internal The probes that the standard server shares with its HTTP address. */
+  readonly probes?: Probes | undefined;
 }
 
 /** The options, with every default filled in. */
@@ -45,12 +48,14 @@ export interface CheckedAdminOptions {
   readonly token: Token | undefined;
   readonly operatorToken: Token | undefined;
   readonly telemetry: PrometheusTelemetry | undefined;
+  /** @internal */
+  readonly probes: Probes;
 }
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
-  checkKeys(options, KEYS, "the options of startAdminEndpoint");
-  const { server, operatorToken, telemetry } = options;
+  checkKeys(options, options?.probes ? [...KEYS, "probes"] : KEYS, "the options of startAdminEndpoint");
+  const { server, operatorToken, telemetry, probes = new Probes(server) } = options;
   withMethods("server", server, ["status", "eachSession", "stop"]);
   if (telemetry !== undefined) withMethods("telemetry", telemetry, ["text", "figures"]);
   const address = text("address", options.address ?? "http://127.0.0.1:0");
@@ -61,6 +66,7 @@ export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
     token: options.token === undefined ? undefined : new Token(options.token),
     operatorToken: operatorToken === undefined ? undefined : new Token(operatorToken, "operatorToken"),
     telemetry,
+    probes,
   };
 }
 

@@ -4,6 +4,7 @@ import type { AdminAnswers } from "./admin-answers.ts";
 import { type Answer, json, messageOf, POLICY, refusal, send } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import type { OperatorRoute } from "./operations.ts";
+import type { Probes } from "./probes.ts";
 import { type RequestTarget, readTarget } from "./request-target.ts";
 import { readSessionsQuestion } from "./session-page.ts";
 import type { Token } from "./token.ts";
@@ -11,6 +12,7 @@ import type { Token } from "./token.ts";
 /** Options of `RequestHandler`. */
 export interface RequestHandlerOptions {
   readonly answers: AdminAnswers;
+  readonly probes: Probes;
   readonly token: Token | undefined;
   readonly operatorRoutes: Readonly<Record<string, OperatorRoute>>;
   readonly operatorToken: Token | undefined;
@@ -21,6 +23,7 @@ export interface RequestHandlerOptions {
 /** Refuses invalid requests and answers all others. */
 export class RequestHandler {
   readonly #answers: AdminAnswers;
+  readonly #probes: Probes;
   readonly #token: Token | undefined;
   readonly #operatorRoutes: ReadonlyMap<string, OperatorRoute>;
   readonly #operatorToken: Token | undefined;
@@ -28,15 +31,16 @@ export class RequestHandler {
   /** The routes by path. */
   readonly #routes: Readonly<Record<string, Route>> = {
     "/": { isOpen: true, answer: () => page() },
-    "/healthz": { isOpen: true, answer: () => this.#healthz() },
-    "/readyz": { isOpen: true, answer: () => this.#readyz() },
+    "/healthz": { isOpen: true, answer: () => this.#probes.healthz() },
+    "/readyz": { isOpen: true, answer: () => this.#probes.readyz() },
     "/metrics": { isOpen: false, answer: () => this.#metrics() },
     "/api/status": { isOpen: false, answer: (parameters) => this.#status(parameters) },
     "/api/sessions": { isOpen: false, answer: (parameters, isWanted) => this.#sessions(parameters, isWanted) },
   };
 
-  constructor({ answers, token, operatorRoutes, operatorToken, isLocal }: RequestHandlerOptions) {
+  constructor({ answers, probes, token, operatorRoutes, operatorToken, isLocal }: RequestHandlerOptions) {
     this.#answers = answers;
+    this.#probes = probes;
     this.#token = token;
     this.#operatorRoutes = new Map(Object.entries(operatorRoutes));
     this.#operatorToken = operatorToken;
@@ -72,7 +76,9 @@ export class RequestHandler {
     const route = Object.hasOwn(this.#routes, path) ? this.#routes[path] : undefined;
     if (route === undefined)
       return refusal(404, `there is nothing here; look at ${Object.keys(this.#routes).join(", ")}`);
-    if (!route.isOpen && this.#token?.isIn(headers.authorization) === false) {
+    // `hawser status` works with the token that the other commands need.
+    const isOperator = path === "/api/status" && this.#operatorToken?.isIn(headers.authorization) === true;
+    if (!route.isOpen && !isOperator && this.#token?.isIn(headers.authorization) === false) {
       return unauthorized("token", request);
     }
     return route.answer(parameters, () => !response.destroyed);
@@ -94,24 +100,11 @@ export class RequestHandler {
       return { ...refusal(400, "a request must not have a body"), headers: { Connection: "close" } };
     }
     if ((headersDistinct["host"]?.length ?? 0) > 1) return refusal(400, "the request has more than one header Host");
-    if (this.#isLocal && !namesThisMachine(host)) {
+    // HAProxy's checks have no `Host`. The rule is against foreign pages, and every browser sends it.
+    if (this.#isLocal && host !== undefined && !namesThisMachine(host)) {
       return refusal(421, "the header Host, or the URL, does not name this machine: ask localhost or 127.0.0.1");
     }
     return undefined;
-  }
-
-  /**
-   * A start that hangs is unhealthy, because a restart may help. A member that has started is not: without a snapshot from
-   * the others it could not start again.
-   */
-  #healthz(): Answer {
-    const health = this.#answers.health();
-    return json(health.phase === "starting" && health.loading?.isStalled === true ? 503 : 200, health);
-  }
-
-  #readyz(): Answer {
-    const readiness = this.#answers.readiness();
-    return json(readiness.ready ? 200 : 503, readiness);
   }
 
   #metrics(): Answer {
@@ -123,10 +116,10 @@ export class RequestHandler {
     return { status: 200, contentType: metrics.contentType, body: metrics.text };
   }
 
-  #status(parameters: URLSearchParams): Answer {
+  async #status(parameters: URLSearchParams): Promise<Answer> {
     const after = parameters.get("after") ?? "0";
     if (!/^\d{1,15}$/.test(after)) return refusal(400, "after must be the number of a sample, or 0");
-    return json(200, this.#answers.status(Number(after)));
+    return json(200, this.#answers.status(Number(after), await this.#probes.readiness()));
   }
 
   async #sessions(parameters: URLSearchParams, isWanted: () => boolean): Promise<Answer | undefined> {

@@ -1,4 +1,4 @@
-/** Limits of the check of JWTs. */
+/** Limits of the checks of JWTs and certificates. */
 export class RunLimits {
   /** Time between two fetches of a provider's keys. A key that the provider withdraws works for so long. */
   readonly jwtKeysRefreshMs: number = 60_000;
@@ -12,6 +12,8 @@ export class RunLimits {
   readonly jwtKeysBytesMax: number = 1024 * 1024;
   /** Total length of the JWTs that are remembered as valid, because a signature costs more than the rest of a request. */
   readonly jwtCacheBytesMax: number = 64 * 1024 * 1024;
+  /** How long before its end a certificate is reported. One of 90 days is usually renewed with 30 left, so its renewal has failed by then. */
+  readonly certificateWarningMs: number = 14 * 86_400_000;
 }
 
 export const limits: RunLimits = new RunLimits();

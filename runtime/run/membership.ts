@@ -2,6 +2,7 @@ import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { EtcdSnapshotOptions } from "../engine/etcd/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ServerOptions } from "../server/options.ts";
+import type { Certificates } from "./certificates.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
 
@@ -9,16 +10,20 @@ import type { Settings } from "./settings.ts";
 export type Membership = Pick<ServerOptions, "memberId" | "address" | "engine" | "members">;
 
 /** Loads only the engine that the settings choose. Rejects with `InvalidArgumentError`. */
-export async function membershipOf(settings: Settings): Promise<Membership> {
+export async function membershipOf(settings: Settings, certificates: Certificates): Promise<Membership> {
   settings.require("etcd", CLUSTER_SETTINGS);
   const endpoints = settings.list("etcd");
-  if (endpoints !== undefined) return memberOfCluster(settings, endpoints);
+  if (endpoints !== undefined) return memberOfCluster(settings, certificates, endpoints);
   const { lmdbEngine } = await import("../engine/lmdb/index.ts");
   const engine = lmdbEngine({ directory: settings.text("data") ?? "", mustExist: settings.isOn("mustExist") });
   return { memberId: "node-1", address: settings.text("address") ?? "", engine };
 }
 
-async function memberOfCluster(settings: Settings, endpoints: readonly string[]): Promise<Membership> {
+async function memberOfCluster(
+  settings: Settings,
+  certificates: Certificates,
+  endpoints: readonly string[],
+): Promise<Membership> {
   const etcd = settings.nameOf("etcd");
   if (settings.has("data")) {
     throw new InvalidArgumentError(`${settings.nameOf("data")} and ${etcd} are two places for the data: leave one out`);
@@ -37,7 +42,7 @@ async function memberOfCluster(settings: Settings, endpoints: readonly string[])
     memberId,
     address: settings.has("address") ? (settings.text("address") ?? "") : announced,
     members: Object.fromEntries(members),
-    engine: await engineOnEtcd(settings, endpoints, memberId),
+    engine: await engineOnEtcd(settings, certificates, endpoints, memberId),
   };
 }
 
@@ -57,14 +62,13 @@ function membersOf(settings: Settings): ReadonlyMap<string, string> {
 
 async function engineOnEtcd(
   settings: Settings,
+  certificates: Certificates,
   endpoints: readonly string[],
   memberId: string,
 ): Promise<ConsensusEngine> {
   const { etcdEngine } = await import("../engine/etcd/index.ts");
   settings.require("etcdPassword", ["etcdUser"]);
-  settings.require("etcdKey", ["etcdCert"]);
-  settings.require("etcdCert", ["etcdKey"]);
-  const tls = { ca: settings.file("etcdCa"), cert: settings.file("etcdCert"), key: settings.file("etcdKey") };
+  const tls = { ...certificates.read("etcd"), ca: certificates.authorities() };
   const username = settings.text("etcdUser");
   return etcdEngine({
     endpoints,
@@ -75,24 +79,21 @@ async function engineOnEtcd(
     password: username && settings.text("etcdPassword"),
     electionTimeoutMs: settings.number("electionTimeoutMs"),
     storageQuotaBytes: settings.number("etcdQuotaBytes"),
-    snapshots: snapshotsOf(settings),
+    snapshots: snapshotsOf(settings, certificates),
     mustExist: settings.isOn("mustExist"),
   });
 }
 
-function snapshotsOf(settings: Settings): EtcdSnapshotOptions | undefined {
+function snapshotsOf(settings: Settings, certificates: Certificates): EtcdSnapshotOptions | undefined {
   settings.require("snapshots", SNAPSHOT_SETTINGS);
   settings.require("snapshotsAddress", ["snapshots"]);
-  settings.require("snapshotsKey", ["snapshotsCert"]);
-  settings.require("snapshotsCert", ["snapshotsKey"]);
   const [directory, address] = [settings.text("snapshots"), settings.text("snapshotsAddress")];
   if (directory === undefined || address === undefined) return undefined;
-  const [cert, key] = [settings.file("snapshotsCert"), settings.file("snapshotsKey")];
   return {
     directory,
     address,
     listen: settings.text("snapshotsListen"),
-    tls: cert && key && { cert, key },
+    tls: certificates.read("snapshots"),
     inEtcd: settings.isOn("snapshotsInEtcd"),
   };
 }

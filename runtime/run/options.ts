@@ -82,6 +82,7 @@ export const DEFAULTS: SettingDefaults = {
   adminAddress: "http://127.0.0.1:7001",
   httpJwtToleranceMs: "5000",
   data: "data",
+  shutdownDelayMs: "0",
   logLevel: "info",
 };
 

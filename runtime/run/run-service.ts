@@ -2,6 +2,7 @@ import { checkKeys } from "../shell/check-options.ts";
 import { harmlessLogger } from "../telemetry/logging.ts";
 import { development } from "./development.ts";
 import { helpText } from "./help.ts";
+import { checkNearMisses } from "./near-misses.ts";
 import { checkOptions, defaultsFor, type ProgramOptions, type RunOptions, settingsFor } from "./options.ts";
 import { handleSignals, problemOf, tellReady } from "./process-control.ts";
 import { settingNames } from "./setting-table.ts";
@@ -28,6 +29,7 @@ export async function runService(options: RunOptions): Promise<RunningService> {
     const defaults = defaultsFor(options);
     const settings = new Settings(args ?? process.argv.slice(2), process.env, defaults);
     if (settings.asksForHelp) return await exit(0, process.stdout, helpText(settingsFor(options), defaults));
+    checkNearMisses(settings, program);
     const { current } = development;
     const running = await run(current === undefined ? program : await current.prepare(program, settings), settings);
     current?.serves(running);

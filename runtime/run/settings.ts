@@ -1,10 +1,11 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { reworded } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
+import { cleaned, shellProblem, variablesOf } from "./variables.ts";
 
 /** Values for settings that neither a flag nor a variable gives, written as on a command line. */
 export type SettingDefaults = Readonly<Partial<Record<SettingName, string | undefined>>>;
@@ -24,6 +25,10 @@ interface Given {
 /** The values of flags, else of variables, else of defaults. All methods throw `InvalidArgumentError`. */
 export class Settings {
   readonly asksForHelp: boolean;
+  /** All variables, also those that are no settings. */
+  readonly variables: ReadonlyMap<string, string>;
+  /** What was written and has no effect, for the log of the start. */
+  readonly warnings: string[] = [];
   readonly #given = new Map<SettingName, Given>();
   #defaults: SettingDefaults;
   readonly #named = new WeakSet<Error>();
@@ -31,13 +36,21 @@ export class Settings {
 
   constructor(args: readonly string[], environment: NodeJS.ProcessEnv, defaults: SettingDefaults) {
     const flags = parseFlags(args);
-    this.asksForHelp = flags["help"] === true;
+    this.asksForHelp = "help" in flags;
+    this.variables = variablesOf(environment);
     this.#defaults = defaults;
     for (const name of settingNames) {
       const { flag = "" } = settingOf(name);
-      const given = flag in flags ? { text: `${flags[flag]}`, by: `--${flag}` } : variableOf(name, environment);
+      const values = flags[flag];
+      if (new Set(values).size > 1) this.warnings.push(`--${flag} is given more than once, and only the last counts`);
+      const given = values ? { text: `${values.at(-1)}`, by: `--${flag}` } : variableOf(name, this.variables);
       if (given?.text === "") throw new InvalidArgumentError(`${given.by} is empty`);
-      if (given !== undefined) this.#given.set(name, given);
+      if (given === undefined) continue;
+      this.#given.set(name, given);
+      const problem = flag === "" ? undefined : shellProblem(given.text);
+      // A store that was begun under such a name must still open: a directory as it is, and a prefix in etcd by its flag.
+      const isMeant = () => existsSync(given.text) || (name === "etcdPrefix" && values !== undefined);
+      if (problem !== undefined && !isMeant()) throw this.wrong(name, `but ${problem}`);
     }
   }
 
@@ -97,6 +110,11 @@ export class Settings {
     throw this.wrong(name, "it must be true or false");
   }
 
+  /** Whether an address is switched off. */
+  isOff(name: SettingName): boolean {
+    return this.text(name)?.toLowerCase() === "off";
+  }
+
   number(name: SettingName): number | undefined {
     const text = this.text(name);
     if (text === undefined || WHOLE_NUMBER.test(text)) return text === undefined ? undefined : Number(text);
@@ -109,10 +127,9 @@ export class Settings {
     throw this.wrong(name, "it must be whole numbers with commas between them");
   }
 
-  /** The content of the file that the setting names. */
-  file(name: SettingName): Buffer | undefined {
-    const path = this.text(name);
-    return path === undefined ? undefined : readFile(path, this.nameOf(name));
+  /** The content of the file that the setting names, and the words by which messages call it. */
+  namedFile(name: SettingName): [bytes: Uint8Array, fileName: string] {
+    return [readFile(this.text(name) ?? "", this.nameOf(name)), `the file of ${this.nameOf(name)}`];
   }
 
   /** Throws if one of `names` is given without `needed`. */
@@ -150,12 +167,21 @@ export class Settings {
   }
 }
 
-function parseFlags(args: readonly string[]): Readonly<Record<string, unknown>> {
+/** One secret for a command of `hawser`. The variable wins over its file, which may be one that only the server can read. */
+export function secretOf(name: SettingName, environment: NodeJS.ProcessEnv): string | undefined {
+  const { variable } = settingOf(name);
+  const given = environment[variable] ? variable : `${variable}_FILE`;
+  return variableOf(name, new Map([[given, environment[given] ?? ""]]))?.text;
+}
+
+function parseFlags(args: readonly string[]): Readonly<Record<string, readonly unknown[] | undefined>> {
   const flags = settingNames.map(settingOf).flatMap(({ flag, value }) => {
-    return flag === undefined ? [] : [[flag, { type: value === undefined ? "boolean" : "string" }] as const];
+    return flag === undefined
+      ? []
+      : [[flag, { type: value === undefined ? "boolean" : "string", multiple: true }] as const];
   });
   try {
-    const options = { ...Object.fromEntries(flags), help: { type: "boolean", short: "h" } } as const;
+    const options = { ...Object.fromEntries(flags), help: { type: "boolean", short: "h", multiple: true } } as const;
     return parseArgs({ args: [...args], options }).values;
   } catch (cause) {
     const [problem] = (cause as Error).message.split(/\.\s/);
@@ -164,20 +190,16 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, unknown>> 
 }
 
 /** An empty variable counts as not set, because that is how files of units and containers take one back. */
-function variableOf(name: SettingName, environment: NodeJS.ProcessEnv): Given | undefined {
+function variableOf(name: SettingName, variables: ReadonlyMap<string, string>): Given | undefined {
   const { flag, variable } = settingOf(name);
-  const text = environment[variable] ?? "";
-  if (flag !== undefined) return cleaned(text) === "" ? undefined : { text: cleaned(text), by: variable };
+  const written = variables.get(variable) ?? "";
+  // People choose this password, so quotes and spaces can be part of it.
+  const text = name === "etcdPassword" ? written.replace(/\r$/, "") : cleaned(written);
   const by = `${variable}_FILE`;
-  const path = cleaned(environment[by] ?? "");
+  const path = flag === undefined ? cleaned(variables.get(by) ?? "") : "";
   if (path === "") return text === "" ? undefined : { text, by: variable };
   if (text !== "") throw new InvalidArgumentError(`${variable} and ${by} are both set: leave one of them out`);
   return { text: keyFileText(readFile(path, by)).replace(/\r?\n$/, ""), by };
-}
-
-/** Docker's `--env-file` keeps quotes, and a file from Windows leaves a carriage return. */
-function cleaned(text: string): string {
-  return text.trim().replace(/^(["'])(.*)\1$/, "$2");
 }
 
 function readFile(path: string, by: string): Buffer {
@@ -196,6 +218,7 @@ const OPTIONS: OptionNames = {
   "continuousBackup.key": "backupKey",
   "continuousBackup.keepDays": "backupKeepDays",
   curve: "curveKeys",
+  "curve.otherKeys": "curveOtherKeys",
   insecure: "insecure",
   members: "members",
   mustExist: "mustExist",

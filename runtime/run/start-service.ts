@@ -1,8 +1,13 @@
 import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
+import type { AdminOptions } from "../admin/options.ts";
+import { Probes } from "../admin/probes.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
+import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
-import { type PrometheusTelemetry, prometheus } from "../telemetry/prometheus.ts";
+import { checkObservation } from "../telemetry/options.ts";
+import { prometheus } from "../telemetry/prometheus.ts";
 import { claimsTypeOf } from "./claims-type.ts";
 import { Credentials } from "./credentials.ts";
 import { lineLogger } from "./line-logger.ts";
@@ -29,7 +34,10 @@ export interface StartedService extends RunningService, AsyncDisposable {
   readonly address: string;
   /** Reads the keys, the users, the claims and the certificate again. A file that cannot be used changes nothing, and is logged. */
   reload(): void;
-  /** Finishes the HTTP requests under way, then stops the server and the admin endpoint. You may call it twice. */
+  /**
+   * Turns unready, serves on for `shutdownDelayMs`, finishes the HTTP requests under way, and then stops the server and the admin
+   * endpoint. You may call it twice.
+   */
   stop(): Promise<void>;
 }
 
@@ -64,10 +72,13 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
     const log = harmlessLogger(logger);
     const credentials = new Credentials(settings, claimsTypeOf(options.stateMachine), log);
     const telemetry = prometheus();
-    const membership = await membershipOf(settings);
+    const telemetries = [telemetry, options.telemetry ?? []].flat();
+    const delayMs = shutdownDelayOf(settings);
+    const membership = await membershipOf(settings, credentials.certificates);
     const web = await WebFront.listen(options, settings, credentials);
     const { api, basePath, requestsPerSecond, webSocket, user, onRequest, ...own } = options;
     let server: Server;
+    let probes: Probes;
     let admin: AdminEndpoint | undefined;
     try {
       server = createServer({
@@ -77,24 +88,20 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
         workers: own.workers ?? web?.workers,
         claims: credentials.claims(options),
         curve: credentials.curve(own.authorize !== undefined),
-        insecure: settings.isOn("insecure"),
-        continuousBackup: continuousBackupOf(settings),
-        // `createServer` refuses any other number.
-        logFormatMax: settings.number("logFormatMax") as 1 | 2 | undefined,
-        acceptDivergence: settings.number("acceptDivergence"),
-        refuseEntries: settings.numbers("refuseEntries"),
-        telemetry: [telemetry, own.telemetry ?? []].flat(),
+        ...optionsFrom(settings, options),
+        telemetry: telemetries,
         logger,
       });
-      web?.serveApi(server);
-      admin = await startAdmin(server, telemetry, settings);
+      probes = web?.serve(server, requestLoggerOf(settings, options)) ?? new Probes(server);
+      admin = await startAdmin({ server, telemetry, probes }, settings);
+      credentials.certificates.watch(membership.memberId, checkObservation({ telemetry: telemetries }, {}).telemetry);
     } catch (error) {
       credentials.stop();
       return stopAndThrow(async () => web?.stop(), error);
     }
     let stopping: Promise<void> | undefined;
     const stop = (): Promise<void> => {
-      stopping ??= Promise.resolve(web?.stop())
+      stopping ??= leave(server, probes, web, delayMs)
         .finally(() => credentials.stop())
         .finally(() => server.stop())
         .finally(() => admin?.stop());
@@ -110,6 +117,7 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
     const start = async (): Promise<StartedService> => {
       const [member, adminAddress] = [membership.memberId, admin?.address];
       log.info({ member, event: "starting", adminAddress }, "the server starts");
+      for (const problem of settings.warnings) log.warn({ member, event: "settingUnused" }, problem);
       void credentials.fetchKeys();
       await settings.naming(() => server.start());
       logDoors({ program: options, settings, addresses: server.addresses, http: web?.door, adminAddress }, member, log);
@@ -121,6 +129,46 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
   });
 }
 
+/** A load balancer learns only by its next probes that a member is leaving, and sends requests until then. */
+async function leave(server: Server, probes: Probes, web: WebFront | undefined, delayMs: number): Promise<void> {
+  probes.isLeaving = true;
+  if (delayMs > 0 && server.status().phase === "serving") {
+    web?.shedConnections();
+    await withTimeout(server.stopped, delayMs).catch(() => {});
+  }
+  await web?.stop();
+}
+
+function shutdownDelayOf(settings: Settings): number {
+  const delayMs = settings.number("shutdownDelayMs") ?? 0;
+  if (delayMs > 3_600_000) throw settings.wrong("shutdownDelayMs", "it must be at most 3600000, an hour");
+  return delayMs;
+}
+
+/** Requests that the operator has asked for are logged at every `LOG_LEVEL`. */
+function requestLoggerOf(settings: Settings, { logger }: ProgramOptions): Logger | undefined {
+  if (!settings.isOn("httpLog")) return undefined;
+  return logger ?? lineLogger(Settings.of({}, DEFAULTS), process.stdout);
+}
+
+/** The operator knows the rate and the memory of this place, so the settings of keys win over the program's options. */
+function optionsFrom(settings: Settings, program: ProgramOptions): Partial<ServerOptions> {
+  const [keptMs, bytesMax] = (["idempotencyKeptMs", "idempotencyKeysBytesMax"] as const).map((name) => {
+    if (settings.number(name) === 0) throw settings.wrong(name, "it must be at least 1");
+    return settings.number(name);
+  });
+  return {
+    ...(keptMs !== undefined && { idempotencyKeptMs: keptMs }),
+    ...(bytesMax !== undefined && { limits: { ...program.limits, idempotencyKeysBytesMax: bytesMax } }),
+    insecure: settings.isOn("insecure"),
+    continuousBackup: continuousBackupOf(settings),
+    // `createServer` refuses any other number.
+    logFormatMax: settings.number("logFormatMax") as 1 | 2 | undefined,
+    acceptDivergence: settings.number("acceptDivergence"),
+    refuseEntries: settings.numbers("refuseEntries"),
+  };
+}
+
 function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undefined {
   settings.require("backupTo", ["backupKeepDays"]);
   const to = settings.text("backupTo");
@@ -130,16 +178,12 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
 }
 
 /** The endpoint starts before the server, so that probes are answered while the state loads. */
-async function startAdmin(
-  server: Server,
-  telemetry: PrometheusTelemetry,
-  settings: Settings,
-): Promise<AdminEndpoint | undefined> {
+async function startAdmin(options: AdminOptions, settings: Settings): Promise<AdminEndpoint | undefined> {
   const address = settings.text("adminAddress");
-  if (address === "off") return undefined;
+  if (settings.isOff("adminAddress")) return undefined;
   const tokens = { token: settings.text("adminToken"), operatorToken: settings.text("operatorToken") };
   const names = { address: "adminAddress", token: "adminToken", operatorToken: "operatorToken" } as const;
-  return settings.naming(() => startAdminEndpoint({ server, telemetry, address, ...tokens }), names);
+  return settings.naming(() => startAdminEndpoint({ ...options, address, ...tokens }), names);
 }
 
 /** An error of the stop must not hide the reason why the start has failed. */

@@ -3,8 +3,11 @@ import { userNameBytesMax } from "../access/visitor.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
 
-/** Finds the user of a token. */
-export type Users = (token: string) => string | undefined;
+/** The users of a file. */
+export interface Users {
+  readonly names: ReadonlySet<string>;
+  nameOf(token: string): string | undefined;
+}
 
 /**
  * Reads a file with a line `NAME TOKEN` for each token. A user may have several, so that a token can be replaced without a
@@ -22,7 +25,7 @@ export function parseUsers(bytes: Uint8Array, fileName: string): Users {
     if (problem !== undefined) throw new InvalidArgumentError(`line ${index + 1} of ${fileName} ${problem}`);
     names.set(digestOf(token), name);
   }
-  return (token) => names.get(digestOf(token));
+  return { names: new Set(names.values()), nameOf: (token) => names.get(digestOf(token)) };
 }
 
 function problemOf(name: string, token: string, rest: readonly string[]): string | undefined {

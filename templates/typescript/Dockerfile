@@ -17,7 +17,8 @@ COPY --from=build --chown=1000:1000 /state /state
 USER 1000:1000
 WORKDIR /state
 VOLUME /state
-ENV HTTP_ADDRESS=http://0.0.0.0:8080
+ENV HTTP_ADDRESS=http://0.0.0.0
+ENV PORT=8080
 EXPOSE 8080
 HEALTHCHECK --start-period=1m CMD ["node", "-e", "fetch('http://127.0.0.1:7001/healthz').then(({ ok }) => process.exit(ok ? 0 : 1))"]
 ENTRYPOINT ["node", "/app/dist/server.js"]

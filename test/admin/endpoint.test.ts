@@ -166,6 +166,11 @@ describe("what is refused", () => {
     },
   );
 
+  test("a check without Host, as HAProxy sends it, is taken", async () => {
+    const { admin } = await serve();
+    expect(await talk(admin.address, "GET /readyz HTTP/1.0\r\n\r\n")).toMatch(/^HTTP\/1\.1 200 /);
+  });
+
   test("an empty Host", async () => {
     const { admin } = await serve();
     expect(await talk(admin.address, "GET / HTTP/1.1\r\nHost:\r\nConnection: close\r\n\r\n")).toMatch(

@@ -63,6 +63,12 @@ test("over WebSocket too, only the named users may be workers", async () => {
   await Promise.all([open("a", { page: 1 }), open("m", { Letter: 1 })]);
 });
 
+test("HTTP_LOG logs each request", async () => {
+  const server = run([], { HTTP_LOG: "1" });
+  await deposit((await server.serving()).httpAddress);
+  expect(await server.logs("request")).toMatchObject({ route: "/commands/Deposit", status: 200 });
+});
+
 test("a key gives the first answer after a kill", async () => {
   const first = run();
   await deposit((await first.serving()).httpAddress, { "idempotency-key": "k" });
@@ -164,6 +170,7 @@ test.each([
   [[], { HAWSER_OPERATOR_TOKEN: "short" }, "HAWSER_OPERATOR_TOKEN has 5 characters"],
   [[], { ETCD: "http://127.0.0.1:1" }, "DATA and ETCD are two places for the data"],
   [[], { SNAPSHOTS: "x" }, "SNAPSHOTS needs --etcd"],
+  [[], { HTTP_USERS_FILE: "users" }, "HTTP_USERS_FILE is no setting: write HTTP_USERS"],
   [[], { LOG_LEVEL: "loud" }, 'LOG_LEVEL is "loud"'],
 ])("%j with %j ends with code 2 and one line", async (flags, environment, problem) => {
   const { code, stderr } = await run(flags, environment).ended;

@@ -4,8 +4,11 @@ import { get } from "node:http";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect } from "hawser/client";
+import { generateKeyPair, type KeyPair } from "hawser/keys";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { freePort } from "../support/child-server.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
@@ -169,4 +172,66 @@ test("without users a proxy's request gets 403 at both doors, unless the server 
   }
   expect(await statuses(await place())).toEqual([403, 403]);
   expect(await statuses({ ...(await place("other")), insecure: true })).toEqual([200, 101]);
+});
+
+test("the HTTP address has probes, and leaves the short paths to a program with routes", async () => {
+  const plain = await start(await place("plain"), { user: () => undefined });
+  const own = await start(await place("own"), { onRequest: (_, response) => response.end("own") });
+  const read = async (url: string) => (await fetch(url)).text();
+  expect(await read(`${plain.httpAddress}/readyz`)).toContain('"ready":true');
+  expect(await read(`${plain.httpAddress}/healthz?from=balancer`)).toContain('"phase":"serving"');
+  expect(await read(`${own.httpAddress}/hawser/readyz`)).toContain('"ready":true');
+  expect(await read(`${own.httpAddress}/readyz`)).toBe("own");
+});
+
+test("during the delay of a stop it is not ready, serves on, and keeps no connection", async () => {
+  const { httpAddress, adminAddress, stop, server } = await start({ ...(await place()), shutdownDelayMs: 3_600_000 });
+  const stopped = stop();
+  try {
+    for (const url of [httpAddress, adminAddress]) expect((await fetch(`${url}/readyz`)).status).toBe(503);
+    const signed = await fetch(`${httpAddress}/commands/Sign`, { method: "POST" });
+    expect([signed.status, signed.headers.get("connection")]).toEqual([200, "close"]);
+  } finally {
+    await server.stop();
+  }
+  await stopped;
+});
+
+test("settings give idempotency keys their time and their room", async () => {
+  const brief = await start({ ...(await place("brief")), idempotencyKeptMs: 1 }, { idempotencyKeptMs: 3_600_000 });
+  await expect.poll(() => deposit(brief.httpAddress, 1, { "idempotency-key": "k" })).toMatchObject({ balance: 2 });
+  const small = await start({ ...(await place("small")), idempotencyKeysBytesMax: 100 });
+  await deposit(small.httpAddress, 1, { "idempotency-key": "first" });
+  const second = await deposit(small.httpAddress, 1, { "idempotency-key": "second" });
+  expect(second).toMatchObject({ code: "ERR_IDEMPOTENCY_KEYS_FULL" });
+});
+
+test("a worker who is no user is named, and so is a list without commas", async () => {
+  const httpUsers = join(directory, "users");
+  writeFileSync(httpUsers, `w1 ${"a".repeat(16)}\n`);
+  const settings = { ...(await place()), httpUsers };
+  await expect(start({ ...settings, httpWorkers: "w1 w2" })).rejects.toThrow("with commas between them");
+  const warn = vi.fn();
+  await start({ ...settings, httpWorkers: "w1,w2" }, { logger: { ...logger, warn } });
+  const unused = warn.mock.calls.filter(([{ event }]) => event === "settingUnused").map(([, message]) => message);
+  expect(unused).toEqual([expect.stringContaining("names w2, who is not in the file")]);
+});
+
+test("a server with two pairs of keys proves the one that a client expects, and its callers keep their keys", async () => {
+  const [first, second, client] = [generateKeyPair(), generateKeyPair(), generateKeyPair()];
+  const files = (keys: KeyPair, name: string) => writeKeyFiles(keys, { directory, name, force: false });
+  const [one, other] = [files(first, "first").secretPath, files(second, "second").secretPath];
+  const settings = { ...(await place()), curveClients: files(client, "client").publicPath };
+  for (const [curveKeys, curveOtherKeys] of [
+    [one, other],
+    [other, one],
+  ]) {
+    const { address, httpAddress, stop } = await start({ ...settings, curveKeys, curveOtherKeys });
+    const visit = ({ publicKey: serverKey }: KeyPair, connectTimeoutMs?: number) =>
+      connect({ members: { a: address }, curve: { keys: client, serverKey }, connectTimeoutMs });
+    for (const keys of [first, second]) await (await visit(keys)).close();
+    await expect(visit(generateKeyPair(), 200)).rejects.toThrow();
+    expect(await deposit(httpAddress, 1, { "idempotency-key": "k" })).toMatchObject({ balance: 1 });
+    await stop();
+  }
 });

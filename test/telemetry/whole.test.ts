@@ -1,5 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
+import { get } from "node:https";
+import { startService } from "hawser/run";
+import { Certificates, pemOf } from "../support/certificates.ts";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
@@ -566,6 +569,28 @@ test("rules and shares count whom they refuse", async () => {
   expect(watch.of("hawser.server.rules.refusals", { rule: "Add" })).toBe(1);
   await Promise.allSettled([1, 2, 3].map(() => client.query({ type: "Who" })));
   expect(watch.of("hawser.server.shares.refused", { limit: "queriesPendingMax" })).toBe(1);
+});
+
+test("requests and watches over HTTP, and the certificate", async () => {
+  const built = await build(schemaOf(1));
+  const watch = new Watch();
+  const data = mkdtempSync(join(tmpdir(), "hawser-whole-"));
+  cleanups.push(() => rmSync(data, { recursive: true }));
+  const authority = new Certificates();
+  const { certFile: httpCert, keyFile: httpKey } = authority.sign("server");
+  const addresses = { address: "tcp://127.0.0.1:0", httpAddress: "https://127.0.0.1:0", adminAddress: "off" };
+  const settings = { ...addresses, data, httpCert, httpKey, logLevel: "error" };
+  const started = await startService({
+    stateMachine: clubOf(built),
+    api: built.api,
+    telemetry: watch.telemetry,
+    settings,
+  });
+  cleanups.push(started.stop);
+  get(`${started.httpAddress}/watch/Read?table=counts`, { ca: pemOf(authority.ca.certFile) });
+  await watch.see("hawser.server.http.requests", { route: "/watch/Read", status: "200" });
+  expect(watch.of("hawser.server.http.open", { kind: "watch" })).toBe(1);
+  expect(watch.of("hawser.server.certificate.time_left", { use: "http" }) / 86_400).toBeCloseTo(30, 1);
 });
 
 test("every metric of the catalogue has moved", () => {

@@ -64,7 +64,7 @@ describe("the file of users", () => {
     );
     fc.assert(
       fc.property(rows, layout, fc.constantFrom(...encodings), (given, [end, gap], encode) => {
-        const users = parseUsers(encode(given.map((row) => row.join(gap)).join(end)), "f");
+        const users = parseUsers(encode(given.map((row) => row.join(gap)).join(end)), "f").nameOf;
         expect(given.map(([, own]) => users(own))).toEqual(given.map(([name]) => name));
         expect([users(""), users("x".repeat(16))]).toEqual([undefined, undefined]);
       }),

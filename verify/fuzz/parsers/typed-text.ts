@@ -19,7 +19,7 @@ const usersFile: Parser<typeof users> = {
   module: "runtime/run/users-file.ts",
   seeds: ["# users\r\nann 0123456789abcdef # hers\nbob fedcba9876543210==\n"],
   dictionary: ["#", " ", "\n", "\r", "\uFEFF"],
-  run: ({ parseUsers }, input) => assert.equal(parseUsers(input, "the file")(""), undefined),
+  run: ({ parseUsers }, input) => assert.equal(parseUsers(input, "the file").nameOf(""), undefined),
   isRefusal: ({ name }) => name === "InvalidArgumentError",
 };
 

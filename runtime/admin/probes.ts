@@ -1,0 +1,42 @@
+import type { Server } from "../server/server.ts";
+import type { Health, Readiness } from "./answers.ts";
+import { type Answer, json } from "./http-answer.ts";
+import { readinessOf } from "./readiness.ts";
+
+/** Answers the probes of one member, at the admin endpoint and at the HTTP address. */
+export class Probes {
+  /** Whether the member is about to stop. It still serves, while load balancers learn that it is not ready. */
+  isLeaving = false;
+  readonly #server: Server;
+  readonly #isLinked: (() => Promise<boolean>) | undefined;
+
+  /** `isLinked`: whether the member's HTTP API has found its way to the leader. */
+  constructor(server: Server, isLinked?: () => Promise<boolean>) {
+    this.#server = server;
+    this.#isLinked = isLinked;
+  }
+
+  /**
+   * A start that hangs is unhealthy, because a restart may help. A member that has started is not: without a snapshot from
+   * the others it could not start again.
+   */
+  healthz(): Answer {
+    const { phase, loading, appliedIndex } = this.#server.status();
+    const health: Health = loading === undefined ? { phase } : { phase, loading: { ...loading, appliedIndex } };
+    return json(phase === "starting" && loading?.isStalled === true ? 503 : 200, health);
+  }
+
+  async readyz(): Promise<Answer> {
+    const readiness = await this.readiness();
+    return json(readiness.ready ? 200 : 503, readiness);
+  }
+
+  async readiness(): Promise<Readiness> {
+    if (this.isLeaving) return { ready: false, reason: "the server is about to stop" };
+    const status = this.#server.status();
+    const readiness = readinessOf(status);
+    if (!readiness.ready || status.leadership.role === "leader") return readiness;
+    // Otherwise the first callers of a new member would be the ones who find out that its link does not work.
+    return (await this.#isLinked?.()) === false ? readinessOf({ ...status, isCutOff: true }) : readiness;
+  }
+}

@@ -1,0 +1,49 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { CLUSTER_SETTINGS } from "./membership.ts";
+import { DEFAULTS, type ProgramOptions, servesHttp } from "./options.ts";
+import { type SettingName, settingOf } from "./setting-table.ts";
+import type { Settings } from "./settings.ts";
+import { cleaned, settingNear } from "./variables.ts";
+
+/**
+ * Throws `InvalidArgumentError` for a variable that almost names a setting which nothing else gives. The program and its
+ * machine have variables too, so a name that they are likely to use only gets a warning.
+ */
+export function checkNearMisses(settings: Settings, program: ProgramOptions): void {
+  for (const [variable, value] of settings.variables) {
+    const name = cleaned(value) === "" ? undefined : settingNear(variable);
+    if (name === undefined || !applies(name, settings, program)) continue;
+    const { flag, variable: usual } = settingOf(name);
+    const right = flag === undefined && /_FILE$/i.test(variable) ? `${usual}_FILE` : usual;
+    if (settings.has(name) || settings.variables.has(right)) continue;
+    // The program has read the variable itself, and passed it on as a default.
+    const standard = settings.text(name);
+    if (standard !== undefined && (standard === value || DEFAULTS[name] === undefined)) continue;
+    const problem = `${variable} is no setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
+    const isCommon = COMMON_WORDS.includes(name) || standard !== DEFAULTS[name];
+    if (isCommon && !/^HAWSER_/i.test(variable)) settings.warnings.push(problem);
+    else throw new InvalidArgumentError(problem);
+  }
+}
+
+/** Whether the setting would have an effect on this server. */
+function applies(name: SettingName, settings: Settings, program: ProgramOptions): boolean {
+  if (name === "etcdPassword") return settings.text("etcdUser") !== undefined;
+  if (CLUSTER_SETTINGS.includes(name)) return settings.text("etcd") !== undefined;
+  if (name === "data") return settings.text("etcd") === undefined;
+  if (name === "backupKey" || name === "backupKeepDays") return settings.text("backupTo") !== undefined;
+  if (name === "adminToken" || name === "operatorToken") return !settings.isOff("adminAddress");
+  if ((name === "httpUsers" || name.startsWith("httpJwt")) && program.user !== undefined) return false;
+  return !name.startsWith("http") || (servesHttp(program) && !settings.isOff("httpAddress"));
+}
+
+/** Many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */
+const COMMON_WORDS: readonly SettingName[] = [
+  "address",
+  "data",
+  "httpJwtSecret",
+  "httpLog",
+  "httpPort",
+  "logLevel",
+  "shutdownDelayMs",
+];
