@@ -19,6 +19,7 @@ import { logCommand } from "./log.ts";
 import { restoreCommand } from "./restore.ts";
 import { rowsCommand } from "./state/rows.ts";
 import { timersCommand, workCommand } from "./state/work-and-timers.ts";
+import { statusCommand } from "./status/status.ts";
 import { tryCommand } from "./try.ts";
 import { upgradeCommand } from "./upgrade.ts";
 import { watchCommand } from "./watch.ts";
@@ -40,6 +41,7 @@ export const allCommands: readonly Command[] = [
   encodeCommand,
   keygenCommand,
   doctorCommand,
+  statusCommand,
   rowsCommand,
   workCommand,
   timersCommand,

@@ -3,7 +3,7 @@ import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { describeStore } from "./backup-progress.ts";
 import { CommandError } from "./command.ts";
-import { secretIn } from "./store-options.ts";
+import { secretIn, secretOfServer } from "./store-options.ts";
 
 /** The options of the commands that ask a service's admin endpoints, for `parseOptions`. */
 export const operatorOptions = { "token-file": { type: "string" }, timeout: { type: "string" } } as const;
@@ -75,12 +75,10 @@ export async function findLeader(
   values: OperatorValues,
   { orFollower = false }: { readonly orFollower?: boolean } = {},
 ): Promise<Leader> {
-  if (urls.length === 0) {
-    throw new CommandError(`${command} needs the URL of an admin endpoint (see hawser ${command} --help)`);
-  }
-  const given = urls.flatMap((list) => list.split(",")).map(endpointOf);
-  const endpoints = [...new Map(given.map((endpoint) => [endpoint.href, endpoint])).values()];
-  const token = tokenOf(values);
+  const endpoints = endpointsOf(command, urls);
+  const token = tokenOf(values, "operatorToken");
+  if (token === undefined)
+    throw new CommandError("the operator's token is missing: set HAWSER_OPERATOR_TOKEN, or give --token-file");
   const timeoutMs = timeoutOf(values);
   const endsAt = performance.now() + ELECTION_MS;
   for (;;) {
@@ -96,7 +94,7 @@ export async function findLeader(
     if (chosen !== undefined && rival === undefined) {
       const { endpoint, memberId, isLeader, isRetired } = chosen;
       const working = { endpoint, token, timeoutMs };
-      const get = async (path: string) => jsonOf(await ask(working, "GET", path), endpoint);
+      const get = (path: string) => getJson(working, path);
       const post = async (path: string, body?: string) => jsonOf(await ask(working, "POST", path, body), endpoint);
       const problems = outcomes.filter((outcome) => typeof outcome === "string");
       return {
@@ -147,13 +145,16 @@ async function askAll(
 }
 
 /** A restored or moved store has the `storeId` of its original, so the id of the log decides where both have one. */
+export function areOtherStores(one: StoreIds, other: StoreIds): boolean {
+  if (one.logId && other.logId) return one.logId !== other.logId;
+  return !!one.storeId && !!other.storeId && one.storeId !== other.storeId;
+}
+
+type StoreIds = Pick<LeaderAnswer, "logId" | "storeId">;
+
 function assertOneStore(members: readonly AskedMember[]): void {
-  const differ = (one: AskedMember, other: AskedMember) =>
-    one.logId && other.logId
-      ? one.logId !== other.logId
-      : !!one.storeId && !!other.storeId && one.storeId !== other.storeId;
   for (const one of members) {
-    const other = members.find((member) => differ(one, member));
+    const other = members.find((member) => areOtherStores(one, member));
     if (other === undefined) continue;
     const named = (member: AskedMember) => `${member.endpoint.origin} (${describeStore(member)})`;
     const isCopy = !!one.storeId && one.storeId === other.storeId;
@@ -173,16 +174,21 @@ function roleOf({ memberId, endpoint, phase, isLeader, leader }: AskedMember): s
 
 interface Asking {
   readonly endpoint: URL;
-  readonly token: string;
+  readonly token: string | undefined;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
+}
+
+/** Throws a CommandError unless the answer has the status 200. */
+export async function getJson(asking: Asking, path: string): Promise<Readonly<Record<string, unknown>>> {
+  return jsonOf(await ask(asking, "GET", path), asking.endpoint);
 }
 
 /** Redirects are not followed, because they would take the token along. */
 async function ask(asking: Asking, method: string, path: string, sent?: string): Promise<AsyncIterable<Uint8Array>> {
   const { endpoint, token, timeoutMs: timeout, signal } = asking;
   const send = endpoint.protocol === "https:" ? requestHttps : requestHttp;
-  const headers = { Authorization: `Bearer ${token}` };
+  const headers = token === undefined ? {} : { Authorization: `Bearer ${token}` };
   const request = send(new URL(path, endpoint), { method, headers, timeout, agent: false, ...(signal && { signal }) });
   let silence: Error | undefined;
   request.on("timeout", () => {
@@ -222,8 +228,17 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
   }
 }
 
-function noEndpoint({ origin }: URL): CommandError {
+export function noEndpoint({ origin }: URL): CommandError {
   return new CommandError(`${origin} is no admin endpoint of hawser, or one of a version without this command`);
+}
+
+/** The endpoints of a command line, each once. */
+export function endpointsOf(command: string, urls: readonly string[]): readonly URL[] {
+  if (urls.length === 0) {
+    throw new CommandError(`${command} needs the URL of an admin endpoint (see hawser ${command} --help)`);
+  }
+  const given = urls.flatMap((list) => list.split(",")).map(endpointOf);
+  return [...new Map(given.map((endpoint) => [endpoint.href, endpoint])).values()];
 }
 
 /** A path is kept, because a proxy may serve the endpoint under one. */
@@ -233,14 +248,14 @@ function endpointOf(text: string): URL {
   throw new CommandError(`"${text}" is not the URL of an admin endpoint, such as http://127.0.0.1:7001`);
 }
 
-function tokenOf(values: OperatorValues): string {
-  const token = (secretIn("token-file", values["token-file"]) ?? process.env["HAWSER_OPERATOR_TOKEN"] ?? "").trim();
-  if (/^[\x21-\x7e]+$/.test(token)) return token;
-  if (token !== "") throw new CommandError("the operator's token must be one line of ASCII without spaces");
-  throw new CommandError("the operator's token is missing: set HAWSER_OPERATOR_TOKEN, or give --token-file");
+/** The token of `--token-file`, or that of the variables from which a server takes this setting. */
+export function tokenOf(values: OperatorValues, setting: "adminToken" | "operatorToken"): string | undefined {
+  const token = (secretIn("token-file", values["token-file"]) ?? secretOfServer(setting) ?? "").trim();
+  if (/^[\x21-\x7e]*$/.test(token)) return token || undefined;
+  throw new CommandError("the token must be one line of ASCII without spaces");
 }
 
-function timeoutOf({ timeout = "300" }: OperatorValues): number {
+export function timeoutOf({ timeout = "300" }: OperatorValues): number {
   if (/^[1-9]\d{0,5}$/.test(timeout)) return Number(timeout) * 1_000;
   throw new CommandError(`--timeout is "${timeout}", it must be a whole number of seconds from 1`);
 }
@@ -250,4 +265,4 @@ const PROBE_MS = 10_000;
 /** How long the other endpoints may take after the leader has answered. */
 const STRAGGLER_MS = 2_000;
 const ELECTION_MS = 10_000;
-const ANSWER_BYTES_MAX = 64 * 1024;
+const ANSWER_BYTES_MAX = 1024 * 1024;

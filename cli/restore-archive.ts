@@ -1,11 +1,11 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
 import type { ConsensusEngine } from "../runtime/engine/consensus.ts";
-import { Settings } from "../runtime/run/settings.ts";
 import { Archive } from "../runtime/server/archive/archive.ts";
 import type { ChainFiles } from "../runtime/server/archive/names.ts";
 import { restorePlan, verifyPlan } from "../runtime/server/archive/restore-archive.ts";
 import { planRestore, type Wanted } from "../runtime/server/archive/restore-plan.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "./command.ts";
+import { secretOfServer } from "./store-options.ts";
 
 interface Choices {
   readonly at?: string | undefined;
@@ -23,8 +23,7 @@ export async function restoreArchive(
 ): Promise<ExitCode> {
   const wanted = { ...wantedAt(choices.at), chain: choices.chain };
   // The key is read as the server reads it, so that the same variable or file gives the same key.
-  const { HAWSER_BACKUP_KEY, HAWSER_BACKUP_KEY_FILE } = process.env;
-  const key = new Settings([], { HAWSER_BACKUP_KEY, HAWSER_BACKUP_KEY_FILE }, {}).text("backupKey");
+  const key = secretOfServer("backupKey");
   const archive = new Archive(source, key);
   try {
     if (choices.list) {

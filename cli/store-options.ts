@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { EtcdEngineOptions } from "../runtime/engine/etcd/options.ts";
+import { secretOf } from "../runtime/run/settings.ts";
+import { forPeople } from "./backup-progress.ts";
 import { CommandError } from "./command.ts";
 
 /** The options of the command line that select a store, for `parseOptions`. */
@@ -78,3 +80,12 @@ export function fileOf(option: string, path: string | undefined): string | undef
 }
 
 const ETCD_ONLY = ["prefix", "cacert", "cert", "key", "user", "password-file"] as const;
+
+/** A secret from the same variables as a server takes it from, so that one file of settings serves both. */
+export function secretOfServer(name: Parameters<typeof secretOf>[0]): string | undefined {
+  try {
+    return secretOf(name, process.env);
+  } catch (error) {
+    throw forPeople(error);
+  }
+}

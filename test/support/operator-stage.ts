@@ -6,6 +6,7 @@ import { backupCommand } from "../../cli/backup.ts";
 import { clockCommand } from "../../cli/clock.ts";
 import { runCommand } from "../../cli/command.ts";
 import { restoreCommand } from "../../cli/restore.ts";
+import { statusCommand } from "../../cli/status/status.ts";
 import { upgradeCommand } from "../../cli/upgrade.ts";
 import { plain } from "../../codegen/paint.ts";
 import { cleanup } from "./admin-stage.ts";
@@ -22,7 +23,14 @@ interface Ran {
 type Run = (...args: string[]) => Promise<Ran>;
 
 /** A folder that is removed after the test, and the operator's commands with a token from a file in it. */
-export function operator(): { at(name: string): string; backup: Run; clock: Run; restore: Run; upgrade: Run } {
+export function operator(): {
+  at(name: string): string;
+  backup: Run;
+  clock: Run;
+  restore: Run;
+  status: Run;
+  upgrade: Run;
+} {
   const folder = mkdtempSync(join(tmpdir(), "hawser-operator-"));
   cleanup(() => rmSync(folder, { recursive: true }));
   const at = (name: string) => join(folder, name);
@@ -43,6 +51,7 @@ export function operator(): { at(name: string): string; backup: Run; clock: Run;
     backup: runner(backupCommand, ...token),
     clock: runner(clockCommand, ...token),
     restore: runner(restoreCommand),
+    status: runner(statusCommand, ...token),
     upgrade: runner(upgradeCommand, ...token),
   };
 }

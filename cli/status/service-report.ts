@@ -1,0 +1,125 @@
+import type { AdminStatus } from "../../runtime/admin/answers.ts";
+import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
+import type { ServerStatus } from "../../runtime/server/server-status.ts";
+import { areOtherStores } from "../operator.ts";
+
+/** What an endpoint says at `/api/status`. Earlier releases leave parts out. */
+export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "readiness"> {
+  readonly member: AdminStatus["member"] & Partial<Omit<ServerStatus, keyof AdminStatus["member"]>>;
+  readonly service?: AdminStatus["service"];
+}
+
+/** An endpoint with its answer, or with the reason why there is none. */
+export type Asked = { readonly url: string } & ({ readonly answer: StatusAnswer } | { readonly error: string });
+
+/** The output of `hawser status --json`. `null` means that no member has said it. */
+export interface ServiceReport {
+  readonly service: string | null;
+  readonly storeId: string | null;
+  readonly leader: string | null;
+  readonly version: number | null;
+  readonly timeAheadMs: number | null;
+  readonly failedJobs: number | null;
+  readonly failedTimers: number | null;
+  readonly backupAgeMs: number | null;
+  readonly members: readonly MemberReport[];
+  readonly problems: readonly Problem[];
+}
+
+export interface MemberReport {
+  readonly url: string;
+  readonly member: string | null;
+  readonly role: "leader" | "follower" | null;
+  readonly ready: boolean;
+  readonly hawserVersion: string | null;
+  readonly newestVersion: number | null;
+  readonly appliedIndex: number | null;
+  readonly lagEntries: number | null;
+}
+
+interface Problem {
+  readonly code:
+    | "unreachable"
+    | "unready"
+    | "impaired"
+    | "twoStores"
+    | "noLeader"
+    | "failures"
+    | "migration"
+    | "backup";
+  readonly text: string;
+}
+
+/** Puts the answers of all endpoints together. The leader speaks for the service, or else the member that has come furthest. */
+export function reportOf(asked: readonly Asked[]): ServiceReport {
+  const answers = asked.flatMap((each) => ("answer" in each ? [each.answer] : []));
+  const [speaker] = answers.toSorted(
+    ({ member: one }, { member: other }) =>
+      (other.term ?? -1) - (one.term ?? -1) || other.appliedIndex - one.appliedIndex,
+  );
+  const { member, service } = speaker ?? {};
+  return {
+    service: member?.identity?.service ?? null,
+    storeId: member?.identity?.storeId ?? null,
+    leader: member?.leader ?? null,
+    version: member?.version ?? null,
+    // Releases that do not name their newest version do not compare the time either.
+    timeAheadMs: member?.timeAheadMs ?? (member?.newestVersion === undefined ? null : 0),
+    failedJobs: service?.systemTables?.failedJobs ?? null,
+    failedTimers: service?.systemTables?.failedTimers ?? null,
+    backupAgeMs: member?.continuousBackup ? Math.round(member.continuousBackup.ageMs) : null,
+    members: asked.map((each) => memberOf(each, speaker)),
+    problems: [...asked.flatMap(problemsOfMember), ...(speaker ? problemsOfService(speaker, answers) : [])],
+  };
+}
+
+function memberOf(asked: Asked, speaker: StatusAnswer | undefined): MemberReport {
+  const answer = "answer" in asked ? asked.answer : undefined;
+  const member = answer?.member;
+  const newest = answer && speaker && !isOtherStore(answer, speaker) ? speaker.member.appliedIndex : 0;
+  return {
+    url: asked.url,
+    member: member?.memberId ?? null,
+    role: member?.role ?? null,
+    ready: answer?.readiness.ready ?? false,
+    hawserVersion: answer?.hawserVersion ?? null,
+    newestVersion: member?.newestVersion ?? null,
+    appliedIndex: member?.appliedIndex ?? null,
+    lagEntries: member ? Math.max(newest, member.committedIndex ?? 0, member.appliedIndex) - member.appliedIndex : null,
+  };
+}
+
+function problemsOfMember(asked: Asked): readonly Problem[] {
+  if ("error" in asked) return [{ code: "unreachable", text: asked.error }];
+  const { member, readiness } = asked.answer;
+  const problems: Problem[] = [];
+  if (!readiness.ready)
+    problems.push({ code: "unready", text: `${member.memberId} is not ready: ${readiness.reason}` });
+  if (readiness.problem) problems.push({ code: "impaired", text: `${member.memberId}: ${readiness.problem}` });
+  return problems;
+}
+
+function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswer[]): Generator<Problem> {
+  const { role, leader, continuousBackup: backup } = speaker.member;
+  if (answers.some((one) => answers.some((other) => isOtherStore(one, other))))
+    yield { code: "twoStores", text: "the endpoints belong to more than one store" };
+  if (role !== "leader") {
+    const text =
+      leader === null ? "no member leads" : `the leader ${leader} is not among the members that have answered`;
+    yield { code: "noLeader", text };
+  }
+  const { failedJobs = 0, failedTimers = 0 } = speaker.service?.systemTables ?? {};
+  if (failedJobs > 0) yield { code: "failures", text: "jobs have failed: hawser work --failed shows them" };
+  if (failedTimers > 0) yield { code: "failures", text: "timers have failed: hawser timers --failed shows them" };
+  if (speaker.service?.isMigrationStalled)
+    yield { code: "migration", text: "a migration throws, and the log says why" };
+  if (backup?.problem !== undefined) yield { code: "backup", text: `the backup fails: ${backup.problem}` };
+  else if (backup !== undefined && backup.ageMs > BACKUP_AGE_MAX_MS)
+    yield { code: "backup", text: `the backup is ${roughDuration(backup.ageMs)} behind` };
+}
+
+function isOtherStore({ member: one }: StatusAnswer, { member: other }: StatusAnswer): boolean {
+  return areOtherStores({ ...one, ...one.identity }, { ...other, ...other.identity });
+}
+
+const BACKUP_AGE_MAX_MS = 60_000;

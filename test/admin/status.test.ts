@@ -1,0 +1,75 @@
+import { writeFileSync } from "node:fs";
+import { connect } from "hawser/client";
+import { expect, test } from "vitest";
+import { reportOf, type StatusAnswer } from "../../cli/status/service-report.ts";
+import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
+import { freePort } from "../support/child-server.ts";
+import { build, clubOf, mail, runner, schemaOf } from "../support/club.ts";
+import { operator, operatorToken } from "../support/operator-stage.ts";
+
+async function startClub(options = {}) {
+  const built = await build(schemaOf(1));
+  const served = await serve({ token, operatorToken }, { stateMachine: clubOf(built), onReport() {}, ...options });
+  const work = { Mail: () => Promise.reject(new Error("down")) };
+  const client = await connect({ members: { a: served.server.address }, codec: built.clientCodec(1), work });
+  cleanup(() => client.close());
+  return { ...served, url: served.admin.address, run: runner((command) => client.submit(command)) };
+}
+
+test("it shows a healthy service, and exits with 1 once a job has failed", async () => {
+  const { status, at } = operator();
+  const { url, server, run } = await startClub({ continuousBackup: { to: at("archive") } });
+  const { code, printed } = await status(url);
+  expect(code).toBe(0);
+  expect(printed).toMatch(new RegExp(`^service +club\nstore +${server.status().identity?.storeId}\nleader +a\n`));
+  expect(printed).toMatch(/version +1\ntime +follows the clock\nfailed jobs +0\n.*\nbackup +\d+\.\d s behind/);
+  expect(printed).toMatch(/\na +http\S+ +leader +yes +\d+\.\d+\.\d+ +1 +\d+ +0\n\nno problems$/);
+  await run(({ work }) => work.add(mail("ann")));
+  await expect.poll(async () => (await status(url)).code).toBe(1);
+  expect(JSON.parse((await status(url, "--json")).printed)).toMatchObject({
+    failedJobs: 1,
+    problems: [{ code: "failures" }],
+  });
+});
+
+test("it names endpoints that are away or belong to another store, and a backup that fails", async () => {
+  const { status, at } = operator();
+  const codes = async (...urls: string[]) => {
+    const { code, printed } = await status(...urls, "--json");
+    return [code, ...JSON.parse(printed).problems.map((problem: { code: string }) => problem.code)];
+  };
+  const [one, other] = [await startClub(), await startClub({ continuousBackup: { to: at("token/archive") } })];
+  const away = `http://127.0.0.1:${await freePort()}`;
+  expect(await codes(one.url, away)).toEqual([1, "unreachable"]);
+  expect(await codes(away)).toEqual([2, "unreachable"]);
+  expect(await codes(one.url, other.url)).toContain("twoStores");
+  await expect.poll(() => codes(other.url)).toEqual([1, "backup"]);
+});
+
+test("either token gives the status, and the operator's opens nothing else of the page", async () => {
+  const { status, at } = operator();
+  const { url, admin } = await startClub();
+  const headers = { authorization: `Bearer ${operatorToken}` };
+  expect(await ask(admin, "/api/sessions", { headers })).toMatchObject({ status: 401 });
+  writeFileSync(at("token"), token);
+  expect(await status(url)).toMatchObject({ code: 0 });
+  writeFileSync(at("token"), "wrong");
+  expect(await status(url)).toMatchObject({ code: 2, printed: expect.stringContaining("this is not the token") });
+});
+
+test("the newest leader speaks for the service, and lag counts from its entry", () => {
+  const said = (memberId: string, term: number | null, appliedIndex: number, more = {}) => {
+    const role = term === null ? "follower" : "leader";
+    const member = { memberId, role, term, appliedIndex, leader: term ? memberId : "b", ...more };
+    return { url: memberId, answer: { member, readiness: { ready: true } } as StatusAnswer };
+  };
+  const follower = said("c", null, 9);
+  expect(
+    reportOf([said("a", 1, 4), said("b", 2, 10, { continuousBackup: { ageMs: 61_000 } }), follower]),
+  ).toMatchObject({
+    leader: "b",
+    members: [{ lagEntries: 6 }, { lagEntries: 0 }, { lagEntries: 1 }],
+    problems: [{ code: "backup" }],
+  });
+  expect(reportOf([follower])).toMatchObject({ timeAheadMs: null, problems: [{ code: "noLeader" }] });
+});
