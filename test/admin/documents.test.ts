@@ -3,30 +3,13 @@ import { join } from "node:path";
 import { limits } from "hawser/server";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { settingOf } from "../../runtime/run/setting-table.ts";
 import { ask, authorization, serve, token } from "../support/admin-stage.ts";
 
 const read = (page: string) => readFileSync(join(import.meta.dirname, `../../docs/${page}.md`), "utf8");
 const text = read("operating/monitoring");
-const [pod, scrape] = [...text.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, yaml = ""]) => parse(yaml));
+const [scrape] = [...text.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, yaml = ""]) => parse(yaml));
 
-test("the probes that docs/operating/monitoring.md shows are answered", async () => {
-  const { admin } = await serve({ token });
-  const [container] = pod.containers;
-  for (const probe of ["startupProbe", "livenessProbe", "readinessProbe"]) {
-    const { path, port } = container[probe].httpGet;
-    expect(container.ports).toContainEqual({ name: port, containerPort: 7_001 });
-    expect(await ask(admin, path)).toMatchObject({ status: 200 });
-  }
-});
-
-test("its pod has the variables that open the endpoint of runService", () => {
-  const [{ env }] = pod.containers;
-  const [address, secret] = [settingOf("adminAddress").variable, settingOf("adminToken").variable];
-  expect(env).toMatchObject([{ name: address, value: "http://0.0.0.0:7001" }, { name: secret }]);
-});
-
-test("the request of its Prometheus is answered", async () => {
+test("the request of the Prometheus in docs/operating/monitoring.md is answered", async () => {
   const { admin } = await serve({ token });
   const [job] = scrape.scrape_configs;
   // Without a type, `authorization` means Bearer.

@@ -1,0 +1,93 @@
+# One server with its data on a volume. node_modules/hawser/docs/operating/kubernetes.md has the steps.
+
+apiVersion: v1
+kind: Service
+metadata: { name: my-service }
+spec:
+  selector: { app: my-service }
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
+# Gives each server a name, also while it is not ready.
+apiVersion: v1
+kind: Service
+metadata: { name: my-service-members }
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app: my-service }
+  ports:
+    - { name: admin, port: 7001 }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: my-service }
+spec:
+  serviceName: my-service-members
+  # A second replica would be another service with its own data.
+  replicas: 1
+  selector:
+    matchLabels: { app: my-service }
+  template:
+    metadata:
+      labels: { app: my-service }
+    spec:
+      # A clean shutdown stores a snapshot.
+      terminationGracePeriodSeconds: 90
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: server
+          image: my-service:0.1.0
+          env:
+            # Set this to 1 after the first start, so that lost data cannot give an empty service.
+            - { name: MUST_EXIST, value: "0" }
+            # An ingress or a gateway does TLS.
+            - { name: HTTP_PROXIES, value: "1" }
+            - { name: HTTP_USERS, value: /etc/my-service/users }
+            - { name: CALLER_CLAIMS, value: /etc/my-service/claims.json }
+            - { name: ADMIN_ADDRESS, value: "http://0.0.0.0:7001" }
+            - { name: HAWSER_ADMIN_TOKEN_FILE, value: /etc/my-service/admin-token }
+            - { name: HAWSER_OPERATOR_TOKEN_FILE, value: /etc/my-service/operator-token }
+            - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
+          ports:
+            - { name: http, containerPort: 8080 }
+            - { name: admin, containerPort: 7001 }
+          startupProbe:
+            httpGet: { path: /healthz, port: admin }
+            periodSeconds: 2
+            failureThreshold: 30
+          livenessProbe:
+            httpGet: { path: /healthz, port: admin }
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /readyz, port: admin }
+            periodSeconds: 2
+            timeoutSeconds: 2
+          resources:
+            requests: { cpu: 500m, memory: 2Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: secrets, mountPath: /etc/my-service, readOnly: true }
+            # Backups pass through this folder.
+            - { name: tmp, mountPath: /tmp }
+            - { name: state, mountPath: /state }
+      volumes:
+        # 288 is the mode 0440.
+        - { name: secrets, secret: { secretName: my-service, defaultMode: 288 } }
+        - { name: tmp, emptyDir: {} }
+  volumeClaimTemplates:
+    - metadata: { name: state }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }

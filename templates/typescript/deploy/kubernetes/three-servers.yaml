@@ -1,0 +1,119 @@
+# Three servers with their log in etcd. node_modules/hawser/docs/operating/kubernetes.md has the steps.
+
+apiVersion: v1
+kind: Service
+metadata: { name: my-service }
+spec:
+  selector: { app: my-service }
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
+# Gives each server a name, also while it is not ready.
+apiVersion: v1
+kind: Service
+metadata: { name: my-service-members }
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app: my-service }
+  ports:
+    - { name: admin, port: 7001 }
+    - { name: members, port: 7000 }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: my-service }
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: { app: my-service }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: my-service }
+spec:
+  serviceName: my-service-members
+  replicas: 3
+  # A member that is not ready must not keep the others from starting.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels: { app: my-service }
+  template:
+    metadata:
+      labels: { app: my-service }
+    spec:
+      # A clean shutdown stores a snapshot.
+      terminationGracePeriodSeconds: 90
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1000
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app: my-service }
+      containers:
+        - name: server
+          image: my-service:0.1.0
+          env:
+            # Set this to 1 after the first start, so that lost data cannot give an empty service.
+            - { name: MUST_EXIST, value: "0" }
+            # An ingress or a gateway does TLS.
+            - { name: HTTP_PROXIES, value: "1" }
+            - { name: HTTP_USERS, value: /etc/my-service/users }
+            - { name: CALLER_CLAIMS, value: /etc/my-service/claims.json }
+            - { name: ADMIN_ADDRESS, value: "http://0.0.0.0:7001" }
+            - { name: HAWSER_ADMIN_TOKEN_FILE, value: /etc/my-service/admin-token }
+            - { name: HAWSER_OPERATOR_TOKEN_FILE, value: /etc/my-service/operator-token }
+            - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
+            - { name: SHUTDOWN_DELAY_MS, value: "10000" }
+            - { name: ADDRESS, value: "tcp://0.0.0.0:7000" }
+            - { name: CURVE_KEYS, value: /etc/my-service/server.key }
+            - name: MEMBER
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: MEMBERS
+              value: >-
+                my-service-0=tcp://my-service-0.my-service-members:7000,
+                my-service-1=tcp://my-service-1.my-service-members:7000,
+                my-service-2=tcp://my-service-2.my-service-members:7000
+            - { name: ETCD, value: "https://etcd-0.etcd:2379,https://etcd-1.etcd:2379,https://etcd-2.etcd:2379" }
+            - { name: ETCD_CA, value: /etc/my-service/etcd-ca.pem }
+            - { name: ETCD_CERT, value: /etc/my-service/etcd.pem }
+            - { name: ETCD_KEY, value: /etc/my-service/etcd-key.pem }
+          ports:
+            - { name: http, containerPort: 8080 }
+            - { name: admin, containerPort: 7001 }
+            - { name: members, containerPort: 7000 }
+          startupProbe:
+            httpGet: { path: /healthz, port: admin }
+            periodSeconds: 2
+            failureThreshold: 30
+          livenessProbe:
+            httpGet: { path: /healthz, port: admin }
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /readyz, port: admin }
+            periodSeconds: 2
+            timeoutSeconds: 2
+          resources:
+            requests: { cpu: 500m, memory: 2Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: secrets, mountPath: /etc/my-service, readOnly: true }
+            # Backups pass through this folder.
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        # 288 is the mode 0440.
+        - { name: secrets, secret: { secretName: my-service, defaultMode: 288 } }
+        - { name: tmp, emptyDir: {} }
