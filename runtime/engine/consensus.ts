@@ -68,6 +68,13 @@ export interface ConsensusEngine {
    */
   handOver?(timeoutMs: number): Promise<MemberId | undefined>;
   /**
+   * Asks another member to claim the leadership. This member leads until that happens, and may lead again later. The promise
+   * resolves with the new leader, or with `undefined` if none is known soon after `timeoutMs`. It never rejects.
+   *
+   * The server makes one such call at a time, and holds its commands back meanwhile. It also needs `notes` for a move.
+   */
+  invite?(memberId: MemberId, timeoutMs: number): Promise<MemberId | undefined>;
+  /**
    * Says that this member's state is wrong from entry `index` on. Until it stops, it claims no leadership and stores no
    * snapshot, and it deletes its own snapshots that contain the entry. The server calls this within `onEntry` of a later
    * entry, and only if there are other members. The promise never rejects.

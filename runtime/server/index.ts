@@ -103,7 +103,7 @@ export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts
 export type { GatewayRoute } from "./gateway-door.ts";
 export type { GivenLimits } from "./limit-option.ts";
 export type { ListeningPlace } from "./listening.ts";
-export type { SetTimeOptions, TimeSet, Upgrade, UpgradeOptions } from "./operations.ts";
+export type { MoveLeadershipOptions, SetTimeOptions, TimeSet, Upgrade, UpgradeOptions } from "./operations.ts";
 export type { ServerOptions } from "./options.ts";
 export { createServer, type Server, startServer } from "./server.ts";
 export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";

@@ -165,6 +165,7 @@ export class MemberShell {
       engine: {
         hasNotes: engine.notes !== undefined,
         handsOver: engine.handOver !== undefined,
+        invites: engine.invite !== undefined,
         expectsPauses: engine.expectPause !== undefined,
         savesOnEveryMember: engine.savesOnEveryMember === true,
       },
@@ -532,6 +533,8 @@ export class MemberShell {
         return engine.standAside?.(request.index);
       case "handOver":
         return engine.handOver?.(request.timeoutMs);
+      case "invite":
+        return engine.invite?.(request.memberId, request.timeoutMs);
       case "closeListener":
         return this.#closeListener();
       case "beginTrial":

@@ -19,6 +19,14 @@ export interface Upgrade {
   readonly version: number;
 }
 
+/** Options of `Server.moveLeadership`. */
+export interface MoveLeadershipOptions {
+  /** The member that should lead. If it leads already, nothing happens. Default: any other member. */
+  readonly to?: string | undefined;
+  /** How long to look for a member that takes over. Default: 5 s. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** Options of `Server.setTime`. */
 export interface SetTimeOptions {
   /** Whether to move the time by more than `limits.clockCatchUpMaxMs` although timers, work or keys depend on it. */

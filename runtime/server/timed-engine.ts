@@ -36,6 +36,7 @@ export function engineTimes(recorder: Recorder): EngineTimes {
 
 /** An engine that measures the operations of another one. It is used only when telemetry is on. */
 export class TimedEngine implements ConsensusEngine {
+  readonly invite?: NonNullable<ConsensusEngine["invite"]>;
   readonly #engine: ConsensusEngine;
   readonly #times: () => EngineTimes;
   #snapshotBytes: number | undefined;
@@ -44,6 +45,7 @@ export class TimedEngine implements ConsensusEngine {
   constructor(engine: ConsensusEngine, times: () => EngineTimes) {
     this.#engine = engine;
     this.#times = times;
+    if (engine.invite !== undefined) this.invite = engine.invite.bind(engine);
   }
 
   get leadership(): Leadership {

@@ -84,6 +84,7 @@ export class EtcdEngine implements ConsensusEngine {
   #stopped: (() => void) | undefined;
   #handedOver: ((successor: MemberId | undefined) => void) | undefined;
   #handingOver: Promise<MemberId | undefined> | undefined;
+  #invitationEnded: ((successor: MemberId | undefined) => void) | undefined;
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #isStepping = false;
@@ -216,6 +217,14 @@ export class EtcdEngine implements ConsensusEngine {
       this.#step({ type: "handOver", timeoutMs });
     });
     return this.#handingOver;
+  }
+
+  invite(memberId: MemberId, timeoutMs: number): Promise<MemberId | undefined> {
+    if (this.#refusal() !== undefined) return Promise.resolve(undefined);
+    return new Promise((resolve) => {
+      this.#invitationEnded = resolve;
+      this.#step({ type: "invite", memberId, timeoutMs });
+    });
   }
 
   expectPause(forMs: number): void {
@@ -410,11 +419,11 @@ export class EtcdEngine implements ConsensusEngine {
       case "handedOver":
         this.#handedOver?.(effect.successor);
         return;
-      case "started":
-      case "fatal":
-      case "stopped":
-        this.#changeState(effect);
+      case "invitationEnded":
+        this.#invitationEnded?.(effect.successor);
         return;
+      default:
+        this.#changeState(effect);
     }
   }
 

@@ -45,6 +45,10 @@ export class MemberLimits {
   readonly newStoreFormatWaitMs: number = 10_000;
   /** Default of how long an upgrade waits for the answers of all members. */
   readonly rollCallTimeoutMs: number = 30_000;
+  /** Default of how long a move of the leadership looks for a member that takes over. */
+  readonly leadershipMoveTimeoutMs: number = 5_000;
+  /** How long commands wait for a member that was invited to lead. A healthy member needs the time of two commits. */
+  readonly invitationTimeoutMs: number = 1_000;
   /** How long a stopping server waits for its last snapshot. */
   readonly stopSnapshotTimeoutMs: number = 20_000;
   /**

@@ -8,6 +8,7 @@ import { EntryGuard } from "./entry-guard.ts";
 import { EntryMaker } from "./entry-maker.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { Leadership } from "./leadership.ts";
+import { moveLeadership } from "./leadership-move.ts";
 import { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
 import { NoteBoard } from "./note-board.ts";
@@ -215,6 +216,8 @@ export class MemberCore {
         return yield* this.#confirm();
       case "retire":
         return yield* this.#retire();
+      case "moveLeadership":
+        return { leader: yield* moveLeadership(this.#parts, call) };
       case "setTime":
         return yield* time.set(call.force, commits);
     }

@@ -33,6 +33,7 @@ export interface MemberOptions extends MemberState {
     readonly hasNotes?: boolean;
     readonly savesOnEveryMember?: boolean;
     readonly handsOver?: boolean;
+    readonly invites?: boolean;
     readonly expectsPauses?: boolean;
   };
   /** Reads the wall clock, and a monotonic clock that also counts the time for which the machine was suspended. */
@@ -122,6 +123,13 @@ export type MemberCall =
   /** Succeeds if the member still leads. A log in format 2 has an identity afterwards. */
   | { readonly type: "confirm" }
   | { readonly type: "retire" }
+  /** `from` is this member. */
+  | {
+      readonly type: "moveLeadership";
+      readonly from: MemberId;
+      readonly to: MemberId | undefined;
+      readonly timeoutMs: number;
+    }
   | { readonly type: "setTime"; readonly force: boolean };
 
 export interface Answers {
@@ -133,6 +141,7 @@ export interface Answers {
   readonly order: OrderDone;
   readonly backup: { readonly index: number };
   readonly confirm: undefined;
+  readonly moveLeadership: { readonly leader: MemberId };
   readonly retire: { readonly index: number };
   readonly setTime: { readonly index: number; readonly movedMs: number };
 }
@@ -169,6 +178,7 @@ export type MemberRequest =
   | { readonly type: "readNotes" }
   | { readonly type: "standAside"; readonly index: number }
   | { readonly type: "handOver"; readonly timeoutMs: number }
+  | { readonly type: "invite"; readonly memberId: MemberId; readonly timeoutMs: number }
   | { readonly type: "closeListener" }
   | { readonly type: "beginTrial"; readonly change: TriedChange }
   | { readonly type: "leftBehind"; readonly version: number };
@@ -178,6 +188,7 @@ export interface Results {
   readonly append: { readonly index: number };
   readonly readNotes: ReadonlyMap<MemberId, Uint8Array>;
   readonly handOver: MemberId | undefined;
+  readonly invite: MemberId | undefined;
   readonly beginTrial: VersionTrial;
   readonly leftBehind: readonly string[];
 }

@@ -28,8 +28,7 @@ export function* callRoll(
   if (!notes.isShared) return { unable: [], silent: [] };
   const { role } = member;
   const isOver = () => member.role !== role || member.isStopping;
-  // Format 1 has no record for a roll call, so there members answer every empty entry.
-  const call = () => (member.replicated.service.format === 1 ? commits.commit() : commits.commit({ type: "RollCall" }));
+  const call = () => askForNotes({ member, commits });
   const endsAt = member.now + timeoutMs;
   const index = yield* call();
   for (let round = 1; ; round++) {
@@ -44,6 +43,18 @@ export function* callRoll(
     // An answer can be lost.
     if (round % READS_PER_CALL === 0) yield* call();
   }
+}
+
+/** Commits an entry at which every member posts a note, and returns its index. */
+export function askForNotes({
+  member,
+  commits,
+}: {
+  readonly member: MemberContext;
+  readonly commits: GroupCommit;
+}): Procedure<number> {
+  // Format 1 has no record for a roll call, so there members answer every empty entry.
+  return member.replicated.service.format === 1 ? commits.commit() : commits.commit({ type: "RollCall" });
 }
 
 /**
@@ -77,5 +88,5 @@ export function refuseNewer(notes: Notes, memberIds: readonly MemberId[], versio
   );
 }
 
-const READ_EVERY_MS = 50;
-const READS_PER_CALL = 20;
+export const READ_EVERY_MS = 50;
+export const READS_PER_CALL = 20;

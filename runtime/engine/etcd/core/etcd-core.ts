@@ -51,6 +51,8 @@ export class EtcdCore {
   readonly #cutter: LogCutter | undefined;
   #handOver: HandOver | undefined;
   #standsAside = false;
+  /** Whether an `invite` waits for its answer. */
+  #hasInvited = false;
   #leadership: Leadership = { role: "follower" };
   #state: "new" | "running" | "stopping" | "resigning" | "stopped" | "failed" = "new";
 
@@ -80,6 +82,7 @@ export class EtcdCore {
       mustExist: options.mustExist === true,
       committed: (entry) => this.#committed(entry),
       leaderWritten: (keyValue) => this.#leaderWritten(keyValue),
+      invitationWritten: (keyValue) => this.#election.invitationSeen(leaderOf(keyValue)),
       nameWritten: (keyValue) => this.#name.written(keyValue),
     });
     this.#election = new LeaderElection({
@@ -169,6 +172,10 @@ export class EtcdCore {
     } catch (error) {
       this.#fail(error instanceof Error ? error : new Error(String(error), { cause: error }));
     }
+    if (this.#hasInvited && !this.#election.isInviting) {
+      this.#hasInvited = false;
+      this.#output.push({ type: "invitationEnded", successor: this.#leaderHint });
+    }
     return this.#output.take();
   }
 
@@ -177,12 +184,15 @@ export class EtcdCore {
       this.#propose(event.proposalId, event.payload);
     } else if (event.type === "readBarrier") {
       this.#readBarrier(event.barrierId);
+    } else if (event.type === "invite") {
+      this.#hasInvited = true;
+      this.#election.invite(event.memberId, event.timeoutMs);
     } else if (!this.#isOver) {
       this.#handleWhileRunning(event);
     }
   }
 
-  #handleWhileRunning(event: Exclude<EtcdEvent, { readonly type: "propose" | "readBarrier" }>): void {
+  #handleWhileRunning(event: Exclude<EtcdEvent, { readonly type: "propose" | "readBarrier" | "invite" }>): void {
     switch (event.type) {
       case "start":
         this.#state = "running";

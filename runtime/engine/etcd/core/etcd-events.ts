@@ -59,6 +59,8 @@ export type EtcdEvent =
    * `timeoutMs`. Comes at most once, before `stop`.
    */
   | { readonly type: "handOver"; readonly timeoutMs: number }
+  /** Ask this member to take over, for `timeoutMs`. One `invitationEnded` answers it, and no other `invite` comes before. */
+  | { readonly type: "invite"; readonly memberId: string; readonly timeoutMs: number }
   /** Refuse new requests, settle the present ones, resign, and report `stopped`. Repetitions change nothing. */
   | { readonly type: "stop" };
 
@@ -155,6 +157,8 @@ export type EtcdEffect =
   | { readonly type: "started" }
   /** Answers `handOver`. `successor`: the member that leads now; `undefined` if none has taken over. */
   | { readonly type: "handedOver"; readonly successor: string | undefined }
+  /** Answers `invite`. `successor`: the member that leads now; `undefined` if no other one is known to. */
+  | { readonly type: "invitationEnded"; readonly successor: string | undefined }
   | { readonly type: "settle"; readonly proposalId: number; readonly outcome: ProposalOutcome }
   | { readonly type: "settleBarrier"; readonly barrierId: number; readonly outcome: BarrierOutcome }
   /**

@@ -3,6 +3,7 @@ import { limits } from "../limits.ts";
 import {
   type ClaimGrounds,
   type Leading,
+  type SeenLeader,
   type StoreTransactions,
   type StoreView,
   viewOf,
@@ -42,6 +43,9 @@ export interface LeaderElectionOptions {
  * already applied every entry of earlier terms. All attempts at one claim carry the same number, by which the member
  * recognises a success whose answer was lost.
  *
+ * A leader moves the leadership by naming a member in its heartbeats, which then claims at once. That claim compares the
+ * heartbeat like any other, so the first heartbeat without the name withdraws the invitation.
+ *
  * Correctness does not depend on time. If a leader steps down late or a claim comes early, the term keeps them apart,
  * because every write compares it.
  */
@@ -56,6 +60,8 @@ export class LeaderElection {
   #notBeforeMs = 0;
   /** Until this instant the leader's silence is expected. */
   #pauseEndsAtMs = Number.NEGATIVE_INFINITY;
+  /** The revision of the last heartbeat that has invited this member, until the member has made its claim. */
+  #invitedRevision: number | undefined;
 
   constructor(options: LeaderElectionOptions) {
     this.#options = options;
@@ -67,6 +73,11 @@ export class LeaderElection {
   /** The term in which this member leads. */
   get leading(): Leading | undefined {
     return this.#role.type === "leading" ? this.#role : undefined;
+  }
+
+  /** Whether this member leads, and has not withdrawn its invitation yet. */
+  get isInviting(): boolean {
+    return this.#role.type === "leading" && this.#role.invitation !== undefined;
   }
 
   get isClaiming(): boolean {
@@ -108,6 +119,19 @@ export class LeaderElection {
     if (this.#role.type === "claiming" && this.#role.retryAtMs !== undefined) this.follow();
   }
 
+  /** Asks a member to take over, if this one leads. */
+  invite(memberId: string, timeoutMs: number): void {
+    const role = this.#role;
+    if (role.type !== "leading") return;
+    role.invitation = { memberId, endsAtMs: this.#output.now + timeoutMs };
+    role.beatAtMs = this.#output.now;
+  }
+
+  /** Notes an invitation that the watch has shown. */
+  invitationSeen({ memberId, term: revision }: SeenLeader): void {
+    if (memberId === this.#options.memberId) this.#invitedRevision = revision;
+  }
+
   expectPause(forMs: number): void {
     this.#pauseEndsAtMs = this.#output.now + forMs;
   }
@@ -123,8 +147,8 @@ export class LeaderElection {
     const role = this.#role;
     if (role.type !== "leading") return;
     role.confirmedAtMs = Math.max(role.confirmedAtMs, sentAtMs);
-    // If the member's hosts have changed, the next heartbeat must write them, so it is not postponed.
-    if (isWrite && this.#options.hosts.unwritten === undefined)
+    // A heartbeat that must write changed hosts or an invitation is not postponed.
+    if (isWrite && role.invitation === undefined && this.#options.hosts.unwritten === undefined)
       role.beatAtMs = Math.max(role.beatAtMs, sentAtMs + this.#beatIntervalMs);
   }
 
@@ -135,7 +159,8 @@ export class LeaderElection {
   /** When this member claims the leadership, if it receives no sign of a leader before. */
   get #electionAtMs(): number {
     const { electionTimeoutMs, memberId } = this.#options;
-    const { leader, hasHeardLeader, lastLeaderId } = this.#known;
+    const { leader, hasHeardLeader, lastLeaderId, heartbeatRevision, term } = this.#known;
+    if (this.#invitedRevision === heartbeatRevision && heartbeatRevision > term) return this.#notBeforeMs;
     // A leader that resigned, or that was an earlier process of this member, need not be waited for. A living leader
     // must be waited for, even if it has this member's name: two processes with the same name, which is a mistake, must
     // not depose each other for ever.
@@ -164,6 +189,7 @@ export class LeaderElection {
       retryAtMs: undefined,
     };
     this.#role = claiming;
+    this.#invitedRevision = undefined;
     this.#claim(claiming);
   }
 
@@ -225,6 +251,7 @@ export class LeaderElection {
       confirmedAtMs: sentAtMs,
       beatAtMs: sentAtMs + this.#beatIntervalMs,
       isBeating: false,
+      invitation: undefined,
     };
     this.#options.elected();
   }
@@ -235,10 +262,15 @@ export class LeaderElection {
     const { mark } = this.#known;
     const { transactions, hosts } = this.#options;
     const { unwritten } = hosts;
-    this.#output.call(transactions.heartbeat(role.guard, unwritten), (reply) => {
+    const { invitation } = role;
+    const invited = invitation !== undefined && now < invitation.endsAtMs ? invitation.memberId : undefined;
+    this.#output.call(transactions.heartbeat(role.guard, unwritten, invited), (reply) => {
       if (this.#role !== role) return;
       role.isBeating = false;
       role.beatAtMs = now + this.#beatIntervalMs;
+      if (role.invitation !== invitation) role.beatAtMs = now;
+      else if (invited === undefined) role.invitation = undefined;
+      else role.beatAtMs = Math.min(role.beatAtMs, invitation?.endsAtMs ?? now);
       if (reply.type === "answered") {
         const { succeeded, revision } = reply.result;
         if (succeeded && unwritten !== undefined) hosts.wrote(unwritten, revision);
@@ -271,6 +303,8 @@ interface LeadingRole extends Leading {
   /** When the next heartbeat is due, unless another write comes first. */
   beatAtMs: number;
   isBeating: boolean;
+  /** Lasts until a heartbeat after `endsAtMs` has ended. */
+  invitation: { readonly memberId: string; readonly endsAtMs: number } | undefined;
 }
 
 /** The member's knowledge and the time when a claim was sent. */

@@ -38,6 +38,8 @@ export interface LogFollowerOptions {
   readonly leaderWritten: (keyValue: KeyValue) => void;
   /** Called when the watch has shown a question about a member's name, or an objection. */
   readonly nameWritten: (keyValue: KeyValue) => void;
+  /** Called when the watch has shown that the leader asks a member to take over. */
+  readonly invitationWritten: (keyValue: KeyValue) => void;
   readonly memberId: string;
   /** The snapshots on this member's disk, by digest; `undefined` if it keeps none there. */
   readonly files: ReadonlyMap<string, SnapshotFile> | undefined;
@@ -411,6 +413,8 @@ export class LogFollower {
         }
         entries = [];
         this.#options.leaderWritten(keyValue);
+      } else if (keyValue.key === keys.invite) {
+        this.#options.invitationWritten(keyValue);
       } else if (keyValue.key === keys.hosts) {
         this.#options.hosts.seen(keyValue, true);
       } else if (keyValue.key === keys.join || keyValue.key === keys.keep) {

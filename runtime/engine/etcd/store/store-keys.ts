@@ -7,6 +7,7 @@
  * - `head`: the length of the log. Every append compares and writes it.
  * - `heartbeat`: written by a leader that has nothing else to write.
  * - `hosts`: the addresses at which clients reach the service's members, as the last leader knew them.
+ * - `invite`: the member that the leader asks to take over. It counts until the next heartbeat. Earlier versions ignore it.
  * - `join`: written by a process that asks whether its name is free.
  * - `keep`: written by a process that already has the name.
  * - `leader`: the present leader. Only claims and resignations write it, so its revision is the term.
@@ -22,6 +23,7 @@ export class StoreKeys {
   readonly head: string;
   readonly heartbeat: string;
   readonly hosts: string;
+  readonly invite: string;
   readonly join: string;
   readonly keep: string;
   readonly leader: string;
@@ -46,6 +48,7 @@ export class StoreKeys {
     this.head = `${prefix}head`;
     this.heartbeat = `${prefix}heartbeat`;
     this.hosts = `${prefix}hosts`;
+    this.invite = `${prefix}invite`;
     this.join = `${prefix}join`;
     this.keep = `${prefix}keep`;
     this.leader = `${prefix}leader`;

@@ -236,8 +236,12 @@ export class StoreTransactions {
     return { compare: guard, success: [{ type: "put", key: this.keys.leader, value }], failure: this.#view };
   }
 
-  heartbeat(guard: readonly Compare[], hosts?: Uint8Array | undefined): Transaction {
-    return { compare: guard, success: [this.#beat(), ...this.#putHosts(hosts)], failure: this.#view };
+  /** `invited`: the member that should take over. It is stored like a claim of the leadership. */
+  heartbeat(guard: readonly Compare[], hosts?: Uint8Array | undefined, invited?: string | undefined): Transaction {
+    const success = [this.#beat(), ...this.#putHosts(hosts)];
+    if (invited !== undefined)
+      success.push({ type: "put", key: this.keys.invite, value: encodeLeader({ memberId: invited, claim: 0 }) });
+    return { compare: guard, success, failure: this.#view };
   }
 
   /** Writes a question or an objection about a member's name. The process is stored like a claim of the leadership. */

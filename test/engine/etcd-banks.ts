@@ -1,0 +1,39 @@
+import { connect } from "hawser/client";
+import type { ConsensusEngine, ServerOptions } from "hawser/server";
+import { etcdEngine } from "hawser/server/etcd";
+import { expect } from "vitest";
+import { freePorts } from "../../examples/cluster/etcd-process.ts";
+import { type Answer, as, post, type Stage, startBank, user } from "../http/stage.ts";
+import { startEtcd } from "../support/real-etcd.ts";
+
+export type Name = "a" | "b" | "c";
+
+/** Starts the bank on three members in this process, of which `a` leads. `own` gives a member other options. */
+export async function startBanks(
+  own: (name: Name, engine: ConsensusEngine) => Partial<ServerOptions> = () => ({}),
+): Promise<Record<Name, Stage>> {
+  const { endpoints } = await startEtcd(1);
+  const [first, second, third] = await freePorts(3);
+  const members = { a: `tcp://127.0.0.1:${first}`, b: `tcp://127.0.0.1:${second}`, c: `tcp://127.0.0.1:${third}` };
+  const start = (memberId: Name) => {
+    // A busy machine must cause no election, and reach no time limit.
+    const engine = etcdEngine({ endpoints, memberId, electionTimeoutMs: 15_000 });
+    const limits = { invitationTimeoutMs: 60_000, leadershipMoveTimeoutMs: 60_000 };
+    return startBank(
+      { user },
+      { memberId, address: members[memberId], members, engine, limits, ...own(memberId, engine) },
+    );
+  };
+  const a = await start("a");
+  await expect.poll(() => a.server.leadership.role).toBe("leader");
+  const [b, c] = [await start("b"), await start("c")];
+  // The log gets its format with its first entry.
+  await (await connect({ members })).close();
+  await expect.poll(() => [a, b, c].map(({ server }) => server.status().logFormat)).toEqual([2, 2, 2]);
+  return { a, b, c };
+}
+
+/** Adds 1 to the account of the user ann. */
+export function deposit({ url }: Stage): Promise<Answer> {
+  return post(`${url}/commands/Deposit`, { account: "ann", amount: 1 }, as("ann"));
+}
