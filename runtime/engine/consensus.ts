@@ -46,6 +46,11 @@ export interface ConsensusEngine {
    * Resolves when this member has applied everything that was committed before the call. Reads are then linearizable.
    */
   readBarrier(): Promise<{ readonly index: number }>;
+  /**
+   * Like `readBarrier`, but it also resolves on a member that does not lead. With this method followers answer queries over
+   * HTTP themselves. After a rejection they ask the leader.
+   */
+  followerBarrier?(): Promise<{ readonly index: number }>;
   /** Whether each member stores its own snapshots. Otherwise the leader stores them for all. */
   readonly savesOnEveryMember?: boolean | undefined;
   /**

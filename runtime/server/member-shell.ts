@@ -164,6 +164,7 @@ export class MemberShell {
       newEpoch: () => randomInt(1, 2 ** 48),
       engine: {
         hasNotes: engine.notes !== undefined,
+        hasFollowerBarrier: engine.followerBarrier !== undefined,
         handsOver: engine.handOver !== undefined,
         invites: engine.invite !== undefined,
         expectsPauses: engine.expectPause !== undefined,
@@ -518,6 +519,8 @@ export class MemberShell {
         return engine.propose(encodeLogMessage(request.entry, request.format));
       case "readBarrier":
         return engine.readBarrier();
+      case "followerBarrier":
+        return engine.followerBarrier?.();
       case "saveSnapshot":
         return this.#reader.read(
           (chunks) => engine.saveSnapshot(request.index, chunks),

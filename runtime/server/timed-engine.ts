@@ -37,6 +37,7 @@ export function engineTimes(recorder: Recorder): EngineTimes {
 /** An engine that measures the operations of another one. It is used only when telemetry is on. */
 export class TimedEngine implements ConsensusEngine {
   readonly invite?: NonNullable<ConsensusEngine["invite"]>;
+  readonly followerBarrier?: NonNullable<ConsensusEngine["followerBarrier"]>;
   readonly #engine: ConsensusEngine;
   readonly #times: () => EngineTimes;
   #snapshotBytes: number | undefined;
@@ -46,6 +47,9 @@ export class TimedEngine implements ConsensusEngine {
     this.#engine = engine;
     this.#times = times;
     if (engine.invite !== undefined) this.invite = engine.invite.bind(engine);
+    const barrier = engine.followerBarrier?.bind(engine);
+    if (barrier !== undefined)
+      this.followerBarrier = () => timed(barrier(), (seconds, isDone) => times().passedBarrier(seconds, isDone));
   }
 
   get leadership(): Leadership {

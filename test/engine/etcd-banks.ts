@@ -1,4 +1,4 @@
-import { connect } from "hawser/client";
+import type { HttpApiOptions } from "hawser/http";
 import type { ConsensusEngine, ServerOptions } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect } from "vitest";
@@ -11,6 +11,7 @@ export type Name = "a" | "b" | "c";
 /** Starts the bank on three members in this process, of which `a` leads. `own` gives a member other options. */
 export async function startBanks(
   own: (name: Name, engine: ConsensusEngine) => Partial<ServerOptions> = () => ({}),
+  ofApi: Partial<HttpApiOptions> = { user },
 ): Promise<Record<Name, Stage>> {
   const { endpoints } = await startEtcd(1);
   const [first, second, third] = await freePorts(3);
@@ -18,17 +19,20 @@ export async function startBanks(
   const start = (memberId: Name) => {
     // A busy machine must cause no election, and reach no time limit.
     const engine = etcdEngine({ endpoints, memberId, electionTimeoutMs: 15_000 });
-    const limits = { invitationTimeoutMs: 60_000, leadershipMoveTimeoutMs: 60_000 };
-    return startBank(
-      { user },
-      { memberId, address: members[memberId], members, engine, limits, ...own(memberId, engine) },
-    );
+    const limits = { invitationTimeoutMs: 60_000, leadershipMoveTimeoutMs: 60_000, followerWaitMaxMs: 60_000 };
+    return startBank(ofApi, {
+      memberId,
+      address: members[memberId],
+      members,
+      engine,
+      limits,
+      ...own(memberId, engine),
+    });
   };
   const a = await start("a");
   await expect.poll(() => a.server.leadership.role).toBe("leader");
   const [b, c] = [await start("b"), await start("c")];
-  // The log gets its format with its first entry.
-  await (await connect({ members })).close();
+  await a.server.upgrade();
   await expect.poll(() => [a, b, c].map(({ server }) => server.status().logFormat)).toEqual([2, 2, 2]);
   return { a, b, c };
 }

@@ -37,8 +37,14 @@ flows:
   mail: { ask: Mail, answer: [Sent] }
 `);
 
+export const clubApi: BuiltService<Types>["api"] = built.api;
+
 /** `Run` adds a user or a person, and `done` adds the person `mailed`. `onRow` is called before a user becomes a person. */
-export function club(runs: unknown[] = [], onRow?: (id: unknown, index: number) => void): Service<Types> {
+export function club(
+  runs: unknown[] = [],
+  onRow?: (id: unknown, index: number) => void,
+  hasWayBack = false,
+): Service<Types> {
   const handlers: Handlers<Types> = {
     commands: {
       Run({ n }, { tables, work, version }) {
@@ -52,6 +58,7 @@ export function club(runs: unknown[] = [], onRow?: (id: unknown, index: number) 
     work: { Mail: { done: (_job, _result, { tables }) => tables.people.put({ id: 9, mail: "mailed" }) } },
     migrations: {
       2: {
+        ...(hasWayBack && { down: {} }),
         up: {
           users(row, { tables, index }) {
             onRow?.(row["id"], index);

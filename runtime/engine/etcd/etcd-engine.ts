@@ -191,6 +191,12 @@ export class EtcdEngine implements ConsensusEngine {
     return this.#barriers.add((barrierId) => this.#step({ type: "readBarrier", barrierId }));
   }
 
+  followerBarrier(): Promise<{ readonly index: number }> {
+    const refusal = this.#refusal();
+    if (refusal !== undefined) return Promise.reject(refusal);
+    return this.#barriers.add((barrierId) => this.#step({ type: "readBarrier", barrierId, mayFollow: true }));
+  }
+
   async saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     this.#assertSaving();
     checkSnapshot(index, {

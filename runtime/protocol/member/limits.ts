@@ -45,6 +45,11 @@ export class MemberLimits {
   readonly newStoreFormatWaitMs: number = 10_000;
   /** Default of how long an upgrade waits for the answers of all members. */
   readonly rollCallTimeoutMs: number = 30_000;
+  /**
+   * How long a follower waits to catch up with the log before it passes its queries over HTTP on to the leader. A healthy one
+   * needs the time of one commit.
+   */
+  readonly followerWaitMaxMs: number = 100;
   /** Default of how long a move of the leadership looks for a member that takes over. */
   readonly leadershipMoveTimeoutMs: number = 5_000;
   /** How long commands wait for a member that was invited to lead. A healthy member needs the time of two commits. */

@@ -6,6 +6,7 @@ import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
 import { EntryGuard } from "./entry-guard.ts";
 import { EntryMaker } from "./entry-maker.ts";
+import { FollowerQueries } from "./follower-queries.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { Leadership } from "./leadership.ts";
 import { moveLeadership } from "./leadership-move.ts";
@@ -18,6 +19,9 @@ import { ServiceTime } from "./service-time.ts";
 import { Snapshots } from "./snapshots.ts";
 import { VersionChanges } from "./version-changes.ts";
 
+/** A call with a procedure of its own. Queries share one, because there are many of them. */
+type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
+
 /**
  * One member of a service: everything between its connections, its engine and its operator. The server, the simulator and
  * `hawser/testing` are its shells.
@@ -29,6 +33,7 @@ import { VersionChanges } from "./version-changes.ts";
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version that this
  * code can run, and no sessions from before a restore. `VersionChanges` puts a version in force when all members can run it and
  * its trial has passed. `Orders` proposes what operators want. `Snapshots` decides when the state is stored, and `shutDownCleanly` how a member leaves.
+ * `moveLeadership` lets another member lead, and `FollowerQueries` answers queries while another one does.
  *
  * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
  *
@@ -43,6 +48,7 @@ export class MemberCore {
   readonly #member: MemberContext;
   readonly #parts: StoppingParts;
   readonly #applier: EntryApplier;
+  readonly #queries: FollowerQueries;
 
   constructor(options: MemberOptions) {
     const member = new MemberContext(options, (event) => {
@@ -72,6 +78,7 @@ export class MemberCore {
     this.#member = member;
     this.#parts = { ...parts, leadership, endpoint };
     this.#applier = new EntryApplier(parts, leadership);
+    this.#queries = new FollowerQueries(this.#parts);
   }
 
   get phase(): Phase {
@@ -150,7 +157,8 @@ export class MemberCore {
         time.look(commits);
         return;
       case "call":
-        member.procedures.run(this.#answer(event.callId, event.call));
+        if (event.call.type === "query") this.#queries.add(event.callId, event.call);
+        else member.procedures.run(this.#answer(event.callId, event.call));
         return;
       case "stop":
         if (member.phase === "serving") member.procedures.run(shutDownCleanly(this.#parts));
@@ -189,12 +197,12 @@ export class MemberCore {
     if (endpoint.hasQueuedAcks) commits.hurryAcknowledgements();
   }
 
-  *#answer(callId: number, call: MemberCall): Procedure {
+  *#answer(callId: number, call: SingleCall): Procedure {
     const outcome = yield* outcomeOf(this.#called(call));
     this.#member.emit({ type: "answer", callId, outcome });
   }
 
-  *#called(call: MemberCall): Procedure<Answers[keyof Answers]> {
+  *#called(call: SingleCall): Procedure<Answers[keyof Answers]> {
     const { member, snapshots, changes, time, commits } = this.#parts;
     if (call.type === "start") return yield* this.#start();
     if (member.phase !== "serving") throw new UnavailableError(`the server is ${member.phase}`);

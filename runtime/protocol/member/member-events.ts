@@ -1,5 +1,5 @@
 import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
-import type { MemberId } from "../../../generated/protocol/messages.ts";
+import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { TriedChange, VersionChange, VersionTrial } from "../replicated/migrator.ts";
@@ -32,6 +32,7 @@ export interface MemberOptions extends MemberState {
   readonly engine: {
     readonly hasNotes?: boolean;
     readonly savesOnEveryMember?: boolean;
+    readonly hasFollowerBarrier?: boolean;
     readonly handsOver?: boolean;
     readonly invites?: boolean;
     readonly expectsPauses?: boolean;
@@ -105,6 +106,8 @@ export type OwnEvent = ServerEvent & {
 export type MemberCall =
   /** The engine has loaded its store. The answer comes when the member serves. */
   | { readonly type: "start" }
+  /** A query of this member's gateway, which has this session. It never fails. */
+  | { readonly type: "query"; readonly payload: Uint8Array; readonly sessionId: SessionId; readonly caller: string }
   | { readonly type: "snapshot" }
   | {
       readonly type: "upgrade";
@@ -134,6 +137,8 @@ export type MemberCall =
 
 export interface Answers {
   readonly start: undefined;
+  /** `undefined`: the leader must answer. */
+  readonly query: Uint8Array | (QueryFailure & { readonly type: "InvalidRequest" }) | undefined;
   readonly snapshot: { readonly index: number };
   readonly upgrade: { readonly index: number; readonly version: number };
   readonly changeVersion: number;
@@ -170,6 +175,7 @@ export type MemberEffect =
 export type MemberRequest =
   | { readonly type: "append"; readonly entry: LogEntry; readonly format: LogFormat }
   | { readonly type: "readBarrier" }
+  | { readonly type: "followerBarrier" }
   /** Store the state as it is now. `isLast`: whether the member stops. */
   | { readonly type: "saveSnapshot"; readonly index: number; readonly isLast: boolean }
   /** Pass the state, as it is now, to the caller of `backup`. */

@@ -183,7 +183,7 @@ export class EtcdCore {
     if (event.type === "propose") {
       this.#propose(event.proposalId, event.payload);
     } else if (event.type === "readBarrier") {
-      this.#readBarrier(event.barrierId);
+      this.#readBarrier(event.barrierId, event.mayFollow === true);
     } else if (event.type === "invite") {
       this.#hasInvited = true;
       this.#election.invite(event.memberId, event.timeoutMs);
@@ -295,8 +295,9 @@ export class EtcdCore {
     else this.#output.push({ type: "settle", proposalId, outcome: { type: "rejected", error } });
   }
 
-  #readBarrier(barrierId: number): void {
-    const error = this.#refusal();
+  #readBarrier(barrierId: number, mayFollow: boolean): void {
+    const isFollowing = this.#state === "running" && this.#follower.hasStarted && this.#election.leading === undefined;
+    const error = mayFollow && isFollowing ? undefined : this.#refusal();
     if (error === undefined) this.#barriers.add(barrierId);
     else this.#barriers.refuse([barrierId], error);
   }

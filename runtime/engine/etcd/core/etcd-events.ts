@@ -23,8 +23,8 @@ export type EtcdEvent =
   | { readonly type: "standAside" }
   /** The leader may be silent for this long, and still leads. 0 ends that. */
   | { readonly type: "pauseExpected"; readonly forMs: number }
-  /** Pass a read barrier. One `settleBarrier` answers it. */
-  | { readonly type: "readBarrier"; readonly barrierId: number }
+  /** Pass a read barrier. One `settleBarrier` answers it. `mayFollow`: the member need not lead. */
+  | { readonly type: "readBarrier"; readonly barrierId: number; readonly mayFollow?: boolean }
   /** The outcome of a `call`. Each call gets exactly one of these two events. */
   | { readonly type: "answered"; readonly callId: number; readonly result: TransactionResult }
   | { readonly type: "failed"; readonly callId: number; readonly failure: RequestFailure }

@@ -25,8 +25,9 @@ export interface ReadBarriersOptions {
 }
 
 /**
- * Answers read barriers while this member leads. A barrier asks etcd whether the term still lasts and how long the log
- * is, and then waits until the application has applied that many entries.
+ * Answers read barriers. A barrier asks etcd whether the term still lasts and how long the log is, and then waits until the
+ * application has applied that many entries. A follower asks about the newest term that it knows, and again if there is a later
+ * one. A leader's barriers are refused when it is deposed, so they never pass in another term.
  *
  * One request is under way at a time. Later barriers wait for the next request, or for the next append, which confirms
  * the same. They cannot join the present request, because another leader may have committed entries since it was sent.
@@ -67,14 +68,15 @@ export class ReadBarriers {
   /** Sends a request if barriers wait. `leading`: given only while this member leads. */
   tick(leading: Leading | undefined): void {
     if (this.#retryAtMs !== undefined && this.#output.now >= this.#retryAtMs) this.#retryAtMs = undefined;
-    if (leading === undefined || this.#retryAtMs !== undefined) return;
+    if (this.#retryAtMs !== undefined) return;
     if (this.#asked !== undefined || this.#waiting.length === 0) return;
     const asked = this.#waiting.splice(0);
     this.#asked = asked;
     const sentAtMs = this.#output.now;
-    const { mark } = this.#known;
+    const { mark, storeId = "", term } = this.#known;
     const { transactions, kind } = this.#options;
-    this.#output.call(transactions.barrier(leading.guard, kind), (reply) => {
+    const guard = leading?.guard ?? transactions.guard(storeId, term);
+    this.#output.call(transactions.barrier(guard, kind), (reply) => {
       if (this.#asked !== asked) return;
       this.#asked = undefined;
       if (reply.type === "failed") this.#failed(asked, reply.failure);

@@ -1,0 +1,76 @@
+import { runQuery } from "../server/query-run.ts";
+import { limits as sharedLimits } from "../shared/limits.ts";
+import { isBytes } from "../shared/own-bytes.ts";
+import type { StoppingParts } from "./clean-shutdown.ts";
+import type { Answers, MemberCall } from "./member-events.ts";
+import { type Procedure, until } from "./procedures.ts";
+
+type Query = MemberCall & { readonly type: "query" };
+
+/**
+ * Answers the queries of this member's gateway while the member follows. The answer `undefined` sends a query to the leader.
+ *
+ * A query runs after a barrier that began after its arrival, so it sees every answered command. One barrier is under way at a
+ * time, and later queries share the next one. A barrier that takes too long shows that the member lags. All queries then go to
+ * the leader until that barrier has ended.
+ */
+export class FollowerQueries {
+  readonly #parts: StoppingParts;
+  readonly #waiting: { readonly callId: number; readonly query: Query }[] = [];
+  #state: "idle" | "asking" | "lagging" = "idle";
+
+  constructor(parts: StoppingParts) {
+    this.#parts = parts;
+  }
+
+  add(callId: number, query: Query): void {
+    if (this.#state === "lagging" || !this.#isAble || query.payload.length > sharedLimits.payloadBytesMax) {
+      this.#answer(callId, undefined);
+      return;
+    }
+    this.#waiting.push({ callId, query });
+    if (this.#state === "idle") this.#parts.member.procedures.run(this.#serve());
+  }
+
+  get #isAble(): boolean {
+    const { member, guard, snapshots, changes, endpoint } = this.#parts;
+    const { service } = member.replicated;
+    if (!member.options.engine.hasFollowerBarrier || member.isLeader || member.phase !== "serving") return false;
+    if (guard.divergedIndex !== undefined || guard.hasAccepted || snapshots.isRestoring) return false;
+    // A leader would not serve from such a state either.
+    if (service.isRetired || service.owedGap !== undefined || changes.lacksVersion) return false;
+    // Only the leader can count the requests of all members.
+    return endpoint?.hasTotalRates !== true;
+  }
+
+  *#serve(): Procedure {
+    const { member } = this.#parts;
+    this.#state = "asking";
+    while (this.#waiting.length > 0) {
+      const asked = this.#waiting.splice(0);
+      const barrier = member.ask({ type: "followerBarrier" });
+      yield* until(() => barrier.isOver() || member.isStopping, member.now + member.options.limits.followerWaitMaxMs);
+      const hasPassed = barrier.outcome !== undefined && "value" in barrier.outcome;
+      const mayRun = hasPassed && this.#isAble;
+      for (const { callId, query } of asked) this.#answer(callId, mayRun ? this.#run(query) : undefined);
+      if (barrier.isOver()) continue;
+      this.#state = "lagging";
+      for (const { callId } of this.#waiting.splice(0)) this.#answer(callId, undefined);
+      yield* until(() => barrier.isOver());
+    }
+    this.#state = "idle";
+  }
+
+  #run(query: Query): Answers["query"] {
+    const { member, endpoint } = this.#parts;
+    const { outcome } = runQuery(member.replicated, member, query.payload, query, 0);
+    // The gateway's client waits for a closed table, and renews a session that has ended.
+    if (!isBytes(outcome) && outcome.type !== "InvalidRequest") return undefined;
+    endpoint?.countQuery(isBytes(outcome) ? "answered" : "refused");
+    return outcome;
+  }
+
+  #answer(callId: number, value: Answers["query"]): void {
+    this.#parts.member.emit({ type: "answer", callId, outcome: { value } });
+  }
+}
