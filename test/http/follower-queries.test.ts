@@ -2,11 +2,11 @@ import { prometheus } from "hawser/prometheus";
 import type { ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
-import { as, post, type Stage, withLimits } from "../http/stage.ts";
 import { club, clubApi } from "../support/migrating-club.ts";
 import { buildOffice, office } from "../support/office.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { deposit, startBanks } from "./etcd-banks.ts";
+import { deposit, startBanks } from "./banks.ts";
+import { as, post, type Stage, withLimits } from "./stage.ts";
 
 const balanceAt = async ({ url }: Stage) => (await post(`${url}/queries/GetMine`, {}, as("ann"))).body?.["balance"];
 

@@ -1,9 +1,9 @@
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { expect, test } from "vitest";
-import { startBank } from "../http/stage.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
-import { deposit, type Name, startBanks } from "./etcd-banks.ts";
+import { deposit, type Name, startBanks } from "./banks.ts";
+import { startBank } from "./stage.ts";
 
 const notReady = (text: string) => ({ code: "ERR_MEMBERS_NOT_READY", message: expect.stringContaining(text) });
 const invalid = (text: string) => ({ name: "InvalidArgumentError", message: expect.stringContaining(text) });

@@ -3,8 +3,8 @@ import type { ConsensusEngine, ServerOptions } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
-import { type Answer, as, post, type Stage, startBank, user } from "../http/stage.ts";
 import { startEtcd } from "../support/real-etcd.ts";
+import { type Answer, as, post, type Stage, startBank, user } from "./stage.ts";
 
 export type Name = "a" | "b" | "c";
 
