@@ -119,6 +119,51 @@ export const mutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "invitation-for-all",
+    doc: "every member takes an invitation for its own",
+    edits: [
+      {
+        file: "core/leader-election.ts",
+        original: "if (memberId === this.#options.memberId) this.#invitedRevision",
+        mutated: "this.#invitedRevision",
+      },
+    ],
+  },
+  {
+    name: "invitation-outlives-heartbeat",
+    doc: "a member follows an invitation that the leader has withdrawn",
+    edits: [
+      {
+        file: "core/leader-election.ts",
+        original: "this.#invitedRevision === heartbeatRevision &&",
+        mutated: "this.#invitedRevision !== undefined &&",
+      },
+    ],
+  },
+  {
+    name: "invitation-never-ends",
+    doc: "a leader invites a member for ever",
+    edits: [
+      {
+        file: "core/leader-election.ts",
+        original: "else if (invited === undefined) role.invitation = undefined;",
+        mutated: "else if (invited === undefined) role.isBeating = false;",
+      },
+    ],
+  },
+  {
+    name: "follower-trusts-watch",
+    doc: "a follower's barrier waits only for the entries that its watch has shown",
+    edits: [
+      {
+        file: "core/etcd-core.ts",
+        original: "this.#barriers.add(barrierId);",
+        mutated:
+          "isFollowing ? this.#barriers.confirmed([barrierId], this.#known.committedIndex) : this.#barriers.add(barrierId);",
+      },
+    ],
+  },
+  {
     name: "leads-before-applied",
     doc: "a member claims while its application is behind",
     edits: [

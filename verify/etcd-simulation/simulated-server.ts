@@ -39,6 +39,7 @@ export class SimulatedServer {
   /** The entry that this process must skip by a snapshot; 0 if none was offered at its start, or a fetch has failed. */
   #healsTo: number;
   #isStopping = false;
+  #isInviting = false;
   #hasStarted = false;
   #proposals = 0;
   #timerMs: number | undefined;
@@ -131,12 +132,12 @@ export class SimulatedServer {
     this.#step({ type: "propose", proposalId: this.#proposals, payload: Buffer.from(payload) });
   }
 
-  readBarrier(): void {
+  readBarrier(mayFollow = false): void {
     this.#proposals += 1;
     const { storeId } = this;
     if (storeId === undefined || this.#state !== "running") return;
-    this.#world.truthOf(storeId).barrierAsked(`${this.processId}#${this.#proposals}`, this.#leadership);
-    this.#step({ type: "readBarrier", barrierId: this.#proposals });
+    this.#world.truthOf(storeId).barrierAsked(`${this.processId}#${this.#proposals}`, this.#leadership, mayFollow);
+    this.#step({ type: "readBarrier", barrierId: this.#proposals, mayFollow });
   }
 
   pause(): void {
@@ -182,6 +183,24 @@ export class SimulatedServer {
       this.#step({ type: "deadline" });
       check(handOver.isOver, "hand-over", () => `${this.memberId} still waits for its successor`);
     });
+  }
+
+  /** Asks a member to take over, unless an invitation is under way. */
+  invite(memberId: string, timeoutMs: number): void {
+    if (this.#state !== "running" || this.#isInviting || memberId === this.memberId) return;
+    this.#trace(`invites ${memberId}`);
+    this.#isInviting = true;
+    this.#step({ type: "invite", memberId, timeoutMs });
+  }
+
+  get isInviting(): boolean {
+    return this.#isInviting;
+  }
+
+  #invitationEnded(successor: string | undefined): void {
+    const isTrue = this.#isInviting && (successor === undefined || this.#leadership.role === "follower");
+    check(isTrue, "hand-over", () => `${this.memberId} ends an invitation twice, or names ${successor} while it leads`);
+    this.#isInviting = false;
   }
 
   #handedOver(successor: string | undefined): void {
@@ -326,12 +345,6 @@ export class SimulatedServer {
         if ("digest" in effect.snapshot) this.#restoreFile(effect.snapshot);
         else this.#restore(effect.snapshot);
         return;
-      case "fetch":
-      case "probe":
-      case "keepFiles":
-      case "snapshotWanted":
-        this.#manage(effect);
-        return;
       case "compact":
         this.#world.cluster.store.compact(effect.revision);
         return;
@@ -346,6 +359,9 @@ export class SimulatedServer {
       case "started":
         check(!this.#hasStarted, "shell", () => "it started twice");
         this.#hasStarted = true;
+        return;
+      case "invitationEnded":
+        this.#invitationEnded(effect.successor);
         return;
       case "handedOver":
         this.#handedOver(effect.successor);
@@ -363,6 +379,9 @@ export class SimulatedServer {
         return;
       case "stopped":
         this.#over("stopped");
+        return;
+      default:
+        this.#manage(effect);
     }
   }
 

@@ -128,9 +128,9 @@ export class Truth {
     this.#holdAgainst(proposal);
   }
 
-  /** Records a read barrier that was requested from a member that believes to lead. */
-  barrierAsked(id: string, leadership: Leadership): void {
-    const wasDeposed = leadership.role !== "leader" || leadership.term !== this.#leaderTerm;
+  /** Records a read barrier that was requested from a member that believes to lead, or that `mayFollow`. */
+  barrierAsked(id: string, leadership: Leadership, mayFollow: boolean): void {
+    const wasDeposed = !mayFollow && (leadership.role !== "leader" || leadership.term !== this.#leaderTerm);
     this.#barriers.set(id, { committedIndex: this.lastIndex, wasDeposed, isSettled: false });
   }
 

@@ -63,6 +63,8 @@ class World implements ServerWorld {
     () => this.cluster.store,
     (memberId) => this.#servers.find((server) => server.memberId === memberId),
   );
+  /** Whether followers get barriers and invitations to lead. */
+  readonly #usesFollowers: boolean;
   #storeId = "";
   #nowMs = 0;
   #processes = 0;
@@ -72,6 +74,7 @@ class World implements ServerWorld {
   constructor(seed: number, trace: ((line: string) => void) | undefined) {
     this.chance = new Chance(seed);
     this.trace = trace;
+    this.#usesFollowers = seed % 4 === 3;
     const { chance } = this;
     this.settings = {
       electionTimeoutMs: chance.oneOf(400, 1_000),
@@ -142,6 +145,27 @@ class World implements ServerWorld {
     do this.#runUntil(this.#nowMs + QUIET_MS);
     while (this.#nowMs < endMs && !this.#hasApplied);
     this.#checkEnd();
+    if (this.#usesFollowers) this.#checkMoves();
+  }
+
+  /** Without faults the invited member leads next, and the former leader after it. A withdrawn invitation changes nothing. */
+  #checkMoves(): void {
+    const first = this.#leader as SimulatedServer;
+    const second = this.chance.pick(this.#servers.filter((server) => server !== first));
+    const expectLeader = (expected: SimulatedServer) => {
+      this.#runUntil(this.#nowMs + 1_000);
+      check(!this.#servers.some(({ isInviting }) => isInviting), "hand-over", () => "an invitation does not end");
+      check(this.#leader === expected, "hand-over", () => `${this.#leader?.memberId} leads, not ${expected.memberId}`);
+    };
+    for (const next of [second, first]) {
+      this.#leader?.invite(next.memberId, 500);
+      expectLeader(next);
+    }
+    second.pause();
+    first.invite(second.memberId, 50);
+    this.#after(200, () => second.resume());
+    first.propose();
+    expectLeader(first);
   }
 
   get #servers(): readonly SimulatedServer[] {
@@ -177,6 +201,10 @@ class World implements ServerWorld {
     for (let call = 0; call < count; call++) {
       if (chance.happens(0.6)) server?.propose();
       else server?.readBarrier();
+    }
+    if (this.#usesFollowers) {
+      chance.pickIfAny(this.#servers)?.readBarrier(true);
+      if (!this.#isHealing && chance.happens(0.02)) leader?.invite(`m${chance.below(3)}`, chance.oneOf(10, 1_000));
     }
     if (chance.happens(this.#snapshotting)) leader?.saveSnapshot();
     if (this.#keeping !== "etcd" && chance.happens(this.#snapshotting)) chance.pickIfAny(this.#servers)?.saveSnapshot();

@@ -97,10 +97,10 @@ export class Consensus {
   }
 
   /** Makes another member the leader, or any member if there is none. */
-  elect({ isFormerToldLate }: { readonly isFormerToldLate: boolean }): boolean {
+  elect({ isFormerToldLate }: { readonly isFormerToldLate: boolean }, invited?: MemberProcess): boolean {
     const { members, chance } = this.#world;
     const able = members.filter(({ isUp }) => isUp);
-    const next = chance.pickIfAny(able.filter((member) => member !== this.leader));
+    const next = invited ?? chance.pickIfAny(able.filter((member) => member !== this.leader));
     if (next === undefined || able.length * 2 <= members.length) {
       if (this.leader === undefined) this.electSoon();
       return false;

@@ -89,6 +89,9 @@ export class MemberProcess extends SimulatedProcess {
   /** The deadline for which the endpoint has asked for an entry. */
   #wakeUnixMs = 0;
   #hasWatchTurn = false;
+  #isInviting = false;
+  /** What waits for the answer to each call. The first one is the start. */
+  readonly #calls: (Settle | undefined)[] = [undefined];
 
   constructor(world: World, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {
     super(world, clock);
@@ -134,9 +137,10 @@ export class MemberProcess extends SimulatedProcess {
     this.arrives(() => this.step({ type: "stop" }));
   }
 
-  call(call: MemberCall): void {
+  call(call: MemberCall, answered?: Settle): void {
     this.#openCount += 1;
-    this.arrives(() => this.step({ type: "call", callId: 0, call }));
+    const callId = this.#calls.push(answered) - 1;
+    this.arrives(() => this.step({ type: "call", callId, call }));
   }
 
   restart(): void {
@@ -170,7 +174,14 @@ export class MemberProcess extends SimulatedProcess {
       stateMachine: this.application.machine,
       versions: versionsOf(this.application.machine),
       memberIds: () => this.world.addresses.map(({ memberId }) => memberId),
-      engine: { hasNotes: profile.hasNotes, savesOnEveryMember: true, handsOver: true, expectsPauses: true },
+      engine: {
+        hasNotes: profile.hasNotes,
+        savesOnEveryMember: true,
+        handsOver: true,
+        expectsPauses: true,
+        invites: true,
+        hasFollowerBarrier: true,
+      },
       clocks: () => [this.wallClock.unixMs, this.nowMs],
       newEpoch: () => this.world.newId(),
       limits,
@@ -196,7 +207,7 @@ export class MemberProcess extends SimulatedProcess {
     });
     this.#role = { role: "follower" };
     this.#openCount = this.#knownIndex = this.#wakeUnixMs = 0;
-    this.#hasRecords = this.#isApplying = this.#hasWatchTurn = false;
+    this.#hasRecords = this.#isApplying = this.#hasWatchTurn = this.#isInviting = false;
     this.#isListening = true;
     this.#fenceIndex = Number.POSITIVE_INFINITY;
     this.#elected = undefined;
@@ -470,6 +481,7 @@ export class MemberProcess extends SimulatedProcess {
         this.#wakeUnixMs = 0;
         return;
       case "answer":
+        this.#calls[effect.callId]?.(effect.outcome);
         this.#openCount -= 1;
         return;
       case "stopped":
@@ -541,6 +553,8 @@ export class MemberProcess extends SimulatedProcess {
     const awaited = (promise: Promise<unknown>) => this.world.afterPromise(promise, (value) => later(() => value));
     if (request.type === "append") this.#append(request, settle);
     else if (request.type === "readBarrier") this.#read(settle);
+    else if (request.type === "followerBarrier") this.#readAsFollower(settle);
+    else if (request.type === "invite") this.#invite(request, settle);
     else if (request.type === "saveSnapshot") this.#save(settle);
     else if (request.type === "readNotes") later(() => new Map(consensus.notes));
     else if (request.type === "postNote")
@@ -549,6 +563,29 @@ export class MemberProcess extends SimulatedProcess {
     else if (request.type === "leftBehind") awaited(migrator.leftBehind(request.version));
     else if (request.type === "handOver") later(() => consensus.handOver(this));
     else if (request.type === "closeListener") later(() => this.#closeListener());
+  }
+
+  /** The invited member takes over if it has applied the whole log. */
+  #invite({ memberId, timeoutMs }: MemberRequest & { type: "invite" }, settle: Settle): void {
+    const { consensus, members, chance } = this.world;
+    const isChecked = this.replicated.service.checks.unchecked.length === 0;
+    check(isChecked, "quiet move", () => `${this.memberId} invites before its last outcomes are in the log`);
+    this.#isInviting = true;
+    this.after(chance.between(0, timeoutMs), () => {
+      const invited = members.find((member) => member.memberId === memberId && member.isUp);
+      const isReady = consensus.leader === this && invited?.replicated.appliedIndex === consensus.committedIndex;
+      if (isReady && consensus.elect({ isFormerToldLate: false }, invited)) this.follow(consensus.term, memberId);
+      this.#isInviting = false;
+      settle({ value: this.#role.role === "follower" ? this.#role.leader : undefined });
+    });
+  }
+
+  #readAsFollower(settle: Settle): void {
+    const { consensus, chance, profile } = this.world;
+    const { committedIndex } = consensus;
+    const look = () => (this.replicated.appliedIndex >= committedIndex ? settle(DONE) : this.after(20, look));
+    const fail = () => settle({ error: new UnavailableError() });
+    this.after(chance.around(profile.commitMs), chance.happens(profile.readFails) ? fail : look);
   }
 
   #closeListener(): void {
@@ -562,6 +599,7 @@ export class MemberProcess extends SimulatedProcess {
     this.wallClock.check(entry.proposedAt);
     const earlyMs = this.#wakeUnixMs - entry.proposedAt;
     check(earlyMs <= 0, "no ticks", () => `${memberId} wants an entry ${earlyMs} ms before the next deadline`);
+    check(!this.#isInviting || entry.records.length === 0, "quiet move", () => `${memberId} appends while it invites`);
     if (entry.records.length > 0) this.#hasRecords = false;
     this.#openCount += 1;
     const ended: Settle = (outcome) => {

@@ -1,6 +1,7 @@
 import type { Edit } from "../shared/mutated-copy.ts";
 import { callerMutations } from "./mutations/callers.ts";
 import { clientMutations } from "./mutations/client.ts";
+import { clusterMutations } from "./mutations/cluster.ts";
 import { memberMutations } from "./mutations/member.ts";
 import { releaseMutations } from "./mutations/releases.ts";
 import { replicatedMutations } from "./mutations/replicated.ts";
@@ -30,4 +31,5 @@ export const mutations: readonly Mutation[] = [
   ...serviceMutations,
   ...systemMutations,
   ...callerMutations,
+  ...clusterMutations,
 ];

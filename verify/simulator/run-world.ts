@@ -1,9 +1,10 @@
 import { type Limits, limits } from "../../runtime/limits.ts";
 import { Chance } from "../shared/chance.ts";
 import { CallerWorld } from "./callers/world.ts";
+import { ClusterWorld } from "./cluster-world.ts";
 import { RegisterWorld } from "./register-world.ts";
 import { CopiedStoreWorld } from "./releases/copied-store.ts";
-import { ReleaseWorld } from "./releases/world.ts";
+import { type Observer, ReleaseWorld } from "./releases/world.ts";
 import { ServiceWorld } from "./service/world.ts";
 import { SystemWorld } from "./system/world.ts";
 import { START } from "./system/zones.ts";
@@ -29,19 +30,21 @@ type Trace = (line: string) => void;
 
 /**
  * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service.
- * One seed in ten also has a world of system tables, and another has one of callers. `trace` gets every event as a line, and does not change the worlds.
+ * One seed in ten also has a world of system tables, another has one of callers, and a third those of a cluster.
+ * `trace` gets every event as a line, and does not change the worlds.
  */
 export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new RegisterWorld(seed, trace);
   const first = await run(seed, world, trace, () => {
-    const observer = { count: (what: string) => world.count(what), note: (text: () => string) => world.note(text) };
+    const observer = observerOf(world);
     new ReleaseWorld(new Chance(seed ^ RELEASES), observer).run();
     new CopiedStoreWorld(new Chance(seed ^ RELEASES), observer).run();
   });
   if (first.violation !== undefined) return first;
   const both = joined(first, await singleWorlds.service(seed, trace));
-  if (both.violation !== undefined || seed % 5 !== 0) return both;
-  return joined(both, await singleWorlds[seed % 10 === 0 ? "system" : "callers"](seed, trace));
+  const last = ({ 0: "system", 3: "cluster", 5: "callers" } as const)[seed % 10];
+  if (both.violation !== undefined || last === undefined) return both;
+  return joined(both, await singleWorlds[last](seed, trace));
 }
 
 function joined(first: WorldResult, second: WorldResult): WorldResult {
@@ -59,11 +62,21 @@ function joined(first: WorldResult, second: WorldResult): WorldResult {
 }
 
 /** The worlds that can run without the others of their seed. */
-export const singleWorlds: Readonly<Record<"service" | "system" | "callers", typeof runWorld>> = {
+export const singleWorlds: Readonly<Record<"service" | "system" | "callers" | "cluster", typeof runWorld>> = {
   service: (seed, trace) => run(seed, new ServiceWorld(seed, trace), trace),
   system: runSystemWorld,
+  cluster: runClusterWorlds,
   callers: (seed, trace) => run(seed, new CallerWorld(seed, trace), trace),
 };
+
+function runClusterWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
+  const world = new ClusterWorld(seed, trace);
+  return run(seed, world, trace, () => new ReleaseWorld(new Chance(seed ^ RELEASES), observerOf(world), true).run());
+}
+
+function observerOf(world: World): Observer {
+  return { count: (what) => world.count(what), note: (text) => world.note(text) };
+}
 
 async function runSystemWorld(seed: number, trace?: Trace): Promise<WorldResult> {
   const counts = new Map<string, number>();

@@ -21,6 +21,7 @@ const usage = `npm run verify -- simulate [options]
   --service        runs only the worlds of a service
   --system         runs only the worlds of system tables, and one for every seed
   --callers        does the same for the worlds of callers
+  --cluster        does the same for the worlds with moves of the leadership and queries on followers
   --mutation NAME  puts a bug into a copy of the sources first: ${mutations.map(({ name }) => name).join(", ")}
 `;
 
@@ -52,6 +53,7 @@ async function parseOptions(): Promise<Options | undefined> {
       service: { type: "boolean" },
       system: { type: "boolean" },
       callers: { type: "boolean" },
+      cluster: { type: "boolean" },
       mutation: { type: "string" },
       help: { type: "boolean", short: "h" },
     },
@@ -61,7 +63,7 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const single = (["system", "callers", "service"] as const).find((name) => values[name]);
+  const single = (["system", "callers", "cluster", "service"] as const).find((name) => values[name]);
   const unchanged = single === undefined ? runWorld : singleWorlds[single];
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),

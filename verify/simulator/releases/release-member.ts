@@ -34,6 +34,8 @@ export interface Surroundings {
   readonly nowMs: number;
   /** Stores a snapshot. `undefined` deletes the member's own. */
   keep(member: ReleaseMember, snapshot: Snapshot | undefined): void;
+  /** Checks that a leader may ask this member to take over. */
+  invited(leader: ReleaseMember, memberId: string): void;
   count(what: string): void;
   note(text: () => string): void;
 }
@@ -84,7 +86,12 @@ export class ReleaseMember {
       stateMachine: this.ledger,
       versions: code,
       memberIds: () => world.memberIds,
-      engine: { hasNotes: world.memberIds.length > 1, savesOnEveryMember: world.keepsOwnSnapshots },
+      engine: {
+        hasNotes: world.memberIds.length > 1,
+        savesOnEveryMember: world.keepsOwnSnapshots,
+        invites: true,
+        hasFollowerBarrier: true,
+      },
       clocks: () => [world.nowMs, world.nowMs],
       newEpoch: () => 1,
       limits,
@@ -111,7 +118,7 @@ export class ReleaseMember {
   }
 
   call(call: MemberCall, answered: (outcome: Outcome) => void = () => {}): void {
-    const isEarly = call.type !== "start" && this.core.phase === "starting";
+    const isEarly = call.type !== "start" && call.type !== "query" && this.core.phase === "starting";
     const callId = this.#calls.push((outcome) => {
       check(
         !isEarly || "error" in outcome,
@@ -121,6 +128,17 @@ export class ReleaseMember {
       answered(outcome);
     });
     this.step({ type: "call", callId, call });
+  }
+
+  /** Offers a query, as the member's gateway does. */
+  query(): void {
+    const [sessionId = ""] = this.replicated.sessions.keys();
+    this.call({ type: "query", payload: new Uint8Array(), sessionId, caller: "" }, (outcome) => {
+      if ("value" in outcome && outcome.value === undefined) return;
+      const { facts, core } = this;
+      const isAble = core.phase === "serving" && !this.#isWrong && this.#canSave && !facts.isRetired && !facts.owesEnd;
+      check(isAble, "able follower", () => `${this.memberId} answers a query with ${JSON.stringify(facts)}`);
+    });
   }
 
   lead(isLeader: boolean): void {
@@ -214,6 +232,15 @@ export class ReleaseMember {
         });
       case "readBarrier":
         return asLeader(() => this.applyUpTo(store.lastIndex));
+      case "followerBarrier":
+        return () => {
+          this.applyUpTo(store.lastIndex);
+          return this.#isRefusing ? { error: new Error("the member has refused an entry") } : { value: undefined };
+        };
+      case "invite":
+        this.#world.invited(this, request.memberId);
+        // No member accepts, so the leader tries all that it takes for able.
+        return () => ({ value: undefined });
       case "saveSnapshot":
       case "copyState": {
         check(!this.#isWrong, "wrong state kept apart", () => `${memberId} has diverged, and stores its state`);

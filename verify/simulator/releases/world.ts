@@ -38,8 +38,13 @@ export class ReleaseWorld implements Surroundings {
   /** The greatest ids that any leader has given out. */
   #given = { lastId: 0, lastWorkId: 0 };
   #lastNumber = 0;
+  readonly #usesFollowers: boolean;
+  /** For each leader that moves its leadership: the processes at the call, and those that were down or had diverged. */
+  readonly #moves = new Map<ReleaseMember, { readonly all: ReleaseMember[]; readonly unfit: ReleaseMember[] }>();
 
-  constructor(chance: Chance, { count, note }: Observer) {
+  /** `usesFollowers`: whether followers get queries and invitations to lead. */
+  constructor(chance: Chance, { count, note }: Observer, usesFollowers = false) {
+    this.#usesFollowers = usesFollowers;
     this.#chance = chance;
     this.count = count;
     this.note = note;
@@ -61,6 +66,7 @@ export class ReleaseWorld implements Surroundings {
     for (let step = 0; step < STEPS; step++) {
       if (this.#leader?.isUp !== true) this.#elect();
       chance.pick(actions)();
+      if (this.#usesFollowers && chance.happens(0.2)) this.#moveLeadership();
       this.#pass(0.7);
     }
     this.#recover();
@@ -77,6 +83,7 @@ export class ReleaseWorld implements Surroundings {
   #pass(share = 1): void {
     this.nowMs += STEP_MS;
     for (const member of this.#members) {
+      if (this.#usesFollowers && this.#chance.happens(0.3)) member.query();
       if (this.#chance.happens(share)) member.work();
       if (member !== this.#leader) continue;
       if (this.#chance.happens(share)) member.applyUpTo(this.store.lastIndex);
@@ -155,6 +162,24 @@ export class ReleaseWorld implements Surroundings {
 
   #propose(records: readonly LogRecord[]): void {
     this.#leader?.step({ type: "records", records });
+  }
+
+  #moveLeadership(): void {
+    const leader = this.#leader;
+    if (leader === undefined || this.#moves.has(leader)) return;
+    const all = [...this.#members];
+    this.#moves.set(leader, { all, unfit: all.filter(({ isUp, core }) => !isUp || core.divergedIndex !== undefined) });
+    const move = { type: "moveLeadership", from: leader.memberId, to: undefined, timeoutMs: 10 * STEP_MS } as const;
+    leader.call(move, () => this.#moves.delete(leader));
+  }
+
+  invited(leader: ReleaseMember, memberId: string): void {
+    const { all = [], unfit = [] } = this.#moves.get(leader) ?? {};
+    // The leader cannot know of a process that has started since the call.
+    const member = this.#members.find((each) => each.memberId === memberId && all.includes(each));
+    if (member === undefined) return;
+    const isAble = !unfit.includes(member) && member.code.oldestVersion <= leader.facts.version;
+    check(isAble, "able successor", () => `${leader.memberId} invites ${memberId}, which cannot lead`);
   }
 
   #beginUpgrade(): void {

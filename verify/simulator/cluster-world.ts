@@ -1,0 +1,53 @@
+import { limits } from "../../runtime/limits.ts";
+import { writeCommand } from "./application.ts";
+import { RegisterWorld } from "./register-world.ts";
+import { check } from "./violation.ts";
+
+/** A world of registers in which an operator moves the leadership, and gateways offer queries to their own members. */
+export class ClusterWorld extends RegisterWorld {
+  protected override startClients(): void {
+    super.startClients();
+    this.#repeat(40, () => this.#query());
+    this.#repeat(1_500, () => this.#move());
+  }
+
+  #repeat(meanMs: number, act: () => void): void {
+    this.after(this.chance.around(meanMs), () => {
+      if (this.isCalm) return;
+      act();
+      this.#repeat(meanMs, act);
+    });
+  }
+
+  /** The state after each entry is checked elsewhere, so an answer is right if its entry is new enough. */
+  #query(): void {
+    const member = this.chance.pick(this.members);
+    const sessionId = this.chance.pickIfAny([...this.truth.sessions.keys()]);
+    if (!member.isUp || sessionId === undefined) return;
+    const { memberId, nowMs: askedAtMs } = member;
+    const { committedIndex } = this.consensus;
+    const payload = new Uint8Array(6);
+    writeCommand({ verb: "read", key: 0, number: 0 }, payload);
+    member.call({ type: "query", payload, sessionId, caller: "" }, (outcome) => {
+      const waitedMs = member.nowMs - askedAtMs;
+      const isPrompt = waitedMs <= 2 * limits.followerWaitMaxMs + 1 || member.awakeSinceMs(0, askedAtMs) !== undefined;
+      check("value" in outcome && isPrompt, "prompt", () => `${memberId} holds a query for ${waitedMs} ms`);
+      this.count(outcome.value === undefined ? "query left to the leader" : "query answered by a follower");
+      const { appliedIndex } = member.replicated;
+      check(outcome.value === undefined || appliedIndex >= committedIndex, "linearizable", () => {
+        return `${memberId} answers from entry ${appliedIndex}, and entry ${committedIndex} was committed before the query`;
+      });
+    });
+  }
+
+  #move(): void {
+    const { leader } = this.consensus;
+    const to = this.chance.oneOf(undefined, this.chance.pick(this.members).memberId);
+    leader?.call({ type: "moveLeadership", from: leader.memberId, to, timeoutMs: 3_000 }, (outcome) => {
+      if ("error" in outcome || to === leader.memberId) return;
+      this.count("leadership moved");
+      const { leader: successor } = outcome.value as { readonly leader: string };
+      check(successor === (to ?? successor), "able successor", () => `a move to ${to} succeeds with ${successor}`);
+    });
+  }
+}
