@@ -1,8 +1,10 @@
+import { generateKeyPair } from "hawser/keys";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { TcpProxy } from "../../test/support/proxy.ts";
 import { ClientGroup } from "./client-group.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
-import type { ClientSettings } from "./process-messages.ts";
+import { readOverHttp } from "./http-reads.ts";
+import type { ClientSettings, ServerSettings } from "./process-messages.ts";
 import type { RunRecord } from "./run-record.ts";
 import { type MemberState, ServerMember } from "./server-member.ts";
 
@@ -15,7 +17,7 @@ export interface ArenaOptions {
   readonly directory: string;
   /** The prefix of the servers' keys in etcd. */
   readonly prefix: string;
-  readonly skipsBarrier: boolean;
+  readonly skipsBarrier: ServerSettings["skipsBarrier"];
   /** Whether servers keep snapshots on their own disks. Otherwise the snapshots are in etcd. */
   readonly keepsSnapshots: boolean;
   /** Values for single servers that differ from the default. */
@@ -35,6 +37,9 @@ export class Arena implements AsyncDisposable {
   readonly #etcdLinks: ReadonlyMap<string, readonly TcpProxy[]>;
   /** The links to each server from the clients, in their order, and then from those of the chores. */
   readonly #clientLinks: ReadonlyMap<string, readonly TcpProxy[]>;
+  readonly #httpAddresses: readonly string[];
+  readonly #readsStopped = new AbortController();
+  #reading: Promise<unknown> | undefined;
   #groups: readonly ClientGroup[] = [];
   /** The session ids of the clients at the beginning. */
   sessionIds: readonly string[] = [];
@@ -43,7 +48,8 @@ export class Arena implements AsyncDisposable {
 
   /** Creates the links, without starting any process. */
   static async create(options: ArenaOptions): Promise<Arena> {
-    const ports = await freePorts(SERVERS.length * 2);
+    const ports = await freePorts(SERVERS.length * 4);
+    const gatewayPorts = { http: ports.splice(-SERVERS.length), members: ports.splice(-SERVERS.length) };
     const webPorts = ports.splice(SERVERS.length);
     const etcdLinks = new Map<string, readonly TcpProxy[]>();
     const clientLinks = new Map<string, readonly TcpProxy[]>();
@@ -56,13 +62,14 @@ export class Arena implements AsyncDisposable {
     }
     const addresses = Object.fromEntries(SERVERS.map((name, at) => [name, `tcp://127.0.0.1:${ports[at]}`]));
     const webAddresses = new Map(SERVERS.map((name, at) => [name, `ws://127.0.0.1:${webPorts[at]}`]));
-    return new Arena(options, addresses, webAddresses, etcdLinks, clientLinks);
+    return new Arena(options, addresses, webAddresses, gatewayPorts, etcdLinks, clientLinks);
   }
 
   private constructor(
     options: ArenaOptions,
     addresses: Readonly<Record<string, string>>,
     webAddresses: ReadonlyMap<string, string>,
+    gatewayPorts: Readonly<Record<"http" | "members", readonly number[]>>,
     etcdLinks: ReadonlyMap<string, readonly TcpProxy[]>,
     clientLinks: ReadonlyMap<string, readonly TcpProxy[]>,
   ) {
@@ -73,11 +80,18 @@ export class Arena implements AsyncDisposable {
     this.addresses = addresses;
     this.#etcdLinks = etcdLinks;
     this.#clientLinks = clientLinks;
-    this.servers = SERVERS.map((name) => {
+    this.#httpAddresses = gatewayPorts.http.map((port) => `http://127.0.0.1:${port}`);
+    const members = Object.fromEntries(
+      SERVERS.map((name, at) => [name, `tcp://127.0.0.1:${gatewayPorts.members[at]}`]),
+    );
+    const { publicKey, secretKey } = generateKeyPair();
+    this.servers = SERVERS.map((name, at) => {
       const settings = {
         memberId: name,
         address: addresses[name] ?? "",
-        members: addresses,
+        httpAddress: this.#httpAddresses[at] ?? "",
+        members,
+        keys: { publicKey, secretKey },
         beginsInFormat1: Math.floor(options.seed / 2) % 2 === 1,
         webAddress: webAddresses.get(name) ?? "",
         endpoints: (etcdLinks.get(name) ?? []).map(({ port }) => `http://127.0.0.1:${port}`),
@@ -106,6 +120,8 @@ export class Arena implements AsyncDisposable {
     );
     this.#groups = started.map(({ group }) => group);
     this.sessionIds = started.flatMap(({ sessionIds }) => sessionIds);
+    const { signal } = this.#readsStopped;
+    this.#reading = Promise.all(this.#httpAddresses.map((url, at) => readOverHttp(url, at + 1, seed, record, signal)));
   }
 
   /** The addresses of the servers for each client of the chores, over its own links. */
@@ -137,7 +153,8 @@ export class Arena implements AsyncDisposable {
 
   /** Stops new calls. Resolves when all existing ones have ended. */
   async stopClients(): Promise<void> {
-    await Promise.all(this.#groups.map((group) => group.stop()));
+    this.#readsStopped.abort();
+    await Promise.all([this.#reading, ...this.#groups.map((group) => group.stop())]);
   }
 
   /**
@@ -155,6 +172,8 @@ export class Arena implements AsyncDisposable {
 
   /** Closes the sessions of the clients, stops the servers, and closes the links. */
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#readsStopped.abort();
+    await this.#reading;
     await Promise.all(this.#groups.map((group) => group.close()));
     await Promise.all(this.servers.map((server) => server.stop()));
     const links = [...this.#etcdLinks.values(), ...this.#clientLinks.values()].flat();

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type CallOptions, connect, isRequestError, isSessionError } from "hawser/client";
 import { Chance } from "../shared/chance.ts";
 import { clientCodec } from "./generated/codec.ts";
-import { type Operation, PROCESSES_PER_CLIENT } from "./history.ts";
+import { anyRegister, type Operation, PROCESSES_PER_CLIENT } from "./history.ts";
 import { PageClient, type RegistersClient } from "./page-client.ts";
 import type { ClientSettings, ClientsMessage, ClientsOrder, ClientsSettings } from "./process-messages.ts";
 
@@ -11,9 +11,6 @@ import type { ClientSettings, ClientsMessage, ClientsOrder, ClientsSettings } fr
 const CALLS_AT_ONCE = 4;
 /** Pause between an answer and the next call. */
 const PAUSE_MS_MAX = 40;
-/** Number of registers in use. After some time others replace them, so that the history of each stays short. */
-const REGISTERS = 24;
-const REGISTERS_FOR_US = 10_000_000;
 /** One in this many calls is cancelled after a short time. */
 const ONE_IN_GIVEN_UP = 10;
 const GIVEN_UP_AFTER_MS_MAX = 1_500;
@@ -55,7 +52,7 @@ class Caller {
 
   async #call(): Promise<Operation> {
     const invoke = nowUs();
-    const key = `r${Math.floor(invoke / REGISTERS_FOR_US)}.${this.#chance.below(REGISTERS)}`;
+    const key = anyRegister(invoke, this.#chance);
     const isRead = this.#does === "reads" || (this.#does === "everything" && this.#chance.oneIn(3));
     const f = isRead ? "read" : this.#chance.oneIn(2) ? "write" : "cas";
     const serial = isRead ? 0 : this.#numbers.nextSerial();

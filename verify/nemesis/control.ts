@@ -20,7 +20,7 @@ export async function runControl(
   await using arena = await Arena.create({
     ...options,
     prefix: "control/",
-    skipsBarrier: true,
+    skipsBarrier: "leader",
     keepsSnapshots: false,
     electionTimeoutMs: { a: SLOW_ELECTION_TIMEOUT_MS },
     clients: [...writers, ...readers],
@@ -49,6 +49,41 @@ export async function runControl(
   return judge(record.operations, porcupine);
 }
 
+/** The negative control for reads over HTTP: only followers skip their barrier, and one of them is cut off from etcd. */
+export async function runFollowerControl(
+  options: Pick<ArenaOptions, "etcd" | "record" | "seed" | "directory">,
+  porcupine: Porcupine | undefined,
+): Promise<Judgement> {
+  await using arena = await Arena.create({
+    ...options,
+    prefix: "follower-control/",
+    skipsBarrier: "follower",
+    keepsSnapshots: false,
+    clients: [{ does: "writes", isImpatient: true, isPage: false }],
+  });
+  const { record } = arena;
+  await Promise.all(arena.servers.map((server) => server.start()));
+  await arena.startClients();
+  await until("a follower answers", () => record.followerReads.size > 0);
+  const [name = ""] = record.followerReads.keys();
+  record.note(`server ${name} is cut off from etcd`);
+  for (const link of arena.toEtcd(name)) link.set("blackhole");
+  const cutAt = record.now();
+  await until(
+    "it misses writes",
+    () => record.operations.filter((one) => isAnswered(one) && one.invoke > cutAt).length >= WRITES,
+  );
+  const reads = () => record.followerReads.get(name) ?? 0;
+  const before = reads();
+  await until("it is read from", () => reads() >= before + STALE_READS);
+  for (const link of arena.toEtcd(name)) {
+    link.cut();
+    link.set("pass");
+  }
+  await arena.stopClients();
+  return judge(record.history, porcupine);
+}
+
 async function until(what: string, isSo: () => boolean): Promise<void> {
   for (const end = performance.now() + TIMEOUT_MS; !isSo(); await delay(POLL_MS)) {
     if (performance.now() > end)
@@ -63,6 +98,7 @@ const SLOW_ELECTION_TIMEOUT_MS = 5_000;
 const SETTLED_MS = 500;
 /** Number of writes to the new leader, followed by time to read them from the old one. */
 const WRITES = 20;
+const STALE_READS = 40;
 const STALE_MS = 500;
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 20;

@@ -33,8 +33,31 @@ export interface Fault {
 /** After this fault, the time until the next answer is the time of a fail-over. */
 export const KILL_OF_THE_LEADER = "kill -9 of the serving server";
 
-/** During this fault no call may fail. */
-export const ROLLING_RESTART = "rolling restart of all servers";
+const ROLLING_RESTART = "rolling restart of all servers";
+
+/** Whether no call may fail during a fault. */
+export function isGentle({ kind }: Pick<Fault, "kind">): boolean {
+  return kind === ROLLING_RESTART || kind === move.kind;
+}
+
+/** Every run begins with this fault. */
+export const move: Fault = {
+  kind: "move of the leadership",
+  async run(context) {
+    const next = await follower(context);
+    context.strikes(`to ${next.name}`);
+    const isDone = () => context.arena.leader === next;
+    // A server may still be catching up after the fault before.
+    for (let attempt = 0; !isDone(); attempt++) {
+      if (attempt === MOVE_ATTEMPTS_MAX) throw new Error(`server ${next.name} does not lead after ${attempt} moves`);
+      (await context.leader()).moveLeadership(next.name);
+      for (const end = performance.now() + MOVE_ATTEMPT_MS; !isDone() && performance.now() < end; ) await delay(20);
+    }
+  },
+};
+
+const MOVE_ATTEMPTS_MAX = 3;
+const MOVE_ATTEMPT_MS = 6_000;
 
 /**
  * Deploys the next version server by server, and puts it in force while the leader is killed. Every second release is then
@@ -79,6 +102,20 @@ const UPGRADE_ATTEMPTS_MAX = 10;
 const UPGRADE_ATTEMPT_MS = 4_000;
 
 export const faults: readonly Fault[] = [
+  move,
+  {
+    kind: "move of the leadership, and SIGSTOP of one of its two servers",
+    async run(context) {
+      const [from, to] = [await context.leader(), await follower(context)];
+      const stopped = context.chance.oneOf(from, to);
+      context.strikes(`${from.name} to ${to.name}, ${stopped.name} stops`);
+      from.moveLeadership(to.name);
+      await context.last(0, 100);
+      stopped.pause();
+      await context.last(500, 3_000);
+      stopped.resume();
+    },
+  },
   {
     kind: KILL_OF_THE_LEADER,
     times: 4,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { gapsAfter, median } from "./gaps.ts";
 import { describeOperation, type Operation, registersOf, toLine } from "./history.ts";
-import { checkJournal, checkRollingRestarts } from "./verdict.ts";
+import { checkGentleFaults, checkJournal } from "./verdict.ts";
 
 test("a line of a history is read as it was written", () => {
   const operation = write(1, 5, 10, 20);
@@ -49,8 +49,8 @@ test("a call that fails in a rolling restart is found, one before it is not", ()
   const strikes = [{ kind: "rolling restart of all servers", what: "", at: 100, healedAt: 200, isAlone: true }];
   const early = failed({ ...write(1, 1, 90, 95), return: null }, "unknown");
   const inside = failed({ ...write(1, 2, 150, 95), return: null }, "unknown");
-  expect(checkRollingRestarts([early, write(1, 3, 150, 160)], strikes)).toEqual([]);
-  expect(checkRollingRestarts([early, inside], strikes)).toHaveLength(1);
+  expect(checkGentleFaults([early, write(1, 3, 150, 160)], strikes)).toEqual([]);
+  expect(checkGentleFaults([early, inside], strikes)).toHaveLength(1);
 });
 
 test("gaps: from the fault to the end of the longest silence that begins soon after it", () => {

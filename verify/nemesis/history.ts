@@ -1,4 +1,5 @@
 import type { Outcome } from "hawser/client";
+import type { Chance } from "../shared/chance.ts";
 
 /**
  * One operation on a register as its client saw it; one line of a history. Times are microseconds of one monotonic
@@ -76,3 +77,12 @@ export function describeOperation({ process, f, key, in: input, out, ...times }:
 function seconds(microseconds: number): string {
   return `${(microseconds / 1e6).toFixed(6)} s`;
 }
+
+/** One of the registers that are in use at this time of the history. */
+export function anyRegister(atUs: number, chance: Chance): string {
+  return `r${Math.floor(atUs / REGISTERS_FOR_US)}.${chance.below(REGISTERS)}`;
+}
+
+/** Number of registers in use. After some time others replace them, so that the history of each stays short. */
+const REGISTERS = 24;
+const REGISTERS_FOR_US = 10_000_000;

@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 import { EtcdMissingError } from "../../examples/cluster/etcd-process.ts";
 import { anySeed } from "../../test/support/seed.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
-import { runControl } from "./control.ts";
+import { runControl, runFollowerControl } from "./control.ts";
 import { EtcdCluster } from "./etcd-cluster.ts";
 import { GoMissingError, Porcupine } from "./porcupine.ts";
 import { type RunResult, runFaults } from "./run.ts";
@@ -106,6 +106,8 @@ async function run(
   clearInterval(progress);
   if (isTty) process.stdout.write("\r\x1b[2K");
   console.log(operationsLine(record.operations));
+  const byFollowers = [...record.followerReads.values()].reduce((sum, count) => sum + count, 0);
+  console.log(`${record.httpReads.length} reads over HTTP; followers answered ${byFollowers}`);
   if (result.strikes.length > 0) console.log(`\n${faultTable(result.strikes, record.operations)}\n`);
   console.log(failOverLine(result.strikes, record.operations));
   const compared = `${record.checkpoints} states of servers compared, ${record.snapshotsLoaded} snapshots loaded`;
@@ -117,20 +119,21 @@ async function run(
   return result;
 }
 
-/** Whether both checkers have detected the missing read barrier. */
+/** Whether both checkers have detected each missing read barrier. */
 async function control(
   { seed }: Options,
   etcd: EtcdCluster,
   porcupine: Porcupine | undefined,
   directory: string,
 ): Promise<boolean> {
-  const own = mkdtempSync(join(directory, "control-"));
-  const judgement = await runControl({ etcd, record: new RunRecord(own), seed, directory: own }, porcupine);
-  const isCaught = isNoticed(judgement);
-  console.log(
-    `negative control, reads without a barrier: ${isCaught ? "caught" : "NOT CAUGHT"}. ${judgementLine(judgement)}`,
-  );
-  return isCaught;
+  for (const [role, runOne] of Object.entries({ leader: runControl, follower: runFollowerControl })) {
+    const own = mkdtempSync(join(directory, "control-"));
+    const judgement = await runOne({ etcd, record: new RunRecord(own), seed, directory: own }, porcupine);
+    const verdict = isNoticed(judgement) ? "caught" : "NOT CAUGHT";
+    console.log(`negative control, a ${role} reads without a barrier: ${verdict}. ${judgementLine(judgement)}`);
+    if (!isNoticed(judgement)) return false;
+  }
+  return true;
 }
 
 function isNoticed({ ours, theirs }: Judgement): boolean {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Chance } from "../shared/chance.ts";
 import type { Arena } from "./arena.ts";
-import { type Fault, type FaultContext, faults, ROLLING_RESTART, release } from "./faults.ts";
+import { type Fault, type FaultContext, faults, isGentle, move, release } from "./faults.ts";
 
 /** One fault of a run. Times are microseconds of the history's clock. */
 export interface Strike {
@@ -39,10 +39,10 @@ export class Nemesis {
   async run(seconds: number): Promise<void> {
     const end = performance.now() + seconds * 1_000;
     for (let round = 0; performance.now() < end && !this.#interrupted.aborted; round++) {
-      const first = round % ROUNDS_PER_RELEASE === 1 ? release : this.#next();
-      const hasSecond = first === release || (first.kind !== ROLLING_RESTART && this.#chance.oneIn(ONE_IN_TWO_AT_ONCE));
+      const first = round === 0 ? move : round % ROUNDS_PER_RELEASE === 1 ? release : this.#next();
+      const hasSecond = first === release || (!isGentle(first) && this.#chance.oneIn(ONE_IN_TWO_AT_ONCE));
       const second = hasSecond ? this.#next() : undefined;
-      if (second === undefined || second.kind === ROLLING_RESTART) {
+      if (second === undefined || isGentle(second)) {
         await this.#strike(first, true);
         if (second !== undefined) this.#bag.push(second);
       } else {
@@ -70,7 +70,7 @@ export class Nemesis {
 
   async #strike(fault: Fault, isAlone: boolean): Promise<void> {
     const { record } = this.#arena;
-    const isPatient = fault.kind === ROLLING_RESTART;
+    const isPatient = isGentle(fault);
     this.#struck(fault.kind);
     if (isPatient) {
       this.#arena.setPatience(true);

@@ -1,3 +1,4 @@
+import type { KeyPair } from "hawser/keys";
 import type { Operation } from "./history.ts";
 import type { Checkpoint } from "./registers.ts";
 
@@ -8,7 +9,10 @@ export interface ServerSettings {
   readonly address: string;
   /** The address for web pages: `ws://127.0.0.1:7001`. */
   readonly webAddress: string;
-  /** The addresses of all servers, by name. */
+  readonly httpAddress: string;
+  /** The keys by which the servers' gateways prove themselves. */
+  readonly keys: KeyPair;
+  /** The addresses at which the servers reach each other, by name. */
   readonly members: Readonly<Record<string, string>>;
   /** The version of the state machine. */
   readonly release: number;
@@ -20,18 +24,23 @@ export interface ServerSettings {
   readonly electionTimeoutMs?: number | undefined;
   /** Where the server keeps its own snapshots; `undefined` if they are in etcd. */
   readonly snapshotDirectory: string | undefined;
-  /** For the negative control: answers queries from the applied state without a read barrier. */
-  readonly skipsBarrier: boolean;
+  /** For the negative controls: the role in which the server answers queries without a read barrier. */
+  readonly skipsBarrier: "leader" | "follower" | undefined;
 }
 
-/** Requests to a server. `upgrade` may fail without a word, because faults go on meanwhile. */
-export type ServerOrder = { readonly type: "tellState" } | { readonly type: "upgrade"; readonly version: number };
+/** Requests to a server. `upgrade` and `move` may fail without a word, because faults go on meanwhile. */
+export type ServerOrder =
+  | { readonly type: "tellState" }
+  | { readonly type: "move"; readonly to: string }
+  | { readonly type: "upgrade"; readonly version: number };
 
 /** Messages from a server. */
 export type ServerMessage =
   | { readonly type: "serving" }
   | { readonly type: "leads"; readonly term: number }
   | { readonly type: "follows" }
+  /** The server has answered a read over HTTP as a follower. */
+  | { readonly type: "readAsFollower" }
   /** An `upgrade` has succeeded. */
   | { readonly type: "upgraded"; readonly version: number; readonly index: number }
   | { readonly type: "checkpoint"; readonly checkpoint: Checkpoint }

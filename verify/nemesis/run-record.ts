@@ -10,6 +10,10 @@ export class RunRecord {
   readonly historyFile: string;
   readonly eventsFile: string;
   readonly operations: Operation[] = [];
+  /** These are kept apart, because followers answer without a leader, which would hide the gaps of the service. */
+  readonly httpReads: Operation[] = [];
+  /** Number of reads over HTTP that each server has answered as a follower. */
+  readonly followerReads: Map<string, number> = new Map();
   /** Events that must not happen, such as a server that ended by itself, or a lost session. */
   readonly troubles: string[] = [];
   /** The time of the latest call that was answered. */
@@ -41,6 +45,15 @@ export class RunRecord {
       if (isAnswered(operation)) this.lastAnsweredCall = Math.max(this.lastAnsweredCall, operation.invoke);
     }
     appendFileSync(this.historyFile, operations.map(toLine).join(""));
+  }
+
+  addHttpRead(read: Operation): void {
+    this.httpReads.push(read);
+    appendFileSync(this.historyFile, toLine(read));
+  }
+
+  get history(): readonly Operation[] {
+    return [...this.operations, ...this.httpReads];
   }
 
   /** Writes an event to the log for people. */

@@ -6,8 +6,8 @@ import { Nemesis, type Strike } from "./nemesis.ts";
 import { readEverything } from "./observer.ts";
 import type { Porcupine } from "./porcupine.ts";
 import {
+  checkGentleFaults,
   checkJournal,
-  checkRollingRestarts,
   checkStates,
   type Judgement,
   judge,
@@ -50,7 +50,7 @@ export async function runFaults(options: RunOptions): Promise<RunResult> {
     seed,
     directory,
     prefix: "run/",
-    skipsBarrier: false,
+    skipsBarrier: undefined,
     keepsSnapshots: seed % 2 === 0,
     clients,
   });
@@ -74,13 +74,14 @@ export async function runFaults(options: RunOptions): Promise<RunResult> {
     const violations = violation("the service comes back", record.troubles);
     return { strikes: nemesis.strikes, violations, judgement: undefined, journalLength: 0 };
   }
-  const judgement = await judge(record.operations, porcupine);
+  const judgement = await judge(record.history, porcupine);
   const violations = [
     ...judgement.violations,
     ...checkJournal(record.operations, journal),
     ...checkChores(chores),
     ...states,
-    ...checkRollingRestarts(record.operations, nemesis.strikes),
+    ...violation("followers answer reads", record.followerReads.size > 0 ? [] : ["every read went to a leader"]),
+    ...checkGentleFaults(record.operations, nemesis.strikes),
     ...violation("no process reports a fault", record.troubles),
   ];
   return { strikes: nemesis.strikes, violations, judgement, journalLength: journal.length, chores };

@@ -88,6 +88,10 @@ export class ServerMember {
     this.#process?.order({ type: "upgrade", version });
   }
 
+  moveLeadership(to: string): void {
+    this.#process?.order({ type: "move", to });
+  }
+
   pause(): void {
     this.#process?.signal("SIGSTOP");
     this.#isPaused = this.#process !== undefined;
@@ -142,6 +146,9 @@ export class ServerMember {
       case "follows":
         this.#term = undefined;
         this.#record.note(`server ${this.name} follows`);
+        return;
+      case "readAsFollower":
+        this.#record.followerReads.set(this.name, (this.#record.followerReads.get(this.name) ?? 0) + 1);
         return;
       case "upgraded":
         this.upgradedTo = message.version;

@@ -1,8 +1,12 @@
 /** Runs one server of the fault test in its own process: `server.child.ts SETTINGS`. It reports to its parent. */
+import { httpApi } from "hawser/http";
 import { type Application, type ConsensusEngine, startServer, typed } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { webSocketServer } from "hawser/transport/websocket/server";
+import { gatewayClient } from "../../runtime/server/gateway-door.ts";
+import { createZmtpTransport } from "../../runtime/transport/zmtp/index.ts";
 import { serverCodec } from "./generated/codec.ts";
+import { api } from "./http-reads.ts";
 import type { ServerMessage, ServerOrder, ServerSettings } from "./process-messages.ts";
 import { Registers } from "./registers.ts";
 
@@ -22,6 +26,7 @@ function observed(engine: ConsensusEngine): ConsensusEngine {
     savesOnEveryMember: engine.savesOnEveryMember,
     notes: engine.notes,
     handOver: async (timeoutMs) => engine.handOver?.(timeoutMs),
+    invite: async (memberId, timeoutMs) => engine.invite?.(memberId, timeoutMs),
     start(application) {
       const observedApplication: Application = {
         ...application,
@@ -37,7 +42,9 @@ function observed(engine: ConsensusEngine): ConsensusEngine {
       return engine.start(observedApplication);
     },
     propose: (payload) => engine.propose(payload),
-    readBarrier: () => (settings.skipsBarrier ? Promise.resolve({ index: 0 }) : engine.readBarrier()),
+    readBarrier: () => (settings.skipsBarrier === "leader" ? Promise.resolve({ index: 0 }) : engine.readBarrier()),
+    followerBarrier: async () =>
+      (settings.skipsBarrier === "follower" ? undefined : engine.followerBarrier?.()) ?? { index: 0 },
     saveSnapshot: (index, chunks) => engine.saveSnapshot(index, chunks),
     stop: () => engine.stop(),
   };
@@ -48,8 +55,12 @@ const { memberId, address, webAddress, endpoints, prefix, electionTimeoutMs, sna
 const registers = new Registers(settings.release, (checkpoint) => tell({ type: "checkpoint", checkpoint }));
 const server = await startServer({
   memberId,
-  address,
-  alsoAt: [{ address: webAddress, transport: webSocketServer() }],
+  address: settings.members[memberId] ?? "",
+  curve: { keys: settings.keys, clientKeys: [settings.keys.publicKey] },
+  alsoAt: [
+    { address, transport: createZmtpTransport() },
+    { address: webAddress, transport: webSocketServer() },
+  ],
   engine: observed(
     etcdEngine({
       endpoints,
@@ -74,6 +85,21 @@ const server = await startServer({
     }
   },
 });
+
+// Only the gateway gets the addresses of the members, because they would lead clients past their links.
+const route = server.openGateway();
+server.openGateway = () => ({
+  ...route,
+  members: () => ({ ...settings.members, ...route.members() }),
+  async queryAsFollower(...query) {
+    const answer = await route.queryAsFollower(...query);
+    if (answer !== undefined) tell({ type: "readAsFollower" });
+    return answer;
+  },
+});
+const http = httpApi({ server, api });
+await http.listen({ address: settings.httpAddress });
+
 async function upgrade(version: number): Promise<void> {
   // An upgrade reads the members' names at once. Clients must not learn the addresses, which lead past their links.
   server.setMembers(settings.members);
@@ -91,11 +117,19 @@ process.on("message", (order: ServerOrder) => {
     void upgrade(order.version);
     return;
   }
-  const sessionIds = server.sessions().map(({ sessionId }) => sessionId);
+  if (order.type === "move") {
+    server
+      .moveLeadership({ to: order.to })
+      .catch((error) => tell({ type: "trouble", isFault: false, text: `move: ${error}` }));
+    return;
+  }
+  // The session of a killed server's gateway may expire between two reports.
+  const sessions = server.sessions().filter(({ capabilities }) => capabilities["client"] !== gatewayClient);
+  const sessionIds = sessions.map(({ sessionId }) => sessionId);
   const { appliedIndex, version = 0 } = server.status();
   tell({ type: "state", appliedIndex, digest: registers.checkpoint.digest, version, sessionIds });
 });
-process.on("SIGTERM", () => void server.stop());
+process.on("SIGTERM", () => void http.stop().then(() => server.stop()));
 // The parent process has ended.
 const orphaned = () => process.exit(1);
 process.on("disconnect", orphaned);

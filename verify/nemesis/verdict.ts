@@ -1,6 +1,6 @@
 import type { Arena } from "./arena.ts";
 import { checkHistory, explanation, type HistoryVerdict } from "./checker.ts";
-import { ROLLING_RESTART } from "./faults.ts";
+import { isGentle } from "./faults.ts";
 import { describeOperation, type Operation, registersOf, writtenBy } from "./history.ts";
 import type { Strike } from "./nemesis.ts";
 import type { Porcupine } from "./porcupine.ts";
@@ -89,15 +89,15 @@ export function checkStates(states: readonly MemberState[], arena: Arena): reado
   ].flat();
 }
 
-/** Checks that no call failed during a rolling restart. */
-export function checkRollingRestarts(history: readonly Operation[], strikes: readonly Strike[]): readonly Violation[] {
+/** Checks that no call failed during a rolling restart or a move of the leadership. */
+export function checkGentleFaults(history: readonly Operation[], strikes: readonly Strike[]): readonly Violation[] {
   const failed = strikes
-    .filter(({ kind }) => kind === ROLLING_RESTART)
+    .filter(isGentle)
     .flatMap(({ at, healedAt }) =>
       history.filter(({ invoke, failure }) => failure !== undefined && invoke >= at && invoke <= healedAt),
     );
   return violation(
-    "no call fails in a rolling restart",
+    "no call fails in a rolling restart or a move of the leadership",
     failed.map((operation) => `${describeOperation(operation)}: ${operation.failure?.code}`),
   );
 }
