@@ -3,6 +3,7 @@ import { type CodecFigures, codec } from "./show/codec.ts";
 import { type CodegenFigures, codegen } from "./show/codegen.ts";
 import { type EditingFigures, editing } from "./show/editing.ts";
 import { type LanguagesFigures, languages } from "./show/languages.ts";
+import { type ReadsFigures, reads } from "./show/reads.ts";
 import { type SessionsFigures, sessions } from "./show/sessions.ts";
 import { type SharesFigures, shares } from "./show/shares.ts";
 import type { Show } from "./show/show.ts";
@@ -29,6 +30,7 @@ export interface Figures {
   readonly sessions: SessionsFigures;
   readonly watchers: WatchersFigures;
   readonly shares: SharesFigures;
+  readonly reads: ReadsFigures;
   readonly tables: TablesFigures;
   readonly system: SystemFigures;
   readonly timers: TimersFigures;
@@ -57,6 +59,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   sessions: { show: sessions, runsBuild: true },
   watchers: { show: watchers, runsBuild: true },
   shares: { show: shares, runsBuild: true },
+  reads: { show: reads, runsBuild: true },
   tables: { show: tables },
   system: { show: system },
   timers: { show: timers, runsBuild: true },

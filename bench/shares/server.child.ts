@@ -2,14 +2,12 @@
 import { httpApi } from "hawser/http";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { service } from "hawser/service";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { answerQuestions } from "../transport/question.ts";
 import { api } from "./generated/http.ts";
-import { definition } from "./generated/service.ts";
+import { tally, user } from "./tally.ts";
 
 const [, , directory = ""] = process.argv;
-const user = ({ token }: { readonly token: string }) => ({ name: token, claims: { tenant: token } });
 
 const server = await startServer({
   memberId: "a",
@@ -17,17 +15,7 @@ const server = await startServer({
   transport: webSocketServer({ user }),
   engine: lmdbEngine({ directory }),
   admission: { perClient: { requestsPerSecond: 500, burstSeconds: 0.1 } },
-  stateMachine: service(definition, {
-    allow: { Raise: () => true },
-    shareOf: ({ tenant }) => tenant,
-    commands: {
-      Raise(_, { caller: { tenant }, tables: { counters } }) {
-        const count = (counters.get(tenant)?.count ?? 0) + 1;
-        counters.put({ tenant, count });
-        return { type: "Raised", count };
-      },
-    },
-  }),
+  stateMachine: tally(),
 });
 const url = await httpApi({ server, api, user }).listen({ address: "http://127.0.0.1:0" });
 answerQuestions({ port: Number(new URL(server.address).port) }, () => Number(new URL(url).port));

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/meta-schema.json
 protocol: tally
-doc: A counter for each tenant, for the benchmark of shares.
+doc: A counter for each tenant, for the benchmarks of shares and reads.
 
 versions:
   1: { status: draft, packing: byte, doc: "The only version." }
@@ -22,6 +22,11 @@ messages:
     Raise: { tag: 1, doc: "Raises the counter of the caller's tenant." }
   result:
     Raised: { tag: 1, doc: "The new value.", fields: { count: Count } }
+  query:
+    Read: { tag: 1, doc: "Reads the counter of the caller's tenant." }
+  queryResult:
+    Counted: { tag: 1, doc: "The value.", fields: { count: Count } }
 
 flows:
   raise: { ask: Raise, answer: [Raised] }
+  read: { ask: Read, answer: [Counted] }

@@ -1,0 +1,21 @@
+import { count, table } from "../markdown.ts";
+import type { Show } from "./show.ts";
+
+/** The costs of a query at a follower, by the member that answers it. */
+export type ReadsFigures = Readonly<Record<"leader" | "follower", ReadCost>>;
+
+/** Processor time for each query. */
+export interface ReadCost {
+  readonly leaderUs: number;
+  readonly followerUs: number;
+}
+
+export const reads: Show<ReadsFigures> = {
+  result: ({ follower }) =>
+    `a query over HTTP costs a follower ${count(follower.followerUs)} µs, and the leader ${count(follower.leaderUs)} µs`,
+  details: (figures) =>
+    table(
+      ["answered by", "leader, µs", "follower, µs"],
+      Object.entries(figures).map(([who, cost]) => [`the ${who}`, count(cost.leaderUs), count(cost.followerUs)]),
+    ),
+};
