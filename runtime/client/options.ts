@@ -127,7 +127,8 @@ export interface SubmitOptions extends CallOptions {
   /**
    * Names the command beyond this session, in 1 to 255 bytes. While the cluster keeps the key, a command of the same
    * owner with this key is not applied again and gets the first one's result, in any session and process. With other
-   * bytes it fails with `ERR_IDEMPOTENCY_KEY_REUSED`. Needs version 3 of the protocol.
+   * bytes it fails with `ERR_IDEMPOTENCY_KEY_REUSED`. A key that begins like `hawser-ttl-120s:` is kept only for that
+   * many seconds. Needs version 3 of the protocol.
    */
   readonly idempotencyKey?: string | undefined;
 }

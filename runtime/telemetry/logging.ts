@@ -2,6 +2,7 @@ import type { ClientStatus } from "../protocol/client/client-events.ts";
 import { retryReasons } from "../protocol/client/client-state.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { keysLimit } from "../protocol/shared/shortage.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
 import { limits } from "./limits.ts";
@@ -425,7 +426,8 @@ const serverLines: Lines<ServerReport> = {
   },
   compactionDenied: {
     level: "warn",
-    message: "the history of the store cannot be deleted, so the store grows",
+    message:
+      "the history of the store cannot be deleted, so the store grows unless etcd has --auto-compaction-retention",
     fields: ({ message }) => ({ problem: message }),
   },
   cleanupFailed: {
@@ -451,7 +453,10 @@ const serverLines: Lines<ServerReport> = {
   engineProblem: { level: "warn", message: "the engine has a problem", fields: ({ problem }) => ({ problem }) },
   overloaded: {
     level: "warn",
-    message: "a limit was met",
+    message: ({ limit }) =>
+      limit === keysLimit
+        ? "a caller has no room for another idempotency key: keep keys for a shorter time, or raise the limit"
+        : "a limit was met",
     fields: ({ limit }) => ({ limit }),
     identity: ({ account }) => ({ account }),
     isFrequent: true,

@@ -377,6 +377,20 @@ export const alertScenarios: readonly AlertScenario[] = [
     silentAt: [9, 21],
   },
   {
+    alert: "KeysAreRefused",
+    title: "a caller meets its rate all the time, and its room for keys once",
+    series: {
+      'hawser_server_shares_refused_total{job="kv",member="a",limit="requestsPerSecond"}': level([10, 1], [35, 9]),
+      'hawser_server_shares_refused_total{job="kv",member="a",limit="idempotencyKeysBytesMax"}': level(
+        [20, 0],
+        [25, 1],
+      ),
+    },
+    labels: { job: "kv" },
+    heardAt: [21, 29],
+    silentAt: [1, 19, 32],
+  },
+  {
     alert: "StorageFillsUp",
     title: "one member's store reaches 88 % of its limit",
     series: {

@@ -316,6 +316,14 @@ export const alerts: readonly Alert[] = [
       "New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.",
   },
   {
+    name: "KeysAreRefused",
+    metric: "hawser.server.shares.refused",
+    expression: `max by (job) (${counted('hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}', "10m")})`,
+    for: "0s",
+    meaning:
+      "A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A shorter time helps only when the present keys have expired.",
+  },
+  {
     name: "ClientsDoNotRead",
     metric: "hawser.server.send_queue.throttled",
     expression: "sum by (job, member) (hawser_server_send_queue_throttled) > 0",

@@ -44,6 +44,16 @@ describe("a session", () => {
     expect([ann.serverRequests, bob.serverRequests]).toEqual([["pong", "pong", "pong"], []]);
   });
 
+  test("keeps a key for the time that it asks for", async () => {
+    const { machine, ann } = await opened();
+    const key = { idempotencyKey: "hawser-ttl-2s:k" };
+    await ann.submit(hold(), key);
+    await machine.advance(1_900);
+    await expect(ann.submit(hold("A2"), key)).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED" });
+    await machine.advance(100);
+    await ann.submit(hold("A2"), key);
+  });
+
   test("gets the first answer of its user's key until the key expires", async () => {
     const { machine, ann, bob } = await opened();
     const key = { idempotencyKey: "k" };

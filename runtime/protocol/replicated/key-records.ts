@@ -1,3 +1,5 @@
+import { askedSecondsOf } from "./key-time.ts";
+
 /** The first answer to a command with an idempotency key. */
 export interface KeyRecord {
   /** Empty for all clients that have proven nothing. */
@@ -50,18 +52,21 @@ export class ScopedName {
  * The records of idempotency keys, one after the other in blocks of bytes. As objects, millions of keys would cost the
  * garbage collector more time than their commands take.
  *
- * A block is dropped with its last record, which wastes little because keys expire in about the order of their arrival.
- * Its memory is never written again, so a copy of the list of blocks keeps all records of a moment.
+ * A block is dropped with its last record. So keys share a block only if their times differ by less than a factor of two:
+ * otherwise one key of a day would hold the memory of hundreds that have expired after minutes.
+ * A block's memory is never written again, so a copy of the list of blocks keeps all records of a moment.
  */
 export class KeyRecords {
   /** By their numbers, from 1. */
   #blocks: (Block | undefined)[] = [undefined];
   readonly #freeNumbers: number[] = [];
-  /** The block that takes new records. */
-  #open: Block | undefined;
+  /** The block that takes new records, for each class of times. */
+  readonly #open = new Map<number, Block>();
 
-  add(name: ScopedName, { fingerprint, index, result, expiresAt }: KeyRecord): KeyAddress {
-    const block = this.#blockFor(NAME + name.length + (result?.length ?? 0));
+  add(name: ScopedName, record: KeyRecord): KeyAddress {
+    const { fingerprint, index, result, expiresAt } = record;
+    const timeClass = Math.clz32(askedSecondsOf(record.name) ?? 0);
+    const block = this.#blockFor(NAME + name.length + (result?.length ?? 0), timeClass);
     const { bytes, view, used: at } = block;
     view.setFloat64(at + EXPIRES_AT, expiresAt, true);
     view.setFloat64(at + FINGERPRINT, fingerprint, true);
@@ -80,7 +85,7 @@ export class KeyRecords {
     if (block.count > 0) return;
     this.#blocks[block.number] = undefined;
     this.#freeNumbers.push(block.number);
-    if (block === this.#open) this.#open = undefined;
+    if (block === this.#open.get(block.timeClass)) this.#open.delete(block.timeClass);
   }
 
   /** The result is a view of the record, and must not be changed. */
@@ -144,20 +149,22 @@ export class KeyRecords {
     return this.#blocks[Math.floor(address / BLOCK_BYTES)] as Block;
   }
 
-  #blockFor(byteLength: number): Block {
-    if (this.#open !== undefined && this.#open.used + byteLength <= BLOCK_BYTES) return this.#open;
+  #blockFor(byteLength: number, timeClass: number): Block {
+    const open = this.#open.get(timeClass);
+    if (open !== undefined && open.used + byteLength <= BLOCK_BYTES) return open;
     const isAlone = byteLength > SHARED_RECORD_BYTES_MAX;
     const bytes = new Uint8Array(isAlone ? byteLength : BLOCK_BYTES);
     const number = this.#freeNumbers.pop() ?? this.#blocks.length;
-    const block = { number, bytes, view: new DataView(bytes.buffer), used: 0, count: 0 };
+    const block = { number, timeClass, bytes, view: new DataView(bytes.buffer), used: 0, count: 0 };
     this.#blocks[number] = block;
-    if (!isAlone) this.#open = block;
+    if (!isAlone) this.#open.set(timeClass, block);
     return block;
   }
 }
 
 interface Block {
   readonly number: number;
+  readonly timeClass: number;
   readonly bytes: Uint8Array;
   readonly view: DataView;
   used: number;

@@ -87,10 +87,16 @@ export class RequestShares {
     if (held.keyOwner !== undefined) this.#keys.added(held.keyOwner, held.account);
   }
 
-  /** Words the replicated state's refusal of a key. The commands before it in its entry have taken the last room. */
+  /**
+   * Reports the replicated state's refusal of a key, and words it if the session takes refusals. In that case the commands
+   * before it in its entry have taken the last room.
+   */
   keysFull(session: LiveSession, requestId: RequestId): Shortage | undefined {
     const { keyOwner, account } = session.held?.get(requestId) ?? {};
-    if (keyOwner === undefined) return undefined;
+    if (keyOwner === undefined || !session.takesRefusals) {
+      this.#parts.output.overloaded(keysLimit, account ?? this.#ownerOf(session, session.caller));
+      return undefined;
+    }
     return this.#short(keysLimit, account ?? keyOwner, this.#keys.waitMs(keyOwner, account, this.#parts.entryUnixMs()));
   }
 

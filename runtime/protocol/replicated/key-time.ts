@@ -1,0 +1,19 @@
+/**
+ * A key that begins like `hawser-ttl-120s:` asks to be kept only that long. The time is part of the key's text, so it passes
+ * every door and proxy, and is the same in each repetition. A leader of an earlier release keeps such a key like any other.
+ */
+
+/** How long a leader keeps a key, if its `idempotencyKeptMs` is `keptMs`. */
+export function keptMsOf(name: string, keptMs: number): number {
+  const seconds = askedSecondsOf(name);
+  return seconds === undefined ? keptMs : Math.min(1_000 * seconds, Math.max(keptMs, GRANTED_MS));
+}
+
+export function askedSecondsOf(name: string): number | undefined {
+  return ASKS.test(name) ? Number.parseInt(name.slice(PREFIX.length), 10) : undefined;
+}
+
+const PREFIX = "hawser-ttl-";
+const ASKS = /^hawser-ttl-[1-9]\d{0,8}s:/;
+/** Every server grants this much, because the clients of `hawser init` rely on it without knowing the server's settings. */
+const GRANTED_MS = 120_000;
