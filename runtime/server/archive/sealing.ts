@@ -1,7 +1,7 @@
 /** Compresses and encrypts the files of an archive, and checks them when they are read. */
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
-import { gunzip, gzip } from "node:zlib";
+import { brotliCompress, brotliDecompress, constants, gunzip } from "node:zlib";
 import {
   decodeContentMessage,
   decodeFileMessage,
@@ -15,8 +15,7 @@ import { WireError } from "../../wire/index.ts";
 
 /** The path is sealed with the content, so a file that was renamed or replaced by another one is noticed. */
 export async function seal(path: string, content: ContentMessage, key: string | undefined): Promise<Uint8Array> {
-  // The fastest level halves most logs. With one long chunk, the thread pool seldom waits for a busy event loop.
-  const body = await promisify(gzip)(encodeContentMessage(content), { level: 1, chunkSize: CHUNK_BYTES });
+  const body = await promisify(brotliCompress)(encodeContentMessage(content), COMPRESSION);
   if (key === undefined) return encodeFileMessage({ type: "Plain", digest: digestOf(path, body), body });
   const salt = randomBytes(32);
   const cipher = createCipheriv(CIPHER, ...secretsOf(key, salt)).setAAD(Buffer.from(path));
@@ -28,8 +27,9 @@ export async function seal(path: string, content: ContentMessage, key: string | 
 /** Rejects with `ERR_BACKUP_DAMAGED`, with `ERR_STORE_VERSION`, or with `InvalidArgumentError` if the key does not fit. */
 export async function unseal(path: string, bytes: Uint8Array, key: string | undefined): Promise<ContentMessage> {
   const body = bodyOf(path, fileOf(path, bytes), key);
+  const decompress = body[0] === GZIP_START ? promisify(gunzip) : promisify(brotliDecompress);
   try {
-    return decodeContentMessage(await promisify(gunzip)(body, { maxOutputLength: FILE_BYTES_MAX }));
+    return decodeContentMessage(await decompress(body, { maxOutputLength: FILE_BYTES_MAX }));
   } catch (cause) {
     throw damagedArchive(`the content of ${path} cannot be read`, cause);
   }
@@ -89,4 +89,10 @@ function idOf(key: string): Buffer {
 const FILE_BYTES_MAX = 32 * 1024 * 1024;
 const CIPHER = "aes-256-gcm";
 const MAGIC_BYTES = 8;
-const CHUNK_BYTES = 256 * 1024;
+/**
+ * This quality makes a log as short as the fastest gzip does, in less than half of its time. With one long chunk, the thread
+ * pool seldom waits for a busy event loop.
+ */
+const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 }, chunkSize: 256 * 1024 };
+/** Brotli's first four bits give the size of its window. With the default size they differ from these. */
+const GZIP_START = 0x1f;

@@ -63,8 +63,8 @@ export class Shipper {
     return () => {
       // A restore must not retire its store, and format 1 cannot tell histories apart.
       if (service.isRetired || service.format === 1) return;
-      const point = { index: replicated.appliedIndex, epoch: service.epochs.at(-1)?.epoch ?? 0 };
-      const entry = { ...point, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
+      const epoch = service.epochs.at(-1)?.epoch ?? 0;
+      const entry = { index: replicated.appliedIndex, epoch, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
       this.#step({ type: "entry", entry, changesVersion: service.version !== version });
     };
   }
