@@ -7,9 +7,11 @@ import json
 import math
 import os
 import random
+import secrets
+import ssl
 import sys
+import threading
 import time
-import uuid
 from collections.abc import Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -19,6 +21,8 @@ from urllib.parse import urlsplit
 BYTES = "application/octet-stream"
 # A member answers within 10 s, if only to say that it has no leader.
 ATTEMPT_SECONDS = 15
+# Servers and proxies close idle connections, so only one that was used this recently is used again.
+IDLE_SECONDS = 1
 POLL_MS = 10_000
 # With these statuses a later attempt, or another member, may succeed.
 PASSING = (429, 502, 503, 504)
@@ -103,6 +107,7 @@ class Members:
         self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
         self._patience_seconds = patience_seconds
         self._next = random.randrange(len(urls))
+        self._thread = threading.local()
 
     @staticmethod
     def from_environment() -> Members:
@@ -112,7 +117,9 @@ class Members:
         """Carries a call of `service.Client`. All attempts at a command have one key, so it is applied once."""
         if request.kind == "query":
             return self._post(f"/queries/{request.name}", request.frame).body
-        key = json.dumps(request.idempotency_key or str(uuid.uuid4()))
+        # Nobody else can repeat a key that is made here, so the service may forget it soon after the last attempt.
+        kept_seconds = 2 * max(self._patience_seconds, 60)
+        key = json.dumps(request.idempotency_key or f"hawser-ttl-{kept_seconds:.0f}s:{secrets.token_urlsafe(16)}")
         return self._post(f"/commands/{request.name}", request.frame, {"Idempotency-Key": key}).body
 
     def work(self, service: Service[Worker], kind: str, worker: Worker) -> None:
@@ -147,11 +154,19 @@ class Members:
     def _post(self, path: str, body: bytes, headers: Mapping[str, str] | None = None) -> Reply:
         """Repeats a request until it has its answer. A refusal of any status is an answer. Raises ServiceError."""
         ends_at = time.monotonic() + self._patience_seconds
+        headers = {"Content-Type": BYTES, **self._headers, **(headers or {})}
+        # A key also ages while this machine is suspended, which only the wall clock shows.
+        repeat_by = time.time() + self._patience_seconds if "Idempotency-Key" in headers else math.inf
         is_unknown, pause = False, 0.05
+        untrusted: set[int] = set()
         while True:
             at = self._next
             try:
-                reply = self._once(at, path, body, {"Content-Type": BYTES, **self._headers, **(headers or {})})
+                reply = self._once(at, path, body, headers, repeat_by if is_unknown else math.inf)
+            except ssl.SSLCertVerificationError as error:
+                detail = f"{self._urls[at].geturl()}: {error}; SSL_CERT_FILE can name a certificate to trust"
+                untrusted.add(at)
+                code, outcome, asked = "", "not-applied", 0.0
             except (OSError, http.client.HTTPException) as error:
                 detail, code, asked = f"{self._urls[at].geturl()}: {error}", "", 0.0
                 outcome = "not-applied" if isinstance(error, ConnectionRefusedError) else "unknown"
@@ -166,20 +181,36 @@ class Members:
             is_unknown = is_unknown or outcome == "unknown"
             self._next = (at + 1) % len(self._urls)
             wait, pause = max(asked, random.uniform(0, pause)), min(2 * pause, 2.0)
-            if time.monotonic() + wait > ends_at:
+            if len(untrusted) == len(self._urls) or time.monotonic() + wait > ends_at:
                 raise ServiceError(detail, code, "unknown" if is_unknown else "not-applied", asked)
             time.sleep(wait)
 
-    def _once(self, at: int, path: str, body: bytes, headers: Mapping[str, str]) -> Reply:
+    def _once(self, at: int, path: str, body: bytes, headers: Mapping[str, str], send_by: float) -> Reply:
+        connection = self._connection(at)
+        try:
+            if connection.sock is None:
+                connection.connect()
+            if time.time() > send_by:
+                raise ServiceError("the command is not repeated, because its key may have expired", "", "unknown")
+            connection.request("POST", self._urls[at].path.rstrip("/") + path, body, dict(headers))
+            response = connection.getresponse()
+            reply = Reply(response.status, response.headers, response.read())
+        except BaseException:
+            connection.close()
+            raise
+        self._thread.idle = (connection, (os.getpid(), at), time.time())
+        return reply
+
+    def _connection(self, at: int) -> http.client.HTTPConnection:
+        """Each thread keeps its last connection. A forked process must not use that of its parent."""
+        idle, ends, since = vars(self._thread).pop("idle", (None, None, 0))
+        if isinstance(idle, http.client.HTTPConnection):
+            if ends == (os.getpid(), at) and time.time() - since < IDLE_SECONDS:
+                return idle
+            idle.close()
         url = self._urls[at]
         connect = http.client.HTTPSConnection if url.scheme == "https" else http.client.HTTPConnection
-        connection = connect(url.netloc, timeout=ATTEMPT_SECONDS)
-        try:
-            connection.request("POST", url.path.rstrip("/") + path, body, dict(headers))
-            response = connection.getresponse()
-            return Reply(response.status, response.headers, response.read())
-        finally:
-            connection.close()
+        return connect(url.netloc, timeout=ATTEMPT_SECONDS)
 
 
 def _problem_of(reply: Reply) -> tuple[str, str, str]:

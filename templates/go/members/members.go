@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -28,7 +29,19 @@ const (
 	attemptTimeout = 15 * time.Second
 	pollMs         = 10_000
 	patience       = time.Minute
+	// Nobody else can repeat a key that is made here, so the service may forget it after twice the patience.
+	keyPrefix = "hawser-ttl-120s:"
 )
+
+// The default client keeps only two connections, so many goroutines would open one for each call.
+var client = &http.Client{Transport: &http.Transport{
+	Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 1024, IdleConnTimeout: time.Minute,
+}}
+
+// wallClock also advances while this machine is suspended, unlike the clock of timeouts.
+var wallClock = func() time.Time { return time.Now().Round(0) }
+
+var errKeyExpired = errors.New("the command is not repeated, because its key may have expired")
 
 // With these statuses a later attempt, or another member, may succeed.
 var passing = []int{429, 502, 503, 504}
@@ -44,7 +57,7 @@ type Error struct {
 	// RetryAfter is the pause that the server has asked for.
 	RetryAfter time.Duration `json:"-"`
 
-	isFinal bool
+	isFinal, isUntrusted bool
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s (%s)", e.Detail, e.Outcome) }
@@ -83,7 +96,7 @@ func (m *Members) Send(ctx context.Context, request Request) ([]byte, error) {
 	if request.Kind == "command" {
 		key, _ := ctx.Value(keyName{}).(string)
 		path = "/commands/" + request.Name
-		header.Set("Idempotency-Key", strconv.Quote(cmp.Or(key, rand.Text())))
+		header.Set("Idempotency-Key", strconv.Quote(cmp.Or(key, keyPrefix+rand.Text())))
 	}
 	_, frame, err := m.post(ctx, path, header, request.Frame)
 	return frame, err
@@ -155,16 +168,24 @@ func (m *Members) Extend(ctx context.Context, timeout time.Duration) (time.Durat
 func (m *Members) post(ctx context.Context, path string, header http.Header, body []byte) (*http.Response, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	isUnknown := false
+	isUnknown, repeatBy, untrusted := false, wallClock().Add(patience), map[uint32]bool{}
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
 		at := m.next.Load()
 		url := strings.TrimRight(strings.TrimSpace(m.URLs[at%uint32(len(m.URLs))]), "/") + path
-		response, answer, problem := m.once(ctx, url, header, body)
+		var content sizedReader = bytes.NewReader(body)
+		if isUnknown && header.Get("Idempotency-Key") != "" {
+			content = repetition{content, repeatBy}
+		}
+		response, answer, problem := m.once(ctx, url, header, content)
 		if problem == nil {
 			return response, answer, nil
 		}
 		if isUnknown = isUnknown || problem.Outcome == "unknown"; isUnknown && problem.Outcome != "applied" {
 			problem.Outcome = "unknown"
+		}
+		if problem.isUntrusted {
+			untrusted[at%uint32(len(m.URLs))] = true
+			problem.isFinal = len(untrusted) == len(m.URLs)
 		}
 		if deadline, _ := ctx.Deadline(); problem.isFinal || problem.RetryAfter > time.Until(deadline) {
 			return nil, nil, problem
@@ -178,29 +199,51 @@ func (m *Members) post(ctx context.Context, path string, header http.Header, bod
 	}
 }
 
-func (m *Members) once(ctx context.Context, url string, header http.Header, body []byte) (*http.Response, []byte, *Error) {
+type sizedReader interface {
+	io.Reader
+	Size() int64
+}
+
+// repetition is the body of a command that may have been applied. It checks the time when the connection is ready.
+type repetition struct {
+	sizedReader
+	sendBy time.Time
+}
+
+func (r repetition) Read(target []byte) (int, error) {
+	if wallClock().After(r.sendBy) {
+		return 0, errKeyExpired
+	}
+	return r.sizedReader.Read(target)
+}
+
+func (m *Members) once(ctx context.Context, url string, header http.Header, content sizedReader) (*http.Response, []byte, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, content)
 	if err != nil || !strings.HasPrefix(request.URL.Scheme, "http") {
 		return nil, nil, &Error{Detail: url + " is no URL like http://127.0.0.1:8080", Outcome: "not-applied", isFinal: true}
 	}
-	request.Header = header.Clone()
+	request.Header, request.ContentLength = header.Clone(), content.Size()
 	// Without this, net/http repeats a request with a key by itself, and hides that its outcome is unknown.
 	request.GetBody = nil
 	if m.Token != "" {
 		request.Header.Set("Authorization", "Bearer "+m.Token)
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := client.Do(request)
 	if dial := (*net.OpError)(nil); errors.As(err, &dial) && dial.Op == "dial" {
 		return nil, nil, &Error{Detail: err.Error(), Outcome: "not-applied"}
 	}
+	if errors.As(err, new(*tls.CertificateVerificationError)) {
+		return nil, nil, &Error{Detail: err.Error(), Outcome: "not-applied", isUntrusted: true}
+	}
+	var body []byte
 	if err == nil {
 		defer response.Body.Close()
 		body, err = io.ReadAll(response.Body)
 	}
 	if err != nil {
-		return nil, nil, &Error{Detail: err.Error(), Outcome: "unknown"}
+		return nil, nil, &Error{Detail: err.Error(), Outcome: "unknown", isFinal: errors.Is(err, errKeyExpired)}
 	}
 	if response.StatusCode == http.StatusNoContent || response.Header.Get("Content-Type") == bytesType {
 		return response, body, nil
