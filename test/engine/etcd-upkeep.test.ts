@@ -21,6 +21,22 @@ test("the size is reported from 80 % on, at each further percent, and again afte
   );
 });
 
+test.each<[string, (check: number) => number, string[]]>([
+  ["steady growth", (check) => 20 * check, ["5 min"]],
+  ["a burst that the compactions catch up with", (check) => Math.min(700, 100 * check), []],
+  ["a rising load with a compaction at every third check", (check) => 30 * (check - Math.floor(check / 3)), []],
+  ["growth that takes more than an hour", (check) => 300 + check, []],
+  ["growth below a quarter of the quota", (check) => 8 * check, []],
+])("the forecast for %s", async (_, sizeAt, timesLeft) => {
+  const store = startUpkeep(sizeAt(0));
+  for (let check = 1; check <= 30; check++) {
+    store.status = { ...store.status, storageBytes: sizeAt(check) };
+    await vi.advanceTimersByTimeAsync(limits.etcdStorageCheckIntervalMs);
+  }
+  const problems = timesLeft.map((left) => expect.stringContaining(`refuses all commands in ${left}.`));
+  expect(store.reports).toEqual(problems.map((problem) => ({ type: "engineProblem", problem })));
+});
+
 test("a log that grows for want of copies is reported from a quarter of the quota on", async () => {
   const store = startUpkeep();
   store.lacksCopies = true;
@@ -89,9 +105,9 @@ interface Store {
   readonly reports: EngineReport[];
 }
 
-function startUpkeep(): Store {
+function startUpkeep(storageBytes = 0): Store {
   const store: Store = {
-    status: { version: "3.5.28", clusterId: 1, revision: 1, storageBytes: 0, memberId: 1, leaderId: 1 },
+    status: { version: "3.5.28", clusterId: 1, revision: 1, storageBytes, memberId: 1, leaderId: 1 },
     isLeading: true,
     lacksCopies: false,
     failure: undefined,

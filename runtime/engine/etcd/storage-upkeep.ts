@@ -1,4 +1,5 @@
 import type { EngineReport } from "../../protocol/server/engine-report.ts";
+import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import type { EtcdStatus } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
 import type { HistoryCompaction } from "./snapshots/history-compaction.ts";
@@ -30,6 +31,8 @@ export class StorageUpkeep {
   #storageBytes: number | undefined;
   /** Bytes of the entries since copies began to lack. The store has at least these, even if etcd does not say so. */
   #uncutBytes = 0;
+  /** The sizes at the last checks, oldest first. */
+  #sizes: number[] = [];
   /** A revision, and the time at which it was the newest. */
   #seen: { readonly revision: number; readonly atMs: number } | undefined;
 
@@ -63,6 +66,7 @@ export class StorageUpkeep {
     if (status === undefined || this.#timer === undefined) return;
     this.#storageBytes = status.storageBytes;
     if (status.storageBytes === undefined) this.#reportSecrecy();
+    else this.#reportGrowth(status.storageBytes);
     this.#reportSize();
     await this.#forget(status.revision);
   }
@@ -74,6 +78,28 @@ export class StorageUpkeep {
       "this version of etcd tells its size and version only to root, so storageFillsUp is not reported, and each " +
       "query costs a write. Watch etcd's own metric etcd_mvcc_db_total_size_in_bytes, or upgrade to etcd 3.6.12";
     this.#options.onReport({ type: "engineProblem", problem });
+  }
+
+  /**
+   * At a high rate the last fifth of the quota lasts only a minute, so steady growth is reported earlier. A healthy store
+   * also grows with its load, but pauses after each compaction, while it fills the freed pages.
+   */
+  #reportGrowth(storageBytes: number): void {
+    const { storageQuotaBytes, onReport } = this.#options;
+    this.#sizes = [...this.#sizes.slice(-GROWTH_CHECKS), storageBytes];
+    const [first = 0, ...later] = this.#sizes;
+    const pauses = later.filter((bytes, at) => bytes <= (this.#sizes[at] as number)).length;
+    if (later.length < GROWTH_CHECKS || pauses > GROWTH_PAUSES_MAX) return;
+    if (100 * storageBytes < GROWTH_PERCENT_MIN * storageQuotaBytes) return;
+    const bytesPerMs = (storageBytes - first) / (GROWTH_CHECKS * limits.etcdStorageCheckIntervalMs);
+    const leftMs = Math.max(0, storageQuotaBytes - storageBytes) / bytesPerMs;
+    if (bytesPerMs <= 0 || leftMs > limits.etcdQuotaWarningMs) return;
+    this.#sizes = [];
+    const problem =
+      `etcd's store grows by ${Math.round(1_000 * bytesPerMs)} bytes a second, and at this rate refuses all commands in ` +
+      `${roughDuration(leftMs)}. Run etcdctl compact now, and shorten etcd's --auto-compaction-retention or raise its ` +
+      "quota. If snapshots fail, mend that first";
+    onReport({ type: "engineProblem", problem });
   }
 
   #reportSize(): void {
@@ -105,3 +131,7 @@ export class StorageUpkeep {
 
 const REPORTED_PERCENT_MIN = 80;
 const LACK_PERCENT_MIN = 25;
+/** Two snapshots with their logs can take this much of the default quota. */
+const GROWTH_PERCENT_MIN = 25;
+const GROWTH_CHECKS = 18;
+const GROWTH_PAUSES_MAX = 2;
