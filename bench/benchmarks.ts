@@ -1,7 +1,9 @@
+import { type BackupFigures, backup } from "./show/backup.ts";
 import { type BundleFigures, bundle } from "./show/bundle.ts";
 import { type CodecFigures, codec } from "./show/codec.ts";
 import { type CodegenFigures, codegen } from "./show/codegen.ts";
 import { type EditingFigures, editing } from "./show/editing.ts";
+import { type KeysFigures, keys } from "./show/keys.ts";
 import { type LanguagesFigures, languages } from "./show/languages.ts";
 import { type ReadsFigures, reads } from "./show/reads.ts";
 import { type SessionsFigures, sessions } from "./show/sessions.ts";
@@ -31,11 +33,13 @@ export interface Figures {
   readonly watchers: WatchersFigures;
   readonly shares: SharesFigures;
   readonly reads: ReadsFigures;
+  readonly keys: KeysFigures;
   readonly tables: TablesFigures;
   readonly system: SystemFigures;
   readonly timers: TimersFigures;
   readonly state: StateFigures;
   readonly snapshots: SnapshotsFigures;
+  readonly backup: BackupFigures;
   readonly telemetry: TelemetryFigures;
 }
 
@@ -60,11 +64,13 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   watchers: { show: watchers, runsBuild: true },
   shares: { show: shares, runsBuild: true },
   reads: { show: reads, runsBuild: true },
+  keys: { show: keys, runsBuild: true },
   tables: { show: tables },
   system: { show: system },
   timers: { show: timers, runsBuild: true },
   state: { show: state, runsBuild: true },
   snapshots: { show: snapshots },
+  backup: { show: backup, runsBuild: true },
   telemetry: { show: telemetry },
 };
 

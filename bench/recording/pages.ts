@@ -5,7 +5,7 @@ import { drawBars } from "../charts/bar-chart.ts";
 import { table } from "../markdown.ts";
 import { codecHeadline } from "../show/codec.ts";
 import { contestTable } from "../show/contests.ts";
-import { storesChart, storesHeadline } from "../stores/tables.ts";
+import { storesCeilings, storesChart, storesHeadline } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./figures.ts";
 
 /** Brings every file that shows figures up to date with bench/figures.json. */
@@ -20,6 +20,7 @@ export function pagesOf(root: string, recording: Recording): ReadonlyMap<string,
   const pages = new Map([
     filled("README.md", { headline: headline(recording) }),
     filled("bench/README.md", benchParts(recording)),
+    filled("docs/operating/growth.md", { growth: growth(recording) }),
   ]);
   const { stores } = recording.figures;
   if (stores !== undefined)
@@ -35,6 +36,12 @@ function headline(recording: Recording): string {
   if (stores === undefined || codec === undefined) return MISSING;
   const method = `[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
   return `${contestTable([...storesHeadline(stores), codecHeadline(codec)])}\n\n${method}`;
+}
+
+function growth(recording: Recording): string {
+  const { stores } = recording.figures;
+  if (stores === undefined) return MISSING;
+  return `${storesCeilings(stores)}\n\n[Measured](../../bench/README.md#stores) on ${machineText(recording)}.`;
 }
 
 function benchParts(recording: Recording): Parts {

@@ -27,6 +27,18 @@ export function storesResults(figures: StoresFigures): string {
   return `${rateTable(figures, "transfers")}\n\n${rateTable(figures, "jobs")}`;
 }
 
+/** The rates of a service with tables, for the guide on growth. */
+export function storesCeilings(figures: StoresFigures): string {
+  const { shapes, stacks } = workloads.transfers;
+  const rows = stacks
+    .filter((stack) => isOurs(stack) && stack.name !== "hawser-map")
+    .map(({ name, title }) => [
+      title,
+      ...shapes.map((shape) => figure(cellOf(figures, "transfers", name, shape.name)?.perSecond)),
+    ]);
+  return table(["Commands a second", ...shapes.map(({ title }) => title)], rows);
+}
+
 /** The chief ratios, a table for each shape, the idle cluster, and the versions. */
 export function storesDetails(figures: StoresFigures): string {
   const tables = (["transfers", "jobs", "floor"] as const).flatMap((workload) =>
