@@ -14,6 +14,7 @@ import { freezeCommand } from "./freeze.ts";
 import { generateCommand } from "./generate.ts";
 import { initCommand } from "./init.ts";
 import { keygenCommand } from "./keygen.ts";
+import { leaderCommand } from "./leader.ts";
 import { lintCommand } from "./lint.ts";
 import { logCommand } from "./log.ts";
 import { restoreCommand } from "./restore.ts";
@@ -47,6 +48,7 @@ export const allCommands: readonly Command[] = [
   timersCommand,
   logCommand,
   upgradeCommand,
+  leaderCommand,
   clockCommand,
   backupCommand,
   restoreCommand,

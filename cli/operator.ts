@@ -15,6 +15,8 @@ export const operatorUsage = `  --token-file FILE   the file with the endpoint's
 /** The admin endpoint of the member that leads. Its methods throw a CommandError unless the answer has the status 200. */
 export interface Leader {
   readonly memberId: string;
+  /** The members that have answered. */
+  readonly memberIds: readonly string[];
   /** False only with the option `orFollower`. */
   readonly isLeader: boolean;
   readonly isRetired: boolean;
@@ -99,6 +101,7 @@ export async function findLeader(
       const problems = outcomes.filter((outcome) => typeof outcome === "string");
       return {
         memberId,
+        memberIds: members.map((member) => member.memberId),
         isLeader,
         isRetired,
         newestVersion: Math.max(0, ...members.map(({ newestVersion }) => newestVersion ?? 0)),

@@ -172,6 +172,11 @@ groups:
         for: 15m
         annotations:
           description: Jobs keep waiting, because there are too few workers. The admin page names the capability.
+      - alert: CertificateEndsSoon
+        expr: min by (job, member, use) (hawser_server_certificate_time_left_seconds) < 14 * 86400
+        for: 5m
+        annotations:
+          description: Replace the certificate. The server reads that for HTTP at SIGHUP, and that for etcd at its start.
       - alert: BackupFallsBehind
         expr: max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60
         for: 5m
@@ -197,6 +202,11 @@ groups:
         for: 5m
         annotations:
           description: New timers, idempotency keys, watches or rows will soon be refused. For keys, lower idempotencyKeptMs; or raise the limit on all members. For failed_jobs, retry or drop them, or new jobs are refused. For the part heap, start all members with a higher --max-old-space-size.
+      - alert: KeysAreRefused
+        expr: max by (job) (increase(hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}[10m]) > 0 or (hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} > 0 unless hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} offset 10m))
+        for: 0s
+        annotations:
+          description: A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A shorter time helps only when the present keys have expired.
       - alert: ClientsDoNotRead
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m

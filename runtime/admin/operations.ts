@@ -40,6 +40,9 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
       json(200, { wallUnixMs: Date.now(), aheadMs: server.status().timeAheadMs ?? 0 }),
     ),
     "/api/set-time": route("POST", async (parameters) => json(200, await server.setTime(forceOf(parameters)))),
+    "/api/move-leader": route("POST", async (parameters) =>
+      json(200, await server.moveLeadership(targetOf(parameters))),
+    ),
     "/api/retire": route("POST", async () => json(200, await server.retire())),
   };
 }
@@ -88,6 +91,12 @@ function upgradeOf(parameters: URLSearchParams): { readonly version?: number; re
     return { ...(version !== undefined && { version: Number(version) }), acceptLoss };
   }
   throw new InvalidArgumentError("the only parameters are version, a whole number, and accept-loss, without a value");
+}
+
+function targetOf(parameters: URLSearchParams): { readonly to: string | undefined } {
+  const to = parameters.get("to") ?? undefined;
+  if (parameters.size === (to === undefined ? 0 : 1)) return { to };
+  throw new InvalidArgumentError("the only parameter is to, the name of a member");
 }
 
 function forceOf(parameters: URLSearchParams): { readonly force: boolean } {

@@ -4,7 +4,7 @@ export const serviceMetrics = {
     kind: "counter",
     unit: "{call}",
     description:
-      "Calls of each command and query of a service. Every member applies each command, also again at its start; a query runs on the leader, also for watches. refused: the handler returned a refusal of its flow.",
+      "Calls of each command and query of a service. Every member applies each command, also again at its start; a query runs on one member, also for watches. refused: the handler returned a refusal of its flow.",
     attributes: {
       kind: ["command", "query"],
       message: [] as readonly string[],

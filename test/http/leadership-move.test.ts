@@ -1,6 +1,8 @@
+import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { expect, test } from "vitest";
+import { operator, operatorToken } from "../support/operator-stage.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { deposit, type Name, startBanks } from "./banks.ts";
 import { startBank } from "./stage.ts";
@@ -38,6 +40,17 @@ describeWithEtcd("a move of the leadership", () => {
     const reports = Object.values(banks).flatMap((bank) => bank.reports.map(({ type }) => type));
     expect(reports.filter((type) => type === "leading")).toHaveLength(6);
     expect(reports).not.toContain("entriesUnchecked");
+  });
+
+  test("is made by hawser leader, which may be repeated", async () => {
+    const banks = Object.values(await startBanks());
+    const admins = await Promise.all(banks.map(({ server }) => startAdminEndpoint({ server, operatorToken })));
+    const { leader } = operator();
+    const run = (...args: string[]) => leader(...admins.map(({ address }) => address), ...args);
+    expect(await run()).toEqual({ code: 0, printed: "a" });
+    for (const flag of ["--to=c", "--to=c", "--from=a"]) expect(await run(flag)).toEqual({ code: 0, printed: "c" });
+    for (const flag of ["--to=d", "--from=d"]) expect(await run(flag)).toMatchObject({ code: 2 });
+    expect(await run("--from=c")).toEqual({ code: 0, printed: expect.stringMatching(/^[ab]$/) });
   });
 
   test("that is refused leaves the leader in its term", async () => {

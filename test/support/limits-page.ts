@@ -60,7 +60,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   etcd: ["engine/etcd"],
   Transport: ["transport"],
   "Admin endpoint": ["admin"],
-  "HTTP API and JWTs": ["http", "run"],
+  "HTTP API, JWTs and certificates": ["http", "run"],
 };
 
 type Units = readonly (readonly [name: string, size: number])[];

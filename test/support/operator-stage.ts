@@ -5,6 +5,7 @@ import type { Client } from "hawser/client";
 import { backupCommand } from "../../cli/backup.ts";
 import { clockCommand } from "../../cli/clock.ts";
 import { runCommand } from "../../cli/command.ts";
+import { leaderCommand } from "../../cli/leader.ts";
 import { restoreCommand } from "../../cli/restore.ts";
 import { statusCommand } from "../../cli/status/status.ts";
 import { upgradeCommand } from "../../cli/upgrade.ts";
@@ -27,6 +28,7 @@ export function operator(): {
   at(name: string): string;
   backup: Run;
   clock: Run;
+  leader: Run;
   restore: Run;
   status: Run;
   upgrade: Run;
@@ -50,6 +52,7 @@ export function operator(): {
     at,
     backup: runner(backupCommand, ...token),
     clock: runner(clockCommand, ...token),
+    leader: runner(leaderCommand, ...token),
     restore: runner(restoreCommand),
     status: runner(statusCommand, ...token),
     upgrade: runner(upgradeCommand, ...token),

@@ -34,6 +34,20 @@ export const alertScenarios: readonly AlertScenario[] = [
     silentAt: [4, 5.5, 10, 13.5, 16],
   },
   {
+    alert: "CertificateEndsSoon",
+    title: "a certificate is replaced 13 days before its end",
+    series: {
+      'hawser_server_certificate_time_left_seconds{job="kv",member="a",use="http"}': level(
+        [10, 15 * 86_400],
+        [10, 13 * 86_400],
+        [10, 90 * 86_400],
+      ),
+    },
+    labels: { job: "kv", member: "a", use: "http" },
+    heardAt: [16, 19],
+    silentAt: [9, 22],
+  },
+  {
     alert: "ServerIsGone",
     title: "one of two is away for ten minutes; somebody else's target is none of ours",
     series: {

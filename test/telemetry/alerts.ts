@@ -279,6 +279,13 @@ export const alerts: readonly Alert[] = [
     meaning: "Jobs keep waiting, because there are too few workers. The admin page names the capability.",
   },
   {
+    name: "CertificateEndsSoon",
+    metric: "hawser.server.certificate.time_left",
+    expression: "min by (job, member, use) (hawser_server_certificate_time_left_seconds) < 14 * 86400",
+    for: "5m",
+    meaning: "Replace the certificate. The server reads that for HTTP at SIGHUP, and that for etcd at its start.",
+  },
+  {
     name: "BackupFallsBehind",
     metric: "hawser.server.backup.age",
     expression: 'max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60',
