@@ -2,6 +2,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { ConsensusEngine } from "../runtime/engine/consensus.ts";
 import { roughDuration } from "../runtime/protocol/shared/rough-duration.ts";
+import { cleaned } from "../runtime/run/variables.ts";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import { describeBackup, forPeople, Progress, sizeOf } from "./backup-progress.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
@@ -76,7 +77,11 @@ const options = {
 type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
 
 async function restore(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
-  const { values, positionals } = parseOptions("restore", args, options);
+  // A start script passes the server's variables on. Read in another way, they would name another archive or store.
+  const asSettings = args.map((arg) =>
+    arg.replace(/^(--[\w-]+=|)(.*)$/s, (_, flag, value) => (existsSync(value) ? arg : flag + cleaned(value))),
+  );
+  const { values, positionals } = parseOptions("restore", asSettings, options);
   const [source, ...more] = positionals;
   if (!source || more.length > 0) throw usageError("restore needs the path of one backup");
   const store = selectedStore(values);

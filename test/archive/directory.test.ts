@@ -177,6 +177,14 @@ test("a restore says whether its key is missing, wrong or needless, and creates 
   expect(await restore(at("archive"), "--check")).toEqual(saying(2, "is not encrypted"));
 });
 
+test("a start script may pass settings on with their quotes and carriage returns", async () => {
+  const { ship, stop } = await start("lost");
+  await ship("a");
+  await stop();
+  await restore(`${at("archive")}\r`, `--data="${at("data")}"\r`, "--if-empty", "--if-archived");
+  expect(await commandsIn("data")).toBe("a");
+});
+
 test("one line of a start script fits the first start, a restart, a lost disk, and an archive that is away", async () => {
   const script = () => restore(at("archive"), "--data", at("data"), "--if-empty", "--if-archived");
   expect(await script()).toEqual(saying(0, "no state of a continuous backup, so nothing is restored"));
