@@ -1,6 +1,6 @@
 import { type Command, CommandError, parseOptions } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
-import { findLeader, operatorOptions, operatorUsage } from "./operator.ts";
+import { findLeader, getJson, type Leader, operatorOptions, operatorUsage } from "./operator.ts";
 
 export const leaderCommand: Command = discreet({
   name: "leader",
@@ -13,7 +13,7 @@ Usage:
 
 Options:
   --to NAME           move the leadership to this member
-  --from NAME         move it to any other member, if this one leads
+  --from NAME         move it to any other member that is ready, if this one leads
 ${operatorUsage}
 
 Exit codes: 0 done; 2 the leader refuses or does not answer. You may repeat the command.
@@ -26,13 +26,34 @@ Example:
     const { values, positionals } = parseOptions("leader", args, { ...operatorOptions, ...own });
     const { to, from } = values;
     if (to !== undefined && from !== undefined) throw new CommandError("--to and --from are both given: leave one out");
-    const { memberId, memberIds, post } = await findLeader("leader", positionals, values);
-    // After a misspelt name a script would stop the member that still leads.
-    if (from !== undefined && !memberIds.includes(from))
-      throw new CommandError(`${from} is not among the members that have answered: ${memberIds.join(", ")}`);
+    const leader = await findLeader("leader", positionals, values);
+    const { memberId, endpoints, problems } = leader;
+    const names = [...endpoints.keys()];
+    // After a misspelt --from a script would stop the member that still leads. One that is down does not lead.
+    const needed = to ?? (problems.length === 0 ? from : undefined);
+    if (needed !== undefined && !endpoints.has(needed)) {
+      const problem = `${needed} is not among the members that have answered: ${names.join(", ")}`;
+      throw new CommandError([problem, ...problems].join("; "));
+    }
     const mustMove = to === undefined ? from === memberId : to !== memberId;
-    const parameters = new URLSearchParams(to === undefined ? {} : { to });
-    output.print(mustMove ? `${(await post(`api/move-leader?${parameters}`))["leader"]}` : memberId);
+    const candidates = [...endpoints].filter(([name]) => name !== memberId && name === (to ?? name));
+    output.print(mustMove ? await move(leader, candidates) : memberId);
     return 0;
   },
 });
+
+/** The leader sees only who follows its log. A member's probe also shows that it is about to stop, or has other keys. */
+async function move(leader: Leader, candidates: readonly (readonly [string, URL])[]): Promise<string> {
+  const problems = [...leader.problems];
+  for (const [to, endpoint] of candidates) {
+    try {
+      await getJson({ endpoint, token: undefined, timeoutMs: PROBE_MS }, "readyz");
+      return `${(await leader.post(`api/move-leader?${new URLSearchParams({ to })}`))["leader"]}`;
+    } catch (error) {
+      problems.push(`the move to ${to} has failed: ${(error as Error).message}`);
+    }
+  }
+  throw new CommandError(problems.join("; ") || `${leader.memberId} is the only member among these endpoints`);
+}
+
+const PROBE_MS = 5_000;

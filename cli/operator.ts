@@ -15,8 +15,8 @@ export const operatorUsage = `  --token-file FILE   the file with the endpoint's
 /** The admin endpoint of the member that leads. Its methods throw a CommandError unless the answer has the status 200. */
 export interface Leader {
   readonly memberId: string;
-  /** The members that have answered. */
-  readonly memberIds: readonly string[];
+  /** The endpoints of the members that have answered, by their names. */
+  readonly endpoints: ReadonlyMap<string, URL>;
   /** False only with the option `orFollower`. */
   readonly isLeader: boolean;
   readonly isRetired: boolean;
@@ -38,8 +38,12 @@ export class Refusal extends CommandError {
   /** The line of an order that was refused, from 0. */
   readonly position: number | undefined;
 
-  constructor({ origin }: URL, status: number | undefined, { error, position }: Readonly<Record<string, unknown>>) {
-    const reason = String(error).replace(/\p{Cc}/gu, " ");
+  constructor(
+    { origin }: URL,
+    status: number | undefined,
+    { error, reason: ofProbe, position }: Readonly<Record<string, unknown>>,
+  ) {
+    const reason = String(error ?? ofProbe).replace(/\p{Cc}/gu, " ");
     super(`${origin} answers: ${reason}`);
     this.status = status;
     this.reason = reason;
@@ -101,7 +105,7 @@ export async function findLeader(
       const problems = outcomes.filter((outcome) => typeof outcome === "string");
       return {
         memberId,
-        memberIds: members.map((member) => member.memberId),
+        endpoints: new Map(members.map((member) => [member.memberId, member.endpoint])),
         isLeader,
         isRetired,
         newestVersion: Math.max(0, ...members.map(({ newestVersion }) => newestVersion ?? 0)),

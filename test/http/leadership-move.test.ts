@@ -2,6 +2,7 @@ import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { expect, test } from "vitest";
+import { Probes } from "../../runtime/admin/probes.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { deposit, type Name, startBanks } from "./banks.ts";
@@ -42,15 +43,20 @@ describeWithEtcd("a move of the leadership", () => {
     expect(reports).not.toContain("entriesUnchecked");
   });
 
-  test("is made by hawser leader, which may be repeated", async () => {
+  test("is made by hawser leader, which may be repeated and takes only ready members", async () => {
     const banks = Object.values(await startBanks());
-    const admins = await Promise.all(banks.map(({ server }) => startAdminEndpoint({ server, operatorToken })));
+    const members = banks.map(({ server }) => ({ server, operatorToken, probes: new Probes(server) }));
+    const admins = await Promise.all(members.map(startAdminEndpoint));
     const { leader } = operator();
     const run = (...args: string[]) => leader(...admins.map(({ address }) => address), ...args);
     expect(await run()).toEqual({ code: 0, printed: "a" });
     for (const flag of ["--to=c", "--to=c", "--from=a"]) expect(await run(flag)).toEqual({ code: 0, printed: "c" });
     for (const flag of ["--to=d", "--from=d"]) expect(await run(flag)).toMatchObject({ code: 2 });
-    expect(await run("--from=c")).toEqual({ code: 0, printed: expect.stringMatching(/^[ab]$/) });
+    Object.assign(members[0]?.probes ?? {}, { isLeaving: true });
+    expect(await run("--to=a")).toEqual({ code: 2, printed: expect.stringContaining("about to stop") });
+    expect(await run("--from=c")).toEqual({ code: 0, printed: "b" });
+    await admins[0]?.stop();
+    expect(await run("--from=a")).toEqual({ code: 0, printed: "b" });
   });
 
   test("that is refused leaves the leader in its term", async () => {
