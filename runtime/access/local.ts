@@ -1,12 +1,14 @@
-import { BlockList, isIPv6 } from "node:net";
+import { BlockList, isIPv4, isIPv6 } from "node:net";
 
 /**
  * Whether only this machine can reach `host`. This is the one rule for what is local. `host` is an IP address in any
  * spelling, IPv6 with or without brackets. A name never counts, because a resolver decides where it leads.
  */
 export function isLoopback(host: string): boolean {
+  // Each HTTP request asks twice, and `BlockList` makes an object for each question.
+  if (isIPv4(host)) return host.startsWith("127.");
   const bare = host.startsWith("[") && host.endsWith("]") ? host.slice(1, -1) : host;
-  return isIPv6(bare) ? loopback.check(bare, "ipv6") : loopback.check(host, "ipv4");
+  return isIPv6(bare) && loopback.check(bare, "ipv6");
 }
 
 /** Whether only this machine can reach an address of any scheme, such as `tcp://127.0.0.1:7000`. */
