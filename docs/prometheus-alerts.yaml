@@ -128,7 +128,7 @@ groups:
         annotations:
           description: "A write has lasted for more than 5 s, and all commands wait for it: look at the disk."
       - alert: EngineReportsTrouble
-        expr: max by (job, member, type) (increase(hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"}[10m]) > 0 or (hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"} > 0 unless hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"} offset 10m))
+        expr: max by (job, member, type) (increase(hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"}[10m]) > 0 or (hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"} > 0 unless hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"} offset 10m))
         for: 0s
         annotations:
           description: The engine has reported a problem that does not stop it yet. The log of the server has the details.

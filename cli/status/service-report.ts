@@ -4,8 +4,9 @@ import type { ServerStatus } from "../../runtime/server/server-status.ts";
 import { areOtherStores } from "../operator.ts";
 
 /** What an endpoint says at `/api/status`. Earlier releases leave parts out. */
-export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "readiness"> {
+export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "nowUnixMs" | "readiness"> {
   readonly member: AdminStatus["member"] & Partial<Omit<ServerStatus, keyof AdminStatus["member"]>>;
+  readonly warnings?: readonly string[];
   readonly service?: AdminStatus["service"];
 }
 
@@ -21,6 +22,7 @@ export interface ServiceReport {
   readonly timeAheadMs: number | null;
   readonly failedJobs: number | null;
   readonly failedTimers: number | null;
+  readonly hasBackup: boolean;
   readonly backupAgeMs: number | null;
   readonly members: readonly MemberReport[];
   readonly problems: readonly Problem[];
@@ -42,6 +44,8 @@ interface Problem {
     | "unreachable"
     | "unready"
     | "impaired"
+    | "warning"
+    | "keysFull"
     | "twoStores"
     | "noLeader"
     | "failures"
@@ -67,6 +71,7 @@ export function reportOf(asked: readonly Asked[]): ServiceReport {
     timeAheadMs: member?.timeAheadMs ?? (member?.newestVersion === undefined ? null : 0),
     failedJobs: service?.systemTables?.failedJobs ?? null,
     failedTimers: service?.systemTables?.failedTimers ?? null,
+    hasBackup: member?.hasContinuousBackup === true,
     backupAgeMs: member?.continuousBackup ? Math.round(member.continuousBackup.ageMs) : null,
     members: asked.map((each) => memberOf(each, speaker)),
     problems: [...asked.flatMap(problemsOfMember), ...(speaker ? problemsOfService(speaker, answers) : [])],
@@ -91,11 +96,17 @@ function memberOf(asked: Asked, speaker: StatusAnswer | undefined): MemberReport
 
 function problemsOfMember(asked: Asked): readonly Problem[] {
   if ("error" in asked) return [{ code: "unreachable", text: asked.error }];
-  const { member, readiness } = asked.answer;
+  const { member, readiness, nowUnixMs, warnings = [] } = asked.answer;
   const problems: Problem[] = [];
   if (!readiness.ready)
     problems.push({ code: "unready", text: `${member.memberId} is not ready: ${readiness.reason}` });
   if (readiness.problem) problems.push({ code: "impaired", text: `${member.memberId}: ${readiness.problem}` });
+  for (const warning of warnings) problems.push({ code: "warning", text: `${member.memberId}: ${warning}` });
+  if (nowUnixMs - (member.keyRefusedAtUnixMs ?? 0) < KEYS_FULL_SHOWN_MS)
+    problems.push({
+      code: "keysFull",
+      text: `${member.memberId} has lately refused idempotency keys for lack of room`,
+    });
   return problems;
 }
 
@@ -113,6 +124,9 @@ function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswe
   if (failedTimers > 0) yield { code: "failures", text: "timers have failed: hawser timers --failed shows them" };
   if (speaker.service?.isMigrationStalled)
     yield { code: "migration", text: "a migration throws, and the log says why" };
+  const lacking = answers.filter(({ member }) => !member.hasContinuousBackup).map(({ member }) => member.memberId);
+  if (lacking.length > 0 && lacking.length < answers.length)
+    yield { code: "backup", text: `nothing is backed up while ${lacking.join(" or ")} leads: set BACKUP_TO there too` };
   if (backup?.problem !== undefined) yield { code: "backup", text: `the backup fails: ${backup.problem}` };
   else if (backup !== undefined && backup.ageMs > BACKUP_AGE_MAX_MS)
     yield { code: "backup", text: `the backup is ${roughDuration(backup.ageMs)} behind` };
@@ -123,3 +137,4 @@ function isOtherStore({ member: one }: StatusAnswer, { member: other }: StatusAn
 }
 
 const BACKUP_AGE_MAX_MS = 60_000;
+const KEYS_FULL_SHOWN_MS = 600_000;

@@ -57,7 +57,7 @@ async function askStatus(endpoint: URL, token: string | undefined, timeoutMs: nu
 function linesOf(report: ServiceReport): readonly string[] {
   const { members, problems, failedJobs, failedTimers, backupAgeMs } = report;
   const hasLeader = members.some(({ role }) => role === "leader");
-  const noBackup = hasLeader ? "no continuous backup" : null;
+  const noBackup = report.hasBackup ? "not begun" : "no continuous backup";
   const facts = [
     ["service", report.service],
     ["store", report.storeId],
@@ -66,7 +66,7 @@ function linesOf(report: ServiceReport): readonly string[] {
     ["time", timeOf(report)],
     ["failed jobs", failedJobs],
     ["failed timers", failedTimers],
-    ["backup", backupAgeMs === null ? noBackup : `${(backupAgeMs / 1_000).toFixed(1)} s behind`],
+    ["backup", backupAgeMs === null ? (hasLeader ? noBackup : null) : `${(backupAgeMs / 1_000).toFixed(1)} s behind`],
   ];
   const rows = members.map(({ member, url, role, ready, hawserVersion, newestVersion, appliedIndex, lagEntries }) => {
     return [member, url, role, ready ? "yes" : "no", hawserVersion, newestVersion, appliedIndex, lagEntries];

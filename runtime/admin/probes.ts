@@ -7,6 +7,8 @@ import { readinessOf } from "./readiness.ts";
 export class Probes {
   /** Whether the member is about to stop. It still serves, while load balancers learn that it is not ready. */
   isLeaving = false;
+  /** What an operator should mend, although the member works. Only those with a token see it. */
+  warnings = (): readonly string[] => [];
   readonly #server: Server;
   readonly #isLinked: (() => Promise<boolean>) | undefined;
 

@@ -66,11 +66,16 @@ export class Http2Connections {
     this.#server.emit("connection", socket);
   }
 
+  /** Tells the present callers to send no more requests over their connections. */
+  shed(): void {
+    for (const { session } of this.#connections.values()) session.close();
+  }
+
   /** Tells callers to send no more requests, and resolves when the present ones are answered. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const connections = [...this.#connections.values()];
-    for (const { session } of connections) session.close();
+    this.shed();
     await Promise.allSettled(connections.map(({ socket }) => once(socket, "close")));
   }
 

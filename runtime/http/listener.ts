@@ -149,6 +149,7 @@ export class HttpListener {
   /** From now on each connection ends after its next answer. A connection that is closed while idle can cut a request off. */
   shedConnections(): void {
     this.#isShedding = true;
+    this.#http2?.shed();
     for (const response of this.#open) response.shouldKeepAlive = false;
   }
 

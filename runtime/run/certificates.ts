@@ -36,7 +36,7 @@ export class Certificates {
     const pem = { cert: pair.cert, key: pair.key };
     // Members trust each other's snapshots by etcd, so the dates of that certificate mean nothing.
     if (use === "snapshots") return pem;
-    this.#checkDates(use, pair);
+    this.#checkValid(use, pair);
     install?.(pem);
     this.#inUse.set(use, pair);
     if (this.#timer !== undefined) this.#report();
@@ -63,30 +63,41 @@ export class Certificates {
     this.#report();
   }
 
+  /** The certificates that have ended, or end soon. */
+  ending(): readonly { readonly text: string; readonly untilUnixMs: number }[] {
+    return [...this.#inUse].flatMap(([use, { untilUnixMs }]) => {
+      const leftMs = untilUnixMs - Date.now();
+      if (leftMs > limits.certificateWarningMs) return [];
+      const subject = `a certificate of ${this.#settings.nameOf(`${use}Cert`)}`;
+      const cure = `replace it, and ${use === "http" ? "send SIGHUP" : "restart the server"}`;
+      return [{ text: `${subject} ${leftMs < 0 ? "has ended" : "ends soon"}: ${cure}`, untilUnixMs }];
+    });
+  }
+
   stop(): void {
     clearInterval(this.#timer);
     this.#recorder?.detach();
   }
 
-  #checkDates(use: Use, { fromUnixMs, untilUnixMs }: TlsPair): void {
+  #checkValid(use: "http" | "etcd", { fromUnixMs, untilUnixMs, mayServe }: TlsPair): void {
     const settings = this.#settings;
-    // Proxies often do not check the certificates of the servers behind them.
-    if (settings.isOn("insecure") || (use === "http" && settings.number("httpProxies"))) return;
     const now = Date.now();
+    // Proxies often do not check the certificates of the servers behind them.
+    const mayBeUnchecked = settings.isOn("insecure") || (use === "http" && settings.number("httpProxies"));
+    const subject = `the certificate of ${settings.nameOf(`${use}Cert`)}`;
+    if (use === "http" && !mayServe && !mayBeUnchecked)
+      throw new InvalidArgumentError(`${subject} is not for servers: its extendedKeyUsage lacks serverAuth`);
+    const replacesValid = (this.#inUse.get(use)?.untilUnixMs ?? 0) > now;
+    if (mayBeUnchecked && !(replacesValid && now > untilUnixMs)) return;
     if (now >= fromUnixMs - CLOCKS_DIFFER_MS && now <= untilUnixMs) return;
-    const dates = `is valid from ${dateOf(fromUnixMs)} to ${dateOf(untilUnixMs)}, and the clock says ${dateOf(now)}`;
-    throw new InvalidArgumentError(`the certificate of ${settings.nameOf(`${use}Cert`)} ${dates}`);
+    const dates = `from ${dateOf(fromUnixMs)} to ${dateOf(untilUnixMs)}`;
+    throw new InvalidArgumentError(`${subject} is valid ${dates} with its issuer, and the clock says ${dateOf(now)}`);
   }
 
   #report(): void {
-    for (const [use, { fromUnixMs, untilUnixMs }] of this.#inUse) {
-      const leftMs = untilUnixMs - Date.now();
-      if (leftMs > limits.certificateWarningMs) continue;
-      const subject = `the certificate of ${this.#settings.nameOf(`${use}Cert`)}`;
-      const cure = `replace it, and ${use === "http" ? "send SIGHUP" : "restart the server"}`;
-      const fields = { event: "certificateEnds", from: dateOf(fromUnixMs), until: dateOf(untilUnixMs) };
-      if (leftMs < 0) this.#logger.error(fields, `${subject} has ended: ${cure}`);
-      else this.#logger.warn(fields, `${subject} ends soon: ${cure}`);
+    for (const { text, untilUnixMs } of this.ending()) {
+      const level = untilUnixMs < Date.now() ? "error" : "warn";
+      this.#logger[level]({ event: "certificateEnds", until: dateOf(untilUnixMs) }, text);
     }
   }
 }

@@ -20,7 +20,8 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
     const standard = settings.text(name);
     if (standard !== undefined && (standard === value || DEFAULTS[name] === undefined)) continue;
     const problem = `${variable} is no setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
-    const isCommon = COMMON_WORDS.includes(name) || standard !== DEFAULTS[name];
+    const isOfBackupScript = name === "backupTo" && /^BACKUP(?!_?T)/i.test(variable);
+    const isCommon = COMMON_WORDS.includes(name) || isOfBackupScript || standard !== DEFAULTS[name];
     if (isCommon && !/^HAWSER_/i.test(variable)) settings.warnings.push(problem);
     else throw new InvalidArgumentError(problem);
   }
@@ -44,6 +45,7 @@ const COMMON_WORDS: readonly SettingName[] = [
   "httpJwtSecret",
   "httpLog",
   "httpPort",
+  "idempotencyKeptMs",
   "logLevel",
   "shutdownDelayMs",
 ];

@@ -110,7 +110,7 @@ export class Settings {
     throw this.wrong(name, "it must be true or false");
   }
 
-  /** Whether an address is switched off. */
+  /** Whether an address or a place is switched off. */
   isOff(name: SettingName): boolean {
     return this.text(name)?.toLowerCase() === "off";
   }

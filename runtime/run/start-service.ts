@@ -1,3 +1,4 @@
+import { resolve, sep } from "node:path";
 import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
 import type { AdminOptions } from "../admin/options.ts";
 import { Probes } from "../admin/probes.ts";
@@ -93,6 +94,7 @@ export function prepareService(options: ProgramOptions, settings: Settings): Pro
         logger,
       });
       probes = web?.serve(server, requestLoggerOf(settings, options)) ?? new Probes(server);
+      probes.warnings = () => credentials.certificates.ending().map(({ text }) => text);
       admin = await startAdmin({ server, telemetry, probes }, settings);
       credentials.certificates.watch(membership.memberId, checkObservation({ telemetry: telemetries }, {}).telemetry);
     } catch (error) {
@@ -172,9 +174,11 @@ function optionsFrom(settings: Settings, program: ProgramOptions): Partial<Serve
 function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undefined {
   settings.require("backupTo", ["backupKeepDays"]);
   const to = settings.text("backupTo");
-  return to === undefined
-    ? undefined
-    : { to, key: settings.text("backupKey"), keepDays: settings.number("backupKeepDays") };
+  if (to === undefined || settings.isOff("backupTo")) return undefined;
+  const data = resolve(settings.text("data") ?? "") + sep;
+  if (settings.text("etcd") === undefined && !to.includes("://") && (resolve(to) + sep).startsWith(data))
+    throw settings.wrong("backupTo", "which is within the data directory, and would be lost with it");
+  return { to, key: settings.text("backupKey"), keepDays: settings.number("backupKeepDays") };
 }
 
 /** The endpoint starts before the server, so that probes are answered while the state loads. */

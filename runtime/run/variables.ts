@@ -71,9 +71,12 @@ function isOneSlipApart(one: string, other: string): boolean {
 const KNOWN: ReadonlySet<string> = new Set(
   settingNames.map(settingOf).flatMap(({ flag, variable }) => (flag ? [variable] : [variable, `${variable}_FILE`])),
 );
-const STEMS: ReadonlyMap<string, SettingName> = new Map(
-  settingNames.map((name) => [stemOf(settingOf(name).variable), name]),
-);
+const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
+  ...settingNames.map((name) => [stemOf(settingOf(name).variable), name] as const),
+  ["BACKUP", "backupTo"],
+  ["HTTPPORT", "httpPort"],
+  ["IDEMPOTENCYTTL", "idempotencyKeptMs"],
+]);
 /** These belong to an etcd on the same machine, and to Kubernetes if it has a service with the name hawser. */
 const OF_OTHERS = /^(ETCD_(NAME|ID|DIR|PATH)|HAWSER_PORT)$/;
 /** Shorter names are one slip away from other words: DATA from DATE. */

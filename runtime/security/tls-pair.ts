@@ -7,12 +7,14 @@ import { keyFileText } from "./key-file-text.ts";
 /** A file, and the words by which messages call it. */
 type NamedFile = readonly [bytes: Uint8Array, name: string];
 
-/** A chain of certificates and its key in PEM, with the times of the first certificate. */
+/** A chain of certificates and its key in PEM, with the time in which the first certificate and its issuer are valid. */
 export interface TlsPair {
   readonly cert: string;
   readonly key: string;
   readonly fromUnixMs: number;
   readonly untilUnixMs: number;
+  /** False if the certificate names its uses, and a server is none of them. */
+  readonly mayServe: boolean;
 }
 
 /**
@@ -29,11 +31,15 @@ export function parseTlsPair(certFile: NamedFile, keyFile: NamedFile): TlsPair {
   if (own !== chain[0]) {
     throw new InvalidArgumentError(`${certFile[1]} has its chain in the wrong order: put the own certificate first`);
   }
+  // Clients may have other versions of the certificates further up, so the ends of those say nothing.
+  const issuers = chain.filter((other) => other.subject !== other.issuer && own.checkIssued(other));
+  const issuerEnd = Math.max(...(issuers.length > 0 ? issuers : [own]).map(({ validTo }) => Date.parse(validTo)));
   return {
     cert: chain.join(""),
     key: key.export({ type: "pkcs8", format: "pem" }).toString(),
     fromUnixMs: Date.parse(own.validFrom),
-    untilUnixMs: Date.parse(own.validTo),
+    untilUnixMs: Math.min(Date.parse(own.validTo), issuerEnd),
+    mayServe: own.keyUsage?.includes(SERVER_AUTH) ?? true,
   };
 }
 
@@ -78,4 +84,5 @@ function parseKey([bytes, name]: NamedFile): KeyObject {
   throw new InvalidArgumentError(`${name} has ${content}`);
 }
 
+const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 const DER_TYPES = ["pkcs8", "pkcs1", "sec1"] as const;

@@ -28,6 +28,7 @@ import type { Outcome } from "../protocol/member/procedures.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import { requestHeadOf } from "../protocol/shared/message-head.ts";
+import { keysLimit } from "../protocol/shared/shortage.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { Backlog } from "../shell/backlog.ts";
 import { type Deferred, deferred } from "../shell/deferred.ts";
@@ -68,6 +69,7 @@ export class MemberShell {
   readonly loading: LoadWatch;
   readonly shipper: Shipper | undefined;
   readonly commitProblems: CommitProblems = new CommitProblems();
+  keyRefusedAtUnixMs: number | undefined;
   readonly traffic: Traffic = new Traffic();
   /** Rejects with the error that stops the member. */
   readonly ended: Deferred = deferred();
@@ -497,6 +499,7 @@ export class MemberShell {
 
   #report({ report }: MemberEffect & { readonly type: "report" }, now: number): void {
     if (report.type === "commitFailed" && !this.commitProblems.failed(report.error, now)) return;
+    if (report.type === "overloaded" && report.limit === keysLimit) this.keyRefusedAtUnixMs = Date.now();
     if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
     this.#options.onReport(report);
     if (report.type === "failed") this.ended.reject(report.error);

@@ -57,6 +57,10 @@ export interface ServerStatus {
    * follows that clock.
    */
   readonly timeAheadMs?: number;
+  /** @internal Whether the member has the option `continuousBackup`. Left out otherwise. */
+  readonly hasContinuousBackup?: boolean;
+  /** @internal When this member last refused an idempotency key for lack of room. */
+  readonly keyRefusedAtUnixMs?: number;
   /** Left out unless the member leads, has the option `continuousBackup`, and has something to back up. */
   readonly continuousBackup?: ContinuousBackupStatus;
   /** Index of the last log entry that the member has applied. */

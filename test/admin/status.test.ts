@@ -1,10 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
+import { startService } from "hawser/run";
 import { expect, test } from "vitest";
 import { reportOf, type StatusAnswer } from "../../cli/status/service-report.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
+import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { build, clubOf, mail, runner, schemaOf } from "../support/club.ts";
+import { Notebook } from "../support/notebook.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
 
 async function startClub(options = {}) {
@@ -71,5 +74,29 @@ test("the newest leader speaks for the service, and lag counts from its entry", 
     members: [{ lagEntries: 6 }, { lagEntries: 0 }, { lagEntries: 1 }],
     problems: [{ code: "backup" }],
   });
+  const partly = reportOf([said("b", 2, 10, { hasContinuousBackup: true }), follower]);
+  expect(partly.problems).toEqual([{ code: "backup", text: expect.stringContaining("while c leads") }]);
   expect(reportOf([follower])).toMatchObject({ timeAheadMs: null, problems: [{ code: "noLeader" }] });
+});
+
+test("a certificate that ends soon and a full room for keys are problems", async () => {
+  const { status, at } = operator();
+  const { certFile: httpCert, keyFile: httpKey } = new Certificates().sign("server", undefined, { days: 2 });
+  const places = {
+    address: "tcp://127.0.0.1:0",
+    httpAddress: "https://127.0.0.1:0",
+    adminAddress: "http://127.0.0.1:0",
+  };
+  const settings = { ...places, data: at("data"), httpCert, httpKey, idempotencyKeysBytesMax: 100, logLevel: "error" };
+  const stateMachine = Object.assign(new Notebook(), { version: 1 });
+  await using started = await startService({ stateMachine, webSocket: true, settings });
+  await using client = await connect({ members: { a: started.address } });
+  await Promise.allSettled(
+    ["a", "b"].map((idempotencyKey) => client.submit(Buffer.from("add one"), { idempotencyKey })),
+  );
+  const { problems } = JSON.parse((await status(started.adminAddress ?? "", "--json")).printed);
+  expect(problems).toMatchObject([
+    { code: "warning", text: expect.stringContaining("ends soon") },
+    { code: "keysFull" },
+  ]);
 });

@@ -89,3 +89,16 @@ test("a running server reports a certificate when its end comes near", () => {
   vi.advanceTimersByTime(14 * DAY_MS);
   expect(lines.at(-1)).toContain("HTTP_CERT has ended");
 });
+
+test("a certificate for clients is refused, and one whose issuer has ended never replaces a valid one", () => {
+  const authority = new Certificates();
+  const client = authority.sign("client", undefined, { uses: "clientAuth" });
+  expect(() => stage().read(pemOf(client.certFile), pemOf(client.keyFile))).toThrow("is not for servers");
+  const by = authority.sign("intermediate", undefined, { days: 1 });
+  const { certFile, keyFile } = authority.sign("leaf", undefined, { by });
+  const { certificates, read } = stage({ HTTP_PROXIES: "1" });
+  fakeClock();
+  vi.setSystemTime(Date.now() + 2 * DAY_MS);
+  certificates.read("http");
+  expect(() => read(pemOf(certFile) + pemOf(by.certFile), pemOf(keyFile))).toThrow("with its issuer");
+});

@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -22,6 +23,7 @@ const ann = { authorization: `Bearer ${"a".repeat(16)}` };
 async function startBalancer(file: string, ports: readonly number[]) {
   const [port, statsPort] = [await freePort(), await freePort()];
   const local = configuration
+    .replaceAll("60s", "1h")
     .replace(/bind .*/, `bind 127.0.0.1:${port}`)
     .replace(/10\.0\.0\.(\d):8080/g, (_, number) => `127.0.0.1:${ports[number - 1]}`);
   writeFileSync(file, `global\n maxconn 200\n${local}\nlisten stats\n bind 127.0.0.1:${statsPort}\n stats uri /\n`);
@@ -51,6 +53,7 @@ async function startCluster() {
       HTTP_ADDRESS: "http://127.0.0.1",
       PORT: `${ports[at]}`,
       HTTP_USERS: join(directory, "users"),
+      HTTP_WORKERS: "ann",
       ...keys,
     });
   const members = [0, 1, 2].map((at) => start(at, { CURVE_KEYS: oldKeys }));
@@ -112,8 +115,18 @@ describeWithEtcd("behind haproxy, which must be installed,", () => {
     await check();
   });
 
-  withHaproxy("a member that starts with a wrong key gets no request", async () => {
+  withHaproxy("a poll ends with its worker, and a member that starts with a wrong key gets no request", async () => {
     const { url, members, restart, newKeys } = await startCluster();
+    const metricsOf = async (member: ServiceProcess) =>
+      (await fetch(`${(await member.serving()).adminAddress}/metrics`)).text();
+    const isPolled = async () => (await Promise.all(members.map(metricsOf))).join().includes('kind="poll"} 1');
+    const poll = request(`${url}/work/Letter?waitMs=300000`, { method: "POST", headers: ann })
+      .on("error", () => {})
+      .end();
+    await expect.poll(isPolled).toBe(true);
+    poll.destroy();
+    await expect.poll(isPolled).toBe(false);
+
     const check = keepCalling(url);
     const stranger = await restart(
       members.findIndex(({ leads }) => !leads),

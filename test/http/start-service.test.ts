@@ -9,9 +9,11 @@ import { generateKeyPair, type KeyPair } from "hawser/keys";
 import { type SettingValues, type StartServiceOptions, startService } from "hawser/run";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
+import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
+import { Http2Caller } from "./http2-stage.ts";
 
 let directory = "";
 const stops: (() => Promise<void>)[] = [];
@@ -195,6 +197,30 @@ test("during the delay of a stop it is not ready, serves on, and keeps no connec
     await server.stop();
   }
   await stopped;
+});
+
+test("during that delay connections of HTTP/2 are sent away, and their requests are answered", async () => {
+  const authority = new Certificates();
+  const { certFile: httpCert, keyFile: httpKey } = authority.sign("server");
+  const tls = { httpAddress: "https://127.0.0.1:0", httpCert, httpKey };
+  const { httpAddress = "", stop, server } = await start({ ...(await place()), ...tls, shutdownDelayMs: 3_600_000 });
+  stops.push(() => server.stop());
+  const call = () => new Http2Caller(httpAddress, pemOf(authority.ca.certFile));
+  const early = call();
+  const upload = early.open("POST /commands/Sign", { "content-type": "application/json" });
+  await early.flush();
+  void stop();
+  await expect.poll(() => early.session.closed).toBe(true);
+  upload.stream.end("{}");
+  const late = call();
+  expect([await late.post("/commands/Sign"), await upload.closed]).toMatchObject([{ status: 200 }, { status: 200 }]);
+  await expect.poll(() => late.session.closed).toBe(true);
+});
+
+test("a backup can be switched off, and is refused within the data", async () => {
+  const settings = await place();
+  await expect(start({ ...settings, backupTo: join(settings.data, "copy") })).rejects.toThrow("within the data");
+  expect((await start({ ...settings, backupTo: "OFF" })).server.status()).not.toHaveProperty("hasContinuousBackup");
 });
 
 test("settings give idempotency keys their time and their room", async () => {

@@ -10,6 +10,12 @@ export interface Certificate {
   readonly keyFile: string;
 }
 
+interface Terms {
+  readonly by?: Certificate;
+  readonly days?: number;
+  readonly uses?: string;
+}
+
 /** A certificate authority and its certificates. openssl makes them in a directory that is removed after the test. */
 export class Certificates {
   readonly #directory: string = mkdtempSync(join(tmpdir(), "hawser-tls-"));
@@ -23,13 +29,17 @@ export class Certificates {
   }
 
   /** Issues a certificate for a server on loopback, or for another `holder`. */
-  sign(name: string, holder = "IP:127.0.0.1"): Certificate {
+  sign(
+    name: string,
+    holder = "IP:127.0.0.1",
+    { by = this.ca, days = 30, uses = "serverAuth,clientAuth" }: Terms = {},
+  ): Certificate {
     const signed = this.#fileNames(name);
     const request = join(this.#directory, `${name}.csr`);
     const extensions = join(this.#directory, `${name}.ext`);
-    writeFileSync(extensions, `subjectAltName=${holder}\nextendedKeyUsage=serverAuth,clientAuth\n`);
+    writeFileSync(extensions, `subjectAltName=${holder}\nextendedKeyUsage=${uses}\n`);
     this.#openssl("req", ...NEW_KEY, "-subj", `/CN=${name}`, "-keyout", signed.keyFile, "-out", request);
-    const authority = ["-CA", this.ca.certFile, "-CAkey", this.ca.keyFile, "-CAcreateserial"];
+    const authority = ["-CA", by.certFile, "-CAkey", by.keyFile, "-days", `${days}`, "-CAcreateserial"];
     this.#openssl("x509", "-req", "-in", request, ...authority, "-extfile", extensions, "-out", signed.certFile);
     return signed;
   }

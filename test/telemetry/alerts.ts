@@ -213,7 +213,7 @@ export const alerts: readonly Alert[] = [
   {
     name: "EngineReportsTrouble",
     metric: "hawser.server.engine.reports",
-    expression: `max by (job, member, type) (${counted('hawser_server_engine_reports_total{type=~"compactionDenied|cleanupFailed|snapshotDamaged|engineProblem"}', "10m")})`,
+    expression: `max by (job, member, type) (${counted('hawser_server_engine_reports_total{type=~"cleanupFailed|snapshotDamaged|engineProblem"}', "10m")})`,
     for: "0s",
     meaning: "The engine has reported a problem that does not stop it yet. The log of the server has the details.",
   },

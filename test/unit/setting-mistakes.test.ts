@@ -69,9 +69,12 @@ describe("a near miss", () => {
     expect(read({ [wrong]: "x", [right]: "" }).warnings).toEqual([]);
   });
 
-  test.each(["DATA_DIR", "JWT_SECRET", "LOGLEVEL"])("%s only gets a warning", (name) => {
-    expect(read({ [name]: "x" }).warnings).toEqual([expect.stringContaining(`${name} is no setting`)]);
-  });
+  test.each(["DATA_DIR", "JWT_SECRET", "LOGLEVEL", "BACKUP_DIR", "HTTP_PORT", "IDEMPOTENCY_TTL_MS"])(
+    "%s only gets a warning",
+    (name) => {
+      expect(read({ [name]: "x" }).warnings).toEqual([expect.stringContaining(`${name} is no setting`)]);
+    },
+  );
 
   test("is none if the program uses the variable, or the setting would have no effect", () => {
     const starts = [
