@@ -197,6 +197,10 @@ function variableOf(name: SettingName, variables: ReadonlyMap<string, string>): 
   const text = name === "etcdPassword" ? written.replace(/\r$/, "") : cleaned(written);
   const by = `${variable}_FILE`;
   const path = flag === undefined ? cleaned(variables.get(by) ?? "") : "";
+  // Any text passes as one of these secrets, so the mistake would show only at a restore, or never.
+  const problem = name === "backupKey" || name === "httpJwtSecret" ? shellProblem(text) : undefined;
+  if (problem !== undefined)
+    throw new InvalidArgumentError(`${variable} cannot be used: ${problem}. The file of ${by} can have any secret`);
   if (path === "") return text === "" ? undefined : { text, by: variable };
   if (text !== "") throw new InvalidArgumentError(`${variable} and ${by} are both set: leave one of them out`);
   return { text: keyFileText(readFile(path, by)).replace(/\r?\n$/, ""), by };

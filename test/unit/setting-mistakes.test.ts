@@ -111,10 +111,13 @@ describe("a value", () => {
   test.each([
     ["state # on the big disk", "a comment"],
     ['"state" # on the big disk', "a comment"],
+    ['"state', "quote"],
     ["~/state", "the ~"],
     ["$HOME/state", "the variable"],
   ])("%j is refused", (DATA, cause) => {
     expect(() => read({ DATA })).toThrow(new RegExp(`^DATA is .*${cause}`));
+    for (const name of ["HAWSER_BACKUP_KEY", "HAWSER_JWT_SECRET"])
+      expect(() => read({ [name]: DATA })).toThrow(new RegExp(`^(?!.*state)${name} .*${cause}`));
   });
 
   test("names a store that was begun under such a name", () => {
