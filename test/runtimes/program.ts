@@ -17,6 +17,8 @@ export async function writeThroughCrashes(address: string, name: string, crashes
   const options = {
     members: { "node-1": address },
     transport: webSocket(),
+    // On a busy machine the server is down for most of the time between two kills.
+    connectTimeoutMs: 600_000,
     requestTimeoutMs: 60_000,
     saveSession(token: Uint8Array) {
       session = token;
