@@ -1,4 +1,5 @@
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
+import { httpMetrics } from "../telemetry/http-metrics.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import type { Observe, Recorder, Span, Telemetry } from "../telemetry/telemetry.ts";
 import type { Incoming, Reply } from "./exchange.ts";
@@ -45,9 +46,7 @@ export class RequestObserver {
   end({ method, route, begunAt, parent, span, address, user }: ObservedRequest, reply: Reply): void {
     const { status } = reply;
     const elapsedMs = performance.now() - begunAt;
-    const { counts, time } = this.#routes.get(route) ?? this.#add(route);
-    counts.set(status, (counts.get(status) ?? 0) + 1);
-    time?.(elapsedMs / 1_000);
+    (this.#routes.get(route) ?? this.#add(route)).add(status, elapsedMs / 1_000);
     span?.end(status >= 500 ? codeOf(reply) : undefined, { "http.response.status_code": status });
     if (this.#logger === undefined) return;
     const trace = span?.context ?? parent;
@@ -62,26 +61,39 @@ export class RequestObserver {
   }
 
   #add(route: string): RouteFigures {
-    const time = this.#recorder?.histogram("hawser.server.http.request.duration", { route });
-    const figures: RouteFigures = { counts: new Map(), time };
+    const figures = new RouteFigures();
     this.#routes.set(route, figures);
     return figures;
   }
 
   #collect(observe: Observe): void {
     for (const kind of ["watch", "poll"] as const) observe("hawser.server.http.open", this.open[kind], { kind });
-    for (const [route, { counts }] of this.#routes) {
-      for (const [status, count] of counts)
-        observe("hawser.server.http.requests", count, { route, status: `${status}` });
-    }
+    for (const [route, figures] of this.#routes) figures.collect(route, observe);
   }
 }
 
-interface RouteFigures {
-  readonly counts: Map<number, number>;
-  readonly time: ((seconds: number) => void) | undefined;
+class RouteFigures {
+  readonly #statuses = new Map<number, number>();
+  readonly #buckets = BOUNDS.map((seconds) => ({ seconds, bound: Number(seconds), count: 0 }));
+  #seconds = 0;
+
+  add(status: number, seconds: number): void {
+    this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1);
+    this.#seconds += seconds;
+    for (const bucket of this.#buckets) if (seconds <= bucket.bound) bucket.count += 1;
+  }
+
+  collect(route: string, observe: Observe): void {
+    for (const [status, count] of this.#statuses)
+      observe("hawser.server.http.requests", count, { route, status: `${status}` });
+    observe("hawser.server.http.time", this.#seconds, { route });
+    for (const { seconds, count } of this.#buckets)
+      observe("hawser.server.http.requests.within", count, { route, seconds });
+  }
 }
 
 function codeOf({ headers, body }: Reply): string | undefined {
   return headers["content-type"] === "application/problem+json" ? JSON.parse(`${body}`).code : undefined;
 }
+
+const BOUNDS = httpMetrics["hawser.server.http.requests.within"].attributes.seconds;

@@ -1,4 +1,7 @@
-/** The metrics of a server's HTTP API and of its certificates. They have the attribute `member` too. */
+/**
+ * The metrics of a server's HTTP API and of its certificates. They have the attribute `member` too. Times are counters,
+ * because a new histogram would change the type `HistogramName`, which the telemetries of released programs implement.
+ */
 export const httpMetrics = {
   "hawser.server.http.requests": {
     kind: "counter",
@@ -7,12 +10,21 @@ export const httpMetrics = {
       "Requests that the HTTP API has answered. A route is a path of the OpenAPI document, such as /commands/Add, or other.",
     attributes: { route: [] as readonly string[], status: [] as readonly string[] },
   },
-  "hawser.server.http.request.duration": {
-    kind: "histogram",
+  "hawser.server.http.time": {
+    kind: "counter",
     unit: "s",
     description:
-      "Time from a request's headers to its answer. A watch counts until its first event, and a worker's poll with its wait.",
+      "The time of those requests, from their headers to their answers. A watch counts until its first event, and a worker's poll with its wait.",
     attributes: { route: [] as readonly string[] },
+  },
+  "hawser.server.http.requests.within": {
+    kind: "counter",
+    unit: "{request}",
+    description: "Those requests that took at most so many seconds.",
+    attributes: {
+      route: [] as readonly string[],
+      seconds: ["0.001", "0.005", "0.025", "0.1", "0.5", "2.5", "10", "60"],
+    },
   },
   "hawser.server.http.open": {
     kind: "updowncounter",

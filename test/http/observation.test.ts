@@ -23,7 +23,10 @@ test("requests are counted by route and status, and callers cannot add series", 
     '{member="a",route="other",status="404"} 2',
     '{member="a",route="/work/Letter/{workId}/{attempt}/done",status="409"} 2',
   ]);
-  expect(telemetry.text()).toContain('http_request_duration_seconds_count{member="a",route="/commands/Deposit"} 3');
+  expect(telemetry.text()).toContain('http_requests_within_total{member="a",route="/commands/Deposit",seconds="60"} 3');
+  await post(`${url}/work/Letter?waitMs=50`);
+  expect(telemetry.text()).toContain('http_requests_within_total{member="a",route="/work/Letter",seconds="0.025"} 0');
+  expect(Number(/http_time_seconds_total.*Letter"} (.*)/.exec(telemetry.text())?.[1])).toBeGreaterThan(0.025);
 });
 
 test("watches and polls show while they are open", async () => {
