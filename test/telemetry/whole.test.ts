@@ -1,12 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { connect as connectTcp } from "node:net";
 import { get } from "node:https";
-import { startService } from "hawser/run";
-import { Certificates, pemOf } from "../support/certificates.ts";
+import { connect as connectTcp } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type PrometheusTelemetry, prometheus } from "hawser/prometheus";
+import { startService } from "hawser/run";
 import {
   type ConsensusEngine,
   type Limits,
@@ -26,6 +25,7 @@ import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
 import { changed } from "../support/admin-stage.ts";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
+import { Certificates, pemOf } from "../support/certificates.ts";
 import { build, clubOf, count, mail, REFUSE, runner, schemaOf, type Types } from "../support/club.ts";
 import { bytes, desk } from "../support/desk.ts";
 import { ClientEnd } from "../support/ends.ts";
