@@ -24,7 +24,10 @@ const { server, httpAddress = "" } = await startService({
     if (type === "overloaded" || type === "rateLimited") refusals += 1;
   },
   stateMachine: service(definition, {
-    allow: { Raise: () => true },
+    allow: { Raise: () => true, Read: () => true },
+    queries: {
+      Read: (_, { caller, tables }) => ({ type: "Counted", count: tables.counters.get(caller.tenant)?.count ?? 0 }),
+    },
     commands: {
       Raise(_, { caller: { tenant }, tables: { counters } }) {
         commands = (counters.get(tenant)?.count ?? 0) + 1;
